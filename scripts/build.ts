@@ -3,12 +3,15 @@
  * command needs them, the storage workers, native modules of every system, the dashboard and the page of the API.
  */
 import { copyFileSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { isBuiltin } from 'node:module'
+import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build, type Plugin } from 'esbuild'
+import { build, type BuildOptions, type Plugin } from 'esbuild'
+import { FREQUENT, FREQUENT_FILE } from '../src/cli/frequent.ts'
 import { sha256 } from '../src/common/index.ts'
 import { packOf, readEntries, readGuides } from '../src/starter/index.ts'
 
+const root = fileURLToPath(new URL('..', import.meta.url))
 const outdir = new URL('../dist/', import.meta.url)
 rmSync(outdir, { recursive: true, force: true })
 mkdirSync(outdir)
@@ -20,19 +23,38 @@ const englishOnly: Plugin = {
   name: 'english-only',
   setup: (made) => made.onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: '' })),
 }
-const program = await build({
-  absWorkingDir: new URL('..', import.meta.url).pathname,
-  entryPoints: {
-    main: 'src/cli/main.ts',
-    'knowledge-worker': 'src/storage/knowledge-worker.ts',
-    'backup-worker': 'src/storage/backup-worker.ts',
-    'requests-worker': 'src/storage/requests-worker.ts',
-    'memory-worker': 'src/storage/memory/memory-worker.ts',
-    'search-worker': 'src/storage/search-worker.ts',
+/**
+ * Takes of a module of Node.js only what each file uses. An import evaluates all exports, and so loads what few commands
+ * need: readline for `node:fs`, workers for `node:util`, a WebSocket client of 14 MiB for `node:http`.
+ */
+const usedBuiltins: Plugin = {
+  name: 'used-builtins',
+  setup(made) {
+    made.onResolve({ filter: /^(?:node:)?[a-z_\d/]+$/ }, ({ importer, kind, path }) =>
+      kind === 'import-statement' && isBuiltin(path)
+        ? {
+            namespace: 'builtin',
+            path,
+            suffix: `?${sha256(relative(root, importer)).slice(0, 8)}`,
+            sideEffects: false,
+          }
+        : undefined,
+    )
+    made.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: [
+        `const all = process.getBuiltinModule('${path}'), get = (name) => all[name]`,
+        'export default all',
+        ...Object.keys(process.getBuiltinModule(path) ?? {}).map(
+          (name, at) => `const e${at} = /* @__PURE__ */ get('${name}'); export { e${at} as ${name} }`,
+        ),
+      ].join('\n'),
+    }))
   },
+}
+const forNode = {
+  absWorkingDir: root,
   outdir: 'dist',
   bundle: true,
-  splitting: true,
   format: 'esm',
   platform: 'node',
   target: 'node24',
@@ -45,7 +67,6 @@ const program = await build({
   // Its CommonJS form loads its parts in a way that no bundler follows.
   define: { STARTER_SHA256: JSON.stringify(sha256(starter)) },
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
-  plugins: [englishOnly],
   // CommonJS inside the bundle asks for node's own modules by require. Native modules are looked for relative to
   // __dirname: those of better-sqlite3 in ../prebuilds, those of classic-level in prebuilds.
   banner: {
@@ -53,6 +74,32 @@ const program = await build({
   },
   metafile: true,
   logLevel: 'warning',
+} satisfies BuildOptions
+
+const program = await build({
+  ...forNode,
+  entryPoints: {
+    main: 'src/cli/main.ts',
+    'knowledge-worker': 'src/storage/knowledge-worker.ts',
+    'backup-worker': 'src/storage/backup-worker.ts',
+    'requests-worker': 'src/storage/requests-worker.ts',
+    'memory-worker': 'src/storage/memory/memory-worker.ts',
+    'search-worker': 'src/storage/search-worker.ts',
+  },
+  splitting: true,
+  plugins: [englishOnly, usedBuiltins],
+})
+const frequentOnly: Plugin = {
+  name: 'frequent-only',
+  setup: (made) =>
+    made.onResolve({ filter: /^\.\/verbs\// }, ({ kind, path }) =>
+      kind === 'dynamic-import' && !FREQUENT.includes(basename(path, '.ts')) ? { external: true } : undefined,
+    ),
+}
+await build({
+  ...forNode,
+  entryPoints: { [FREQUENT_FILE]: 'src/cli/command-line.ts' },
+  plugins: [usedBuiltins, frequentOnly],
 })
 
 const packages = fileURLToPath(new URL('../node_modules/', import.meta.url))

@@ -166,14 +166,14 @@ export async function call<Route extends string>(
 /** Returns a streamed answer. Throws like `call`. */
 export async function send(where: Common | Found, route: string, asked: Asked): Promise<IncomingMessage> {
   const node = 'paths' in where ? where : runningNode(where)
-  const until = performance.now() + STARTING_MS_MAX
+  const until = Date.now() + STARTING_MS_MAX
   for (;;)
     try {
       // oxlint-disable-next-line no-await-in-loop -- one attempt after the other
       return await sendOnce(node, route, asked)
     } catch (error) {
       // Lines are sent once only.
-      if (!isUnheard(error) || !holderOf(node.paths.lock) || asked.lines || performance.now() >= until)
+      if (!isUnheard(error) || !holderOf(node.paths.lock) || asked.lines || Date.now() >= until)
         throw unreachable(error, node)
       // oxlint-disable-next-line no-await-in-loop -- see above
       await sleep(STARTING_EVERY_MS)
@@ -255,8 +255,7 @@ export function unreachable(error: unknown, { name, paths }: Found): unknown {
   return error
 }
 
-// Loaded at first use, since it takes as long as the rest of a short command. Not imported, because an import
-// evaluates every export, and one of them loads the WebSocket client (14 MiB).
+// Loaded at first use, since it takes as long as the rest of a short command.
 const http = (): typeof import('node:http') => process.getBuiltinModule('node:http')
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
@@ -288,7 +287,8 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
   const isFar = socketPath instanceof URL
   const far = isFar
     ? { protocol: socketPath.protocol, hostname: socketPath.hostname, port: socketPath.port }
-    : { socketPath }
+    : // Without a server name Node.js tests whether the host is an IPv6 address, which takes 4 ms the first time.
+      { socketPath, servername: '' }
   const { request } = isFar && socketPath.protocol === 'https:' ? process.getBuiltinModule('node:https') : http()
   const call = request(
     {

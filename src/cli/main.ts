@@ -1,4 +1,6 @@
-const [, , verb, ...rest] = process.argv
+import { FREQUENT, FREQUENT_FILE } from './frequent.ts'
+
+const [, , verb = '', ...rest] = process.argv
 
 async function main(): Promise<void> {
   // An agent waits for the first answer of `mcp`, so nothing else is loaded before it.
@@ -15,7 +17,9 @@ async function main(): Promise<void> {
     const copy = copyFor(rest)
     if (copy !== undefined) return void (await import(copy))
   }
-  await import('./command-line.ts')
+  const isBuilt = import.meta.url.endsWith('.js')
+  if (isBuilt && FREQUENT.includes(verb)) await import(new URL(`${FREQUENT_FILE}.js`, import.meta.url).href)
+  else await import('./command-line.ts')
 }
 
 void main()
