@@ -30,7 +30,8 @@ import { isGone, type Member, Members, type Role } from '../cluster/membership/i
 import { Router } from '../router/index.ts'
 import { decode, type Decoded, encode, isFor, streamClassOf } from './wire.ts'
 import { guestDecision } from './admitting.ts'
-import { AnswerCache, ItemQueue, type RequestContext, RequestRunner } from './request-context.ts'
+import { AnswerCache } from './answer-cache.ts'
+import { ItemQueue, type RequestContext, RequestRunner } from './request-context.ts'
 import { PeerRateLimiter } from './peer-rate-limiter.ts'
 import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
@@ -535,13 +536,12 @@ export class Engine {
       clock,
       trust: this.#trust,
       scopes: new Scopes(sharing),
-      answers: new AnswerCache(),
+      answers: new AnswerCache(clock, () => this.#version),
       changes: new ItemQueue(),
       random,
       coordinator: this.#coordinator,
       admission,
       tasks: this.#tasks,
-      version: () => this.#version,
       behind: () => this.#missing,
       nameOf: (node) => this.#nameOf(node),
       members: () => this.#listed,

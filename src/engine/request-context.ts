@@ -8,13 +8,12 @@ import {
   type NodeId,
   ok,
   type Random,
-  RecentMap,
   type Result,
   type Steps,
   SwarmError,
 } from '../common/index.ts'
-import type { BrowsePage, BrowseQuery, Candidate, ConfirmedSample, SearchQuery } from '../resolve/index.ts'
-import type { Answer, ResolveInput } from './exchange.ts'
+import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../resolve/index.ts'
+import type { AnswerCache } from './answer-cache.ts'
 import type { TaskService } from '../router/tasks/index.ts'
 import type { Draft, Revision, StoredRevision } from '../knowledge/index.ts'
 import type { Admission } from '../cluster/admission/index.ts'
@@ -185,54 +184,6 @@ const timeout = (): SwarmError =>
     'Check `mcp-swarm logs` and `mcp-swarm doctor`; after a change also `mcp-swarm knowledge history`.',
   )
 
-/** Answers that are kept. Tests in a loop and several agents ask the same within seconds. */
-const ANSWERS_MAX = 256
-/** Longest question whose answer is kept. Larger ones are rarely the same twice. */
-const CHARS_MAX = 16_384
-/** Longest time that an answer is kept, milliseconds: its ages and trust change. */
-const AGE_MS_MAX = 5_000
-
-interface CachedAnswer {
-  readonly answer: Omit<Answer, 'nodes' | 'receipt' | 'behind'>
-  readonly items: readonly ItemId[]
-  readonly met: ConfirmedSample | undefined
-}
-
-/**
- * Repeats known answers to the very same question, for 5 s and while nothing is stored or indexed. Each caller gets a
- * receipt of its own.
- */
-export class AnswerCache {
-  readonly #known = new RecentMap<string, CachedAnswer & { readonly version: number; readonly at: number }>(
-    ANSWERS_MAX,
-  )
-
-  /** Returns the key of a question; undefined when its answer is not kept. */
-  static key({
-    agent: _agent,
-    isLocal: _isLocal,
-    trace: _trace,
-    via: _via,
-    ...question
-  }: ResolveInput): string | undefined {
-    const { report, text = '' } = question
-    return text.length > CHARS_MAX || report !== undefined ? undefined : JSON.stringify(question)
-  }
-
-  get(key: string, version: number, now: number): CachedAnswer | undefined {
-    const known = this.#known.get(key)
-    const isGood = known?.version === version && now >= known.at && now - known.at < AGE_MS_MAX
-    if (known && !isGood) this.#known.delete(key)
-    return isGood ? known : undefined
-  }
-
-  /** Keeps an answer without the fields that hold for one moment. */
-  keep(key: string, version: number, at: number, known: CachedAnswer & { readonly answer: Answer }): void {
-    const { behind: _behind, nodes: _nodes, receipt: _receipt, ...answer } = known.answer
-    this.#known.set(key, { ...known, answer, version, at })
-  }
-}
-
 /** What requests work with: the ports of this node, and what it knows of items and authors. */
 export interface RequestContext {
   readonly self: NodeId
@@ -248,8 +199,6 @@ export interface RequestContext {
   /** Absent in simulations where every peer is a member. */
   readonly admission: Admission | undefined
   readonly tasks: TaskService
-  /** Grows when an item is stored or becomes findable. */
-  readonly version: () => number
   /** Revisions that connected nodes hold and this one lacks. */
   readonly behind: () => number
   readonly nameOf: (node: NodeId) => string

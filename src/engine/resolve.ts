@@ -31,7 +31,8 @@ import {
 } from './item-view.ts'
 import { evidenceOf, roundedBelief, type Weighed } from './trust-service.ts'
 import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
-import { AnswerCache, type RequestContext } from './request-context.ts'
+import type { MadeAnswer } from './answer-cache.ts'
+import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 
 /** Characters of a failing fix that are shown: enough to recognise it. */
@@ -169,25 +170,13 @@ const NARROWER = 0.01
 
 /** Answers an error with the fixes that helped against it. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
-  const { answers, clock, trust } = node
+  const { answer, items, met, missing } = yield* node.answers.once(input, () => makeAnswer(node, input))
   const caller = { via: input.via ?? 'api', agent: input.agent }
-  const key = AnswerCache.key(input)
-  const cached = key === undefined ? undefined : answers.get(key, node.version(), clock.now())
-  if (cached) {
-    const receipt = trust.show(cached.items, caller, cached.met)
-    return withBehind({ ...cached.answer, receipt }, node.behind())
-  }
-
-  const made = yield* makeAnswer(node, input)
-  const { answer, items, met, missing } = made
-  if (key !== undefined && answer.fixes.some(({ band }) => band !== 'similar'))
-    answers.keep(key, node.version(), clock.now(), made)
-  const receipt = items.length === 0 ? null : trust.show(items, caller, met)
+  const receipt = items.length === 0 ? null : node.trust.show(items, caller, met)
   return withBehind({ ...answer, receipt }, Math.max(node.behind(), missing))
 }
 
-/** Returns an answer without its receipt, and what a receipt records. `missing`: items that other nodes found and this one lacks. */
-function* makeAnswer(node: RequestContext, input: ResolveInput) {
+function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswer> {
   const problem = understand(input)
   if (isEmpty(problem)) return { answer: answerOf(problem), items: [], met: undefined, missing: 0 }
 

@@ -1,5 +1,6 @@
 import { nodeId, type NodeId, seededRandom, type Steps } from '../../src/common/index.ts'
-import { AnswerCache, ItemQueue, type RequestContext } from '../../src/engine/request-context.ts'
+import { AnswerCache } from '../../src/engine/answer-cache.ts'
+import { ItemQueue, type RequestContext } from '../../src/engine/request-context.ts'
 import { Scopes, SWARM_WIDE } from '../../src/engine/item-view.ts'
 import { TrustService } from '../../src/engine/trust-service.ts'
 
@@ -37,7 +38,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
     trust: {},
   }),
   scopes: new Scopes(SWARM_WIDE),
-  answers: new AnswerCache(),
+  answers: new AnswerCache(clock, () => 0),
   changes: new ItemQueue(),
   random: seededRandom(1),
   admission: undefined,
@@ -47,7 +48,6 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   askModule: unused,
   restore: unused,
   perform: unused,
-  version: () => 0,
   behind: () => 0,
   nameOf: (node: NodeId) => node,
   members: () => [],

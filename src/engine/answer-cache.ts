@@ -1,0 +1,48 @@
+import { type Clock, type ItemId, RecentMap, SharedWork, type Steps } from '../common/index.ts'
+import type { ConfirmedSample } from '../resolve/index.ts'
+import type { Answer, ResolveInput } from './exchange.ts'
+
+/** Answers that are kept. Tests in a loop and several agents ask the same within seconds. */
+const ANSWERS_MAX = 256
+/** Longest question whose answer is kept. Larger ones are rarely the same twice. */
+const CHARS_MAX = 16_384
+/** Longest time that an answer is kept, milliseconds: its ages and trust change. */
+const AGE_MS_MAX = 5_000
+
+/** An answer without its receipt, and what a receipt records. */
+export interface MadeAnswer {
+  readonly answer: Answer
+  readonly items: readonly ItemId[]
+  readonly met: ConfirmedSample | undefined
+  /** Items that other nodes found and this one lacks. */
+  readonly missing: number
+}
+
+/** Makes one answer for equal questions that come at the same time, and repeats a known fix for 5 s. */
+export class AnswerCache {
+  readonly #clock: Clock
+  readonly #version: () => number
+  readonly #known = new RecentMap<string, { readonly made: MadeAnswer; readonly at: number }>(ANSWERS_MAX)
+  readonly #underWay = new SharedWork<MadeAnswer>()
+
+  /** `version` grows when an item is stored or becomes findable: answers that were begun before are not used. */
+  constructor(clock: Clock, version: () => number) {
+    this.#clock = clock
+    this.#version = version
+  }
+
+  *once(input: ResolveInput, make: () => Steps<MadeAnswer>): Steps<MadeAnswer> {
+    const { agent: _agent, trace: _trace, via: _via, ...question } = input
+    if ((question.text?.length ?? 0) > CHARS_MAX || question.report !== undefined) return yield* make()
+    const key = JSON.stringify([this.#version(), question])
+    const at = this.#clock.now()
+    const known = this.#known.get(key)
+    if (known && at >= known.at && at - known.at < AGE_MS_MAX) return known.made
+
+    const made = yield* this.#underWay.once(key, make)
+    const { nodes: _nodes, ...answer } = made.answer
+    const isKnown = answer.fixes.some(({ band }) => band !== 'similar')
+    if (isKnown) this.#known.set(key, { made: { ...made, answer, missing: 0 }, at })
+    return made
+  }
+}
