@@ -1,8 +1,8 @@
 import type { Database } from 'better-sqlite3'
-import { fused, type ItemId } from '../common/index.ts'
+import { fused } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { Damaged } from './database-file.ts'
-import { COUNTED_ONE_IN, facetToken, type SearchWriter, tokensOf } from './search-write.ts'
+import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
 /** Limits of the port for a query. */
@@ -22,25 +22,16 @@ const SHARED_MAX = 256
 const SHARED_BESIDE_MAX = 32
 const TELLING_MAX = 8
 
-/** A term counted in at most this many documents is looked up for its exact frequency. */
-const RARE_COUNTED_MAX = 2
-const FEW_MAX = 64
-
 /** Estimated postings skipped for each match. */
 const SKIPPED_BESIDE = 16
 
-interface Doc {
-  readonly item: ItemId
-  readonly row: number
-  readonly fingerprints: string
-  readonly meta: string
-  /** A JSON list. */
-  readonly facets: string
-}
+/** `fingerprints` and `facets` are JSON lists. */
+type Doc = readonly [id: number, row: number, fingerprints: string, facets: string]
 
 type Groups = readonly (readonly string[])[]
 
-interface Match extends Candidate {
+interface Match extends Omit<Candidate, 'item' | 'meta'> {
+  readonly id: number
   /** Greater for fingerprints that fewer documents have. */
   readonly rarity: number
 }
@@ -54,15 +45,15 @@ export function searchFinder(
   const sharing = db
     .prepare<[string, number], number>('SELECT doc FROM fp WHERE hash = ? ORDER BY doc DESC LIMIT ?')
     .pluck()
-  const few = db
-    .prepare<[string], number>(`SELECT count(*) FROM (SELECT 1 FROM fts WHERE fts MATCH ? LIMIT ${FEW_MAX})`)
-    .pluck()
   // One pass over the postings scores the given documents (a JSON list) and the best others.
   const bestOf = db.prepare<[string, string, number], { id: number; score: number }>(
     `SELECT rowid AS id, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ?
      ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ?`,
   )
-  const docOf = db.prepare<[number], Doc>('SELECT item, row, fingerprints, meta, facets FROM doc WHERE id = ?')
+  const docsOf = db
+    .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
+    .raw()
+  const shownOf = db.prepare<[number], Pick<Candidate, 'item' | 'meta'>>('SELECT item, meta FROM doc WHERE id = ?')
 
   function scoresOf(
     terms: readonly string[],
@@ -81,12 +72,6 @@ export function searchFinder(
     return new Map(best.map(({ id, score }) => [id, score]))
   }
 
-  /** Estimated number of documents with the term; exact for a rare one. */
-  function frequencyOf(term: string): number {
-    const counted = writer.countOf(term)
-    return counted > RARE_COUNTED_MAX ? counted * COUNTED_ONE_IN : (few.get(`"${term}"`) ?? 0)
-  }
-
   function rarestOf(terms: readonly string[], facets: Groups, bounds: typeof ALONE): readonly string[] {
     // If few documents have the facets, few postings of any word are read.
     const sizes = facets.map((group) => group.reduce((sum, one) => sum + writer.countOf(one), 0))
@@ -94,7 +79,7 @@ export function searchFinder(
     if (read === 0) return []
     const tokens = [...new Set(terms.slice(0, TERMS_MAX).flatMap(tokensOf))]
     const counted = tokens
-      .map((term) => ({ term, n: frequencyOf(term) }))
+      .map((term) => ({ term, n: writer.frequencyOf(term) }))
       .filter(({ n }) => n > 0)
       .sort((a, b) => a.n - b.n)
     const taken: string[] = []
@@ -124,26 +109,26 @@ export function searchFinder(
     const limit = Math.min(query.limit, bounds.limit)
     const scores = scoresOf(query.terms, [...shared], limit, facets, bounds)
     const near = query.vector && vectors.near(query.vector)
-    const matches = [...new Set([...shared, ...scores.keys(), ...(near?.ids ?? [])])]
-      .flatMap((id): readonly Match[] => {
-        const doc = docOf.get(id)
-        if (!doc || (facets.length > 0 && !hasFacets(doc, facets))) return []
-        const fingerprints = (JSON.parse(doc.fingerprints) as string[]).filter((hash) => rarities.has(hash))
+    const ids = new Set([...shared, ...scores.keys(), ...(near?.ids ?? [])])
+    const matches = docsOf
+      .all(JSON.stringify([...ids]))
+      .filter((doc) => facets.length === 0 || hasFacets(doc, facets))
+      .map(([id, row, own]): Match => {
+        const fingerprints = (JSON.parse(own) as string[]).filter((hash) => rarities.has(hash))
         const rarity = fingerprints.reduce((sum, hash) => sum + (rarities.get(hash) ?? 0), 0)
-        const { item, meta, row } = doc
-        const match = { item, row, fingerprints, score: scores.get(id) ?? 0, meta, rarity }
+        const match = { id, row, fingerprints, score: scores.get(id) ?? 0, rarity }
         const meaning = near?.meaningOf(id)
-        return [meaning === undefined ? match : { ...match, meaning }]
+        return meaning === undefined ? match : { ...match, meaning }
       })
       .sort(byFingerprintsThenScore)
     return (near ? fused(matches) : matches)
       .slice(0, limit)
-      .map(({ rarity: _rarity, ...candidate }): Candidate => candidate)
+      .flatMap(({ id, rarity: _rarity, ...match }) => shownOf.all(id).map((shown) => Object.assign(match, shown)))
   }
 }
 
-function hasFacets(doc: Doc, wanted: Groups): boolean {
-  const own = JSON.parse(doc.facets) as string[]
+function hasFacets([, , , facets]: Doc, wanted: Groups): boolean {
+  const own = JSON.parse(facets) as string[]
   return wanted.every((group) => group.some((one) => own.includes(one)))
 }
 

@@ -106,7 +106,10 @@ export function searchHandler(db: Database) {
     },
     // `lacking` writes when the wanted vector space changes.
     writes: ['index', 'keep', 'lacking'] as const,
-    abandon: vectors.abandon,
+    abandon: (): void => {
+      vectors.abandon()
+      writer.abandon()
+    },
   }
 }
 export type SearchMethods = ReturnType<typeof searchHandler>['methods']

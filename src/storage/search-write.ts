@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import type { Database } from 'better-sqlite3'
-import { sha256 } from '../common/index.ts'
+import { BoundedMap, sha256 } from '../common/index.ts'
 import type { SearchDocument } from '../resolve/index.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
@@ -42,8 +42,14 @@ interface IndexedItem {
  * Terms are counted in one of this many documents, always the same ones: the counts only separate common from rare
  * words, and counting all was half the work of indexing. Facets are counted in every document.
  */
-export const COUNTED_ONE_IN = 8
+const COUNTED_ONE_IN = 8
 export const isCounted = (item: string): boolean => crc32(item) % COUNTED_ONE_IN === 0
+
+/** A term counted in at most this many documents is looked up for its exact frequency, up to FEW_MAX. */
+const RARE_COUNTED_MAX = 2
+const FEW_MAX = 64
+/** Frequencies that are remembered until the next write: most words of an error stand in other errors too. */
+const ESTIMATES_MAX = 4_096
 
 /** Updates documents, fingerprints, postings and document frequencies. Runs inside a transaction. */
 export function searchWriter(db: Database, vectors: SearchVectors) {
@@ -71,10 +77,21 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
   const addFrequency = db.prepare('INSERT INTO df VALUES (?, ?) ON CONFLICT (term) DO UPDATE SET n = n + excluded.n')
   const dropTerm = db.prepare('DELETE FROM df WHERE term = ? AND n <= 0')
   const counted = db.prepare<[string], number>('SELECT n FROM df WHERE term = ?').pluck()
+  const few = db
+    .prepare<[string], number>(`SELECT count(*) FROM (SELECT 1 FROM fts WHERE fts MATCH ? LIMIT ${FEW_MAX})`)
+    .pluck()
   const getRow = db.prepare<[], number>("SELECT value FROM state WHERE name = 'row'").pluck()
   const setRow = db.prepare("UPDATE state SET value = ? WHERE name = 'row'")
   /** Changes of document frequencies by the present call of `index`, written at its end, in the order of the table. */
   const frequencies = new Map<string, number>()
+  const estimates = new BoundedMap<string, number>(ESTIMATES_MAX)
+
+  function estimate(term: string): number {
+    const count = counted.get(term) ?? 0
+    const found = count > RARE_COUNTED_MAX ? count * COUNTED_ONE_IN : (few.get(`"${term}"`) ?? 0)
+    estimates.set(term, found)
+    return found
+  }
 
   function countTerms(terms: readonly string[], change: number): void {
     for (const term of terms) frequencies.set(term, (frequencies.get(term) ?? 0) + change)
@@ -133,8 +150,15 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
     /** Number of documents with a facet, or of the counted ones with a term. */
     countOf: (term: string): number => counted.get(term) ?? 0,
 
+    /** Estimated number of documents with the term; exact for a rare one. */
+    frequencyOf: (term: string): number => estimates.get(term) ?? estimate(term),
+
+    /** Forgets what was read in a transaction that failed. */
+    abandon: (): void => estimates.clear(),
+
     index(documents: readonly SearchDocument[], gone: readonly string[], row: number): void {
       frequencies.clear()
+      estimates.clear()
       for (const document of documents) put(document)
       for (const item of gone) for (const known of ofItem.all(item)) drop(known)
       for (const [term, change] of [...frequencies].sort(byTerm)) {
