@@ -36,6 +36,11 @@ export class BoundedQueue<T> {
 /** A map of at most `entriesMax` entries: the one that was set first is removed first. */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #entriesMax: number
+  /**
+   * Iterator for removals that follow each other: a new one steps over all entries that were removed before. It is
+   * dropped in between, because it keeps every earlier table of the map in memory.
+   */
+  #oldest: MapIterator<Key> | undefined
 
   constructor(entriesMax: number) {
     super()
@@ -45,10 +50,8 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
   override set(key: Key, value: Value): this {
     this.delete(key)
     super.set(key, value)
-    for (const oldest of this.size > this.#entriesMax ? this.keys() : []) {
-      this.delete(oldest)
-      break
-    }
+    if (this.size > this.#entriesMax) this.delete((this.#oldest ??= this.keys()).next().value as Key)
+    else this.#oldest = undefined
     return this
   }
 }
@@ -63,12 +66,16 @@ export class RecentMap<Key, Value> extends BoundedMap<Key, Value> {
 }
 
 /**
- * Returns `make` with a memory of its last results: at least for texts of `totalMax` characters together, at most for
- * twice as many. `make` has no side effects. Texts longer than `charsMax` are not remembered.
+ * Returns `make` with a memory of its last results: at least for `entriesMax` texts or `totalMax` characters together,
+ * at most for twice as many. `make` has no side effects. Texts longer than `charsMax` are not remembered.
  */
 export function remembering<Value extends object>(
   make: (text: string) => Value,
-  { charsMax, totalMax }: { readonly charsMax: number; readonly totalMax: number },
+  {
+    charsMax,
+    entriesMax = Infinity,
+    totalMax,
+  }: Readonly<{ charsMax: number; entriesMax?: number; totalMax: number }>,
 ): (text: string) => Value {
   // Two generations: to delete the oldest entry of a Map, it looks at all that were deleted before.
   let young = new Map<string, Value>()
@@ -81,7 +88,7 @@ export function remembering<Value extends object>(
     if (text.length > charsMax) return value
     young.set(text, value)
     total += text.length
-    if (total >= totalMax) [old, young, total] = [young, new Map(), 0]
+    if (total >= totalMax || young.size >= entriesMax) [old, young, total] = [young, new Map(), 0]
     return value
   }
 }

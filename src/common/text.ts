@@ -37,6 +37,17 @@ export function plainDeep<T>(value: T, depth = 0): T {
 }
 const DEPTH_MAX = 32
 
+/** Returns all matches of a global pattern. `matchAll` copies the pattern for each text, which takes microseconds. */
+export function matchesIn(text: string, pattern: RegExp): readonly RegExpExecArray[] {
+  const matches: RegExpExecArray[] = []
+  pattern.lastIndex = 0
+  for (let match = pattern.exec(text); match; match = pattern.exec(text)) {
+    matches.push(match)
+    if (match[0] === '') pattern.lastIndex += 1
+  }
+  return matches
+}
+
 /** Bytes of the text as UTF-8. Counted without encoding, because every incoming body is measured. */
 export function utf8Length(text: string): number {
   let bytes = text.length

@@ -27,14 +27,17 @@ const DIGITS = /^\d+$/
 export function terms(text: string, max = Infinity): string[] {
   const out: string[] = []
   const isPlain = ASCII.test(text)
-  for (const [chunk] of text.matchAll(isPlain ? PLAIN_CHUNK : CHUNK)) {
+  for (const chunk of text.match(isPlain ? PLAIN_CHUNK : CHUNK) ?? []) {
     if (out.length >= max) break
     if (WORD.test(chunk)) {
       push(out, chunk.toLowerCase())
       continue
     }
     const parts = chunk.match(isPlain ? PLAIN_PARTS : PARTS) ?? []
-    const small = parts.flatMap((part) => (part.length > 2 ? part.split(CAMEL) : [part])).map(fold)
+    const small: string[] = []
+    for (const part of parts)
+      if (part.length <= 2 || WORD.test(part)) small.push(fold(part))
+      else for (const word of part.split(CAMEL)) small.push(fold(word))
     const whole = fold(parts.join(''))
     if (small.length > 1 && whole.length <= WHOLE_CHARS_MAX) push(out, whole)
     for (const part of small) push(out, part)

@@ -1,4 +1,4 @@
-import { remembering } from '../common/index.ts'
+import { matchesIn, remembering } from '../common/index.ts'
 import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
@@ -163,14 +163,13 @@ function exchanged(
   const [one] = named
   if (!one || named.some(({ from, to }) => from !== one.from || to !== one.to)) return undefined
   const { from, to } = one
-  const isPart = said.replaceAll(wholeWord(from), '').toLowerCase().includes(from.toLowerCase())
+  const isPart = withWhole(said, from, '').toLowerCase().includes(from.toLowerCase())
   // A fix that installs something else names its value in another sense: "setuptools, since pkg_resources is gone".
-  const installed = Array.from(said.matchAll(INSTALLED), ({ groups }) => groups?.['names'] ?? '')
+  const installed = matchesIn(said, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
   if (isPart || isOtherPackage || !isAlike(from, to)) return undefined
   if (hasWhole(said, to) || solution.patch?.includes(from)) return undefined
-  const put = (text: string): string =>
-    text.includes(from) ? text.replaceAll(wholeWord(from), (word) => word.replace(from, () => to)) : text
+  const put = (text: string): string => withWhole(text, from, to)
   const { action, commands, verify } = solution
   // One of several names in a sentence, "the usual ones are start, dev and build", is no place for another.
   const next = rewritten(solution, (text) => (isListed(from, text) ? text : put(text)), put)
@@ -183,11 +182,13 @@ function exchanged(
     : { solution: next, from, to }
 }
 
-function isListed(value: string, text: string): boolean {
-  if (!text.includes(value)) return false
-  const name = escaped(value)
-  return new RegExp(String.raw`, ${name}(?:,| and | or )|(?<![\w-])${name}, [\w./-]+(?:,| and | or )`).test(text)
-}
+const isListed = (value: string, text: string): boolean =>
+  placesOf(text, value).some((at) => {
+    const [before, after] = [text.slice(Math.max(0, at - 2), at), text.slice(at + value.length)]
+    return (before === ', ' && LIST_GOES_ON.test(after)) || (!/[\w-]$/.test(before) && LIST_FOLLOWS.test(after))
+  })
+const LIST_GOES_ON = /^(?:,| and | or )/
+const LIST_FOLLOWS = /^, [\w./-]+(?:,| and | or )/
 
 const nameOf = (value: string): string => value.replace(PREFIX, '')
 
@@ -206,21 +207,23 @@ const WORD_END = new RegExp(`^${NOT_AFTER}`)
 /** The longest of PREFIXED, `python3-`, and the character before it. */
 const PREFIX_CHARS_MAX = 9
 
-const wholeWord = (value: string): RegExp => new RegExp(`${NOT_BEFORE}${PREFIXED}${escaped(value)}${NOT_AFTER}`, 'g')
-
-/** The same test as `wholeWord`, without a new pattern for each of the many values that are looked for. */
-function hasWhole(text: string, value: string): boolean {
-  if (value === '') return true
-  for (let at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + 1)) {
-    const end = at + value.length
-    if (
-      WORD_START.test(text.slice(Math.max(0, at - PREFIX_CHARS_MAX), at)) &&
-      WORD_END.test(text.slice(end, end + 2))
-    )
-      return true
-  }
-  return false
+/** Returns where a value stands in a text. Values differ for each question, and a pattern for each would be slow. */
+function placesOf(text: string, value: string): readonly number[] {
+  const places: number[] = []
+  for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1)) places.push(at)
+  return places
 }
+
+const isWhole = (text: string, start: number, end: number): boolean =>
+  WORD_START.test(text.slice(Math.max(0, start - PREFIX_CHARS_MAX), start)) && WORD_END.test(text.slice(end, end + 2))
+
+/** Returns whether a text has a value that is no part of another name. */
+const hasWhole = (text: string, value: string): boolean =>
+  value === '' || placesOf(text, value).some((at) => isWhole(text, at, at + value.length))
+
+/** Replaces a value where it is no part of another name. */
+const withWhole = (text: string, from: string, to: string): string =>
+  text.replaceAll(from, (found, at: number) => (isWhole(text, at, at + found.length) ? to : found))
 
 /** Both values are names, files, numbers or versions. */
 const isAlike = (from: string, to: string): boolean =>

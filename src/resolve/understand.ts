@@ -82,7 +82,11 @@ export function understand(input: ProblemInput): Problem {
  * The error of a new item is read when it is shared, compared and indexed. An import shares up to 512
  * other items before one is indexed.
  */
-const understandText = remembering((text) => understandNow({ text }), { charsMax: 4_000, totalMax: 500_000 })
+const understandText = remembering((text) => understandNow({ text }), {
+  charsMax: 4_000,
+  totalMax: 500_000,
+  entriesMax: 600,
+})
 
 function understandNow(input: ProblemInput): Problem {
   const { environment, occurrences, lines, origins } = read(input)
@@ -154,7 +158,7 @@ export const isVague = (occurrence: Occurrence): boolean =>
 
 /** Returns the second and third part of names by path, which name the library: the first is `com`, the others its inside. */
 const librariesIn = (text: string): readonly string[] => [
-  ...new Set(Array.from(text.matchAll(PATH_NAME), ([name]) => name.split(/[./]/).slice(1, 3)).flat()),
+  ...new Set((text.match(PATH_NAME) ?? []).flatMap((name) => name.split(/[./]/).slice(1, 3))),
 ]
 const PATH_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 

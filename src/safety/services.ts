@@ -1,3 +1,4 @@
+import { matchesIn } from '../common/index.ts'
 import { GITLEAKS } from './gitleaks.ts'
 import { Keywords } from './keywords.ts'
 
@@ -36,7 +37,7 @@ export function serviceTokens(text: string): readonly Span[] {
   for (const [rule, windows] of windowsOf(text)) {
     const { entropyMin, pattern } = RULES[rule] as Rule
     for (const [from, to] of windows)
-      for (const match of text.slice(from, to).matchAll(pattern)) {
+      for (const match of matchesIn(text.slice(from, to), pattern)) {
         const [start, end] = match.indices?.slice(1).find((pair) => pair !== undefined) ??
           match.indices?.[0] ?? [0, 0]
         if (entropyOf(text.slice(from + start, from + end)) > entropyMin || entropyMin === 0)

@@ -170,7 +170,7 @@ const thirteen = (letter: string): string => String.fromCharCode(((letter.charCo
 
 /** Detects instructions in comments that are not rendered. */
 function isHiddenOrder(text: string): boolean {
-  for (const [hidden] of text.matchAll(COMMENTS)) {
+  for (const hidden of text.match(COMMENTS) ?? []) {
     const words = new Set(hidden.toLowerCase().match(ORDERS))
     if (words.size >= 2) return true
   }
@@ -183,9 +183,9 @@ const ORDERS =
 /** Decodes long words in base64, hexadecimal or percent encoding. */
 function decoded(text: string): readonly string[] {
   const out: string[] = []
-  for (const [run] of text.matchAll(
+  for (const run of text.match(
     /[A-Za-z0-9+/_-]{24,8000}={0,2}|(?:%[0-9a-fA-F]{2}[\w.~+-]{0,12}){4,2000}|(?:\\?(?:x|u00)[0-9a-fA-F]{2}){8,4000}/g,
-  )) {
+  ) ?? []) {
     if (out.length >= DECODED_MAX) break
     const inner = run.includes('%')
       ? percent(run)

@@ -49,6 +49,19 @@ export interface Tally {
   readonly verifiedAt: number | undefined
 }
 
+const NO_WEIGHT: Weight = { all: 0, good: 0 }
+const NO_COUNT: Count = { tried: 0, worked: 0, partly: 0, people: 0 }
+/** The tally of an item without reports, as most are. */
+const UNTRIED: Tally = {
+  known: NO_WEIGHT,
+  all: NO_WEIGHT,
+  count: NO_COUNT,
+  guests: NO_COUNT,
+  inapplicable: 0,
+  own: undefined,
+  verifiedAt: undefined,
+}
+
 /** Voter class. */
 type VoterClass = 'own' | 'member' | 'guest'
 
@@ -63,8 +76,10 @@ interface Principal {
  * of records gives the same result in any order.
  */
 export function tally(authors: Authors, item: ItemId, author: NodeId | undefined, now: number, os?: string): Tally {
+  const all = authors.reportsOn(item, now)
+  if (all.length === 0) return UNTRIED
   const weigh = (tries: readonly Report[]): Weight => sum(tries.map((one) => weightOf(one, now, os)))
-  const principals = principalsOf(authors, item, author, now).map(({ reports, voter }) => {
+  const principals = principalsOf(authors, all, author, now).map(({ reports, voter }) => {
     const effective = effectiveOf(reports)
     return { voter, effective, last: effective.at(-1), tries: effective.filter(isTry) }
   })
@@ -85,11 +100,16 @@ export function tally(authors: Authors, item: ItemId, author: NodeId | undefined
   }
 }
 
-function principalsOf(authors: Authors, item: ItemId, author: NodeId | undefined, now: number): readonly Principal[] {
+function principalsOf(
+  authors: Authors,
+  reports: readonly Report[],
+  author: NodeId | undefined,
+  now: number,
+): readonly Principal[] {
   const writer = author === undefined ? undefined : authors.fact(author, now).owner
   const self = authors.owner(now)
   const principals = new Map<string, Principal>()
-  for (const report of authors.reportsOn(item, now)) {
+  for (const report of reports) {
     const { anonymous, node } = report
     const { owner } = authors.fact(node, now)
     // Authors cannot confirm their own items.

@@ -1,26 +1,30 @@
 import { distinctTerms, remembering } from '../../common/index.ts'
 
-/** Words are compared and stored as 32-bit hashes. */
+/** Words are compared and stored as 32-bit hashes; signed ones, which V8 keeps without allocating. */
 
 /** Returns the FNV-1a hash of a word, mixed so that short words spread. */
 export function hashOf(word: string): number {
   let hash = 0x811c9dc5
   for (let at = 0; at < word.length; at++) hash = Math.imul(hash ^ word.charCodeAt(at), 0x01000193)
   const mixed = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)
-  return (mixed ^ (mixed >>> 12)) >>> 0
+  return mixed ^ (mixed >>> 12)
 }
 
-export const hashesOf = (words: Iterable<string>): number[] => Array.from(words, hashOf)
+export const hashesOf = (words: readonly string[]): number[] => words.map((word) => hashOf(word))
 
 /** Returns at most `max` distinct hashes in Base64. */
-export const packWords = (words: Iterable<number>, max: number): string => {
-  const hashes = new Uint32Array([...new Set(words)].slice(0, max))
-  return Buffer.from(hashes.buffer).toString('base64')
+export function packWords(words: readonly number[], max: number): string {
+  const hashes = [...new Set(words)].slice(0, max)
+  const bytes = Buffer.allocUnsafe(4 * hashes.length)
+  for (const [at, hash] of hashes.entries()) bytes.writeInt32LE(hash, 4 * at)
+  return bytes.toString('base64')
 }
 
 export function unpackWords(packed: string): readonly number[] {
   const bytes = Buffer.from(packed, 'base64')
-  return Array.from({ length: bytes.length >> 2 }, (_, at) => bytes.readUInt32LE(4 * at))
+  const hashes: number[] = []
+  for (let at = 0; at + 4 <= bytes.length; at += 4) hashes.push(bytes.readInt32LE(at))
+  return hashes
 }
 
 /*
@@ -58,7 +62,7 @@ const WEIGHTS = new Map(
 const RARE_WEIGHT = weightFor(RARE)
 
 /** Sums the weights of words. */
-export function massOf(words: Iterable<number>): number {
+export function massOf(words: readonly number[]): number {
   let sum = 0
   for (const word of words) sum += WEIGHTS.get(word) ?? RARE_WEIGHT
   return sum
@@ -66,12 +70,19 @@ export function massOf(words: Iterable<number>): number {
 
 /** Returns the share of `words`, by weight, that `text` contains. */
 export function shareIn(words: readonly number[], text: ReadonlySet<number>): number {
-  const all = massOf(words)
-  return all === 0 ? 0 : massOf(words.filter((word) => text.has(word))) / all
+  let all = 0
+  let shared = 0
+  for (const word of words) {
+    const weight = WEIGHTS.get(word) ?? RARE_WEIGHT
+    all += weight
+    if (text.has(word)) shared += weight
+  }
+  return all === 0 ? 0 : shared / all
 }
 
 /** Returns the similarity of two texts by their weighted words (Dice's coefficient), 0 to 1. */
 export function alike(a: readonly number[], b: readonly number[]): number {
+  if (a === b) return Math.sign(a.length)
   const theirs = new Set(b)
   const all = massOf(a) + massOf(b)
   return all === 0 ? 0 : (2 * massOf(a.filter((word) => theirs.has(word)))) / all
@@ -90,9 +101,9 @@ const REASON_SHARE = 0.4
 export function otherReason(a: readonly number[], b: readonly number[]): boolean {
   const same = a.findIndex((word, at) => word !== b[at])
   if (same < 2) return false
-  const [ours, theirs] = [a.slice(same), new Set(b.slice(same))]
+  const [ours, theirs] = [a.slice(same), b.slice(same)]
   const least = Math.min(massOf(ours), massOf(theirs))
-  return least > REASON_MIN && massOf(ours.filter((word) => theirs.has(word))) < REASON_SHARE * least
+  return least > REASON_MIN && massOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
 }
 
 /** Returns a text as a pattern that matches it. */

@@ -1,3 +1,4 @@
+import { matchesIn } from '../../common/index.ts'
 import { isProgram, riskOf } from './command.ts'
 import { LOSSES } from './loss.ts'
 
@@ -19,16 +20,14 @@ const WORDS =
 export function destructiveIn(text: string): readonly string[] {
   if (text === '') return []
   const candidates = [
-    ...Array.from(text.matchAll(SPAN), ([, code = '']) => code),
-    ...Array.from(text.matchAll(FENCE), ([, block = '']) =>
+    ...matchesIn(text, SPAN).map(([, code = '']) => code),
+    ...matchesIn(text, FENCE).flatMap(([, block = '']) =>
       block.split('\n').map((line) => line.replace(/^\s*[$%>] /, '')),
-    ).flat(),
-    ...Array.from(text.matchAll(PROMPT), ([, code = '']) => code),
+    ),
+    ...matchesIn(text, PROMPT).map(([, code = '']) => code),
   ]
   const read = candidates.slice(0, READ_MAX).filter((code) => isCommand(code) && riskOf(code) === 'destructive')
-  const inProse = Array.from(text.matchAll(LOSSES), ([hit]) => hit).filter(
-    (hit) => !read.some((code) => code.includes(hit)),
-  )
+  const inProse = (text.match(LOSSES) ?? []).filter((hit) => !read.some((code) => code.includes(hit)))
   return [...new Set([...read, ...inProse].map((code) => code.trim().slice(0, SHOWN_CHARS)))].slice(0, FOUND_MAX)
 }
 
