@@ -6,7 +6,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import autocannon from 'autocannon'
-import { actionAt, Client, ensureBuilt, errorAt, fixAt, loopbackHome, socketOf } from './nodes.ts'
+import { actionAt, Client, ensureBuilt, errorAt, fixAt, loopbackHome, socketOf, untilIndexed } from './nodes.ts'
 import { bench, digits, option, printSection, progress, timed } from './support.ts'
 
 const items = option('items', 100_000)
@@ -78,11 +78,7 @@ await bench(async (scope) => {
   await home.start('door', '--role=gateway')
   const door = new Client(scope, socketOf(home, 'door'))
   progress('the gateway catches up')
-  for (;;) {
-    const { knowledge } = await door.json<{ knowledge: { items: number; missing: number } }>('GET', '/v1/status')
-    if (knowledge.items === items && knowledge.missing === 0) break
-    await new Promise((resolve) => setTimeout(resolve, 200))
-  }
+  await untilIndexed(door, items)
   const known = JSON.stringify({ error: errorAt(4711 % items, '/srv/ci/shop') })
   const { text } = await client.ask('POST', '/v1/resolve', known)
   if (!text.includes(actionAt(4711 % items))) throw new Error(`not the answer: ${text.slice(0, 300)}`)

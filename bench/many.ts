@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../test/support/cli.ts'
 import { agreement, hostSwarm, leaderAmong } from '../test/support/host-swarm.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
-import { ensureBuilt } from './nodes.ts'
+import { ensureBuilt, isIndexed } from './nodes.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
 const machines = option('machines', 20)
@@ -17,7 +17,9 @@ const AT_REST_S = 20
 const STARTS = 4
 /** Time until the first announcements and the exchange of addresses are over. */
 const SETTLE_MS = 30_000
-const ITEMS = 1_000
+const ITEMS = 5_000
+/** Fixes that are shared one after the other. The first is slower, because each node compiles its code for it. */
+const FIXES = 6
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
 
@@ -39,15 +41,21 @@ await bench(async (scope) => {
       const stat = readFileSync(`/proc/${node.pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
       return sum + (Number(stat[11]) + Number(stat[12])) * TICK_MS
     }, 0)
-  const allHold = (items: number): Promise<void> =>
-    until(
-      `all hold ${items} items`,
-      async () => {
-        const held = await Promise.all(nodes.map((node) => node.api.ask<Held>({ method: 'GET', path: '/v1/status' })))
-        return held.every(({ knowledge }) => knowledge.items >= items)
-      },
-      300_000,
-    )
+  /** Asks one node at a time: to ask all again and again would be much of their work. */
+  const allHold = async (items: number): Promise<void> => {
+    for (const { api, name } of nodes) {
+      const held = (): Promise<Held> => api.ask<Held>({ method: 'GET', path: '/v1/status' })
+      await until(`${name} holds ${items} items`, async () => (await held()).knowledge.items >= items, 300_000)
+    }
+  }
+  const allIndexed = async (): Promise<void> => {
+    for (const { api, name } of nodes)
+      await until(
+        `${name} finds all`,
+        async () => isIndexed(await api.ask({ method: 'GET', path: '/v1/jobs' })),
+        300_000,
+      )
+  }
 
   await sleep(SETTLE_MS)
   progress('at rest')
@@ -55,13 +63,19 @@ await bench(async (scope) => {
   await sleep(AT_REST_S * 1000)
   const atRest = (cpuMs() - rest) / (AT_REST_S * 10) / availableParallelism()
 
-  progress('one fix')
+  progress('single fixes')
   const [first, second] = nodes as [(typeof nodes)[0], (typeof nodes)[0]]
   const error = 'Error: the first part is missing'
-  const shared = performance.now()
-  await first.api.ask({ method: 'POST', path: '/v1/items', body: { error, action: 'add the first part' } })
-  await allHold(1)
-  const sharedMs = performance.now() - shared
+  const sharedMs: number[] = []
+  for (let count = 1; count <= FIXES; count++) {
+    const shared = performance.now()
+    await first.api.ask({ method: 'POST', path: '/v1/items', body: { error, action: `add part ${count}` } })
+    await allHold(count)
+    sharedMs.push(performance.now() - shared)
+    await allIndexed()
+  }
+  const [firstMs = 0, ...laterMs] = sharedMs
+  const laterMedian = laterMs.toSorted((a, b) => a - b)[laterMs.length >> 1] ?? 0
 
   progress(`${ITEMS} items`)
   const lines = Array.from({ length: ITEMS }, (_, at) =>
@@ -69,8 +83,9 @@ await bench(async (scope) => {
   )
   const importing = { cpu: cpuMs(), at: performance.now() }
   await first.home.cli(['import', '--name', first.name], { input: lines.join('\n') })
-  await allHold(ITEMS + 1)
+  await allHold(ITEMS + FIXES)
   const importMs = performance.now() - importing.at
+  await allIndexed()
   const perItem = (cpuMs() - importing.cpu) / ITEMS / machines
 
   progress('the leader is killed while all are asked')
@@ -103,9 +118,10 @@ await bench(async (scope) => {
     header: ['figure', 'measured', 'aim'],
     rows: [
       ['at rest, of the whole computer', `${digits(atRest)} %`, '≤ 10 %'],
-      ['a fix is shared → all have it', `${digits(sharedMs)} ms`, '≤ 300 ms'],
+      ['the first fix is shared → all have it', `${digits(firstMs)} ms`, ''],
+      ['a later one, median', `${digits(laterMedian)} ms`, '≤ 300 ms'],
       [`${ITEMS} items imported → all have them`, `${digits(importMs)} ms`, ''],
-      ['processor per item and node', `${digits(perItem)} ms`, '≤ 0.5 ms'],
+      ['processor per item and node, with the index', `${digits(perItem)} ms`, '≤ 0.5 ms'],
       ['leader killed, all nodes busy → next setting', `${digits(failoverMs)} ms`, '≤ 1000 ms'],
       ['terms that took', String(terms), '≤ 2'],
     ],

@@ -115,6 +115,22 @@ export class Client {
   }
 }
 
+/** Reads the reply of `GET /v1/jobs`. */
+export const isIndexed = ({
+  jobs,
+}: {
+  readonly jobs: readonly { readonly job: string; readonly state: string }[]
+}): boolean => jobs.some(({ job, state }) => job === 'index' && state === 'waiting')
+
+/** Waits until a node has so many items, and finds them all. */
+export async function untilIndexed(client: Client, items: number): Promise<void> {
+  for (;;) {
+    const { knowledge } = await client.json<{ knowledge: { items: number } }>('GET', '/v1/status')
+    if (knowledge.items === items && isIndexed(await client.json('GET', '/v1/jobs'))) return
+    await sleep(200)
+  }
+}
+
 /** Eight kinds of errors, so that ten thousand have many look-alikes, as in a real swarm. */
 const SHAPES: readonly ((name: string) => string)[] = [
   (name) => `Error: Cannot find module '${name}'\nRequire stack:\n- PATH/src/index.js`,
