@@ -71,6 +71,12 @@ const BEACON_PORT = 7777
 const BURST_MS = [150, 500, 1_500]
 /** Later interval: costs 40 bytes/s, and finds a newly connected cable within seconds. Milliseconds. */
 const BEAT_MS = 5_000
+/**
+ * A node skips one beacon for so many connected nodes that it hears, and at most SKIPPED_MAX in a row: every node reads
+ * every beacon, and one of a swarm is enough for others to find it.
+ */
+const PEERS_PER_SKIP = 4
+const SKIPPED_MAX = 5
 /** Shortest interval between answers to one peer, so that no peer can make this node flood a network. Milliseconds. */
 const ANSWER_GAP_MS = 1_000
 const ANSWERS_MAX = 64
@@ -109,6 +115,7 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   let answeredSince = timers.monotonic()
   let cancel = (): void => {}
   let noted = ''
+  let skipped = 0
 
   const sockets = (options.sockets ?? openBeaconSockets)({
     port: options.port ?? BEACON_PORT,
@@ -166,7 +173,9 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
 
   function beat(): void {
     sockets.refresh()
-    sockets.send(words(true))
+    const connected = [...found].filter((peer) => options.connected(peer)).length
+    skipped = skipped < Math.min(SKIPPED_MAX, Math.floor(connected / PEERS_PER_SKIP)) ? skipped + 1 : 0
+    if (skipped === 0) sockets.send(words(true))
     const mute = [...sockets.states()].filter(([, error]) => error !== undefined)
     const text = mute.map(([name, error]) => `${name}: ${error}`).join(', ')
     if (text !== noted && text !== '') options.note('debug', `the beacon cannot be sent on ${text}`)

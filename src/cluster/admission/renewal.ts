@@ -125,7 +125,7 @@ export class Renewal {
   }
 
   /** Returns the member to ask now, or the certificate that this node issued to itself. */
-  next(issuer: Issuer | null, connected: readonly Certificate[]): NodeId | Issued | null {
+  next(issuer: Issuer | null, connected: () => readonly Certificate[]): NodeId | Issued | null {
     const now = this.#clock.now()
     if (now < this.#at && this.#at - now <= EVERY_MS) return null
     const { root, swarm } = this.#authority
@@ -136,7 +136,7 @@ export class Renewal {
     this.#at = now + (isOld ? SOON_MS : EVERY_MS)
     const signer = issuer && (issuer.mandates[0]?.by ?? issuer.signer.self) === root ? issuer : null
     if (signer?.mandates.length === 0) return isDue ? issue(swarm, signer, own, this.#clock) : null
-    const able = connected
+    const able = connected()
       .filter(({ roles }) => mayAdmit(roles))
       .sort((a, b) => Number(isOfRoot(b)) - Number(isOfRoot(a)) || rightEnd(b) - rightEnd(a))
     const longer = mayAdmit(own.roles) && this.#longer(able, signer ? chainEnd(signer.mandates) : 0)

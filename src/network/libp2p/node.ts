@@ -12,7 +12,6 @@ import {
 } from '@libp2p/interface'
 import type * as Table from '@libp2p/kad-dht'
 import type { KadDHT, KadDHTComponents } from '@libp2p/kad-dht'
-import { mdns, type MulticastDNSComponents } from '@libp2p/mdns'
 import { ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import type { LevelDatastore } from 'datastore-level'
@@ -23,6 +22,7 @@ import { DIALS_MAX } from '../redial.ts'
 import type { SwarmSecrets } from '../secrets.ts'
 import type { Gate, Timers } from '../transport.ts'
 import { hostOf } from './join-dialler.ts'
+import { mdnsServices } from './mdns.ts'
 import { type Relays, relayService } from './relay.ts'
 import { type HandshakeEvents, memberHandshake } from './handshake.ts'
 import type { Libp2pTransportOptions } from './options.ts'
@@ -36,8 +36,6 @@ const ADDRESS_AGE_MS_MAX = 30 * 86_400_000
 const PEER_AGE_MS_MAX = 90 * 86_400_000
 /** Time-out; simultaneous handshakes of a whole swarm on a busy host take seconds. Milliseconds. */
 const HANDSHAKE_MS_MAX = 15_000
-/** Interval of mDNS queries: after a start they only replace lost packets, and every node answers. Milliseconds. */
-export const MDNS_MS = 20_000
 const PEERS_KNOWN_MAX = 4_096
 /** Time-out of one address, before the next one is tried. Milliseconds. */
 const ADDRESS_MS_MAX = 2_000
@@ -177,16 +175,10 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
   scoreParams: { IPColocationFactorWeight: 0, behaviourPenaltyWeight: -1 },
 }
 
-/**
- * mDNS that reports every announcement. RFC 6335 allows a service name of 15 characters, and strict resolvers drop
- * longer ones; nodes of version 0.1.0 know only the long name, which is queried less often.
- */
-function mdnsOf(parts: NodeParts): ((components: MulticastDNSComponents) => PeerDiscovery)[] {
-  const { tag } = parts.secrets
-  const named = (name: string, interval: number) => (components: MulticastDNSComponents) =>
-    passOn(parts, 'mdns', mdns({ serviceTag: `_${name}._udp.local`, interval })(components))
-  return [named(`mcps-${tag.slice(0, 10)}`, MDNS_MS), named(`mcpswarm-${tag}`, 3 * MDNS_MS)]
-}
+const mdnsOf = (parts: NodeParts): ReturnType<typeof mdnsServices> =>
+  mdnsServices(parts.secrets.tag, { random: parts.options.random, timers: parts.timers }).map(
+    (service) => (components) => passOn(parts, 'mdns', service(components)),
+  )
 
 function dhtOf(parts: NodeParts, table: typeof Table, components: KadDHTComponents): KadDHT {
   const dht = table.kadDHT({

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { codeOf, type NodeId } from '../../common/index.ts'
 import { discovery, type DiscoveryReport, peersText } from '../transport.ts'
-import { MDNS_MS } from './node.ts'
+import { MDNS_MS } from './mdns.ts'
 
 /** Peers counted per source. */
 const FOUND_MAX = 10_000

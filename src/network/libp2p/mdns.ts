@@ -1,0 +1,71 @@
+import type { PeerDiscovery } from '@libp2p/interface'
+import { mdns, type MulticastDNSComponents } from '@libp2p/mdns'
+import type { Random } from '../../common/index.ts'
+import type { Timers } from '../transport.ts'
+
+/** Longest time between two queries on a network: after a start they only replace lost packets. Milliseconds. */
+export const MDNS_MS = 20_000
+/** The longest interval of a timer, for that of the library. Milliseconds. */
+const NEVER_MS = 2 ** 31 - 1
+
+/** The socket of `@libp2p/mdns`, which its type lacks. */
+export interface MdnsSocket {
+  on(event: 'query', heard: (packet: { readonly questions: readonly { readonly name: string }[] }) => void): unknown
+  query(name: string, type: 'PTR'): void
+}
+
+interface MdnsParts {
+  readonly random: Random
+  readonly timers: Timers
+}
+
+/**
+ * Returns the mDNS services of a swarm. RFC 6335 allows a service name of 15 characters, and strict resolvers drop
+ * longer ones; nodes of version 0.1.0 know only the long name, which is queried less often.
+ */
+export function mdnsServices(
+  tag: string,
+  parts: MdnsParts,
+): ((components: MulticastDNSComponents) => PeerDiscovery)[] {
+  const named = (name: string, everyMs: number) => (components: MulticastDNSComponents) => {
+    const serviceTag = `_${name}._udp.local`
+    const service = mdns({ serviceTag, interval: NEVER_MS })(components) as PeerDiscovery & {
+      readonly mdns?: MdnsSocket
+    }
+    let stop: (() => void) | undefined
+    return Object.assign(service, {
+      afterStart: () => void (stop = service.mdns && queryInTurns(service.mdns, serviceTag, everyMs, parts)),
+      beforeStop: () => stop?.(),
+    })
+  }
+  return [named(`mcps-${tag.slice(0, 10)}`, MDNS_MS), named(`mcpswarm-${tag}`, 3 * MDNS_MS)]
+}
+
+/**
+ * Queries when no node has for some time (RFC 6762, section 7.3). All nodes answer each query, and all hear each answer:
+ * if each asked for itself, the work of a node would grow with the square of their number. Returns a function that stops it.
+ */
+export function queryInTurns(
+  socket: MdnsSocket,
+  name: string,
+  everyMs: number,
+  { random, timers }: MdnsParts,
+): () => void {
+  let cancel = (): void => {}
+  let isStopped = false
+  const wait = (): void => {
+    cancel()
+    if (isStopped) return
+    // Nodes wait for different times, so that one of them is the first.
+    cancel = timers.after(everyMs * (1 - random.next() / 4), () => {
+      wait()
+      socket.query(name, 'PTR')
+    })
+  }
+  socket.on('query', ({ questions }) => questions[0]?.name === name && wait())
+  wait()
+  return () => {
+    isStopped = true
+    cancel()
+  }
+}
