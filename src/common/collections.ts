@@ -65,6 +65,15 @@ export class RecentMap<Key, Value> extends BoundedMap<Key, Value> {
   }
 }
 
+/** Returns a function that returns one copy for all equal texts: a million items have a handful of authors. */
+export function interning(): <Text extends string>(text: Text) => Text {
+  const texts = new Map<string, string>()
+  return (text) => {
+    if (!texts.has(text)) texts.set(text, text)
+    return texts.get(text) as typeof text
+  }
+}
+
 /**
  * Returns `make` with a memory of its last results: at least for `entriesMax` texts or `totalMax` characters together,
  * at most for twice as many. `make` has no side effects. Texts longer than `charsMax` are not remembered.

@@ -102,7 +102,8 @@ export const derivedIn = (derived: unknown): readonly ItemId[] =>
     ? derived
         .slice(0, ITEM_LIMITS.derivedEntriesMax)
         .filter((one): one is ItemId => typeof one === 'string' && isItemId(one))
-    : []
+    : NO_SOURCES
+const NO_SOURCES: readonly ItemId[] = []
 
 function provenance(body: string): { readonly node?: unknown; readonly derived_from?: unknown } {
   try {

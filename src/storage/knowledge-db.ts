@@ -1,4 +1,13 @@
-import { type Clock, type ItemId, ok, type OriginId, readJson, SetSum } from '../common/index.ts'
+import {
+  type Clock,
+  type Done,
+  interning,
+  type ItemId,
+  ok,
+  type OriginId,
+  readJson,
+  SetSum,
+} from '../common/index.ts'
 import {
   type Claim,
   type CommitReport,
@@ -23,8 +32,8 @@ export interface KnowledgeDbOptions {
 /** A sum is computed in this many turns, by the first byte of the content addresses, so that commits run in between. */
 const SUM_TURNS = 256
 const BUCKETS = 256
-/** Claims in one message: those of a million items need more memory than the thread has. */
-const CLAIMS_PAGE = 20_000
+/** Claims or records in one message: some hundred thousand need more memory than the thread has. */
+const PAGE_ROWS = 20_000
 
 /**
  * The knowledge store in one SQLite file, in a thread of its own. `commit` is acknowledged after a sync; all waiting
@@ -41,18 +50,12 @@ export function openKnowledgeStore({ file, clock }: KnowledgeDbOptions): Knowled
     ...knowledgeCalls(call, SUM_TURNS),
     open: async () => {
       const state = (await worker.open({ file, now: clock.now() })) as OpenedState
-      const read = claimReader()
-      const claims: Claim[] = []
-      for (let after = 0, isLast = false; !isLast;) {
-        // oxlint-disable-next-line no-await-in-loop -- one page after the other
-        const page = await promised<readonly ClaimRow[]>((done) =>
-          call('claims', [after, state.row, CLAIMS_PAGE], done),
-        )
-        claims.push(...read(page))
-        after = page.at(-1)?.row ?? after
-        isLast = page.length < CLAIMS_PAGE
-      }
-      return withClaims(state, claims)
+      const claims = await inPages(
+        (after, done) => call('claims', [after, state.row, PAGE_ROWS], done),
+        claimReader(),
+      )
+      const records = await inPages((after, done) => call('records', [after, state.row, PAGE_ROWS], done), revisionOf)
+      return completed(state, claims, records)
     },
     copyTo: (target) =>
       copied(
@@ -87,33 +90,45 @@ export const knowledgeCalls = (
   },
 })
 
-export const withClaims = (state: OpenedState, claims: readonly Claim[]): StoreState =>
-  claims.length > 0 ? { ...state, claims } : state
+/** Reads rows until a page is empty. */
+async function inPages<Row extends { readonly row: number }, Value>(
+  pageAfter: (row: number, done: Done<readonly Row[]>) => void,
+  valueOf: (row: Row) => Value,
+): Promise<readonly Value[]> {
+  const values: Value[] = []
+  const read = (after: number): Promise<readonly Row[]> => promised((done) => pageAfter(after, done))
+  // oxlint-disable-next-line no-await-in-loop -- one page after the other
+  for (let page = await read(0); page.length > 0; page = await read(page.at(-1)?.row ?? 0))
+    for (const row of page) values.push(valueOf(row))
+  return values
+}
+
+export const completed = (
+  state: OpenedState,
+  claims: readonly Claim[],
+  records: readonly Revision[],
+): StoreState => ({
+  ...state,
+  ...(claims.length > 0 ? { claims } : {}),
+  ...(records.length > 0 ? { records } : {}),
+})
+
+export const revisionOf = ({ revision }: StoredRevision): Revision => revision
 
 /** Returns a reader of claims for this thread: importing the knowledge module would cost the worker 20 MiB. */
-export function claimReader(): (rows: readonly ClaimRow[]) => readonly Claim[] {
-  // Stores each text once: a hundred thousand items have a handful of authors.
-  const texts = new Map<string, string>()
-  const once = <Text extends string>(text: Text): Text => {
-    if (!texts.has(text)) texts.set(text, text)
-    return texts.get(text) as Text
-  }
-  return (rows) =>
-    rows.map(({ deleted, derived, hlc, item, name, origin, priority, seq }): Claim => {
-      const sources = derivedIn(typeof derived === 'string' ? readJson(derived) : undefined)
-      return {
-        item: item as ItemId,
-        origin: once(origin as OriginId),
-        seq,
-        hlc,
-        priority,
-        deleted: deleted === 1,
-        name: once(nameIn(name)),
-        derived: sources.length > 0 ? sources : NO_SOURCES,
-      }
-    })
+export function claimReader(): (row: ClaimRow) => Claim {
+  const once = interning()
+  return ({ deleted, derived, hlc, item, name, origin, priority, seq }) => ({
+    item: item as ItemId,
+    origin: once(origin as OriginId),
+    seq,
+    hlc,
+    priority,
+    deleted: deleted === 1,
+    name: once(nameIn(name)),
+    derived: derivedIn(typeof derived === 'string' ? readJson(derived) : undefined),
+  })
 }
-const NO_SOURCES: readonly ItemId[] = []
 
 function reportOf(index: CommitIndex, revisions: readonly Revision[]): CommitReport {
   const arrivals = new Map<number, StoredRevision>()

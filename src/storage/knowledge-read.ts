@@ -61,8 +61,13 @@ export function knowledgeReads(db: Database) {
             ${provenance('node')} AS name, ${provenance('derived_from')} AS derived
      FROM revisions WHERE row > ? AND row <= ? AND +item GLOB 'k_*' ORDER BY row LIMIT ?`,
   )
+  const records = db.prepare<[number, number, number], RevisionRow>(
+    "SELECT * FROM revisions WHERE row > ? AND row <= ? AND item NOT GLOB 'k_*' ORDER BY row LIMIT ?",
+  )
 
   return {
+    records: (after: number, until: number, limit: number): readonly StoredRevision[] =>
+      fitting(records.iterate(after, until, limit), ANSWER_BYTES_MAX),
     claims: (after: number, until: number, limit: number): readonly ClaimRow[] => claims.all(after, until, limit),
     range: (origin: string, from: number, to: number, bytesMax: number): readonly Revision[] =>
       fitting(ofOrigin.iterate(origin, from, to), bytesMax).map(({ revision }) => revision),
@@ -149,7 +154,6 @@ function* each(elements: Uint8Array): Generator<Uint8Array> {
 export function openedState(db: Database): OpenedState {
   const counter = db.prepare<[string], number>('SELECT value FROM counters WHERE name = ?').pluck()
   const conflicts = counter.get('conflicts') ?? 0
-  const records = db.prepare<[], RevisionRow>("SELECT * FROM revisions WHERE item NOT GLOB 'k_*' ORDER BY row").all()
   const sum = new SetSum()
   for (const hash of db.prepare<[], Buffer>('SELECT hash FROM versions').pluck().iterate())
     sum.add(hash.toString('hex'))
@@ -161,7 +165,6 @@ export function openedState(db: Database): OpenedState {
     items: counter.get('items') ?? 0,
     row: db.prepare<[], number | null>('SELECT max(row) FROM revisions').pluck().get() ?? 0,
     ...(conflicts > 0 ? { conflicts } : {}),
-    ...(records.length > 0 ? { records: records.map((row) => storedRevision(row).revision) } : {}),
     ...(sum.count > 0 ? { sum: { hex: sum.hex, count: sum.count } } : {}),
     ...(gone.length > 0 ? { gone: { sure: goneAs(gone, 1), reported: goneAs(gone, 0) } } : {}),
     ...(shelf.length > 0 ? { shelf } : {}),

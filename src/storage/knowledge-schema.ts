@@ -93,8 +93,8 @@ export interface ClaimRow extends Omit<RevisionRow, 'body' | 'crc' | 'more' | 's
   readonly derived: unknown
 }
 
-/** State at the opening. The claims, one for each item, are read in pages. */
-export type OpenedState = Omit<StoreState, 'claims'>
+/** State at the opening. Claims and records, of which there may be millions, are read in pages. */
+export type OpenedState = Omit<StoreState, 'claims' | 'records'>
 
 /**
  * `revisions` is the source of truth; rows are only added. Each row contains its origin as text and its own checksum,

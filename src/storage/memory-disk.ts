@@ -2,7 +2,7 @@ import type { Database } from 'better-sqlite3'
 import type { KnowledgeStore, StoredRevision, StoreState } from '../knowledge/index.ts'
 import type { StoredTask, TaskStore } from '../router/tasks/index.ts'
 import { connectMemory } from './connection.ts'
-import { claimReader, knowledgeCalls, withClaims } from './knowledge-db.ts'
+import { claimReader, completed, knowledgeCalls, revisionOf } from './knowledge-db.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { knowledgeLayout } from './knowledge-schema.ts'
 import { type KnowledgeMethods, knowledgeService } from './knowledge-service.ts'
@@ -34,8 +34,13 @@ export class MemoryDisk {
 
   openKnowledge(defer: Defer): { readonly store: KnowledgeStore; readonly state: StoreState } {
     const call = callerOf<KnowledgeMethods>(knowledgeService(this.#knowledge, MEMORY), defer)
-    const claims = knowledgeReads(this.#knowledge).claims(0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
-    const state = withClaims(openedState(this.#knowledge), claimReader()(claims))
+    const { claims, records } = knowledgeReads(this.#knowledge)
+    const all = [0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER] as const
+    const state = completed(
+      openedState(this.#knowledge),
+      claims(...all).map(claimReader()),
+      records(...all).map(revisionOf),
+    )
     return { state, store: { ...knowledgeCalls(call, 1), open: () => Promise.resolve(state), close } }
   }
 

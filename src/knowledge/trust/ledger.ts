@@ -1,4 +1,4 @@
-import { isItemId, type ItemId, type NodeId, nodeOf, type RecordId } from '../../common/index.ts'
+import { interning, isItemId, type ItemId, type NodeId, nodeOf, type RecordId } from '../../common/index.ts'
 import {
   type Claim,
   claimOf,
@@ -117,6 +117,7 @@ export class Ledger {
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
   readonly #writes = new Map<NodeId, Map<number, Set<ItemId>>>()
+  readonly #once = interning()
   #version = 0
 
   /** Grows with every addition, so that cached conclusions can be checked. */
@@ -139,7 +140,7 @@ export class Ledger {
     const newest = own && !isNewer(claim, own) ? own : claim
     if (own === newest && own.first === first) return
     const others = held.filter((one) => one !== own)
-    const writing = writingOf(newest, first)
+    const writing = writingOf(newest, first, this.#once)
     this.#claims.set(claim.item, others.length === 0 ? writing : [...others, writing])
     if (held.length > 0 && !own) this.#contested.add(claim.item)
     const known = this.#names.get(node)
@@ -242,7 +243,7 @@ export class Ledger {
 
   #seen({ hlc, origin }: Pick<Revision, 'hlc' | 'origin'>): NodeId {
     this.#version += 1
-    const node = nodeOf(origin)
+    const node = this.#once(nodeOf(origin))
     this.#oldest.set(node, Math.min(millisOf(hlc), this.#oldest.get(node) ?? Infinity))
     return node
   }
@@ -259,14 +260,18 @@ export class Ledger {
 }
 
 /** Names each field: copies made by spreading take twice the memory. */
-const writingOf = ({ deleted, derived, hlc, item, name, origin, priority, seq }: Claim, first: number): Writing => ({
+const writingOf = (
+  { deleted, derived, hlc, item, name, origin, priority, seq }: Claim,
+  first: number,
+  once: ReturnType<typeof interning>,
+): Writing => ({
   item,
-  origin,
+  origin: once(origin),
   seq,
   hlc,
   priority,
   deleted,
-  name,
+  name: once(name),
   derived,
   first,
 })
