@@ -1,17 +1,8 @@
-import {
-  copyFileSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, existsSync, linkSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { isRunning, namesIn, readText, statePaths } from '../common/files/index.ts'
+import { isRunning, makeDirectory, namesIn, readText, statePaths } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
 
 /*
@@ -52,11 +43,11 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: Put): 
   const folder = join(parent, build)
   const needed = files.filter((file) => isNeeded(file))
   if (!existsSync(join(folder, MAIN))) {
-    mkdirSync(parent, { recursive: true, mode: 0o700 })
+    makeDirectory(parent)
     const unfinished = `${folder}.${process.pid}`
     try {
       for (const file of needed) {
-        mkdirSync(dirname(join(unfinished, file)), { recursive: true, mode: 0o700 })
+        makeDirectory(dirname(join(unfinished, file)))
         put(file, join(unfinished, file))
       }
       renameSync(unfinished, folder)
@@ -71,7 +62,7 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: Put): 
   // A file system can forbid programs (`noexec`), which only shows when one is loaded.
   if (addon !== undefined) process.dlopen({ exports: {} }, join(folder, addon))
   const mark = join(folder, USERS, String(process.pid))
-  mkdirSync(dirname(mark), { recursive: true, mode: 0o700 })
+  makeDirectory(dirname(mark))
   writeFileSync(mark, '')
   process.once('exit', () => rmSync(mark, { force: true }))
   return folder
