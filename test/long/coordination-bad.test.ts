@@ -53,11 +53,7 @@ test('invalid settings and commands are refused with existing ones and a next st
   )
 
   const lost = await home.cli(set('voters.max', '7', '--if-version', '0'))
-  assertRefused(
-    lost,
-    'SWARM_CONFLICT',
-    new RegExp(`voters\\.max is 3 \\(version ${version}\\) by now, not version 0`),
-  )
+  assertRefused(lost, 'SWARM_CONFLICT', new RegExp(`voters\\.max is 3 \\(version ${version}\\), not version 0`))
   assertRefused(
     await home.cli(['config', 'unset', '--swarm', 'x.none', '--if-version', 'a-1']),
     'SWARM_CONFLICT',
@@ -133,7 +129,7 @@ test('without a majority: missing voters are named, knowledge works, and recover
     (await home.cli(['doctor'])).stdout,
     /! leader +no leader: no quorum: 1 of 3[\s\S]*→ start the missing voters; if they are lost for good, on beta: mcp-swarm recover/,
   )
-  assert.match((await home.cli(['status'])).stdout, /leader +none: no quorum: 1 of 3[\s\S]*seat +voter, /)
+  assert.match((await home.cli(['status'])).stdout, /leader +none: no quorum: 1 of 3[\s\S]*raft +voter, /)
 
   const look = await home.cli(['recover'])
   assert.equal(look.code, 1)

@@ -40,6 +40,7 @@ test(
       // Without the work for the test's own connection to the browser.
       return 1_000 * (timeOf('TaskDuration') - timeOf('DevToolsCommandDuration'))
     }
+    await page.getByText('1/1', { exact: true }).waitFor()
     feed(() => ({ items: 1 }))
     await page.getByText(`${NODES + 1}/${NODES + 1}`).waitFor()
     const each: number[] = []

@@ -46,7 +46,7 @@ test('edits on two separated nodes are a conflict on both, and one merge resolve
   writeFileSync(file, JSON.stringify({ ...whole, solution: { ...whole.solution, cause: 'both are true' } }))
   const looked = { VISUAL: '', EDITOR: 'true', TMPDIR: home.dir }
   const untouched = await atTerminal(home, `${LAUNCHER} knowledge merge ${id} --name alpha`, looked)
-  assert.match(untouched, /nothing is merged/, 'who only looked has not decided')
+  assert.match(untouched, /nothing was merged/, 'who only looked has not decided')
   const merged = await home.cli(['knowledge', 'merge', id, '--name', 'alpha', '--from', file])
   assert.match(merged.stdout, /^merged k_\w+, version [0-9a-f]{16}$/m, merged.stderr)
   await inSync(home)
