@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { itemId } from '../src/common/index.ts'
+import { draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import {
   type Candidate,
@@ -49,6 +50,8 @@ const SAMPLE_CHARS_MAX = 16_384
 const starter = process.argv.includes('--starter')
   ? new Starter(packOf(readEntries(join(import.meta.dirname, '../knowledge'))))
   : undefined
+/** With --untitled a fix has the title that a node gives it, as most shared and captured ones have. */
+const isUntitled = process.argv.includes('--untitled')
 const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-eval-'))
 const index = openSearchIndex({ file: join(folder, 'search.db') })
 await index.open()
@@ -67,10 +70,14 @@ function toItem({
   const samples = errors.map((error) => error.slice(0, SAMPLE_CHARS_MAX))
   const isFix = samples.length > 0 && codes === undefined
   const met = (isFix ? samples.slice(1) : samples).flatMap((text) => sampleOf(understand({ text })) ?? [])
+  const made =
+    isFix && isUntitled
+      ? draftItem({ error: samples[0], action: id, source: 'cli' }, { node: 'judge', at: 0 }).item.title
+      : title
   const item = Item.parse({
     v: 1,
     kind: isFix ? 'fix' : 'note',
-    title: (title ?? id).slice(0, 200) || id,
+    title: (made ?? id).slice(0, 200) || id,
     error: {
       ...(isFix ? { sample: samples[0] } : {}),
       ...(codes?.[0] === undefined ? {} : { code: codes[0] }),

@@ -29,6 +29,8 @@ const RUNS: readonly (readonly string[])[] = [
   ['d6'],
   ['d7'],
   ['d7', '--crowd'],
+  // Fixes without a title, as they are captured.
+  ['d7', '--untitled'],
   ['d7new'],
   ['d8'],
   // A new installation with the built-in fixes alone.
@@ -67,8 +69,9 @@ for (const run of RUNS)
     ['ours', adapter('eval-adapter.ts')],
   ] as const) {
     const isStarter = run[0]?.endsWith('starter') === true
-    const scores =
-      isStarter && by === 'baseline' ? undefined : judge(run, isStarter ? `${command} --starter` : command)
+    const own = isStarter ? '--starter' : run.find((word) => word === '--untitled')
+    const words = run.filter((word) => word !== own)
+    const scores = own === undefined ? judge(run, command) : by === 'ours' && judge(words, `${command} ${own}`)
     if (scores)
       row([run.filter((word) => word !== '--field').join(' '), by, ...COLUMNS.map(([, key]) => scores[key] ?? '')])
   }

@@ -1,6 +1,6 @@
 /**
- * Fits SHOWN of `src/resolve/match/weights.ts` to errors that several people met:
- *   npm run train -- [--write] FILE...
+ * Fits SHOWN of `src/resolve/match/weights.ts` to errors that several people met, or with --untitled UNTITLED:
+ *   npm run train -- [--untitled] [--write] FILE...
  * Each file has JSON lines: `id`, `family_id` (the problem), `family` (its title), `query` (the output), `fix`,
  * `accept` (other problems with an equally right fix), and `looks_like` (the id of another problem that reads alike).
  * Prints the results of the present weights and of weights fitted to the other problems, then the new weights.
@@ -9,9 +9,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Done, itemId } from '../src/common/index.ts'
+import { draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import { type Candidate, isShown, judged, KNOWN_MIN, toDocument, understand } from '../src/resolve/index.ts'
-import { SHOWN } from '../src/resolve/match/weights.ts'
+import type { Sign } from '../src/resolve/match/compare.ts'
+import { type Candidate, judged, KNOWN_MIN, toDocument, understand } from '../src/resolve/index.ts'
+import { ELSEWHERE_SHARE, RARE, SHOWN, UNTITLED, type Weights } from '../src/resolve/match/weights.ts'
 import { openSearchIndex } from '../src/storage/index.ts'
 
 interface Report {
@@ -27,6 +29,8 @@ interface Report {
 interface Choice {
   readonly values: readonly number[]
   readonly isRight: boolean
+  /** A possible match at most, whatever the weights say. */
+  readonly isElsewhere: boolean
 }
 interface Question {
   /** Questions about one problem are either all used for fitting or all for testing. */
@@ -35,9 +39,13 @@ interface Question {
 }
 type Vector = readonly number[]
 
-const names = Object.keys(SHOWN) as (keyof typeof SHOWN)[]
-/** Only these weights are fitted. Features that few reports show keep the values set by hand. */
-const FREE: ReadonlySet<string> = new Set(['bias', 'lead', 'title', 'ownTitle', 'missing'])
+const args = process.argv.slice(2)
+const isUntitled = args.includes('--untitled')
+const TABLE = isUntitled ? 'UNTITLED' : 'SHOWN'
+const present: Weights = { SHOWN, UNTITLED }[TABLE]
+const names = Object.keys(present) as Sign[]
+/** Features that few reports show keep the values set by hand. */
+const isFitted = (name: Sign): boolean => !(name in RARE)
 const FOLDS = 5
 /** Candidates of a question that are used for fitting. */
 const CHOICES_MAX = 5
@@ -45,7 +53,6 @@ const ROUNDS = 800
 /** Regularisation towards the present weights: per logit squared, against the mean loss. */
 const DRAWN = 0.0005
 
-const args = process.argv.slice(2)
 const files = args.filter((arg) => !arg.startsWith('--'))
 if (files.length === 0) {
   process.stderr.write('Name the files with the errors: npm run train -- [--write] FILE...\n')
@@ -77,10 +84,11 @@ async function questions(isKnown: (at: number) => boolean): Promise<readonly Que
   await index.open()
   const known = problems.filter((_, at) => isKnown(at))
   const documents = known.map(({ family, fix, id, query }, at) => {
+    const made = draftItem({ error: query, action: fix, source: 'cli' }, { node: 'train', at: 0 }).item.title
     const item = Item.parse({
       v: 1,
       kind: 'fix',
-      title: family.slice(0, 200),
+      title: isUntitled ? made : family.slice(0, 200),
       error: { sample: query.slice(0, 16_384) },
       solution: { action: fix.slice(0, 4000) },
       provenance: { node: 'train', source: 'import', at: 0 },
@@ -96,11 +104,11 @@ async function questions(isKnown: (at: number) => boolean): Promise<readonly Que
     const asked = understand({ text: query })
     const found = await promised<readonly Candidate[]>((done) => index.find(asked.query, done))
     const choices = judged(asked, found)
-      .filter(isShown)
       .slice(0, CHOICES_MAX)
-      .map(({ best: { signs }, candidate }) => ({
+      .map(({ best: { isElsewhere, signs }, candidate }) => ({
         values: names.map((name) => signs[name]),
         isRight: right.has(candidate.item),
+        isElsewhere,
       }))
     out.push({ problem, choices })
   }
@@ -114,7 +122,7 @@ const chance = (weights: Vector, values: Vector): number =>
 
 /** Logistic regression by Adagrad, in which rare features move as far as frequent ones. */
 function fitted(from: readonly Question[]): Vector {
-  const start = names.map((name): number => SHOWN[name])
+  const start = names.map((name) => present[name] ?? 0)
   const weights = [...start]
   const seen = names.map(() => 1e-8)
   const rows = from.flatMap(({ choices }) => choices)
@@ -125,7 +133,7 @@ function fitted(from: readonly Question[]): Vector {
       for (const [at, value] of values.entries()) slope[at] = (slope[at] ?? 0) + error * value
     }
     for (const [at, name] of names.entries()) {
-      if (!FREE.has(name)) continue
+      if (!isFitted(name)) continue
       seen[at] = (seen[at] ?? 0) + (slope[at] ?? 0) ** 2
       weights[at] = (weights[at] ?? 0) - (0.3 * (slope[at] ?? 0)) / Math.sqrt(seen[at] ?? 1)
     }
@@ -136,7 +144,10 @@ function fitted(from: readonly Question[]): Vector {
 /** Counts right fixes that come first, right ones called known, and wrong ones called known. */
 function scores(asked: readonly Question[], weightsFor: (problem: string) => Vector): string {
   const best = asked.flatMap(({ choices, problem }) => {
-    const rated = choices.map(({ isRight, values }) => ({ isRight, chance: chance(weightsFor(problem), values) }))
+    const rated = choices.map(({ isElsewhere, isRight, values }) => ({
+      isRight,
+      chance: chance(weightsFor(problem), values) * (isElsewhere ? ELSEWHERE_SHARE : 1),
+    }))
     return rated.toSorted((a, b) => b.chance - a.chance)[0] ?? []
   })
   const answerable = asked.filter(({ choices }) => choices.some(({ isRight }) => isRight)).length
@@ -154,15 +165,17 @@ const foldOf = new Map([...new Set(all.map(({ problem }) => problem))].map((prob
 const fits = Array.from({ length: FOLDS }, (_, fold) =>
   fitted(all.filter(({ problem }) => foldOf.get(problem) !== fold)),
 )
-const now = names.map((name): number => SHOWN[name])
+const now = names.map((name) => present[name] ?? 0)
 process.stderr.write(`as they are: ${scores(asked, () => now)}\n`)
 process.stderr.write(
   `fitted to the other problems: ${scores(asked, (problem) => fits[foldOf.get(problem) ?? 0] ?? now)}\n`,
 )
 const weights = fitted(all)
-const table = names.map((name, at) => `  ${name}: ${Number((weights[at] ?? 0).toFixed(2))},\n`).join('')
+const table = names
+  .flatMap((name, at) => (isFitted(name) ? [`  ${name}: ${Number((weights[at] ?? 0).toFixed(2))},\n`] : []))
+  .join('')
 const file = join(import.meta.dirname, '../src/resolve/match/weights.ts')
 if (args.includes('--write')) {
   const text = readFileSync(file, 'utf8')
-  writeFileSync(file, text.replace(/(export const SHOWN = \{\n)[^}]*\}/, `$1${table}}`))
+  writeFileSync(file, text.replace(new RegExp(`(const ${TABLE} = \\{\\n)[^}]*(  \\.\\.\\.RARE)`), `$1${table}$2`))
 } else process.stdout.write(table)

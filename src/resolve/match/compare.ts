@@ -5,13 +5,25 @@ import { related } from '../parse/all.ts'
 import { type Face, type Meta, type Shown, unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { alike, hashesOf, hasWord, massOf, otherReason, shareIn, templateWords, unpackWords } from './words.ts'
+import {
+  alike,
+  hashesOf,
+  hasWord,
+  massOf,
+  otherReason,
+  otherWord,
+  shareIn,
+  templateWords,
+  unpackWords,
+} from './words.ts'
 
 /** How a face of an item compares with a problem. */
 export interface Comparison {
   readonly face: Face
   /** The face is the error as the item shows it. */
   readonly isShown: boolean
+  /** The title of the item only repeats its error. */
+  readonly isUntitled: boolean
   /** Levels at which a fingerprint of the problem's primary meets the item, and those of its other errors. */
   readonly levels: ReadonlySet<Level>
   readonly beside: ReadonlySet<Level>
@@ -34,6 +46,7 @@ export type Sign =
   | 'ownTitle'
   | 'missing'
   | 'around'
+  | 'same'
   | 'exact'
   | 'whole'
   | 'template'
@@ -70,6 +83,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
+    const isUntitled = shown?.isUntitled === true
     const hits = hitLevels(problem, candidate)
     const { levels } = hits
     const around = shareIn(detail.hashes, words)
@@ -89,9 +103,10 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isElsewhere =
         shown !== undefined &&
         (isSummary ||
-          (isCommon(around, levels, shown) && shown.titled < TITLED_MIN) ||
+          (isCommon(around, levels, shown) && (isUntitled || shown.titled < TITLED_MIN)) ||
           elsewhere(problem, meta, shown, face, nth) ||
-          otherReason(template, theirTemplate))
+          otherReason(template, theirTemplate) ||
+          otherWord(template, theirTemplate, said, words))
       const isSame =
         levels.has('exact') ||
         (isSameTemplate &&
@@ -107,6 +122,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         ...hits,
         face,
         isShown,
+        isUntitled,
         isSameTemplate,
         isElsewhere,
         isPart: isPart && isShown,
@@ -120,6 +136,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           ownTitle: shown?.titled ?? 0,
           missing: isSame ? 0 : Math.log(1 + massOf(message.filter((word) => !said.has(word)))),
           around,
+          same: Number(isSame),
           // Clients of one service wrap its message in types of their own.
           exact: Number(levels.has('exact') || (isSame && isNameless)),
           whole: Number(levels.has('exact') && around > WHOLE_MIN),
@@ -167,7 +184,7 @@ const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
 /** Messages that say only that something failed: the text around them tells what. */
 const VERDICT =
-  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*))\W*$/i
+  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
 /** Message of Maven that refers to a reason above. Where that is missing, the text around is the same each time. */
 const SUMMARY = /^some enforcer rules have failed/i
 /** Share of the text's words that an item with the same verdict must have. */
@@ -234,7 +251,7 @@ function elsewhere({ detail }: Problem, meta: Meta, shown: Shown, face: Face, nt
   const theirs = unpackWords(shown.notes)
   return (
     shown.bound.some((value) => !hasWord(text, value)) ||
-    (isSame && !PERSON.test(face.template) && namesDiffer(primary, face)) ||
+    (isSame && !PERSON.test(face.template) && (namesDiffer(primary, face) || phrasesDiffer(primary, face))) ||
     (!hasNames(primary) && notes.length > 0 && theirs.length > 0 && shareIn(theirs, said) < NOTES_MIN)
   )
 }
@@ -244,17 +261,31 @@ const NAMING: ReadonlySet<Param['kind']> = new Set(['name', 'function', 'package
 const namesOf = (params: readonly Param[] = []): readonly string[] =>
   params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : []))
 /** Returns false for quoted data, `[MCP] Sta`, and for names that a program made up: `stmt_1`, `7c3f90ab41de`. */
-const isName = (value: string): boolean => /^[\w@$./:#\\-]{2,}$/.test(value) && !MADE.test(value)
+const isName = (value: string): boolean => /^[\w@$./:#\\=-]{2,}$/.test(value) && !MADE.test(value)
 const MADE = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
 const hasNames = (primary: Occurrence | null): boolean => namesOf(primary?.params).length > 0
 
 /** Returns a name in lower case, without a version in it: `glibc` for `GLIBC_2.34`. */
-const unversioned = (name: string): string => name.toLowerCase().replaceAll(/[ @_-]?v?\d+(?:\.\d+)+/g, '')
+const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
 
 function namesDiffer(primary: Occurrence | null, { params }: Face): boolean {
   const theirs = new Set(params.map(({ value }) => unversioned(value)))
   return theirs.size > 0 && namesOf(primary?.params).some((name) => !theirs.has(name))
 }
+/** Words in quotes: the message of another program, which the template lacks. */
+const PHRASE = /(?:^| )[A-Za-z][a-z]+:? [a-z]{2,}(?![\w.])/
+/** Least similarity of two quoted messages that say the same, 0 to 1. */
+const PHRASES_MIN = 0.5
+const phrasesOf = (params: readonly Param[] = []): readonly number[] =>
+  templateWords(
+    params.flatMap(({ kind, value }) => (kind === 'name' && PHRASE.test(value) ? [value] : [])).join('\n'),
+  )
+
+function phrasesDiffer(primary: Occurrence | null, { params }: Face): boolean {
+  const [ours, theirs] = [phrasesOf(primary?.params), phrasesOf(params)]
+  return ours.length > 0 && theirs.length > 0 && alike(ours, theirs) < PHRASES_MIN
+}
+
 function sharesName(primary: Occurrence | null, face: Face | undefined): boolean {
   const ours = namesOf(primary?.params)
   const theirs = new Set(namesOf(face?.params))

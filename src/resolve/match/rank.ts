@@ -6,7 +6,7 @@ import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
 import { compared, type Comparison, type Sign } from './compare.ts'
-import { DESCRIBED, SHOWN, type Weights } from './weights.ts'
+import { DESCRIBED, ELSEWHERE_SHARE, SHOWN, UNTITLED, type Weights } from './weights.ts'
 import { unpackWords } from './words.ts'
 
 /** How an item was found: the same message, the same kind of problem, or words in common. */
@@ -39,8 +39,6 @@ const POSSIBLE_MIN = 0.1
 const AROUND_MIN = -0.1
 const AROUND = 10
 const MATCHES_MAX = 20
-/** Factor for a solution that is meant for another value: a possible match at most. */
-const ELSEWHERE_SHARE = 0.8
 /** Highest confidence of a described item that shares neither message nor code. */
 const WORDS_MAX = 0.8
 
@@ -86,8 +84,14 @@ const relevance = ({ best, candidate }: Judged): number => candidate.score * (LI
 /** Share of the score that needs no common library. */
 const LIBRARIES_FREE = 0.3
 
-function judge({ isElsewhere, isPart, isShown, signs }: Comparison): Pick<Judged, 'confidence' | 'weights'> {
-  const weights: Weights = isShown ? SHOWN : DESCRIBED
+function judge({
+  isElsewhere,
+  isPart,
+  isShown,
+  isUntitled,
+  signs,
+}: Comparison): Pick<Judged, 'confidence' | 'weights'> {
+  const weights: Weights = isShown ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Sign] ?? 0) * signs[name as Sign]
   const least = isPart && signs.codeConflict + signs.commandConflict === 0 ? PART_CONFIDENCE : 0

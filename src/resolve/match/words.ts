@@ -106,6 +106,23 @@ export function otherReason(a: readonly number[], b: readonly number[]): boolean
   return least > REASON_MIN && massOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
 }
 
+/**
+ * Returns whether two messages differ in one word alone, which the other's whole text lacks: a name without quotes, as in
+ * "Insufficient memory" and "Insufficient cpu".
+ */
+export function otherWord(
+  a: readonly number[],
+  b: readonly number[],
+  aText: ReadonlySet<number>,
+  bText: ReadonlySet<number>,
+): boolean {
+  if (a.length !== b.length) return false
+  const at = a.findIndex((word, place) => word !== b[place])
+  const [ours, theirs] = [a[at], b[at]]
+  if (ours === undefined || theirs === undefined) return false
+  return !bText.has(ours) && !aText.has(theirs) && a.every((word, place) => place === at || word === b[place])
+}
+
 /** Returns a text as a pattern that matches it. */
 export const escaped = (text: string): string => text.replaceAll(/[^\w\s]/g, String.raw`\$&`)
 

@@ -120,7 +120,10 @@ const isGiven = (part: string | undefined): part is string => part !== undefined
 const column = (parts: readonly (string | undefined)[]): string =>
   terms(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX), COLUMN_TERMS_MAX).join(' ')
 
-function shownOf({ solution, title }: Item, { detail }: Problem): Shown {
+function shownOf({ error, solution, title }: Item, { detail }: Problem): Shown {
+  // A long message is cut, and a short one gets its type in front.
+  const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
+  const texts = [error?.message, detail.primary?.message, error?.sample?.trimStart()]
   const words = hashesOf(distinctTerms(title))
   return {
     message: packWords(hashesOf(detail.message), MESSAGE_WORDS_MAX),
@@ -128,7 +131,8 @@ function shownOf({ solution, title }: Item, { detail }: Problem): Shown {
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
     titled: Math.round(shareIn(words, detail.said) * 100) / 100,
-    bound: boundTo(detail.primary, solution),
+    isUntitled: texts.some((text) => text?.startsWith(start)),
+    bound: boundTo(detail, solution),
   }
 }
 

@@ -33,12 +33,14 @@ export interface Shown {
   readonly thrower?: string | undefined
   /** How much of the title stands in the error, 0 to 1. */
   readonly titled: number
+  /** The title is the message or a line of the error, as a node makes it for a fix that has none. */
+  readonly isUntitled: boolean
   /** Values of the error's parameters that the solution is meant for, lower case: see `boundTo`. */
   readonly bound: readonly string[]
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.14`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.15`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -161,7 +161,7 @@ export const scripts: readonly Tool[] = [
     names: 'bundler gem',
     wrappers: [
       /^(?:Gem::\S{1,80}: |.{0,300}?: )?(?:ERROR: {1,2})?(?<message>Failed to build gem native extension.*)$/,
-      /^(?<message>Could not create Makefile due to|\*\*\* extconf\.rb failed|An error occurred while installing \S{1,80} \(|Make sure that `gem install ).*$/,
+      /^(?<message>Could not create Makefile due to|\*\*\* extconf\.rb failed|An error occurred while installing \S{1,80}(?= \()|Make sure that `gem install ).*$/,
     ],
     errors: [
       /^ERROR: {2}(?<message>Could not find a valid (?<tool>gem) .*)$/,
