@@ -57,7 +57,7 @@ test('invalid settings and commands are refused with existing ones and a next st
   assertRefused(
     await home.cli(['config', 'unset', '--swarm', 'x.none', '--if-version', 'a-1']),
     'SWARM_CONFLICT',
-    /x\.none is not set by now/,
+    /x\.none is not set, not version/,
   )
   const unset = await home.cli(['config', 'get', '--swarm', 'x.none'])
   assert.deepEqual([unset.code, unset.stdout], [4, 'x.none is not set\n'])

@@ -58,7 +58,7 @@ test('edits on two separated nodes are a conflict on both, and one merge resolve
   const history = await home.cli(['knowledge', 'history', id, '--name', 'beta'])
   assert.match(
     history.stdout,
-    /merged by cli .*counts here\n[\s\S]*edited by cli[\s\S]*edited by cli[\s\S]*created by cli/,
+    /merged by cli .*current\n[\s\S]*edited by cli[\s\S]*edited by cli[\s\S]*created by cli/,
   )
   const again = await home.cli(['knowledge', 'merge', id, '--name', 'beta', '--take', whole.version])
   assert.equal(again.code, 6, 'there is nothing to settle')
