@@ -7,7 +7,7 @@ export type {
   BackupPort,
   BackupView,
   GatewayParts,
-  LanListener,
+  SwarmKeys,
   MemoryPort,
   RestoreView,
   SettingsFilePort,

@@ -22,7 +22,7 @@ export interface AuditPort {
 }
 
 /** Operations that create keys, which need randomness that the pure cores lack. */
-export interface LanListener {
+export interface SwarmKeys {
   /** Creates a join token; its text is returned once. */
   token(wish: NewTokenInput): Promise<MadeToken>
   /** Gives the swarm a new key. Resolves with the end of the old key's validity, milliseconds since 1970. */
@@ -87,7 +87,7 @@ export interface GatewayParts {
   readonly ask: Ask
   readonly facts: () => Promise<StatusFacts>
   readonly audit: AuditPort
-  readonly doorway: LanListener
+  readonly swarmKeys: SwarmKeys
   readonly backups: BackupPort
   /** Whether answers use a personality (the module is enabled), and this node's own choice; empty when it has none. */
   readonly personality?: { readonly speaks: boolean; readonly voice: string }

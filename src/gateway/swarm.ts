@@ -9,7 +9,7 @@ import type { Mount } from './routes.ts'
  * Mounts the routes for the swarm itself: leader, settings, members, and machines that ask to join. Every change is made by
  * the leader, wherever it is.
  */
-export function mountSwarm(mount: Mount, { ask, doorway }: GatewayParts): void {
+export function mountSwarm(mount: Mount, { ask, swarmKeys }: GatewayParts): void {
   mount('GET /v1/leader', () => ask('leader', null))
   mount('GET /v1/specialisations', async () => {
     const { leader, topics } = await ask('leader', null)
@@ -105,11 +105,11 @@ export function mountSwarm(mount: Mount, { ask, doorway }: GatewayParts): void {
     return { node }
   })
   mount('POST /v1/tokens', async ({ body: { ttl_ms: ttlMs, ...wish }, request }) => {
-    const made = await doorway.token({ ...wish, ttlMs, actor: request.caller.actor })
+    const made = await swarmKeys.token({ ...wish, ttlMs, actor: request.caller.actor })
     return { ...made, expires: iso(made.expires) }
   })
   mount('POST /v1/rekey', async ({ body: { grace_ms: graceMs }, request }) => {
-    const { until } = await doorway.rekey({ graceMs, actor: request.caller.actor })
+    const { until } = await swarmKeys.rekey({ graceMs, actor: request.caller.actor })
     return { old_key_counts_until: iso(until) }
   })
 }

@@ -18,7 +18,7 @@ const RETRY_MS = 600_000
 const HOUR_MS = 3_600_000
 
 interface BackupsParts extends NodeContext {
-  readonly driver: Pick<Engine, 'ask' | 'status'>
+  readonly engine: Pick<Engine, 'ask' | 'status'>
   readonly source: CopySource
   readonly self: NodeId
   readonly role: Config['role']
@@ -40,7 +40,7 @@ export interface Backups extends BackupPort {
 
 /** Backups of this node: requested ones, scheduled ones, and restoring. */
 export function createBackups(parts: BackupsParts): Backups {
-  const { clock, config, driver, paths, remark } = parts
+  const { clock, config, engine, paths, remark } = parts
   const everyMs = (config.backup.everyHours ?? (parts.role === 'backup' ? 24 : 0)) * HOUR_MS
   let trouble: string | null = null
   let restoring = false
@@ -77,7 +77,7 @@ export function createBackups(parts: BackupsParts): Backups {
 
   /** Returns the milliseconds until the next check. */
   const look = async (): Promise<number> => {
-    if (driver.status().items === 0 || restoring) return LOOK_FIRST_MS
+    if (engine.status().items === 0 || restoring) return LOOK_FIRST_MS
     if (isDue(scheduledIn(paths.backups)[0]?.at, everyMs, clock.now())) await makeScheduled()
     return trouble === null ? LOOK_MS : RETRY_MS
   }
@@ -132,7 +132,7 @@ export function createBackups(parts: BackupsParts): Backups {
 
 /** Takes in the whole backup, part by part, as if peers had sent it. */
 async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
-  const { driver, isFresh, swarm } = parts
+  const { engine, isFresh, swarm } = parts
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
@@ -143,14 +143,14 @@ async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Pro
       const page = await backup.page(row, PART)
       if (page.end) break
       row = page.row
-      const { added, known, refused } = await taken(() => driver.ask('restore', { revisions: page.revisions, first }))
+      const { added, known, refused } = await taken(() => engine.ask('restore', { revisions: page.revisions, first }))
       first = false
       sum.added += added
       sum.known += known
       sum.refused += refused + page.damaged
     }
     const { at, node } = manifest
-    return { file, at: new Date(at).toISOString(), node, swarm: manifest.swarm, ...sum, items: driver.status().items }
+    return { file, at: new Date(at).toISOString(), node, swarm: manifest.swarm, ...sum, items: engine.status().items }
   } finally {
     await backup.close()
   }

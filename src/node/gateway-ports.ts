@@ -2,7 +2,7 @@ import { rolesFor, ticketId } from '../cluster/admission/index.ts'
 import { failed, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
 import type { Engine, EngineParts } from '../engine/index.ts'
 import type { StatePaths } from '../common/files/index.ts'
-import type { LanListener, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
+import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
 import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
 import { dropPrepared, prepareRoot, replaceRoot } from './membership.ts'
 import { readFileSync } from 'node:fs'
@@ -12,17 +12,17 @@ import { outbound } from '../safety/index.ts'
 /** Addresses in a token: a way in, not a map. */
 const ADDRESSES_MAX = 3
 
-export function createListener(parts: {
-  readonly driver: Engine
+export function swarmKeysPort(parts: {
+  readonly engine: Engine
   readonly state: StatePaths
   readonly addresses: () => Promise<readonly string[]>
-}): LanListener {
-  const { driver, state } = parts
+}): SwarmKeys {
+  const { engine, state } = parts
   return {
     async token({ actor, guest, role, ttlMs, uses }) {
       const key = generateNodeKey()
       const roles = rolesFor(role)
-      const ticket = await driver.ask('ticket', { key: key.self, roles, ttlMs, uses, guest, actor })
+      const ticket = await engine.ask('ticket', { key: key.self, roles, ttlMs, uses, guest, actor })
       const addresses = (await parts.addresses()).filter((address) => !isLocal(address)).slice(0, ADDRESSES_MAX)
       const { expires } = ticket
       return { token: encodeToken({ ticket, key, addresses }), id: ticketId(ticket), roles, uses, expires }
@@ -31,7 +31,7 @@ export function createListener(parts: {
       const key = generateNodeKey()
       prepareRoot(state, key)
       try {
-        const { until } = await driver.ask('rekey', { next: createIdentity(key), graceMs, actor })
+        const { until } = await engine.ask('rekey', { next: createIdentity(key), graceMs, actor })
         replaceRoot(state)
         return { until }
       } catch (error) {

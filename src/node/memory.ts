@@ -102,7 +102,7 @@ export async function answered<Value>(answer: Promise<Value>, done: (result: Res
 
 interface Access {
   readonly service: MemoryService | undefined
-  readonly driver: Engine
+  readonly engine: Engine
   readonly own: Asker
   /** Returns the keys of a project, by the URL of its remote. */
   readonly projects: (url: string | undefined) => string[]
@@ -113,27 +113,27 @@ interface Access {
 export function memoryFor(
   node: NodeId,
   sharing: ConstructorParameters<typeof Scopes>[0],
-  parts: Pick<Access, 'config' | 'driver' | 'service'>,
+  parts: Pick<Access, 'config' | 'engine' | 'service'>,
 ): { readonly memory: MemoryPort; readonly remembered: Remembering | undefined } {
-  const { driver } = parts
+  const { engine } = parts
   const scopes = new Scopes(sharing)
   const own = {
     node,
     isOwn: true,
     get isGuest() {
-      return driver.guestSince(node) !== undefined
+      return engine.guestSince(node) !== undefined
     },
   }
   const access = { ...parts, own, projects: (url: string | undefined) => [...scopes.keys(url)] }
-  return { memory: trustedMemories(memoryPort(access), driver), remembered: rememberingBy(access) }
+  return { memory: trustedMemories(memoryPort(access), engine), remembered: rememberingBy(access) }
 }
 
 /** Returns this node's module, or access to one on another node. */
-function memoryPort({ config: { share }, driver, own, projects, service }: Access): MemoryPort {
+function memoryPort({ config: { share }, engine, own, projects, service }: Access): MemoryPort {
   return {
     visibility: share.visibility,
     projects,
-    isThere: () => service !== undefined || driver.knowsModule('memory'),
+    isThere: () => service !== undefined || engine.knowsModule('memory'),
     status: async () => (await service?.refreshed()) ?? null,
     async ask(op) {
       if (service) return service.answer(op, own)
@@ -155,7 +155,7 @@ function memoryPort({ config: { share }, driver, own, projects, service }: Acces
           'the id or a tag looks like a secret or an address, and the memory is on another node',
           'Choose another one, or start this node with --with memory.',
         )
-      const said = await driver.ask('ask-module', { module: 'memory', input: value })
+      const said = await engine.ask('ask-module', { module: 'memory', input: value })
       const read = MemoryReply[op.op].safeParse(said)
       if (read.success) return withFound(read.data, found) as never
       throw new SwarmError(
@@ -193,13 +193,13 @@ async function importedThere(
 }
 
 /** Remembers questions asked at this node; undefined when disabled. */
-function rememberingBy({ config: { memory }, driver, own, projects, service }: Access): Remembering | undefined {
+function rememberingBy({ config: { memory }, engine, own, projects, service }: Access): Remembering | undefined {
   const { requests } = memory
   if (!service || requests === 'off') return undefined
   const chosen = new Set(memory.projects.flatMap((url) => projects(url).slice(0, 1)))
   return {
     recall: async (question, keys) =>
-      (await service.recall(question, keys, own)).filter((one) => !isOut(driver, one)),
+      (await service.recall(question, keys, own)).filter((one) => !isOut(engine, one)),
     keep: (given) => service.keep(given, own),
     projects,
     visibilityFor: (url) => (chosen.size === 0 || projects(url).some((key) => chosen.has(key)) ? requests : null),

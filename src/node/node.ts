@@ -58,7 +58,7 @@ import { modeOf } from './capture.ts'
 import { type LoggedEvent, writeEvent, writeNamed } from './event-log.ts'
 import { openKeyring, openSessions } from './keys.ts'
 import { prepareLan } from './lan.ts'
-import { createListener, isAtLeast, reportModule, reportPeers, serveReports, settingsPort } from './gateway-ports.ts'
+import { swarmKeysPort, isAtLeast, reportModule, reportPeers, serveReports, settingsPort } from './gateway-ports.ts'
 import { openStores, watchLogs } from './stores.ts'
 import { admit, type SendJoinRequest, SwarmEntry, tokenOf } from './swarm-entry.ts'
 import { answered, keepMemory, memoryFor, openMemory, serveMemory } from './memory.ts'
@@ -128,7 +128,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   begin(takeLock(paths.lock, name))
   begin(noteStateDir(state.root))
   /** Asks the other nodes whether they are there, so that what a user sees is of this moment. */
-  const look = (): void => void driver.accept({ kind: 'look' })
+  const look = (): void => void engine.accept({ kind: 'look' })
   const tables = async (): Promise<ReturnType<typeof tablesOf>> => {
     look()
     return tablesOf(await facts())
@@ -226,10 +226,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       shown: () => admission.shown,
       judge(peer, shown) {
         const judged = admission.judge(peer, shown)
-        return judged.ok ? driver.shut(peer) : judged.error.why
+        return judged.ok ? engine.shut(peer) : judged.error.why
       },
       async knock(peer, from, request) {
-        const reply = await driver.ask('knock', { peer, from, request: readJson(request) })
+        const reply = await engine.ask('knock', { peer, from, request: readJson(request) })
         return JSON.stringify(entering.answerTo(reply))
       },
     },
@@ -270,10 +270,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       `ends because of an error: ${error instanceof Error ? error.stack : String(error)}`,
     ),
   )
-  const isGuest = (node: NodeId): boolean => driver.guestSince(node) !== undefined
+  const isGuest = (node: NodeId): boolean => engine.guestSince(node) !== undefined
   const memoryServed = serveMemory(memory, isGuest)
   const reportServed = serveReports(() => reports, isGuest)
-  const driver: Engine = new Engine(
+  const engine: Engine = new Engine(
     {
       identity,
       admission,
@@ -318,26 +318,26 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   )
   begin(() => transport.stop())
   await transport.start({
-    up: (peer) => driver.accept({ kind: 'up', peer }),
+    up: (peer) => engine.accept({ kind: 'up', peer }),
     down: (peer, why) => {
       beats?.catchUp()
-      driver.accept({ kind: 'down', peer, why })
+      engine.accept({ kind: 'down', peer, why })
     },
-    refused: (peer) => driver.accept({ kind: 'refused', peer }),
+    refused: (peer) => engine.accept({ kind: 'refused', peer }),
     frame: (peer, frame) => {
       beats?.catchUp()
-      driver.accept({ kind: 'frame', peer, frame })
+      engine.accept({ kind: 'frame', peer, frame })
     },
     stranger: (stranger) => entering.heard(stranger),
     note: (level, text) => tell({ type: 'note', level, text }),
   })
   beats = new Beats({
     timing,
-    dueMs: () => driver.beatMs,
-    take: (beat) => driver.accept({ kind: 'beat', ...beat }),
+    dueMs: () => engine.beatMs,
+    take: (beat) => engine.accept({ kind: 'beat', ...beat }),
     tick: (lateMs) => {
       load.tick(lateMs)
-      driver.accept({ kind: 'tick', lateMs })
+      engine.accept({ kind: 'tick', lateMs })
     },
     mono: () => performance.now(),
     wall: clock.now,
@@ -350,12 +350,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   let gateway: Gateway | undefined
   const backups = createBackups({
     ...context,
-    driver,
+    engine,
     source: store,
     self: identity.self,
     role,
     swarm: tag,
-    isFresh: () => driver.status().items === 0 && admission.isAlone,
+    isFresh: () => engine.status().items === 0 && admission.isAlone,
     remark,
     record: (action, subject, detail) =>
       void audit.record({ action, actor: `node ${identity.self}`, subject, detail }),
@@ -363,10 +363,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   begin(backups.start())
   const reported = async (): Promise<TransportReport> => {
     const { peers, ...report } = await transport.report()
-    return { ...report, peers: peers.filter(({ connected, id }) => connected || !driver.isRemoved(id)) }
+    return { ...report, peers: peers.filter(({ connected, id }) => connected || !engine.isRemoved(id)) }
   }
   const facts = async (): Promise<StatusFacts> => ({
-    ...driver.status(),
+    ...engine.status(),
     backups: backups.facts,
     load: load.numbers,
     traffic: traffic.total,
@@ -394,7 +394,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       searching: entering.isSearching,
     },
     certificateOf: (id) => admission.certificateOf(nodeId(id)),
-    peopleHelped: () => driver.peopleHelped(),
+    peopleHelped: () => engine.peopleHelped(),
     memory: memory?.status() ?? null,
     memoryBytes: process.memoryUsage.rss(),
     api: {
@@ -405,15 +405,15 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     stateDir: state.root,
     transport: await reported(),
   })
-  const doorway = createListener({
-    driver,
+  const swarmKeys = swarmKeysPort({
+    engine,
     state,
     addresses: async () => (await transport.report()).listening,
   })
   const sessions = openSessions(context, (id) => keys.isValid(id))
-  const { memory: questions, remembered } = memoryFor(identity.self, sharing, { service: memory, driver, config })
+  const { memory: questions, remembered } = memoryFor(identity.self, sharing, { service: memory, engine, config })
   const starting = withStarter(
-    driver.ask.bind(driver),
+    engine.ask.bind(engine),
     config.starter ? starterOf((text) => remark('warn', text)) : () => undefined,
   )
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
@@ -431,7 +431,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isSharing: config.questions !== 'local',
     remark,
     peers: {
-      list: () => reportPeers(() => driver).list(),
+      list: () => reportPeers(() => engine).list(),
       ask: async (id, box) => (await reports.one(id, 'folders', { box }, FOLDER_MS_MAX))?.box,
     },
   })
@@ -446,12 +446,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     upgrades,
     folders,
     log: (lines, level) => newestLines(paths.log, lines, isAtLeast(level)),
-    stage: () => (load.isEnding ? 'draining' : driver.status().stage),
+    stage: () => (load.isEnding ? 'draining' : engine.status().stage),
     look,
     isSharing: config.questions !== 'local',
-    peers: reportPeers(() => driver),
+    peers: reportPeers(() => engine),
   })
-  awaited = new AwaitedFixes({ clock, ask, isIndexing: () => driver.status().indexLag, tell })
+  awaited = new AwaitedFixes({ clock, ask, isIndexing: () => engine.status().indexLag, tell })
   const gatewayParts = {
     folders,
     capture,
@@ -467,7 +467,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     memory: questions,
     facts,
     audit,
-    doorway,
+    swarmKeys,
     backups,
     personality: { speaks: config.with.includes('personality'), voice: config.personality.voice },
     live,
@@ -501,11 +501,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     writeUse()
   })
   begin(() => {
-    driver.stop()
+    engine.stop()
     // The goodbye must be sent before the connections close, so that others do not take the node for dead.
     return setTimeoutPromise(GOODBYE_MS)
   })
-  begin(() => handOver(driver))
+  begin(() => handOver(engine))
   // Closed while the engine still runs, so that accepted requests are answered.
   begin(() => gateway.close())
 
@@ -526,7 +526,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     entering.start(
       admission,
       {
-        isFresh: () => driver.status().items === 0,
+        isFresh: () => engine.status().items === 0,
         addresses: async () => (await transport.report()).peers.flatMap(({ addresses }) => addresses.slice(0, 2)),
       },
       entered.resolve,
@@ -554,10 +554,10 @@ const modulesOf = ({ embeddings, with: modules }: Config): readonly string[] => 
 ]
 
 /** A stopping leader transfers its work first, so that no election is needed. */
-async function handOver(driver: Engine): Promise<void> {
+async function handOver(engine: Engine): Promise<void> {
   const until = performance.now() + HAND_OVER_MS
-  driver.handOver()
-  while (!driver.hasHandedOver && performance.now() < until) await setTimeoutPromise(HAND_OVER_LOOK_MS)
+  engine.handOver()
+  while (!engine.hasHandedOver && performance.now() < until) await setTimeoutPromise(HAND_OVER_LOOK_MS)
 }
 
 async function openOnFreePort(

@@ -50,7 +50,7 @@ export interface SimNodeParts {
   /** Called when the process ended between two effects. */
   readonly onCut?: (node: NodeId) => void
   /** Called after each input of a running node. */
-  readonly look?: (node: NodeId, driver: Engine) => void
+  readonly look?: (node: NodeId, engine: Engine) => void
 }
 
 /** Permanent disk failures: a bit of the log decays, or everything is gone. */
@@ -88,7 +88,7 @@ export class SimNode {
   #sleptMs = 0
   #sleptAt: number | undefined
   #nightMs = 0
-  #driver: Engine | undefined
+  #engine: Engine | undefined
   #life = 0
   #epoch = 0
   #disk = new MemoryDisk()
@@ -109,15 +109,15 @@ export class SimNode {
     if (parts.disk) this.#disk.openKnowledge(AT_ONCE).store.commit(parts.disk, () => {})
   }
 
-  get driver(): Engine | undefined {
-    return this.#driver
+  get engine(): Engine | undefined {
+    return this.#engine
   }
   /** Databases on its disk. */
   get disk(): MemoryDisk {
     return this.#disk
   }
   set disk(disk: MemoryDisk) {
-    assert(!this.#driver, 'the disk of a running node does not change by itself')
+    assert(!this.#engine, 'the disk of a running node does not change by itself')
     this.#disk = disk
   }
   get isAwake(): boolean {
@@ -129,7 +129,7 @@ export class SimNode {
   }
   /** Its place in the Raft group; the last known one while it has none or does not run. */
   get seat(): Engine['seat'] {
-    return this.#driver?.seat ?? this.#seat
+    return this.#engine?.seat ?? this.#seat
   }
 
   /** Starts the process. With `full` its log cannot be opened. */
@@ -174,7 +174,7 @@ export class SimNode {
       close: () => raft.close(),
     }
     let beats: Beats | undefined
-    const driver = new Engine(
+    const engine = new Engine(
       {
         identity: simIdentity(id),
         ...this.#parts.admission?.(id, this.#clock()),
@@ -209,7 +209,7 @@ export class SimNode {
       },
       state,
     )
-    this.#driver = driver
+    this.#engine = engine
     void transport.start({
       up: (peer) => this.#give({ kind: 'up', peer }, life),
       down: (peer, why) => {
@@ -224,8 +224,8 @@ export class SimNode {
       note: () => {},
     })
     // An observer follows in memory. From here on its disk counts.
-    this.#parts.look?.(id, driver)
-    beats = this.#startBeats(driver, life)
+    this.#parts.look?.(id, engine)
+    beats = this.#startBeats(engine, life)
   }
 
   /** Pauses the process; its inputs wait. With `asleep` the machine sleeps, and its monotonic clock stands still too. */
@@ -264,18 +264,18 @@ export class SimNode {
 
   /** Sends a request without letting time pass. */
   ask(request: Request, done: Done<unknown>): void {
-    const driver = this.#driver
-    if (driver) this.#survives(() => driver.request(request, done))
+    const engine = this.#engine
+    if (engine) this.#survives(() => engine.request(request, done))
   }
 
   /** Stops the process regularly: it transfers leadership first. */
   stop(): void {
     const { network, timeline } = this.#parts
-    const driver = this.#driver
+    const engine = this.#engine
     const life = this.#life
-    if (!driver || !this.#survives(() => driver.handOver())) return
+    if (!engine || !this.#survives(() => engine.handOver())) return
     timeline.after(STOP_MS_MAX, () => {
-      if (this.#life !== life || !this.#survives(() => driver.stop())) return
+      if (this.#life !== life || !this.#survives(() => engine.stop())) return
       this.#end()
       network.vanish(this.id, 'it stopped')
     })
@@ -283,7 +283,7 @@ export class SimNode {
 
   /** Gives an input to the process, in the order of arrival, when it runs again. */
   #give(input: Input, life: number): void {
-    if (this.#life !== life || !this.#driver) return
+    if (this.#life !== life || !this.#engine) return
     if (this.isAwake && this.#late.length === 0) return this.#take(input)
     this.#late.push(input)
     if (this.#late.length === 1) this.#wake(life)
@@ -303,12 +303,12 @@ export class SimNode {
 
   #take(input: Input): void {
     const { look, network } = this.#parts
-    const driver = this.#driver
-    if (!driver) return
+    const engine = this.#engine
+    if (!engine) return
     if (input.kind === 'frame') network.took(this.id)
-    if (!this.#survives(() => driver.accept(input))) return
-    this.#seat = driver.seat ?? this.#seat
-    look?.(this.id, driver)
+    if (!this.#survives(() => engine.accept(input))) return
+    this.#seat = engine.seat ?? this.#seat
+    look?.(this.id, engine)
   }
 
   #burn(): void {
@@ -344,12 +344,12 @@ export class SimNode {
     this.#fuse = 0
     this.#late.length = 0
     this.#pausedUntil = 0
-    this.#driver = undefined
+    this.#engine = undefined
   }
 
   /** Damages the disk while the node is down. Without its promises the node must return as a new member. */
   damage(how: Damage): void {
-    assert(!this.#driver, 'the disk of a running node does not fail')
+    assert(!this.#engine, 'the disk of a running node does not fail')
     this.#seat = null
     if (how === 'wipe') {
       this.#raft = undefined
@@ -366,11 +366,11 @@ export class SimNode {
     store.unmarkGone(() => {})
   }
 
-  #startBeats(driver: Engine, life: number): Beats {
+  #startBeats(engine: Engine, life: number): Beats {
     const { timeline } = this.#parts
     return new Beats({
       timing: timings.lan,
-      dueMs: () => driver.beatMs,
+      dueMs: () => engine.beatMs,
       take: (beat) => this.#give({ kind: 'beat', ...beat }, life),
       tick: () => this.#give({ kind: 'tick' }, life),
       mono: () => timeline.now - this.#sleptMs,

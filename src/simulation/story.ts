@@ -87,7 +87,7 @@ export function story({ forgetful = false, nodes, seed }: StoryOptions): Verdict
 
 function trouble(world: World, faults: { readonly crash: number; readonly cut: number }): void {
   for (const name of world.names) {
-    if (world.node(name).driver) {
+    if (world.node(name).engine) {
       if (world.random.next() < faults.crash) world.crash(name)
     } else if (world.random.next() < 0.3) world.restart(name)
   }

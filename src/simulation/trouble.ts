@@ -117,7 +117,7 @@ export class Trouble {
     const world = this.#world
     const mix = this.#mix
     this.#second += 1
-    for (const name of world.names) if (!world.node(name).driver && this.#chance(mix.restart)) world.restart(name)
+    for (const name of world.names) if (!world.node(name).engine && this.#chance(mix.restart)) world.restart(name)
     this.#roll()
     const struck = this.#victim()
     if (struck === undefined) return
@@ -144,10 +144,10 @@ export class Trouble {
     if (this.#rolling.length === 0 && this.#chance(this.#mix.rolling)) this.#rolling = [...world.alive]
     if (this.#second % ROLL_S !== 0) return
     const next = this.#rolling.shift()
-    if (next === undefined || !world.names.includes(next) || !world.node(next).driver) return
+    if (next === undefined || !world.names.includes(next) || !world.node(next).engine) return
     world.stop(next)
     world.timeline.after(1_000, () => {
-      if (world.names.includes(next) && !world.node(next).driver) world.restart(next)
+      if (world.names.includes(next) && !world.node(next).engine) world.restart(next)
     })
   }
 
@@ -193,17 +193,17 @@ export class Trouble {
     const mix = this.#mix
     if (this.#chance(mix.stepDown)) world.ask(asked, { kind: 'step-down', input: { to: null } }, ignore)
     const drained = pick(world.random, world.names)
-    if (drained !== undefined && this.#chance(mix.drain) && world.node(asked).driver)
+    if (drained !== undefined && this.#chance(mix.drain) && world.node(asked).engine)
       world.ask(asked, { kind: 'drain-node', input: { node: drained, on: this.#chance(0.5) } }, ignore)
     const tuning = pick(world.random, TUNINGS)
-    if (tuning && this.#chance(mix.tune) && world.node(asked).driver) write(world, asked, ...tuning)
-    if (this.#chance(mix.recover) && world.node(asked).driver)
+    if (tuning && this.#chance(mix.tune) && world.node(asked).engine) write(world, asked, ...tuning)
+    if (this.#chance(mix.recover) && world.node(asked).engine)
       world.ask(asked, { kind: 'recover', input: { look: false } }, (result) => {
         if (result.ok) world.say(`${asked} recovers the swarm on request`)
       })
-    const { driver } = world.node(asked)
-    if (this.#chance(mix.assign) && driver?.seat?.isLeading)
-      driver.seat.propose(`assign ${this.#second} ${asked}`, {
+    const { engine } = world.node(asked)
+    if (this.#chance(mix.assign) && engine?.seat?.isLeading)
+      engine.seat.propose(`assign ${this.#second} ${asked}`, {
         do: 'assign',
         job: `job-${world.random.below(3)}`,
         node: drained ?? null,

@@ -87,7 +87,7 @@ export class World {
   }
   /** Running nodes. */
   get alive(): readonly NodeId[] {
-    return this.names.filter((name) => this.node(name).driver)
+    return this.names.filter((name) => this.node(name).engine)
   }
 
   node(name: string): SimNode {
@@ -97,7 +97,7 @@ export class World {
   }
 
   status(name: string): NodeStatus {
-    const status = this.node(name).driver?.status()
+    const status = this.node(name).engine?.status()
     assert(status !== undefined, `node ${name} is down`)
     return status
   }
@@ -187,7 +187,7 @@ export class World {
       node.crashIn(0)
     }
     for (const name of this.names) this.#network.plug(name)
-    for (const name of this.names) if (!this.node(name).driver) this.restart(name)
+    for (const name of this.names) if (!this.node(name).engine) this.restart(name)
     return this.heal()
   }
 
@@ -212,7 +212,7 @@ export class World {
 
   /** Crashes a node, and damages its disk. */
   damage(name: string, how: Damage): this {
-    if (this.node(name).driver) this.crash(name)
+    if (this.node(name).engine) this.crash(name)
     this.say(how === 'wipe' ? `${name} has a new disk` : `a bit of the log of ${name} decays`)
     this.node(name).damage(how)
     this.judge.forget(nodeId(name))
@@ -230,7 +230,7 @@ export class World {
 
   /** Removes a node for good. */
   retire(name: string): this {
-    if (this.node(name).driver) this.crash(name)
+    if (this.node(name).engine) this.crash(name)
     this.say(`${name} is gone for good`)
     this.#gone.add(nodeId(name))
     return this
@@ -255,7 +255,7 @@ export class World {
   /** Sends a request without letting time pass; the answer comes while the simulation runs. */
   ask(name: string, request: Request, done: (result: Result<unknown>) => void): void {
     const node = this.node(name)
-    assert(node.driver !== undefined, `node ${name} is down`)
+    assert(node.engine !== undefined, `node ${name} is down`)
     node.ask(request, done)
   }
 
@@ -321,7 +321,7 @@ export class World {
       ...(this.#ports.disk ? { disk: this.#ports.disk(id) } : {}),
       onEvent: (event) => this.#tell(id, event),
       onCut: (cut) => this.say(`${cut} crashes in the midst of its effects`),
-      look: (watched, driver) => driver.seat && this.judge.look(watched, driver.seat),
+      look: (watched, engine) => engine.seat && this.judge.look(watched, engine.seat),
     })
     this.#nodes.set(id, node)
   }

@@ -16,7 +16,7 @@ let decisions = 0
 const decide = (world: World, by: string, what: 'guest' | 'trust', about: string): void => {
   const record = { v: 1, kind: 'decision', decide: what, about } as const
   const item = newRecordId('decision', [by, what, about, decisions++])
-  world.node(by).driver?.accept({ kind: 'rewritten', draft: { item, body: JSON.stringify(record), deleted: false } })
+  world.node(by).engine?.accept({ kind: 'rewritten', draft: { item, body: JSON.stringify(record), deleted: false } })
 }
 const settle = (world: World): World => world.run(10).runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
 const by = { source: 'cli' } as const
@@ -341,7 +341,7 @@ test('refused changes name the reason and the next step', () => {
   assert.match(refusal(world, 'a', 'versions', unknown), /no such item/)
   const newer = 'k_bbbbbbbbbbbbbbbb' as ItemId
   const body = JSON.stringify({ v: 2, kind: 'note', title: 'soup' })
-  world.node('a').driver?.accept({ kind: 'rewritten', draft: { item: newer, body, deleted: false } })
+  world.node('a').engine?.accept({ kind: 'rewritten', draft: { item: newer, body, deleted: false } })
   world.run(2)
   const patch = { title: 'x' }
   assert.match(refusal(world, 'a', 'edit', { ...by, id: newer, patch }), /a newer version of mcp-swarm wrote it/)

@@ -178,7 +178,7 @@ class KnowledgeSimulation {
   /** Keeps the member away until the end, so that the others forget deletions without it. */
   #leave(name: string): void {
     const world = this.#world
-    if (!world.node(name).driver) world.restart(name)
+    if (!world.node(name).engine) world.restart(name)
     world.unplug(name)
     this.#absentSince = world.timeline.now
     const others = world.names.filter((one) => one !== name)
@@ -192,7 +192,7 @@ class KnowledgeSimulation {
   #suffer(): void {
     const world = this.#world
     for (const name of world.names) {
-      if (!world.node(name).driver) {
+      if (!world.node(name).engine) {
         if (world.random.next() < 0.4) world.restart(name)
       } else if (world.random.next() < this.#faults.crash) {
         if (world.random.next() < 0.5) world.crash(name)

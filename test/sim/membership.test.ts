@@ -220,7 +220,7 @@ test('the engine: a crashed node is dead by its refusal, an unplugged one by sil
     .runUntil((now) => ['a', 'd', 'e'].every((viewer) => health(viewer, 'c') === 'healthy') && now.replicasEqual(), {
       ticksMax: 30,
     })
-  world.node('d').driver?.stop()
+  world.node('d').engine?.stop()
   world.run(1)
   assert.deepEqual(
     ['a', 'c', 'e'].map((viewer) => health(viewer, 'd')),

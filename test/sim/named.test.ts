@@ -64,7 +64,7 @@ test('an item of a newer program is listed as such on every node, passed on, and
   const world = simulate({ seed: 5, nodes: 2 }).run(20)
   const body = JSON.stringify({ v: 2, kind: 'recipe', title: 'ENOSPC soup', provenance: { node: 'later' } })
   const item = itemId('k_aaaaaaaaaaaaaaaa')
-  world.node('a').driver?.accept({ kind: 'rewritten', draft: { item, body, deleted: false } })
+  world.node('a').engine?.accept({ kind: 'rewritten', draft: { item, body, deleted: false } })
   world.run(10)
   for (const name of ['a', 'b']) {
     const [seen] = world.wait(name, 'list', { limit: 10 }).items

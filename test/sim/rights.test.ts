@@ -86,7 +86,7 @@ test('a member that becomes a guest loses its vote, and gets it back when it is 
   const decide = (what: 'guest' | 'trust'): void => {
     const record = { v: 1, kind: 'decision', decide: what, about: nodeId(guest) } as const
     const draft = { item: newRecordId('decision', [what]), body: JSON.stringify(record), deleted: false }
-    assert.ok(world.node(leader).driver?.accept({ kind: 'rewritten', draft }))
+    assert.ok(world.node(leader).engine?.accept({ kind: 'rewritten', draft }))
   }
   decide('guest')
   world.runUntil(() => !voters().includes(guest), { ticksMax: 600 })

@@ -172,7 +172,7 @@ const ASKER = { key: 'owner', all: false } as const
 function suffer(world: World, faults: Faults): void {
   const { random } = world
   for (const name of world.names) {
-    if (!world.node(name).driver) {
+    if (!world.node(name).engine) {
       if (random.next() < 0.3) world.restart(name)
     } else if (random.next() < faults.crash) {
       if (random.next() < 0.5) world.crash(name)

@@ -98,7 +98,7 @@ class Team {
     }
     world.run(ms / TICK_MS)
     for (const name of world.names) {
-      if (world.node(name).driver) continue
+      if (world.node(name).engine) continue
       const back = this.#away.get(name) ?? 0
       if (back > until) continue
       if (back === 0 && this.#away.size === 0 && random.next() < 0.15) {
@@ -115,7 +115,7 @@ class Team {
   judge(): TeamVerdict {
     const world = this.#world
     for (const name of world.names) {
-      if (world.node(name).driver) world.crash(name)
+      if (world.node(name).engine) world.crash(name)
       this.#start(name, 0)
     }
     world.calmDown()

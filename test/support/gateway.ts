@@ -123,7 +123,7 @@ export function gatewayBench({
       record: (auditEvent) => Promise.resolve(void auditEvents.push(auditEvent)),
       read: () => Promise.resolve({ entries: [], chain: { ok: true, entries: 0, head: null } }),
     },
-    doorway: {
+    swarmKeys: {
       token: () => Promise.resolve({ token: 't', id: 'x', roles: [], uses: 1, expires: 0 }),
       rekey: () => Promise.resolve({ until: 0 }),
     },

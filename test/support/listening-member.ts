@@ -56,7 +56,7 @@ export class ListeningMember {
     const { clock } = swarm
     const random = seededRandom(11)
     const serve: NonNullable<EngineParts['serve']> = ({ done }) => done(ok(ANYTHING))
-    const driver = new Engine(
+    const engine = new Engine(
       {
         identity: createIdentity(key),
         admission,
@@ -86,27 +86,27 @@ export class ListeningMember {
       state,
     )
     await transport.start({
-      up: (peer) => driver.accept({ kind: 'up', peer }),
-      down: (peer, why) => driver.accept({ kind: 'down', peer, why }),
-      refused: (peer) => driver.accept({ kind: 'refused', peer }),
+      up: (peer) => engine.accept({ kind: 'up', peer }),
+      down: (peer, why) => engine.accept({ kind: 'down', peer, why }),
+      refused: (peer) => engine.accept({ kind: 'refused', peer }),
       frame: (peer, frame) => {
         member.#frames.push(Buffer.from(frame))
-        driver.accept({ kind: 'frame', peer, frame })
+        engine.accept({ kind: 'frame', peer, frame })
       },
       note: () => {},
     })
     const beats = new Beats({
       timing: timings.wan,
-      dueMs: () => driver.beatMs,
-      take: (beat) => driver.accept({ kind: 'beat', ...beat }),
-      tick: (lateMs) => driver.accept({ kind: 'tick', lateMs }),
+      dueMs: () => engine.beatMs,
+      take: (beat) => engine.accept({ kind: 'beat', ...beat }),
+      tick: (lateMs) => engine.accept({ kind: 'tick', lateMs }),
       mono: () => performance.now(),
       wall: clock.now,
       after: (ms, run) => setTimeout(run, ms),
     })
     t.after(async () => {
       beats.stop()
-      driver.stop()
+      engine.stop()
       await transport.stop()
     })
     return member

@@ -52,7 +52,7 @@ export function fuzzNode(cases: number, seed?: number): void {
       life += 1
       const world = simulate({ seed: life, nodes: 3 }).run(30)
       for (const { frame, from, wait } of sent) {
-        world.node('a').driver?.accept({ kind: 'frame', peer: nodeId(from), frame })
+        world.node('a').engine?.accept({ kind: 'frame', peer: nodeId(from), frame })
         world.run(wait)
       }
       world.run(20)

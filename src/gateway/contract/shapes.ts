@@ -10,7 +10,7 @@ export const MemberStanding = z.enum(['member', 'guest'])
 const texts = z.array(z.string())
 
 /** The content of a version: a fix, guide, pitfall, note or answer, or of a kind that a newer mcp-swarm wrote. */
-const errorSummary = {
+const itemFields = {
   id: itemId,
   v: z.number(),
   kind: z.string().describe(`One of ${ITEM_KINDS.join(', ')}, or of a newer version.`),
@@ -28,8 +28,8 @@ const errorSummary = {
   suspicious: texts.describe('Signs of prompt injection; usually empty.'),
   newer: z.literal(true).optional().describe('Written by a newer version of mcp-swarm.'),
 }
-export const ItemText = z.object(errorSummary)
-export const Item = z.object({ ...errorSummary, version, trust: answers.ItemTrust })
+export const ItemText = z.object(itemFields)
+export const Item = z.object({ ...itemFields, version, trust: answers.ItemTrust })
 
 /** From a node with the module personality. */
 const message = z.string().optional().describe('A sentence for people, in the active personality.')

@@ -108,7 +108,7 @@ export interface Verdict {
 const LINEAGE_MAX = 256
 
 /** The result for an item together with all it was made from. */
-interface ItemVersions {
+interface Lineage {
   readonly standing: Standing
   readonly held: { readonly state: ItemState; readonly why: string } | undefined
   /** A person on this node accepted it: its sources do not matter any more. */
@@ -160,7 +160,7 @@ export class Judge {
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */
-  #lineage(claim: Writing, now: number): ItemVersions {
+  #lineage(claim: Writing, now: number): Lineage {
     const seen = new Set<ItemId>([claim.item])
     const line = [claim]
     let least: Standing = 'local'
@@ -187,10 +187,10 @@ export class Judge {
   }
 
   /** The result for one claim, without its sources. */
-  #held(claim: Writing, now: number): ItemVersions {
+  #held(claim: Writing, now: number): Lineage {
     const node = nodeOf(claim.origin)
     const standing = this.authors.standing(node, now)
-    const lineage = (state: ItemState, why: string): ItemVersions => ({ standing, held: { state, why } })
+    const lineage = (state: ItemState, why: string): Lineage => ({ standing, held: { state, why } })
     switch (standing) {
       case 'blocked':
         return lineage('blocked', 'its author is blocked here')

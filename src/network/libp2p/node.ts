@@ -50,7 +50,7 @@ export interface NodeParts {
   readonly secrets: SwarmSecrets
   readonly listening: Listening
   readonly store: LevelDatastore | undefined
-  readonly door: HandshakeLimiter
+  readonly limiter: HandshakeLimiter
   readonly relays: Relays
   /** A peer reserves here, because it cannot reach another member. */
   reserved(peer: NodeId): void
@@ -215,7 +215,7 @@ function listenAddresses({ hosts, port }: Listening, websocketPort: number | und
 }
 
 /** Counts unfinished handshakes by address, and refuses connections before one begins. */
-function limitHandshakes({ door, refused, reserved, timers }: NodeParts): {
+function limitHandshakes({ limiter, refused, reserved, timers }: NodeParts): {
   gater: ConnectionGater
   events: HandshakeEvents
 } {
@@ -223,14 +223,14 @@ function limitHandshakes({ door, refused, reserved, timers }: NodeParts): {
   const pending = new Map<string, string>()
   const over = (address: string): void => {
     const ip = pending.get(address)
-    if (ip !== undefined && pending.delete(address)) door.left(ip)
+    if (ip !== undefined && pending.delete(address)) limiter.left(ip)
   }
   return {
     gater: {
       denyInboundConnection(connection) {
         const address = connection.remoteAddr.toString()
         const ip = hostOf(address) ?? ''
-        if (!door.enter(ip, timers.monotonic())) return true
+        if (!limiter.enter(ip, timers.monotonic())) return true
         pending.set(address, ip)
         connection.addEventListener('close', () => over(address))
         return false

@@ -53,7 +53,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   const sources = new Sources()
   const book = new AddressBook()
   const named = (peer: NodeId): PeerAddresses => ({ id: peer, addresses: book.of(peer).slice(0, 4) })
-  const door = new HandshakeLimiter()
+  const limiter = new HandshakeLimiter()
   const refusals = new Set<string>()
   const streams = new StreamLimit(timers, (peer, why) => note('warn', `disconnected ${peer}: ${why}`))
   const relays = new Relays()
@@ -66,7 +66,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     shut: (peer) => streams.shut(peer),
     options,
     secrets,
-    door,
+    limiter,
     timers,
     listening,
     store,
@@ -106,7 +106,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     up(peer, from) {
       void relays.connected(peer, from)
       dialler.connected(peer, from)
-      door.member(hostOf(from) ?? '')
+      limiter.member(hostOf(from) ?? '')
       const relay = relayIn(from)
       note('info', `connected to ${peer}${relay === undefined ? '' : ` through ${relay}`}`)
       events.up(peer)

@@ -20,56 +20,56 @@ const LIMITS = {
   outTicks: 300,
   outTicksMax: 1_000,
 }
-const newDoor = (): PeerRateLimiter => new PeerRateLimiter(LIMITS)
-const ticks = (door: PeerRateLimiter, count: number): void => {
-  for (let tick = 0; tick < count; tick++) door.tick()
+const newLimiter = (): PeerRateLimiter => new PeerRateLimiter(LIMITS)
+const ticks = (limiter: PeerRateLimiter, count: number): void => {
+  for (let tick = 0; tick < count; tick++) limiter.tick()
 }
-const sends = (door: PeerRateLimiter, count: number, bytes = 10, who = A): Record<string, number> => {
+const sends = (limiter: PeerRateLimiter, count: number, bytes = 10, who = A): Record<string, number> => {
   const got: Record<string, number> = { in: 0, refused: 0, out: 0 }
-  for (let at = 0; at < count; at++) got[door.take(who, bytes).is]! += 1
+  for (let at = 0; at < count; at++) got[limiter.take(who, bytes).is]! += 1
   return got
 }
 
 test('a burst is accepted, and frames above it are refused until the next tick', () => {
-  const door = newDoor()
-  assert.deepEqual(sends(door, 250), { in: 200, refused: 50, out: 0 })
-  ticks(door, 1)
-  assert.deepEqual(sends(door, 20), { in: 10, refused: 10, out: 0 })
+  const limiter = newLimiter()
+  assert.deepEqual(sends(limiter, 250), { in: 200, refused: 50, out: 0 })
+  ticks(limiter, 1)
+  assert.deepEqual(sends(limiter, 20), { in: 10, refused: 10, out: 0 })
 })
 
 test('bytes are limited as well as frames', () => {
-  const door = newDoor()
-  assert.deepEqual(sends(door, 3, 9_000), { in: 2, refused: 1, out: 0 })
-  ticks(door, 10)
-  assert.deepEqual(sends(door, 2, 9_000), { in: 1, refused: 1, out: 0 })
+  const limiter = newLimiter()
+  assert.deepEqual(sends(limiter, 3, 9_000), { in: 2, refused: 1, out: 0 })
+  ticks(limiter, 10)
+  assert.deepEqual(sends(limiter, 2, 9_000), { in: 1, refused: 1, out: 0 })
 })
 
 test('a short flood counts as a flood', () => {
-  assert.deepEqual(sends(newDoor(), 3_000), { in: 200, refused: 2_799, out: 1 })
-  const door = newDoor()
-  assert.equal(sends(door, 2_000, 9_000)['out'], 1)
-  assert.match(door.shut(A) ?? '', /30 s/)
+  assert.deepEqual(sends(newLimiter(), 3_000), { in: 200, refused: 2_799, out: 1 })
+  const limiter = newLimiter()
+  assert.equal(sends(limiter, 2_000, 9_000)['out'], 1)
+  assert.match(limiter.shut(A) ?? '', /30 s/)
 })
 
 test('large unreadable frames shut a peer out sooner than small ones', () => {
-  const door = newDoor()
-  assert.equal(door.unread(A, 600).verdict.is, 'in')
-  assert.equal(door.unread(A, 600).verdict.is, 'out')
+  const limiter = newLimiter()
+  assert.equal(limiter.unread(A, 600).verdict.is, 'in')
+  assert.equal(limiter.unread(A, 600).verdict.is, 'out')
 })
 
 test('a flooding peer takes nothing from another', () => {
-  const door = newDoor()
-  sends(door, 100_000)
-  assert.deepEqual(sends(door, 200, 10, B), { in: 200, refused: 0, out: 0 })
+  const limiter = newLimiter()
+  sends(limiter, 100_000)
+  assert.deepEqual(sends(limiter, 200, 10, B), { in: 200, refused: 0, out: 0 })
 })
 
 test('a peer above its limit is throttled, and shut out after five seconds', () => {
-  const door = newDoor()
+  const limiter = newLimiter()
   let taken = 0
   let cut: number | undefined
   for (let tick = 0; tick < 100; tick++) {
     for (let at = 0; at < 60; at++) {
-      const verdict = door.take(A, 10)
+      const verdict = limiter.take(A, 10)
       if (verdict.is === 'in') taken += 1
       if (verdict.is === 'out') {
         assert.equal(cut, undefined, 'once')
@@ -80,23 +80,23 @@ test('a peer above its limit is throttled, and shut out after five seconds', () 
         cut = tick
       }
     }
-    door.tick()
+    limiter.tick()
   }
   assert.ok(cut !== undefined && cut >= 50 && cut <= 56, `${cut}`)
   assert.ok(taken >= 200 + cut * 10 - 20, `${taken}`)
 })
 
 test('repeated bursts are no flood', () => {
-  const door = newDoor()
+  const limiter = newLimiter()
   for (let minute = 0; minute < 20; minute++) {
-    assert.equal(sends(door, 260)['out'], 0)
-    ticks(door, 600)
+    assert.equal(sends(limiter, 260)['out'], 0)
+    ticks(limiter, 600)
   }
 })
 
 test('unreadable frames are logged three times, counted, and then their sender is shut out', () => {
-  const door = newDoor()
-  const got = Array.from({ length: 5 }, () => door.unread(A, 1))
+  const limiter = newLimiter()
+  const got = Array.from({ length: 5 }, () => limiter.unread(A, 1))
   assert.deepEqual(
     got.map(({ isLogged, verdict }) => [isLogged, verdict.is]),
     [
@@ -107,73 +107,73 @@ test('unreadable frames are logged three times, counted, and then their sender i
       [false, 'out'],
     ],
   )
-  assert.match(door.shut(A) ?? '', /blocked for 30 s more/)
-  assert.equal(door.take(A, 1).is, 'refused')
-  assert.equal(door.shut(B), null)
+  assert.match(limiter.shut(A) ?? '', /blocked for 30 s more/)
+  assert.equal(limiter.take(A, 1).is, 'refused')
+  assert.equal(limiter.shut(B), null)
 })
 
 test('occasional unreadable frames, as of a newer version, shut no peer out', () => {
-  const door = newDoor()
+  const limiter = newLimiter()
   for (let at = 0; at < 200; at++) {
-    assert.equal(door.unread(A, 1).verdict.is, 'in')
-    ticks(door, 30)
+    assert.equal(limiter.unread(A, 1).verdict.is, 'in')
+    ticks(limiter, 30)
   }
 })
 
 test('each time out is longer, up to a maximum', () => {
-  const door = newDoor()
+  const limiter = newLimiter()
   const times: number[] = []
   for (let round = 0; round < 4; round++) {
-    while (door.unread(A, 1).verdict.is !== 'out');
+    while (limiter.unread(A, 1).verdict.is !== 'out');
     let count = 0
-    for (; door.shut(A) !== null; count++) door.tick()
+    for (; limiter.shut(A) !== null; count++) limiter.tick()
     times.push(count)
-    assert.equal(door.take(A, 10).is, 'in')
+    assert.equal(limiter.take(A, 10).is, 'in')
   }
   assert.deepEqual(times, [300, 600, 1_000, 1_000])
 })
 
 test('the cores hear neither of connections nor of disconnections of a peer that is shut out', () => {
-  const door = newDoor()
-  assert.equal(door.up(A), true)
-  while (door.unread(A, 1).verdict.is !== 'out');
-  assert.equal(door.down(A), true)
-  assert.equal(door.up(A), false)
-  assert.equal(door.down(A), false)
-  ticks(door, 300)
-  assert.equal(door.up(A), true)
+  const limiter = newLimiter()
+  assert.equal(limiter.up(A), true)
+  while (limiter.unread(A, 1).verdict.is !== 'out');
+  assert.equal(limiter.down(A), true)
+  assert.equal(limiter.up(A), false)
+  assert.equal(limiter.down(A), false)
+  ticks(limiter, 300)
+  assert.equal(limiter.up(A), true)
 })
 
 test('requested pages have room of their own, which more requests do not raise without end', () => {
-  const door = newDoor()
-  sends(door, 2, 9_000)
-  door.expect(A)
-  assert.equal(door.take(A, 1024 * 1024).is, 'in')
-  for (let at = 0; at < 1_000; at++) door.expect(A)
-  ticks(door, 1_000)
+  const limiter = newLimiter()
+  sends(limiter, 2, 9_000)
+  limiter.expect(A)
+  assert.equal(limiter.take(A, 1024 * 1024).is, 'in')
+  for (let at = 0; at < 1_000; at++) limiter.expect(A)
+  ticks(limiter, 1_000)
   let bytes = 0
-  while (door.take(A, 100_000).is === 'in') bytes += 100_000
+  while (limiter.take(A, 100_000).is === 'in') bytes += 100_000
   assert.ok(bytes <= 5 * 1024 * 1024, `${bytes}`)
 })
 
 test('a bounded number of peers is remembered', () => {
-  const door = new PeerRateLimiter()
-  for (let at = 0; at < 20_000; at++) door.take(nodeId(`n${at}`), 10)
+  const limiter = new PeerRateLimiter()
+  for (let at = 0; at < 20_000; at++) limiter.take(nodeId(`n${at}`), 10)
   // The first peers are forgotten, and count as new.
-  assert.equal(door.take(nodeId('n0'), 10).is, 'in')
+  assert.equal(limiter.take(nodeId('n0'), 10).is, 'in')
 })
 
 test('no order of events lets a peer exceed its limit', () => {
   const steps = fc.array(fc.oneof(fc.constant('tick'), fc.integer({ min: 1, max: 3_000 })), { maxLength: 300 })
   fc.assert(
     fc.property(steps, (all) => {
-      const door = newDoor()
+      const limiter = newLimiter()
       let [frames, bytes, passed] = [0, 0, 0]
       for (const step of all)
         if (typeof step === 'string') {
-          door.tick()
+          limiter.tick()
           passed += 1
-        } else if (door.take(A, step).is === 'in') {
+        } else if (limiter.take(A, step).is === 'in') {
           frames += 1
           bytes += step
         }
