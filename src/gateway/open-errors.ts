@@ -138,7 +138,7 @@ export class ErrorCounts {
   }
 
   #withForm(form: string): Counted | undefined {
-    return [...this.#errors.values()].find((one) => one.form === form)
+    return this.#errors.values().find((one) => one.form === form)
   }
 
   /** Returns false for an error that is not open. */
@@ -259,7 +259,7 @@ export class AwaitedFixes {
     }
 
   #note(input: ResolveInput, { problem, verdict }: Answer): void {
-    if (problem === null) return
+    if (problem === null || (verdict === 'known' && this.#questions.size === 0)) return
     const form = formOf(problem)
     if (verdict === 'known') return void this.#questions.delete(form)
     const text = input.text?.slice(-QUESTION_CHARS)
