@@ -18,6 +18,7 @@ import {
   type OutcomeInput,
   type ResolveInput,
   trustOf,
+  UNTRIED,
   viewOf,
   type Weighed,
 } from '../engine/index.ts'
@@ -211,9 +212,6 @@ export class Starter {
 
 const ORIGIN = originId(nodeId('starter'), '00000000')
 
-const NO_COUNT = { tried: 0, worked: 0, partly: 0, people: 0 }
-const NO_WEIGHT = { good: 0, all: 0 }
-
 /**
  * Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this
  * project.
@@ -233,15 +231,7 @@ const VERDICT: Weighed['verdict'] = {
   belief: 1,
   confirmed: true,
   author: null,
-  tally: {
-    known: NO_WEIGHT,
-    all: NO_WEIGHT,
-    count: NO_COUNT,
-    guests: NO_COUNT,
-    inapplicable: 0,
-    own: undefined,
-    verifiedAt: undefined,
-  },
+  tally: UNTRIED,
 }
 const weighed = (match: Match): Weighed => ({
   match: match.confidence >= KNOWN_MIN ? match : { ...match, confidence: Math.min(match.confidence, POSSIBLE_MAX) },

@@ -52,7 +52,7 @@ export interface Tally {
 const NO_WEIGHT: Weight = { all: 0, good: 0 }
 const NO_COUNT: Count = { tried: 0, worked: 0, partly: 0, people: 0 }
 /** The tally of an item without reports, as most are. */
-const UNTRIED: Tally = {
+export const UNTRIED: Tally = {
   known: NO_WEIGHT,
   all: NO_WEIGHT,
   count: NO_COUNT,
