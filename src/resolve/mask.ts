@@ -18,7 +18,10 @@ const TELLING = /^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|Ok|r
 export function mask(message: string, tool = ''): Masked {
   const params: Param[] = []
   const add = (kind: Param['kind'], value: string): void => {
-    if (params.length < PARAMS_MAX && value !== '') params.push({ kind, value: value.slice(0, 200) })
+    // A message may name its host again, in quotes.
+    const isHost = kind === 'name' && params.some((one) => one.kind === 'host' && one.value.startsWith(`${value}:`))
+    if (params.length < PARAMS_MAX && value !== '')
+      params.push({ kind: isHost ? 'host' : kind, value: value.slice(0, 200) })
   }
   const text = reworded(message.slice(0, MESSAGE_CHARS_MAX).replaceAll(/\s+/g, ' ').trim(), tool)
   const template = text.replaceAll(ALL, (hit: string, ...rest: unknown[]) => {
@@ -80,7 +83,7 @@ function quoted(inside: string, before: string, add: (kind: Param['kind'], value
     return "'vtable for <q>'"
   }
   const bare = inside.replaceAll(/^["'`]|["'`]$/g, '')
-  const kind = kindOf(bare)
+  const kind = /(?:host(?: ?name| header)?|server at)[=: ]{1,2}$/i.test(before) ? 'host' : kindOf(bare)
   add(kind, bare)
   return kind === 'path' ? '<path>' : kind === 'url' ? '<url>' : '<q>'
 }

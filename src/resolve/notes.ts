@@ -2,12 +2,14 @@ import { distinctTerms } from '../common/index.ts'
 import type { Occurrence } from './occurrence.ts'
 
 /** Labels of details below an error, such as PostgreSQL's `DETAIL:`. */
-const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause)\s*[:=]/i
+const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning)\s*[:=]/i
 /** An entry of a list: "- Changes must be made through a pull request." */
 const ENTRY = /^\s*[-*•]\s+\w/
 /** The time and process id that a server prints before each line, and what git prints before lines of a server. */
 const STAMPED = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
 const FRAME = /^\s*(?:at |File "|from \S+:\d+:in |\d+\s*\||\||\^|~)/
+/** A file in a list, as git prints it: files differ in every project. */
+const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
 const NOTES_MAX = 4
 
 const indent = (line: string): number => line.length - line.trimStart().length
@@ -17,11 +19,12 @@ export function notesOf(lines: readonly string[], primary: Occurrence | null): r
   if (primary === null) return []
   const depth = indent(lines[primary.start] ?? '')
   const notes: string[] = []
-  for (const full of lines.slice(primary.start + 1)) {
+  const isApart = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
+  for (const full of lines.slice(primary.start + (isApart ? 2 : 1))) {
     const line = full.replace(STAMPED, '')
     const isNote = line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
     if (!isNote || FRAME.test(line) || notes.length === NOTES_MAX) break
-    notes.push(line)
+    if (!FILE.test(line)) notes.push(line)
   }
   const said = new Set(distinctTerms(primary.message))
   return distinctTerms(notes.join('\n')).filter((term) => !said.has(term))

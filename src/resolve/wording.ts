@@ -4,7 +4,7 @@ import type { Wording } from './parse/tool.ts'
 const NAME = String.raw`[A-Za-z_$][\w$-]{0,80}`
 /** Words after "class" or "file" that are no names. */
 const PLAIN =
-  '(?!(?:of|or|is|in|not|has|was|call|name|named|type|with|for|and|to|from|does|did|as|that|be|than|on|at|path|file|must|should|can|cannot|the|a|an|this|definition|declaration|body|block|level|scope|version|system|resolution|loader|object|expression|argument|arguments|signature|parameter|pointer|already)\\b)'
+  '(?!(?:of|or|is|in|not|has|was|call|name|named|type|with|for|and|to|from|does|did|as|that|be|than|on|at|path|file|must|should|can|cannot|the|a|an|this|definition|declaration|body|block|level|scope|version|system|resolution|loader|object|expression|argument|arguments|signature|parameter|pointer|already|providing|mapping)\\b)'
 const KIND =
   '(?:[Rr]emote|[Cc]lass constructor|[Cc]lass|[Vv]ariable|[Ff]unction|[Mm]ethod|[Ss]ymbol|[Ff]ield|[Mm]odule|[Pp]ackage|[Ii]nterface|[Tt]rait|[Pp]roperty|[Aa]ttribute|[Cc]olumn|[Tt]able|[Rr]elation|[Ii]ndex|[Tt]arget|[Bb]ranch|[Cc]onstant|[Pp]roject|[Ss]ervice|[Cc]ontainer|[Nn]etwork|[Vv]olume|[Ii]mage|[Cc]ommand|[Oo]ption|[Tt]ask|[Pp]lugin|[Uu]ser|[Rr]ole|[Dd]atabase|[Pp]rovider|[Rr]esource|[Nn]amespace|[Tt]ype|[Ff]eature|[Cc]onstructor|[Rr]ecord|[Ss]truct|[Ee]num)'
 
@@ -14,6 +14,14 @@ const BARE: readonly Wording[] = [
   [/\. Did you mean: '\w{1,100}'\?$/, ''],
   // Between services, each says where it got the error from.
   [/\b(?:rpc error: code = \w{1,20} desc = |Error response from daemon: )+/g, ''],
+  // SQLAlchemy names the type of the driver's error.
+  [/^\([a-z]\w{1,40}(?:\.\w{1,60}){1,3}\) /, ''],
+  // urllib3 puts the reason into quotes, inside the types that it was wrapped in.
+  [
+    /\bHTTPS?ConnectionPool\(host='([^']{1,253})', port=(\d{1,5})\): Max retries exceeded with url: \S{1,800} \(Caused by (?:\w{1,60}\(){1,3}(?:\d{1,3}, )?['"]?(?:<[^>]{1,200}>[:,] ['"]?)?(.{1,600}?)['"]?\){2,4}$/,
+    '\u0001$1\u0001:$2: $3',
+  ],
+  [/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on '],
   [/^(Unable to make )(.{1,400}?)( accessible: module )/, "$1'$2'$3"],
   // The word in parentheses decides; the branches do not.
   [/^(\[(?:remote )?rejected\])\s+(\S{1,200}) -> (\S{1,200})/, "$1 '$2' -> '$3'"],

@@ -95,7 +95,7 @@ export const templateWords = remembering(
 )
 
 /** Least weight of a reason, and the share of the lighter one that two reasons may have in common. */
-const REASON_MIN = 6
+const REASON_MIN = 5
 const REASON_SHARE = 0.4
 /** Returns whether two messages begin alike and then give other reasons; of each the words in order. */
 export function otherReason(a: readonly number[], b: readonly number[]): boolean {

@@ -144,6 +144,10 @@ function propertiesFrom(
 const ASIDE =
   /^$|^[✖✘✗×❌⨯] |^Require stack:|^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
 function paragraph(said: readonly string[]): string {
+  // Prisma names the call, shows the source, and then says why.
+  const call = said.findIndex((line) => /^Invalid `\S{1,200}` invocation/.test(line))
+  const reason = call < 0 ? undefined : said.slice(call + 1).find((line) => /^[A-Z][a-z']+ /.test(line))
+  if (reason !== undefined) return reason
   // "Failed to launch the browser process!": the reason is the next paragraph.
   const lines = /^Failed to .*[!:]$/.test(said[0] ?? '') && said[1] === '' ? said.toSpliced(1, 1) : said
   const stop = lines.findIndex((line, at) => at > 0 && ASIDE.test(line))

@@ -1,8 +1,10 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
+import { NAMING } from '../match/names.ts'
+import { highestVersion, namesVersion } from '../match/numbers.ts'
 import { hasWord } from '../match/words.ts'
-import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
+import type { Shown } from './meta.ts'
 
 /** Shorter values occur in any sentence. */
 const VALUE_CHARS_MIN = 3
@@ -17,8 +19,12 @@ const INSTALLS = new RegExp(
   'i',
 )
 
-/** Kinds of values that name something; paths, addresses and numbers differ on every machine. */
-const NAMING: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'function'])
+/** A name with a capital letter within a sentence: "any Python installation", "`User: Serialize`". */
+const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w+/g
+
+/** The name of a file, without folder and extension. */
+const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
+const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
 
 /** Packages in conflict, which npm, pnpm, rpm and apt name below a message that is the same for all. */
 const CONFLICT =
@@ -31,9 +37,10 @@ const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
 
 /**
  * Returns the values for which the solution is meant: parameters that it names, all names when something is missing
- * and it installs a package, and the packages in conflict unless it is for any.
+ * and it installs a package, the packages in conflict unless it is for any, and the version of the error.
  */
-export function boundTo({ context, primary }: Detail, solution: Item['solution']): readonly string[] {
+export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'version'> {
+  const { context, primary } = detail
   const said = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n').toLowerCase()
   const installs = MISSING.test(primary?.message ?? '') && INSTALLS.test(said)
   const values = (primary?.params ?? [])
@@ -46,5 +53,15 @@ export function boundTo({ context, primary }: Detail, solution: Item['solution']
     .slice(0, CONFLICTS_MAX)
   const isSpecific = !OVERRULES.test(said) || conflicting.some((name) => hasWord(said, name))
   const isIpv6 = primary?.params.some(({ value }) => /^\[?::1\b/.test(value)) === true && USES_IPV4.test(said)
-  return [...new Set([...values, ...(isSpecific ? conflicting : []), ...(isIpv6 ? ['::1'] : [])])]
+  const parts = [
+    ...(primary?.message.split('. ', 1)[0]?.match(PROPER_NAME) ?? []),
+    ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
+    ...(context.match(PACKAGE_FOLDER) ?? []),
+  ]
+    .map((name) => name.toLowerCase())
+    .filter((name) => hasWord(said, name))
+  return {
+    bound: [...new Set([...values, ...parts, ...(isSpecific ? conflicting : []), ...(isIpv6 ? ['::1'] : [])])],
+    version: namesVersion(said) ? highestVersion(detail) : undefined,
+  }
 }

@@ -132,7 +132,7 @@ function shownOf({ error, solution, title }: Item, { detail }: Problem): Shown {
     thrower: detail.thrower,
     titled: Math.round(shareIn(words, detail.said) * 100) / 100,
     isUntitled: texts.some((text) => text?.startsWith(start)),
-    bound: boundTo(detail, solution),
+    ...boundTo(detail, solution),
   }
 }
 

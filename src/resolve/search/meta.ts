@@ -37,10 +37,12 @@ export interface Shown {
   readonly isUntitled: boolean
   /** Values of the error's parameters that the solution is meant for, lower case: see `boundTo`. */
   readonly bound: readonly string[]
+  /** The version that its error is about, if the solution names one: see `highestVersion`. */
+  readonly version?: string | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.15`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.16`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -100,6 +100,80 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'orders.js',
     'start with an empty cart',
   ],
+  [
+    'the required version',
+    (version) => `go: go.mod requires go >= ${version} (running go 1.21.5; GOTOOLCHAIN=local)`,
+    '1.22',
+    '1.24',
+    'Use the image golang:1.22',
+  ],
+  [
+    'a version below the message',
+    (version) =>
+      `FATAL:  database files are incompatible with server\nDETAIL:  The data directory was initialized by PostgreSQL version 15, which is not compatible with this version ${version}.`,
+    '16.2',
+    '17.0',
+    'Upgrade the data with the image pgautoupgrade:16',
+  ],
+  [
+    'the standard port of a service',
+    (port) => `Error: connect ECONNREFUSED 127.0.0.1:${port}\n    at afterConnect (node:net:1555:16)`,
+    '5432',
+    '6379',
+    'docker compose up -d db',
+  ],
+  [
+    'the name of a missing file',
+    (file) => `Error: ENOENT: no such file or directory, open '/app/${file}'\n    at run (/app/a.js:1:1)`,
+    '.next/BUILD_ID',
+    'config/keys.pem',
+    'npm run build',
+  ],
+  [
+    'the host that refuses',
+    (host) => `requests.exceptions.HTTPError: 401 Client Error: Unauthorized for url: https://${host}/x`,
+    'huggingface.co',
+    'api.github.com',
+    'hf auth login',
+  ],
+  [
+    'a name that the fix repeats',
+    (name) => `gyp ERR! stack Error: Could not find any ${name} installation to use`,
+    'Python',
+    'Visual Studio',
+    'Install Python',
+  ],
+  [
+    'a package in a path',
+    (name) =>
+      `Error [ERR_REQUIRE_ESM]: require() of ES Module /app/node_modules/${name}/index.js from /app/a.js not supported.`,
+    'chalk',
+    'node-fetch',
+    'npm install chalk@4',
+  ],
+  [
+    'the reason inside an error of urllib3',
+    (why) =>
+      `requests.exceptions.SSLError: HTTPSConnectionPool(host='a.example', port=443): Max retries exceeded with url: / (Caused by SSLError(SSLCertVerificationError(1, 'certificate verify failed: ${why} (_ssl.c:1007)')))`,
+    'unable to get local issuer certificate',
+    'certificate has expired',
+    'Set REQUESTS_CA_BUNDLE',
+  ],
+  [
+    'the reason below a call of Prisma',
+    (why) =>
+      `PrismaClientKnownRequestError: \nInvalid \`prisma.user.findMany()\` invocation:\n\n\n${why}\n    at request (/app/library.js:122:69)`,
+    'The table `public.User` does not exist in the current database.',
+    'Timed out fetching a new connection from the connection pool.',
+    'npx prisma migrate deploy',
+  ],
+  [
+    'the number of an error',
+    (code) => `Error: Minified React error #${code}; visit https://react.dev/errors/${code} for the full message`,
+    '310',
+    '418',
+    'Call no hook after an early return',
+  ],
 ]
 for (const [what, errorWith, own, other, action] of CASES)
   test(`${what} decides whether a fix without a title is known`, () => {
@@ -112,3 +186,59 @@ test('a fix for any conflict of packages is known for others too', () => {
   const shared = { error: conflict('react', 'react-dates@21.8.0'), action: 'npm install --legacy-peer-deps' }
   assert.equal(bandOf(shared, conflict('vue', 'vue-router@4.1.6')), 'known')
 })
+
+/** The same as CASES, for values that must not decide. */
+const SAME: typeof CASES = [
+  [
+    'the installed version, also one of three parts',
+    (version) => `Minimum supported Gradle version is 8.0. Current version is ${version}.`,
+    '7.5',
+    '7.6.1',
+    'Use Gradle 8.0',
+  ],
+  [
+    'the required version, if the fix is for any',
+    (version) => `error: package \`clap\` cannot be built because it requires rustc ${version} or newer`,
+    '1.74',
+    '1.81',
+    'rustup update',
+  ],
+  [
+    'the host of a service',
+    (host) => `Error: connect ECONNREFUSED ${host}:5432\n    at afterConnect (node:net:1555:16)`,
+    '127.0.0.1',
+    '172.18.0.2',
+    'docker compose up -d db',
+  ],
+  [
+    'the folder of a missing file',
+    (folder) => `Error: ENOENT: no such file or directory, open '${folder}/.next/BUILD_ID'\n    at run (/a.js:1:1)`,
+    '/app',
+    '/srv/web',
+    'npm run build',
+  ],
+  [
+    'a host in quotes',
+    (host) => `curl: (60) SSL: no alternative certificate subject name matches target host name '${host}'`,
+    'a.example',
+    'b.example',
+    'Add the name to the certificate',
+  ],
+  [
+    'the files that git lists',
+    (file) => `error: Your local changes to the following files would be overwritten by merge:\n\t${file}\nAborting`,
+    'src/cart.ts',
+    'docs/install.md',
+    'git stash',
+  ],
+  [
+    'the call that met a message of its own',
+    (call) => `An error occurred (ExpiredToken) when calling the ${call} operation: The provided token has expired.`,
+    'GetObject',
+    'ListObjectsV2',
+    'aws sso login',
+  ],
+]
+for (const [what, errorWith, own, other, action] of SAME)
+  test(`a fix stays known whatever is ${what}`, () =>
+    assert.equal(bandOf({ error: errorWith(own), action }, errorWith(other)), 'known'))

@@ -1,0 +1,104 @@
+import type { Param } from '../occurrence.ts'
+import type { Face, Shown } from '../search/meta.ts'
+import type { Detail } from '../understand.ts'
+import { hasNames, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
+import { highestVersion, unreachedService } from './numbers.ts'
+import { hasWord, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
+
+/** An error of an item, with what the item's output says. */
+export interface Known {
+  readonly face: Face
+  /** The error that the item shows; `face` is another one when others met it. */
+  readonly own: Face | undefined
+  readonly shown: Shown
+  /** All words of the item, and the share of the question's words among them. */
+  readonly words: ReadonlySet<number>
+  readonly around: number
+  /** The message of the question is that of the item, letter by letter. */
+  readonly isExact: boolean
+}
+
+/** Headings, and reasons of the operating system: each has many causes. */
+export const REASON =
+  /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
+/** Reasons of the operating system or of a web server, before the file or address that they are about. */
+const REFUSAL =
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+/** Messages that say only that something failed: the text around them tells what. */
+const VERDICT =
+  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
+/** Share of the text's words that an item with the same verdict must have. */
+const AROUND_MIN = 0.9
+/** Faults that the runtime of a language finds in any program: the file that threw one tells which it is. */
+const FAULT =
+  /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException): |^\w+Exception: $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
+/** Share of a title's words that must stand in the error for an item to be about such a message as a whole. */
+const TITLED_MIN = 0.4
+/** Message of Maven that refers to a reason above. Where that is missing, the text around is the same each time. */
+const SUMMARY = /^some enforcer rules have failed/i
+/** Names that differ for each person: accounts, branches and containers. */
+const PERSONAL = /\b(?:user|role|account|login|owner|current branch|container)(?: name)?:? <q>|<q> -> <q>/i
+/** Share of detail words that both errors must have. */
+const NOTES_MIN = 0.4
+
+/** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
+export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
+  const { context, notes, primary, said, thrower } = detail
+  const { message = '', params = [], template = '', type } = primary ?? {}
+  const text = `${message}\n${context}`.toLowerCase()
+  const asked = templateWords(template)
+  const version = highestVersion(detail)
+  const service = unreachedService({ params, template })
+  const target = REFUSAL.test(template) ? targetOf(params) : undefined
+  const isBareReason = REASON.test(template) && params.length === 0
+  const isVerdict = VERDICT.test(template)
+  const isFault = FAULT.test(`${type}: ${message}`)
+  const isSummary = SUMMARY.test(template)
+
+  /** The message has many causes, and what stands with it differs. */
+  const hasOtherCause = ({ around, face, isExact, shown }: Known): boolean =>
+    (shown.isUntitled || shown.titled < TITLED_MIN) &&
+    ((isBareReason && !isExact) ||
+      (target !== undefined && differ(target, targetOf(face.params))) ||
+      (isVerdict && around < AROUND_MIN) ||
+      (isFault && shown.thrower !== thrower))
+
+  /** The fix is meant for another value, or the same message has other names or detail lines. */
+  const hasOtherValues = ({ face, own, shown }: Known): boolean => {
+    const isSame = face.template !== '' && face.template === template
+    // An error met elsewhere is kept without its names: those of the item's own error decide.
+    if (face !== own) return isSame && !sharesName(params, own?.params)
+    const theirNotes = unpackWords(shown.notes)
+    return (
+      shown.bound.some((value) => !hasWord(text, value)) ||
+      (isSame &&
+        !PERSONAL.test(template) &&
+        (namesDiffer(params, face.params) || phrasesDiffer(params, face.params))) ||
+      (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, said) < NOTES_MIN)
+    )
+  }
+
+  return (known) => {
+    const theirs = templateWords(known.face.template)
+    return (
+      isSummary ||
+      differ(version, known.shown.version) ||
+      (service !== undefined && differ(service, unreachedService(known.face))) ||
+      hasOtherCause(known) ||
+      hasOtherValues(known) ||
+      otherReason(asked, theirs) ||
+      otherWord(asked, theirs, said, known.words)
+    )
+  }
+}
+
+/** Returns whether two values are both known, and not equal. */
+export const differ = (a: string | undefined, b: string | undefined): boolean =>
+  a !== undefined && b !== undefined && a !== b
+
+/** Returns the host of the first address, or the name of the first file. All files below `/usr` count as one. */
+function targetOf(params: readonly Param[]): string | undefined {
+  const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
+  const parts = value?.split(/[/\\]/).filter(Boolean)
+  return kind === 'url' ? parts?.[1] : value?.startsWith('/usr/') ? '/usr' : parts?.at(-1)
+}

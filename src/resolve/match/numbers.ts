@@ -1,0 +1,62 @@
+import { matchesIn } from '../../common/index.ts'
+import type { Face } from '../search/meta.ts'
+import type { Detail } from '../understand.ts'
+
+/* Numbers differ on every machine and decide nothing, except these two: a required version, and a standard port. */
+
+/** Messages about a version that does not fit. */
+const ABOUT_VERSION = /\b(?:version|engine|incompatible)\b/i
+/** Messages that are about a version if they name one. */
+const REQUIRES = /\brequire[sd]\b|\bor (?:higher|later|newer|lower)\b/i
+/** A version of its own: no part of a package, a path, an address or a place in a file. */
+const VERSION =
+  /(?<![\w./@:-]|\b(?:line|column|port|code|status) )v?(\d{1,3})(?:\.(\d{1,3})(?:\.\w{1,8})?)?(?![\w/:]|\.\w)/g
+/** From this major version on, minor ones are compatible: Java 17.1 and 17.2, but not Python 3.9 and 3.12. */
+const MAJOR_ALONE_MIN = 10
+
+/**
+ * Returns the highest version that an error about versions names, in its message or else around it. That is the one
+ * to install, or the one that is too new.
+ */
+export function highestVersion({ context, primary }: Detail): string | undefined {
+  const { message = '' } = primary ?? {}
+  const named = ABOUT_VERSION.test(message) || REQUIRES.test(message) ? matchesIn(message, VERSION) : []
+  const below = named.length === 0 && ABOUT_VERSION.test(message) ? matchesIn(context, VERSION) : []
+  const [highest] = [...named, ...below.filter(({ 2: minor, index }) => minor ?? context[index - 1] === '=')]
+    .map(([, major, minor = 0]) => ({ major: Number(major), minor: Number(minor) }))
+    .sort((a, b) => b.major - a.major || b.minor - a.minor)
+  return highest && (highest.major >= MAJOR_ALONE_MIN ? `${highest.major}` : `${highest.major}.${highest.minor}`)
+}
+
+/** Returns whether a fix names a version: "Java 17", "python3.9", "postgresql-client-16". */
+export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/.test(fix)
+
+/** Services by their standard ports. Web servers take any of theirs. */
+const SERVICES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    web: [80, 443, 3000, 5000, 8000, 8080, 8443],
+    ssh: [22],
+    mail: [25, 465, 587, 1025],
+    sqlserver: [1433],
+    oracle: [1521],
+    docker: [2375, 2376],
+    etcd: [2379],
+    mysql: [3306],
+    postgres: [5432],
+    rabbitmq: [5672],
+    redis: [6379],
+    kubernetes: [6443],
+    kafka: [9092],
+    elasticsearch: [9200],
+    memcached: [11_211],
+    ollama: [11_434],
+    mongodb: [27_017],
+  }).flatMap(([service, ports]) => ports.map((port) => [String(port), service] as const)),
+)
+const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
+
+/** Returns the service that a program could not connect to, where the port tells. */
+export const unreachedService = ({ params, template }: Pick<Face, 'params' | 'template'>): string | undefined => {
+  const service = SERVICES.get(params.find(({ kind }) => kind === 'port')?.value ?? '')
+  return service !== undefined && UNREACHED.test(template) ? service : undefined
+}
