@@ -4,11 +4,13 @@ import type { Timing } from '../raft/index.ts'
 export const BEAT_MS = 10
 /** Length of a tick, milliseconds. Time-outs of the cores are numbers of ticks. */
 export const TICK_MS = 100
+/** A process that stood still for longer was suspended, not busy. Milliseconds. */
+const SUSPENDED_MS = 5_000
 
 /** Time that went by, for the core of coordination. */
 export interface Beat {
   readonly ticks: number
-  /** The process stood still or the machine slept: timers and leases may be outdated. */
+  /** The process was suspended or the machine slept: what it knows may be outdated. */
   readonly resumed: boolean
 }
 
@@ -33,7 +35,7 @@ export class Beats {
   readonly #parts: BeatParts
   /** A longer pause counts as the time between two heartbeats: a leader sends the next one, a follower reads first. */
   readonly #stallMs: number
-  /** After a longer pause, timers and leases are outdated. */
+  /** A greater difference between the two clocks means that the machine slept. */
   readonly #gapMs: number
   #mono: number
   #wall: number
@@ -95,7 +97,7 @@ export class Beats {
     const drift = Math.abs(wall - this.#wall - went)
     this.#mono = mono
     this.#wall = wall
-    const resumed = went > this.#gapMs || drift > this.#gapMs
+    const resumed = went > SUSPENDED_MS || drift > this.#gapMs
     if (resumed || went > this.#stallMs) {
       this.#carry = 0
       return { ticks: this.#parts.timing.heartbeat, resumed }

@@ -3,7 +3,8 @@ import type { RaftLog } from './log.ts'
 import type { RaftPeer, ReplyToLeader } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 import { Progress } from './progress.ts'
-import type { Entry, GroupTarget, MemberId, RaftLimits, Timing } from './types.ts'
+import { Stalls } from './stalls.ts'
+import { ANSWER_EVERY, type Entry, type GroupTarget, type MemberId, type RaftLimits, type Timing } from './types.ts'
 
 /** A learner this close to the end of the log may become a voter. Entries. */
 const CAUGHT_UP = 16
@@ -15,6 +16,8 @@ export interface LeadingParts {
   readonly out: Outbox
   readonly timing: Timing
   readonly limits: RaftLimits
+  /** The longest recent silence of earlier leaders, ticks. */
+  readonly stalled: number
   /** The commit index advanced: apply what can be applied. */
   readonly committed: () => void
 }
@@ -24,6 +27,8 @@ export class Leading {
   readonly #parts: LeadingParts
   readonly #progress = new Map<MemberId, Progress>()
   readonly #reads: { readonly id: number; readonly index: number; readonly round: number }[] = []
+  /** Delays of the quorum's answers. */
+  readonly #stalls: Stalls
   #sinceHeartbeat = 0
   #sinceCheck = 0
   #sinceTransfer = 0
@@ -34,6 +39,8 @@ export class Leading {
 
   constructor(parts: LeadingParts) {
     this.#parts = parts
+    this.#stalls = new Stalls(parts.timing)
+    this.#stalls.note(parts.stalled)
     this.#firstIndex = parts.log.last + 1
     // Assumes that the logs match, so that proposals need not wait for the first answer; a member whose log does not
     // match refuses.
@@ -56,15 +63,21 @@ export class Leading {
     return this.#progress.size > 1 ? this.#parts.timing.heartbeat - this.#sinceHeartbeat : Infinity
   }
 
+  /** Ticks that the leader waits for its quorum, and for its disk. */
+  get timeout(): number {
+    return this.#stalls.factor * this.#parts.timing.electionMin
+  }
+
   /** Returns false when it must step down: no quorum answered within an election time-out, or a transfer failed. */
   tick(): boolean {
     const { timing } = this.#parts
     this.#sinceCheck += 1
+    this.#stalls.tick()
     if (this.#transfer !== null && ++this.#sinceTransfer >= timing.electionMin) {
       this.#transfer = null
       if (this.isObsolete) return false
     }
-    if (this.#sinceCheck >= timing.electionMin) {
+    if (this.#sinceCheck >= this.timeout) {
       this.#sinceCheck = 0
       if (!this.#hasQuorum(({ active }) => active)) return false
       for (const progress of this.#progress.values()) progress.checked()
@@ -130,6 +143,8 @@ export class Leading {
   receive(from: MemberId, message: ReplyToLeader): void {
     const progress = this.#progress.get(from)
     if (!progress) return
+    const isAwaited = !progress.active && !this.#hasQuorum(({ active }) => active)
+    if (isAwaited) this.#stalls.note(this.#sinceCheck - ANSWER_EVERY * this.#parts.timing.heartbeat)
     progress.heard()
     switch (message.kind) {
       case 'append-reply':

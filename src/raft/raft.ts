@@ -4,7 +4,9 @@ import type { RaftEffect, RaftMessage, RaftRole, RaftStatus } from './messages.t
 import { Leading } from './leading.ts'
 import { RaftLog } from './log.ts'
 import { Outbox } from './outbox.ts'
+import { Stalls } from './stalls.ts'
 import {
+  ANSWER_EVERY,
   type Entry,
   type GroupTarget,
   type HardState,
@@ -38,15 +40,6 @@ export interface RaftInit {
   readonly patience?: number
 }
 
-/** A machine that was busy is soon busy again. Ticks of 10 ms. */
-const CAUTION = 6000
-
-/**
- * A follower answers each third heartbeat, and the first one of each round: a leader needs one answer per election
- * time-out to know its quorum, and an idle swarm spends most of its processor time on messages.
- */
-const ANSWER_EVERY = 3
-
 export class Raft {
   readonly #self: MemberId
   readonly #timing: Timing
@@ -70,8 +63,10 @@ export class Raft {
   /** Ticks until the pre-vote that follows the loss of the connection to the leader. */
   #hint: number | null = null
   #leaderLost = false
-  /** Ticks for which a silent leader is given more time, because one was only busy. */
-  #caution = 0
+  /** It gave way to another member's pre-vote since it last knew a leader. */
+  #hasYielded = false
+  /** Silences of leaders that came back. */
+  readonly #stalls: Stalls
   /** Ticks since the term began. */
   #termTicks = 0
   readonly #votes = new Map<MemberId, boolean>()
@@ -88,6 +83,7 @@ export class Raft {
     this.#self = self
     assert(patience >= 0, 'the patience of a member is not negative')
     this.#timing = timing
+    this.#stalls = new Stalls(timing)
     this.#limits = { ...raftLimits, ...limits }
     this.#patience = patience
     this.#random = random
@@ -145,11 +141,11 @@ export class Raft {
 
   tick(): readonly RaftEffect[] {
     this.#writingTicks = this.#out.isWaiting ? this.#writingTicks + 1 : 0
-    this.#caution = Math.max(0, this.#caution - 1)
+    this.#stalls.tick()
     this.#termTicks += 1
     if (this.#leading) {
       // A leader whose disk hangs steps down, so that its followers can elect a working one.
-      const fit = this.#leading.tick() && this.#writingTicks <= this.#timing.electionMin
+      const fit = this.#leading.tick() && this.#writingTicks <= this.#leading.timeout
       if (!fit) this.#follow(this.#term, null)
     } else {
       this.#elapsed += 1
@@ -244,18 +240,26 @@ export class Raft {
     if (term > this.#term) {
       if (kind === 'vote' && !message.transfer && this.#isSticky()) return false
       const led = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot'
+      // A last heartbeat tells all members that the replaced leader was only busy.
+      if (led) this.#leading?.heartbeat()
       this.#follow(term, led ? from : null)
       return true
     }
     if (term === this.#term) return true
     // A leader or candidate of an older term learns the new one from the answer.
     if (kind === 'append' || kind === 'heartbeat' || kind === 'snapshot') {
-      // It comes back soon after it was replaced, and later than a message on its way: it was busy, not hung.
-      const { electionMin, heartbeat } = this.#timing
-      if (this.#termTicks > heartbeat && this.#termTicks < electionMin) this.#caution = CAUTION
+      this.#noteReturn()
       this.#reply(from, false, 0)
     } else if (kind === 'vote') this.#out.send(from, { kind: 'vote-reply', term: this.#term, granted: false })
     return false
+  }
+
+  /** A leader that comes back soon after it was replaced, and later than a message on its way, was busy, not hung. */
+  #noteReturn(): void {
+    const { electionMin, heartbeat } = this.#timing
+    const [waited] = this.#silence
+    const soon = Math.max(electionMin, 2 * waited)
+    if (this.#termTicks > heartbeat && this.#termTicks < soon) this.#stalls.note(waited + this.#termTicks)
   }
 
   #dispatch(from: MemberId, message: RaftMessage): void {
@@ -312,7 +316,8 @@ export class Raft {
   /** Time that a leader may be silent: the least and, exclusive, the greatest number of ticks. */
   get #silence(): readonly [number, number] {
     const { calmMax, calmMin, electionMax, electionMin } = this.#timing
-    return this.#caution > 0 ? [electionMin, electionMax] : [calmMin, calmMax]
+    const { factor, longest } = this.#stalls
+    return longest > 0 ? [factor * electionMin, factor * electionMax] : [calmMin, calmMax]
   }
 
   /**
@@ -346,8 +351,9 @@ export class Raft {
   /** Starts a real election: a new term, with a vote for itself. */
   #stand(transfer: boolean): void {
     this.#hint = null
+    // Votes take as long as the pre-votes did, and two writes to disk.
+    this.#timeout = this.#drawRetry() + (transfer ? 0 : 2 * this.#elapsed)
     this.#elapsed = 0
-    this.#timeout = this.#drawRetry()
     this.#term += 1
     this.#termTicks = 0
     this.#vote = this.#self
@@ -367,6 +373,20 @@ export class Raft {
   #preVote(from: MemberId, { lastIndex, lastTerm, term }: Extract<RaftMessage, { kind: 'pre-vote' }>): void {
     const granted = term > this.#term && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
     this.#out.send(from, { kind: 'pre-vote-reply', term: this.#term, proposed: term, granted })
+    if (granted) this.#yieldTo(from)
+  }
+
+  /**
+   * Lets another member go first, so that votes are not split; of two that ask at once the lesser id goes on. Once
+   * only: a member that hears nothing asks again and again.
+   */
+  #yieldTo(other: MemberId): void {
+    if (this.#hasYielded || this.#role === 'candidate' || (this.#role === 'pre-candidate' && this.#self < other))
+      return
+    this.#hasYielded = true
+    this.#hint = null
+    this.#timeout = Math.max(this.#timeout, this.#elapsed + this.#timing.retryMax + 2 * this.#stalls.longest)
+    if (this.#role === 'pre-candidate') this.#become('follower', null)
   }
 
   /** Learners answer too: one may have been promoted without knowing it yet. */
@@ -408,6 +428,7 @@ export class Raft {
       out: this.#out,
       timing: this.#timing,
       limits: this.#limits,
+      stalled: this.#stalls.longest,
       committed: () => this.#apply(),
     })
   }
@@ -420,6 +441,7 @@ export class Raft {
     if (term > this.#term) {
       this.#term = term
       this.#termTicks = 0
+      this.#hint = null
       this.#vote = null
       this.#persistHard()
     }
@@ -434,6 +456,7 @@ export class Raft {
     if (leader !== null) {
       this.#leaderLost = false
       this.#attempts = 0
+      this.#hasYielded = false
     }
     if (before === `${role} ${leader} ${this.#term}`) return
     this.#reportedTerm = this.#term
@@ -443,7 +466,7 @@ export class Raft {
   /** Called for each message of the leader of this term. */
   #hear(from: MemberId): void {
     assert(this.#role !== 'leader', 'two leaders of one term')
-    if (this.#leader === from && this.#elapsed > 2 * this.#timing.heartbeat) this.#caution = CAUTION
+    if (this.#leader === from) this.#stalls.note(this.#elapsed)
     // Also because a candidate's short time-out would expire between two heartbeats of the leader.
     this.#timeout = this.#drawElection()
     if (this.#role !== 'follower' || this.#leader !== from) {
@@ -453,6 +476,7 @@ export class Raft {
     this.#elapsed = 0
     this.#hint = null
     this.#leaderLost = false
+    this.#hasYielded = false
   }
 
   // --- the log of a follower
@@ -535,7 +559,8 @@ export class Raft {
   #drawRetry(): number {
     const { electionMax, electionMin, retryMax, retryMin } = this.#timing
     const times = 2 ** Math.max(0, this.#attempts - 1)
-    return this.#draw(Math.min(retryMin * times, electionMin), Math.min(retryMax * times, 2 * electionMax))
+    const drawn = this.#draw(Math.min(retryMin * times, electionMin), Math.min(retryMax * times, 2 * electionMax))
+    return drawn + this.#stalls.longest
   }
 
   /** Returns the effects, and notes their entries as being written to disk. */

@@ -58,6 +58,12 @@ export interface Timing {
   readonly retryMax: number
 }
 
+/**
+ * A follower answers each third heartbeat, and the first one of each round: a leader needs one answer per election
+ * time-out to know its quorum, and an idle swarm spends most of its processor time on messages.
+ */
+export const ANSWER_EVERY = 3
+
 /** Time-outs by network, in ticks of 10 ms. */
 export const timings = {
   local: { heartbeat: 5, calmMin: 25, calmMax: 40, electionMin: 25, electionMax: 40, retryMin: 5, retryMax: 15 },

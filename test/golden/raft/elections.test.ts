@@ -35,6 +35,8 @@ test('a split vote: four voters, two candidates, and the one who is patient for 
   const script = new RaftScript({ voters: ['a', 'b', 'c', 'd'] })
   // Each candidate first asks another member, so that both get two of four votes.
   script.campaign('a').campaign('d')
+  // If they heard each other, one would give way.
+  script.lose(({ from, to }) => ['ad', 'da'].includes(`${from}${to}`))
   script.deliver(({ message }) => message.kind.startsWith('pre-vote'))
   assert.deepEqual([script.core('a').status.role, script.core('d').status.role], ['candidate', 'candidate'])
   script.deliver(({ from, to }) => `${from}${to}` === 'ab' || `${from}${to}` === 'dc').deliver()

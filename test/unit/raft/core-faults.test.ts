@@ -19,7 +19,16 @@ test('a candidate that then hears the leader waits a whole election timeout agai
 })
 
 test('a candidate that all refused tries again after the short time', () => {
-  const script = new RaftScript({ voters: ['a', 'b', 'c'] }).campaign('a').campaign('b').campaign('c').deliver()
+  const script = new RaftScript({ voters: ['a', 'b', 'c'] }).campaign('a').campaign('b').campaign('c')
+  // Each is granted a pre-vote before it hears the others ask, and so none gives way.
+  for (const [index, name] of script.names.entries())
+    script.hear(name, script.names.at(index - 1) ?? '', {
+      kind: 'pre-vote-reply',
+      term: 0,
+      proposed: 1,
+      granted: true,
+    })
+  script.deliver()
   assert.ok(
     script.names.every((name) => script.core(name).status.role !== 'leader'),
     'a split vote',

@@ -65,6 +65,22 @@ test('a leader that was silent and came back is given more time, for a minute', 
   }
 })
 
+test('longer silences get more time, four election time-outs at most, and it shrinks again', () => {
+  const raft = follower(1)
+  for (const silence of [2 * heartbeat + 1, electionMin - 1, 3 * electionMin - 1, 4 * electionMin - 1]) {
+    tick(raft, silence)
+    assert.equal(raft.role, 'follower', `after ${silence} ticks`)
+    hear(raft)
+  }
+  const ticks = wait(raft)
+  assert.ok(ticks >= 4 * electionMin && ticks < 4 * electionMax, `${ticks} ticks`)
+  for (let beat = 0; beat < (3 * MINUTE) / heartbeat; beat++) {
+    hear(raft)
+    tick(raft, heartbeat)
+  }
+  assert.ok(wait(raft) < calmMax)
+})
+
 test('a leader that comes back just after it was replaced gets its successor more time; a message on its way does not', () => {
   for (const seed of seeds)
     for (const [after, isBusy] of [

@@ -4,47 +4,97 @@ import { seededRandom } from '../../../src/common/index.ts'
 import { type MemberId, Raft, type RaftEffect, type RaftMessage, timings } from '../../../src/raft/index.ts'
 
 const VOTERS = ['a', 'b', 'c', 'd', 'e'] as MemberId[]
-/** A message takes longer than a candidate's first pause, as between busy machines. Ticks of 10 ms. */
-const DELAY_TICKS = 30
+const SEEDS = Array.from({ length: 50 }, (_, seed) => seed + 1)
 
-/** Returns the ticks and terms until a leader is elected although every message is late. */
-function electionOf(seed: number): { readonly ticks: number; readonly terms: number } {
-  const random = seededRandom(seed)
-  const config = { voters: VOTERS, outgoing: [], learners: [], learnersNext: [] }
-  const snapshot = { index: 0, term: 0, config, data: '' }
-  const members = new Map(
-    VOTERS.map((self) => {
-      const hard = { term: 0, vote: null }
-      return [self, new Raft({ self, timing: timings.lan, random, hard, snapshot, entries: [] })]
-    }),
-  )
-  const sent: {
-    readonly at: number
-    readonly from: MemberId
-    readonly to: MemberId
-    readonly message: RaftMessage
-  }[] = []
-  for (let now = 1; now < 3_000; now++) {
-    const perform = (from: MemberId, raft: Raft, effects: readonly RaftEffect[]): void => {
-      for (const effect of effects)
-        if (effect.do === 'persist') perform(from, raft, raft.persisted(effect.id))
-        else if (effect.do === 'send')
-          sent.push({ at: now + DELAY_TICKS, from, to: effect.to, message: effect.message })
-    }
-    for (const [id, raft] of members) perform(id, raft, raft.tick())
-    while (sent[0] && sent[0].at <= now) {
-      const { from, message, to } = sent.shift() as (typeof sent)[0]
-      const raft = members.get(to) as Raft
-      perform(to, raft, raft.receive(from, message))
-    }
-    const leader = [...members.values()].find(({ role }) => role === 'leader')
-    if (leader) return { ticks: now, terms: leader.status.term }
+/** Five voters whose messages take `delay` ticks of 10 ms. One that stands still reads its messages afterwards. */
+class Group {
+  readonly random: ReturnType<typeof seededRandom>
+  readonly members: Map<MemberId, Raft>
+  /** The tick until which each member stands still. */
+  readonly stalled = new Map<MemberId, number>()
+  delay: number
+  now = 0
+  #sent: { readonly at: number; readonly from: MemberId; readonly to: MemberId; readonly message: RaftMessage }[] = []
+
+  constructor(seed: number, delay: number) {
+    const random = seededRandom(seed)
+    const config = { voters: VOTERS, outgoing: [], learners: [], learnersNext: [] }
+    const state = { hard: { term: 0, vote: null }, snapshot: { index: 0, term: 0, config, data: '' }, entries: [] }
+    this.members = new Map(VOTERS.map((self) => [self, new Raft({ self, timing: timings.lan, random, ...state })]))
+    this.random = random
+    this.delay = delay
   }
-  throw new Error(`seed ${seed}: no leader`)
+
+  get term(): number {
+    return Math.max(...[...this.members.values()].map(({ term }) => term))
+  }
+
+  tick(): void {
+    this.now += 1
+    const runs = (id: MemberId): boolean => (this.stalled.get(id) ?? 0) <= this.now
+    const { due = [], later = [] } = Object.groupBy(this.#sent, ({ at, to }) =>
+      at <= this.now && runs(to) ? 'due' : 'later',
+    )
+    this.#sent = later
+    for (const { from, message, to } of due) this.#perform(to, this.members.get(to)?.receive(from, message) ?? [])
+    for (const [id, raft] of this.members) if (runs(id)) this.#perform(id, raft.tick())
+  }
+
+  elect(): MemberId {
+    for (const end = this.now + 3_000; this.now < end; this.tick())
+      for (const [id, { role }] of this.members) if (role === 'leader') return id
+    throw new Error('no leader')
+  }
+
+  kill(leader: MemberId): void {
+    this.members.delete(leader)
+    this.#sent = []
+    for (const [rank, [id, raft]] of [...this.members].entries()) this.#perform(id, raft.peerLost(leader, rank))
+  }
+
+  #perform(from: MemberId, effects: readonly RaftEffect[]): void {
+    for (const effect of effects)
+      if (effect.do === 'persist') this.#perform(from, this.members.get(from)?.persisted(effect.id) ?? [])
+      else if (effect.do === 'send')
+        this.#sent.push({ at: this.now + this.delay, from, to: effect.to, message: effect.message })
+  }
 }
 
 test("a leader is elected within few terms even if votes take longer than a candidate's first pause", () => {
-  const elections = Array.from({ length: 50 }, (_, seed) => electionOf(seed + 1))
-  const worst = elections.reduce((most, { terms }) => Math.max(most, terms), 0)
-  assert.ok(worst <= 4, `${worst} terms`)
+  for (const seed of SEEDS) {
+    const group = new Group(seed, 30)
+    group.elect()
+    assert.ok(group.term <= 4, `seed ${seed}: ${group.term} terms`)
+  }
+})
+
+test('a killed leader is replaced in two terms at most, even if all voters ask before they hear each other', () => {
+  for (const seed of SEEDS) {
+    const group = new Group(seed, 1)
+    const leader = group.elect()
+    for (let ticks = 0; ticks < 50; ticks++) group.tick()
+    const before = group.term
+    group.delay = 2 + (seed % 8)
+    group.kill(leader)
+    group.elect()
+    assert.ok(group.term - before <= 2, `seed ${seed}: ${group.term - before} terms`)
+  }
+})
+
+test('members that stand still for up to 1.5 s again and again cause few elections', () => {
+  let terms = 0
+  for (const seed of SEEDS.slice(0, 5)) {
+    const group = new Group(seed, 1)
+    group.elect()
+    // Two minutes, in which each member stands still every three seconds.
+    for (let ticks = 0; ticks < 12_000; ticks++) {
+      for (const id of VOTERS)
+        if ((group.stalled.get(id) ?? 0) < group.now && group.random.below(300) === 0)
+          group.stalled.set(id, group.now + group.random.below(150))
+      group.tick()
+    }
+    terms += group.term - 1
+  }
+  // With fixed time-outs there are a hundred.
+  assert.ok(terms <= 20, `${terms} terms`)
 })
