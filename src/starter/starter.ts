@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { asShared, asSwarmError, isItemId, type ItemId, nodeId, originId, SwarmError } from '../common/index.ts'
 import {
   type Answer,
@@ -50,16 +51,13 @@ export class Starter {
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
   readonly #verified: ReadonlySet<ItemId>
 
-  constructor(pack: Pack) {
+  /** `indexes`: one for each list of documents, see `indexing`. */
+  constructor(pack: Pack, indexes: readonly SearchIndex[] = [...new Set(indexing(pack))]) {
     this.#items = new Map([...pack.items, ...pack.guides.map(({ id, item }) => [id, item] as const)])
     this.#guides = pack.guides
     this.#general = new Map(pack.general)
     this.#verified = new Set(pack.verified)
-    this.#indexes = pack.documents.map((documents) => {
-      const index = openMemorySearch({ defer: (run) => run() })
-      index.index(documents, [], documents.length, () => {})
-      return index
-    })
+    this.#indexes = indexes
   }
 
   get size(): number {
@@ -210,6 +208,21 @@ export class Starter {
   }
 }
 
+/** Documents that are indexed at once, in about 10 ms. */
+const SLICE = 256
+
+/** Fills an index for each list of documents, and yields it after each slice. */
+function* indexing({ documents }: Pack): Generator<SearchIndex> {
+  for (const all of documents) {
+    const index = openMemorySearch({ defer: (run) => run() })
+    for (let at = 0; at < all.length; at += SLICE) {
+      const slice = all.slice(at, at + SLICE)
+      index.index(slice, [], at + slice.length, () => {})
+      yield index
+    }
+  }
+}
+
 const ORIGIN = originId(nodeId('starter'), '00000000')
 
 /**
@@ -268,33 +281,33 @@ const BUILT_IN = {
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones; of the same kind, shared ones come first.
  */
-export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
+export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined>): Ask {
   const resolve = async (input: ResolveInput): Promise<Answer> => {
     const answer = await ask('resolve', input)
     if (answer.fixes.some(({ band }) => band !== 'similar')) return answer
-    const own = starter()?.answer(understand(input), input.limit ?? LIMIT, input.strict)
+    const own = (await starter())?.answer(understand(input), input.limit ?? LIMIT, input.strict)
     return own === undefined || own.fixes.length === 0 ? answer : joined(answer, own, input.limit ?? LIMIT)
   }
   const get = (id: ItemId): Promise<Exchange['get']['reply']> =>
-    ask('get', id).catch((error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(id) : undefined
+    ask('get', id).catch(async (error: unknown) => {
+      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? (await starter())?.item(id) : undefined
       if (item) return item
       throw error
     })
   const guide = async (input: GuideInput): Promise<GuideAnswer> => {
     const { id } = input
-    const answer = await ask('guide', input).catch((error: unknown) => {
-      if (id !== undefined && starter()?.item(id)?.kind === 'guide') return NO_GUIDE
+    const answer = await ask('guide', input).catch(async (error: unknown) => {
+      if (id !== undefined && (await starter())?.item(id)?.kind === 'guide') return NO_GUIDE
       throw error
     })
     if (answer.guide && answer.guide.band !== 'similar') return answer
-    const own = starter()?.guide(input)
+    const own = (await starter())?.guide(input)
     return own?.guide ? joinedGuides(answer, own) : answer
   }
   /** Edits a copy: fixes that come with the program are read-only. */
   const edit = (input: Edit): Promise<Changed> =>
     ask('edit', input).catch(async (error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(input.id) : undefined
+      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? (await starter())?.item(input.id) : undefined
       if (!item) throw error
       const copy = { ...asShared({ ...item }), source: input.source, agent: input.agent } as NewItem
       const { id } = await ask('share', copy)
@@ -302,8 +315,8 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     })
   /** Asks about one item, and explains what cannot be done with a built-in one. */
   const about = (kind: 'delete' | 'outcome', input: never, id: string): Promise<unknown> =>
-    ask(kind, input).catch((error: unknown) => {
-      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND' || !isItemId(id) || !starter()?.item(id)) throw error
+    ask(kind, input).catch(async (error: unknown) => {
+      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND' || !isItemId(id) || !(await starter())?.item(id)) throw error
       throw new SwarmError(
         'SWARM_BAD_INPUT',
         `${id} is built into mcp-swarm, ${BUILT_IN[kind][0]}`,
@@ -317,7 +330,7 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     if (kind === 'outcome') return about(kind, input as never, (input as OutcomeInput).of)
     if (kind === 'delete') return about(kind, input as never, (input as Exchange['delete']['input']).id)
     if (kind === 'list' && (input as ListInput).starter)
-      return starter()?.list(input as ListInput) ?? { items: [], next: null }
+      return (await starter())?.list(input as ListInput) ?? { items: [], next: null }
     return kind === 'get' ? get(input as ItemId) : ask(kind, input as never)
   }
   return either as Ask
@@ -354,18 +367,29 @@ function joinedGuides(shared: GuideAnswer, own: GuideAnswer): GuideAnswer {
 }
 const OTHERS_MAX = 4
 
-/** Loads the pack with the first question, so that a start does not wait for it. */
-export function starterOf(log: (text: string) => void): () => Starter | undefined {
-  let loaded: { readonly starter: Starter | undefined } | undefined
-  const load = (): Starter | undefined => {
+/**
+ * Loads the pack with the first question, so that a start does not wait for it. The node goes on between the slices: a
+ * leader that is silent for a quarter of a second is replaced.
+ */
+export function starterOf(log: (text: string) => void): () => Promise<Starter | undefined> {
+  let loading: Promise<Starter | undefined> | undefined
+  const load = async (): Promise<Starter | undefined> => {
     try {
+      await nextTurn()
       const pack = loadPack(import.meta.dirname)
-      return pack && new Starter(pack)
+      if (!pack) return undefined
+      const indexes = new Set<SearchIndex>()
+      for (const index of indexing(pack)) {
+        indexes.add(index)
+        // oxlint-disable-next-line no-await-in-loop -- one slice in each turn of the event loop
+        await nextTurn()
+      }
+      return new Starter(pack, [...indexes])
     } catch (error) {
       // Answers from the swarm do not depend on it.
       log(`the built-in fixes cannot be read: ${asSwarmError(error).message}`)
       return undefined
     }
   }
-  return () => (loaded ??= { starter: load() }).starter
+  return () => (loading ??= load())
 }

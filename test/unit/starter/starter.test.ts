@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { packOf, readEntries, readTrials, Starter, withStarter } from '../../../src/starter/index.ts'
+import { packOf, readEntries, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
 
 const folder = join(import.meta.dirname, '../../../knowledge')
 const entries = readEntries(folder)
@@ -130,7 +130,7 @@ const asks = (answer: Answer): Engine['ask'] =>
   withStarter(
     (kind: string) =>
       kind === 'resolve' ? Promise.resolve(answer) : Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none')),
-    () => starter,
+    async () => starter,
   )
 
 test('fixes of users come first, and a known one is shown alone', async () => {
@@ -158,7 +158,7 @@ test('built-in fixes are listed separately, and become items when edited', async
       if (!isOwn) return Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none'))
       return Promise.resolve({ id: itemId('k_aaaaaaaaaaaaaaaa') } as never)
     },
-    () => starter,
+    async () => starter,
   )
   const page = await ask('list', { starter: true, tool: 'tsc', q: 'ts2307', limit: 1 })
   const [item] = page.items
@@ -186,4 +186,14 @@ test('a built-in fix takes no reports and cannot be deleted, and says so', async
   await assert.rejects(report(own.id), /is built into mcp-swarm/)
   await assert.rejects(asks(NOTHING)('delete', { id: own.id, source: 'cli' } as never), /cannot be deleted/)
   await assert.rejects(report('k_bbbbbbbbbbbbbbbb'), /none/)
+})
+
+test('other work goes on while the built-in fixes are loaded', async () => {
+  let turns = 0
+  const turning = setInterval(() => (turns += 1), 0)
+  const loaded = await starterOf(assert.fail)()
+  clearInterval(turning)
+  assert.ok(turns >= 5, `${turns} turns`)
+  const problem = understand({ text: "ModuleNotFoundError: No module named 'distutils'" })
+  assert.deepEqual(loaded?.answer(problem, 3), starter.answer(problem, 3))
 })
