@@ -81,18 +81,22 @@ await bench(async (scope) => {
   const lines = Array.from({ length: ITEMS }, (_, at) =>
     JSON.stringify({ kind: 'fix', error: `Error: part ${at} of the engine is missing`, action: `add part ${at}` }),
   )
-  const importing = { cpu: cpuMs(), at: performance.now() }
-  await first.home.cli(['import', '--name', first.name], { input: lines.join('\n') })
+  const importing = { cpu: cpuMs(), at: performance.now(), term: (await first.leader())?.term ?? 0 }
+  const { code, stderr } = await first.home.cli(['import', '--name', first.name], { input: lines.join('\n') })
+  if (code !== 0) throw new Error(`the import failed: ${stderr}`)
   await allHold(ITEMS + FIXES)
   const importMs = performance.now() - importing.at
   await allIndexed()
   const perItem = (cpuMs() - importing.cpu) / ITEMS / machines
+  const importTerms = ((await first.leader())?.term ?? Number.NaN) - importing.term
 
   progress('the leader is killed while all are asked')
   const leader = await leaderAmong(nodes)
   if (!leader) throw new Error('no leader')
   const rests = nodes.filter((node) => node !== leader)
   const asker = rests.includes(first) ? first : second
+  // The first question of a process compiles its code, which busy nodes have done long before.
+  for (const { api } of rests) await api.ask({ method: 'POST', path: '/v1/resolve', body: { error } })
   const over = new AbortController()
   const busy = rests.map(async ({ api }) => {
     while (!over.signal.aborted)
@@ -122,6 +126,7 @@ await bench(async (scope) => {
       ['a later one, median', `${digits(laterMedian)} ms`, '≤ 300 ms'],
       [`${ITEMS} items imported → all have them`, `${digits(importMs)} ms`, ''],
       ['processor per item and node, with the index', `${digits(perItem)} ms`, '≤ 0.5 ms'],
+      ['elections meanwhile', String(importTerms), '0'],
       ['leader killed, all nodes busy → next setting', `${digits(failoverMs)} ms`, '≤ 1000 ms'],
       ['terms that took', String(terms), '≤ 2'],
     ],

@@ -21,8 +21,8 @@ import { asUtf8, decodeConsole, readJson, SwarmError } from '../common/index.ts'
 /* JSON lines between a node and a file or pipe. */
 
 const NEWLINE = 0x0a
-/** Time-out without data; a busy node may need long for work in progress. Milliseconds. */
-export const SILENCE_MS = 120_000
+/** Time-out without data: a busy node needs minutes for the thousands of lines that a socket buffers. Milliseconds. */
+export const SILENCE_MS = 600_000
 
 interface Written {
   /** Undefined for standard output. */
