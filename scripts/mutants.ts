@@ -7,9 +7,11 @@
  *
  * `--lives N` tries N random runs on each named mutant, also where a scenario should catch it.
  */
+import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { type Mutant, mutants } from '../test/mutants/index.ts'
+import { mutate } from '../test/mutants/mutant.ts'
 
 /** A run of the core takes some 40 ms, one of a swarm 300. A fault that multiplies messages never ends by itself. */
 const SEED_MS_MAX = { raft: 10_000, 'cluster/leadership': 60_000, 'cluster/admission': 10_000, knowledge: 60_000 }
@@ -145,6 +147,9 @@ async function main(): Promise<void> {
   const chosen = mutants.filter(
     ({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)),
   )
+  // A mutant that cannot be applied would fail its run, and so count as caught.
+  for (const mutant of chosen)
+    mutate(readFileSync(new URL(`../src/${mutant.module ?? 'raft'}/${mutant.file}`, import.meta.url), 'utf8'), mutant)
   const lives = values.lives === undefined ? undefined : Number(values.lives)
   const waiting = chosen.flatMap((mutant) => trialsOf(mutant, lives).map((trial) => ({ mutant, trial })))
   const survivors = new Set<Mutant>()

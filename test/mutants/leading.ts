@@ -75,7 +75,7 @@ export const leading: readonly Mutant[] = [
     name: 'a hanging disk does not depose',
     why: 'etcd #13527: heartbeats go on while nothing can be committed (R5)',
     file: 'raft.ts',
-    find: 'this.#leading.tick() && this.#writingTicks <= this.#timing.electionMin',
+    find: 'this.#leading.tick() && this.#writingTicks <= this.#leading.timeout',
     replace: 'this.#leading.tick()',
     seedsMax: 0,
     directed: 'a leader whose disk hangs stops',
