@@ -1,7 +1,7 @@
 /**
  * What a node of a large swarm sends: production engines on simulated time, all connected to each other.
- * `node bench/scale.ts [--nodes 100]`. Simulated are the network, disks and clocks, so the processor of this computer does not
- * matter. Cost of the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it.
+ * `node bench/scale.ts [--nodes 100]`. Simulated are the network, disks and clocks, so the processor of this computer changes no
+ * count. Cost of the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it.
  */
 import { simulate, type World } from '../src/simulation/index.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
@@ -65,6 +65,12 @@ function measure(nodes: number): readonly (readonly string[])[] {
   world.run(SETTLE_S * 10)
   const repair = counter.during(world, () => void world.restart(crashed), rest)
   const join = counter.during(world, () => void world.grow('auto'), rest)
+  // Each node that writes adds an entry to the version vectors of all.
+  for (const [at, name] of world.names.entries()) world.share(name, fix(ITEMS + 1 + at))
+  world.run(WORK_S * 10)
+  const before = process.cpuUsage()
+  world.run(WORK_S * 10)
+  const cpuMs = process.cpuUsage(before).user / 1000 / WORK_S / nodes
   const row = (what: string, { bytes, frames }: Traffic): readonly string[] => [
     String(nodes),
     what,
@@ -78,6 +84,7 @@ function measure(nodes: number): readonly (readonly string[])[] {
     row('a fix is shared, all nodes together', write.all),
     row(`a node returns and lacks ${ITEMS} items, all together`, repair.all),
     row('a node joins, all together', join.all),
+    [String(nodes), 'at rest when all have shared: processor of each node, per second', '', `${digits(cpuMs)} ms`],
   ]
 }
 

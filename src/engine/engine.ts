@@ -804,7 +804,7 @@ export class Engine {
   /** Tells the router who is there, and others how busy this node is. */
   #route(lateMs: number): void {
     const { state } = this.#coordinator
-    const peers = this.#parts.transport.peers()
+    const peers = new Set(this.#parts.transport.peers())
     const drained = new Set(Object.values(state?.roster ?? {}).flatMap((one) => (one.draining ? [one.node] : [])))
     const views = this.#members
       .list()
@@ -814,7 +814,7 @@ export class Engine {
         name,
         role,
         rttMs,
-        isFit: health === 'healthy' && peers.includes(id),
+        isFit: health === 'healthy' && peers.has(id),
         isDrained: drained.has(id),
         isSame: this.#replica.isSame(id),
       }))
@@ -833,7 +833,7 @@ export class Engine {
     this.#missing = this.#replica.missing
     this.#stage.judge({
       trouble: this.#reason,
-      isAlone: this.#members.list().every(isGone),
+      isAlone: this.#members.isAlone,
       hasSeat: this.#coordinator.seat !== null,
       hasLeader: this.#coordinator.leader !== null,
       ticks: this.#ticks,

@@ -57,20 +57,28 @@ interface Peer {
   readonly pulls: Map<number, Pull & { readonly since: number }>
   /** True when it sent its version vector. */
   shown: boolean
-  /** True when it may hold something that is neither here nor being fetched. */
-  mayHelp: boolean
 }
 
-/** What connected peers hold, and the pulls in progress with each of them. */
+/**
+ * What connected peers hold, and the pulls in progress with each of them. Every node is an origin, so nothing that runs
+ * for each tick or write may go through all origins of all peers.
+ */
 export class Pulls {
   readonly #peers = new Map<NodeId, Peer>()
+  /** What all peers hold together, and the origins for which that must be made again. */
+  readonly #union = new Map<OriginId, SeqRanges>()
+  readonly #changed = new Set<OriginId>()
+  /** True when a peer may hold something that is neither here nor being fetched. */
+  #mayLack = false
   #id = 0
 
   up(peer: NodeId): void {
-    this.#peers.set(peer, { have: new Map(), gone: new Map(), pulls: new Map(), shown: false, mayHelp: false })
+    this.down(peer)
+    this.#peers.set(peer, { have: new Map(), gone: new Map(), pulls: new Map(), shown: false })
   }
 
   down(peer: NodeId): void {
+    for (const origin of this.of(peer).keys()) this.#changed.add(origin)
     this.#peers.delete(peer)
     this.lookAgain()
   }
@@ -90,30 +98,36 @@ export class Pulls {
 
   /** Checks every peer again for missing revisions. */
   lookAgain(): void {
-    for (const peer of this.#peers.values()) peer.mayHelp = true
+    this.#mayLack = true
   }
 
   setHave(peer: NodeId, have: Numbers, gone: Numbers): void {
     const known = this.#peers.get(peer)
     if (!known) return
+    const before = new Map([...known.have.keys()].map((origin) => [origin, liveOf(known, origin)]))
     known.have.clear()
     known.gone.clear()
     for (const [origin, ranges] of have) known.have.set(origin, joined(ranges))
     for (const [origin, ranges] of gone) known.gone.set(origin, joined(ranges))
+    for (const origin of new Set([...before.keys(), ...known.have.keys()]))
+      if (String(before.get(origin) ?? []) !== String(liveOf(known, origin))) this.#changed.add(origin)
     known.shown = true
-    known.mayHelp = true
+    this.lookAgain()
   }
 
   addHave(peer: NodeId, origin: OriginId, from: number, to: number): void {
     const known = this.#peers.get(peer)
-    if (!known) return
-    known.have.set(origin, withRange(known.have.get(origin) ?? [], from, to))
-    known.mayHelp = true
+    const before = known?.have.get(origin) ?? []
+    if (!known || before.some(([first, last]) => first <= from && to <= last)) return
+    known.have.set(origin, withRange(before, from, to))
+    this.#changed.add(origin)
+    this.lookAgain()
   }
 
   /** The peer does not send what it claimed to hold of this origin. */
   forget(peer: NodeId, origin: OriginId): void {
     this.#peers.get(peer)?.have.delete(origin)
+    this.#changed.add(origin)
   }
 
   /** Returns what a peer knows; with `live`, only what it still holds. */
@@ -130,25 +144,18 @@ export class Pulls {
 
   /** Union of what connected peers hold. */
   union(): ReadonlyMap<OriginId, SeqRanges> {
-    return this.#together(liveOf)
+    for (const origin of this.#changed) {
+      const ranges = joined([...this.#peers.values()].flatMap((peer) => liveOf(peer, origin)))
+      if (ranges.length > 0) this.#union.set(origin, ranges)
+      else this.#union.delete(origin)
+    }
+    this.#changed.clear()
+    return this.#union
   }
 
-  /** Union of what connected peers know, held or not. */
-  known(): ReadonlyMap<OriginId, SeqRanges> {
-    return this.#together(({ have }, origin) => have.get(origin) ?? [])
-  }
-
-  #together(of: (peer: Peer, origin: OriginId) => SeqRanges): ReadonlyMap<OriginId, SeqRanges> {
-    const all = new Map<OriginId, SeqRanges[]>()
-    for (const peer of this.#peers.values())
-      for (const origin of peer.have.keys()) {
-        const known = all.get(origin)
-        if (known) known.push(of(peer, origin))
-        else all.set(origin, [of(peer, origin)])
-      }
-    return new Map(
-      [...all].map(([origin, one]) => [origin, one.length === 1 && one[0] ? one[0] : joined(one.flat())]),
-    )
+  /** Union of what connected peers know of an origin, held or not. */
+  known(origin: OriginId): SeqRanges {
+    return joined([...this.#peers.values()].flatMap(({ have }) => have.get(origin) ?? []))
   }
 
   /** Ends the pull with this id. Returns undefined when there is none: the answer came too late. */
@@ -165,9 +172,9 @@ export class Pulls {
   expire(tick: number): readonly NodeId[] {
     const late: NodeId[] = []
     for (const [peer, known] of this.#peers) {
-      if (![...known.pulls.values()].some(({ since }) => tick - since >= PULL_TICKS_MAX)) continue
+      if (known.pulls.size === 0 || known.pulls.values().every(({ since }) => tick - since < PULL_TICKS_MAX)) continue
       known.pulls.clear()
-      known.have.clear()
+      for (const origin of known.have.keys()) this.forget(peer, origin)
       late.push(peer)
     }
     if (late.length > 0) this.lookAgain()
@@ -176,34 +183,48 @@ export class Pulls {
 
   /** Returns at most `room` pulls of revisions that are neither here nor being fetched, each to the least busy peer. */
   next(tick: number, room: number, here: (origin: OriginId) => SeqRanges): readonly Started[] {
+    if (!this.#mayLack || room <= 0) return []
+    const lacking = this.#lacking(here)
+    const helpers = new Map(lacking.size > 0 ? this.#peers : [])
     const started: Started[] = []
-    while (started.length < room) {
-      const [least] = [...this.#peers]
-        .filter(([, { mayHelp, pulls }]) => mayHelp && pulls.size < PULLS_PER_PEER)
-        .sort(([, a], [, b]) => a.pulls.size - b.pulls.size)
-      if (!least) break
-      const [peer, known] = least
-      const gap = this.#gap(known, here)
-      known.mayHelp = gap !== undefined
-      if (!gap) continue
+    while (started.length < room && helpers.size > 0) {
+      const [peer, known] = [...helpers].reduce((a, b) => (b[1].pulls.size < a[1].pulls.size ? b : a))
+      const gap = known.pulls.size < PULLS_PER_PEER ? gapOf(known, lacking) : undefined
+      if (!gap) {
+        helpers.delete(peer)
+        continue
+      }
+      lacking.set(gap.origin, withRange(lacking.get(gap.origin) ?? [], gap.from, gap.to))
       this.#id += 1
       const pull = { id: this.#id, ...gap }
       known.pulls.set(pull.id, { ...pull, since: tick })
       started.push({ peer, pull })
     }
+    this.#mayLack = helpers.size > 0
     return started
   }
 
-  #gap(peer: Peer, here: (origin: OriginId) => SeqRanges): SeqRange | undefined {
-    for (const origin of peer.have.keys()) {
+  /** Returns the origins of which peers hold more, each with what is here or being fetched. */
+  #lacking(here: (origin: OriginId) => SeqRanges): Map<OriginId, SeqRanges> {
+    const pulls = [...this.#peers.values()].flatMap((peer) => [...peer.pulls.values()])
+    const fetched = Map.groupBy(pulls, ({ origin }) => origin)
+    const lacking = new Map<OriginId, SeqRanges>()
+    for (const [origin, theirs] of this.union()) {
       let mine = here(origin)
-      for (const { pulls } of this.#peers.values())
-        for (const pull of pulls.values()) if (pull.origin === origin) mine = withRange(mine, pull.from, pull.to)
-      const gap = missingFrom(mine, liveOf(peer, origin))[0]
-      if (gap) return { origin, from: gap[0], to: Math.min(gap[1], gap[0] + PAGE_REVISIONS_MAX - 1) }
+      for (const { from, to } of fetched.get(origin) ?? []) mine = withRange(mine, from, to)
+      if (missingFrom(mine, theirs).length > 0) lacking.set(origin, mine)
     }
-    return undefined
+    return lacking
   }
+}
+
+/** Returns the first page that a peer holds and this node lacks. */
+function gapOf(peer: Peer, lacking: ReadonlyMap<OriginId, SeqRanges>): SeqRange | undefined {
+  for (const [origin, mine] of lacking) {
+    const [gap] = missingFrom(mine, liveOf(peer, origin))
+    if (gap) return { origin, from: gap[0], to: Math.min(gap[1], gap[0] + PAGE_REVISIONS_MAX - 1) }
+  }
+  return undefined
 }
 
 const liveOf = ({ gone, have }: Peer, origin: OriginId): SeqRanges => {

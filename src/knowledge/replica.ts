@@ -653,7 +653,7 @@ export class Replica {
    * numbers, so it writes under a new origin and pulls the rest like any other.
    */
   #checkOwnOrigin(): void {
-    const theirs = this.#pulls.known().get(this.#origin) ?? []
+    const theirs = this.#pulls.known(this.#origin)
     if (missingFrom(this.#hereOrComing(this.#origin), theirs).length === 0) return
     this.#warn('peers have items of this node that its own files lack: it continues with a new number series')
     this.#effects.push({ do: 'renew-origin' })

@@ -149,6 +149,11 @@ export class Members {
     return [...here, ...known.filter(isGone).sort(byName)].map(view)
   }
 
+  /** True when no peer is known, or all are gone. */
+  get isAlone(): boolean {
+    return this.#here.peers.values().every((peer) => !peer.known || isGone(peer))
+  }
+
   /** Local health score: 1 (healthy) to 8; slows down this node's own time-outs. */
   get score(): number {
     return this.#here.own.score
