@@ -238,12 +238,14 @@ const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly
     .flatMap(({ kind, value }, at) => {
       const other = theirs[at]
       const isOther = other?.kind === kind && other.value !== value && TELLING.includes(kind)
+      // A version of two parts, `1.24`, is read as a number.
+      const place = TELLING.indexOf(kind === 'number' && /^\d+\.\d+$/.test(value) ? 'version' : kind)
       // The same file in another folder is the same file.
       return isOther && !(kind === 'path' && fileName(value) === fileName(other.value))
-        ? [{ kind, text: `${kind} ${value} instead of ${other.value}` }]
+        ? [{ place, text: `${kind} ${value} instead of ${other.value}` }]
         : []
     })
-    .toSorted((a, b) => TELLING.indexOf(a.kind) - TELLING.indexOf(b.kind))
+    .toSorted((a, b) => a.place - b.place)
     .map(({ text }) => text)
 
 /** Returns a file name without folder and line number. */

@@ -6,8 +6,8 @@ import { Item } from '../../../src/knowledge/index.ts'
 import { type Match, rank, toDocument, understand } from '../../../src/resolve/index.ts'
 import { openMemorySearch } from '../../../src/storage/index.ts'
 
-/** Shares a fix as `mcp-swarm share` does, and returns its band for another error. */
-function bandOf(shared: { error: string; action: string; title?: string }, asked: string): Match['band'] | undefined {
+/** Shares a fix as `mcp-swarm share` does, and returns its match for another error. */
+function matchOf(shared: { error: string; action: string; title?: string }, asked: string): Match | undefined {
   const item = Item.parse(draftItem({ ...shared, source: 'cli' }, { node: 'a', at: 0 }).item)
   const index = openMemorySearch({ defer: (run) => run() })
   const problem = understand({ text: asked })
@@ -15,8 +15,9 @@ function bandOf(shared: { error: string; action: string; title?: string }, asked
   index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1)], [], 1, unwrap)
   index.find(problem.query, (found) => (matches = rank(problem, unwrap(found))))
   void index.close()
-  return matches[0]?.band
+  return matches[0]
 }
+const bandOf = (...given: Parameters<typeof matchOf>): Match['band'] | undefined => matchOf(...given)?.band
 
 const conflict = (peer: string, from: string): string =>
   [
@@ -242,3 +243,9 @@ const SAME: typeof CASES = [
 for (const [what, errorWith, own, other, action] of SAME)
   test(`a fix stays known whatever is ${what}`, () =>
     assert.equal(bandOf({ error: errorWith(own), action }, errorWith(other)), 'known'))
+
+test('the required version is the first difference that is shown', () => {
+  const shared = { error: 'go: go.mod requires go >= 1.22 (running go 1.21.5)', action: 'Use golang:1.22' }
+  const match = matchOf(shared, 'go: go.mod requires go >= 1.24 (running go 1.22.1)')
+  assert.equal(match?.differs[0], 'number 1.24 instead of 1.22')
+})
