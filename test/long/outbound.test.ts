@@ -82,7 +82,8 @@ test(
     t.after(() => api.close())
     const ask = (path: string, body: object): Promise<Answer> => api.ask<Answer>({ method: 'POST', path, body })
     const isHeard = (about: string): boolean => ear.heard.includes(`"about":"${about}"`)
-    // The node to ask is drawn at random, so this repeats until the listening one got each kind of question.
+    // The gateway asks the nearest node, so the others are drained. This repeats until it has heard of that.
+    for (const name of ['lead', 'work']) await home.json(['nodes', 'drain', name, '--name', 'lead'])
     for (let round = 0; round < 60 && !(isHeard('error') && isHeard('guide') && isHeard('memory')); round++) {
       const error = QUESTION.replace('3000', String(3000 + round))
       await ask('/v1/resolve', { error, project: remote, command: `PASSWORD=${SECRET.password} npm start` })
