@@ -20,11 +20,12 @@ const INSTALLS = new RegExp(
 )
 
 /** A name with a capital letter within a sentence: "any Python installation", "`User: Serialize`". */
-const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w+/g
-
+const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w{1,80}/g
 /** The name of a file, without folder and extension. */
 const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
+/** Such names that are kept: the data of an item in the index is limited. */
+const PARTS_MAX = 8
 
 /** Packages in conflict, which npm, pnpm, rpm and apt name below a message that is the same for all. */
 const CONFLICT =
@@ -36,7 +37,7 @@ const OVERRULES = /peer-dep|install-peers|--force|--nodeps|overrides|resolutions
 const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
 
 /**
- * Returns the values for which the solution is meant: parameters that it names, all names when something is missing
+ * Returns the values for which the solution is meant: those that it names, all names when something is missing
  * and it installs a package, the packages in conflict unless it is for any, and the version of the error.
  */
 export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'version'> {
@@ -60,6 +61,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
   ]
     .map((name) => name.toLowerCase())
     .filter((name) => hasWord(said, name))
+    .slice(0, PARTS_MAX)
   return {
     bound: [...new Set([...values, ...parts, ...(isSpecific ? conflicting : []), ...(isIpv6 ? ['::1'] : [])])],
     version: namesVersion(said) ? highestVersion(detail) : undefined,
