@@ -22,7 +22,7 @@ export type Line =
 
 /**
  * Yields the lines of a body, in order; blank ones are counted and skipped. Throws SWARM_SLOW_SENDER when nothing
- * arrives for `idleMs`, SWARM_EMPTY_INPUT without a body. The time between reads does not count.
+ * arrives for `idleMs` or the sender is gone, SWARM_EMPTY_INPUT without a body. The time between reads does not count.
  */
 export async function* linesOf(body: unknown, idleMs = BODY_MS): AsyncGenerator<Line> {
   if (!(body instanceof Readable))
@@ -86,20 +86,19 @@ async function* chunksOf(body: Readable, idleMs: number): AsyncGenerator<Buffer>
 
 async function within<Value>(ms: number, coming: Promise<Value>): Promise<Value> {
   const { promise: late, reject } = Promise.withResolvers<never>()
-  const timer = setTimeout(() => reject(tooSlow(ms)), ms)
+  const timer = setTimeout(() => reject(cutOff(`no data arrived for ${ms / 1000} s`)), ms)
   try {
     return await Promise.race([coming, late])
+  } catch (error) {
+    // A sender that stops, by Ctrl-C say, is no fault of this node.
+    throw (error as NodeJS.ErrnoException).code === 'ECONNRESET' ? cutOff('the sender closed the connection') : error
   } finally {
     clearTimeout(timer)
   }
 }
 
-const tooSlow = (ms: number): SwarmError =>
-  new SwarmError(
-    'SWARM_SLOW_SENDER',
-    `no data arrived for ${ms / 1000} s`,
-    'Earlier lines were saved: send the rest, or everything again.',
-  )
+const cutOff = (why: string): SwarmError =>
+  new SwarmError('SWARM_SLOW_SENDER', why, 'Earlier lines were saved: send the rest, or everything again.')
 
 /** Invalid lines named in the answer. */
 const WRONG_MAX = 100

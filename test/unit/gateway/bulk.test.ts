@@ -257,3 +257,10 @@ test('an interrupted import says where it stopped', async () => {
   assert.match(next, /Earlier lines were saved/)
   assert.ok(bench.asked.length < 300, String(bench.asked.length))
 })
+
+test('a sender that closes the connection is not an internal error', async () => {
+  const body = new Readable({ read() {} })
+  const next = linesOf(body).next()
+  body.destroy(Object.assign(new Error('aborted'), { code: 'ECONNRESET' }))
+  await assert.rejects(next, { code: 'SWARM_SLOW_SENDER' })
+})
