@@ -60,12 +60,12 @@ interface Peer {
 }
 
 /**
- * What connected peers hold, and the pulls in progress with each of them. Every node is an origin, so nothing that runs
+ * Tracks what connected peers hold, and the pulls in progress with each. Every node is an origin, so nothing that runs
  * for each tick or write may go through all origins of all peers.
  */
 export class Pulls {
   readonly #peers = new Map<NodeId, Peer>()
-  /** What all peers hold together, and the origins for which that must be made again. */
+  /** Union of the ranges of all peers, and the origins for which it is outdated. */
   readonly #union = new Map<OriginId, SeqRanges>()
   readonly #changed = new Set<OriginId>()
   /** True when a peer may hold something that is neither here nor being fetched. */

@@ -63,7 +63,7 @@ export class Raft {
   /** Ticks until the pre-vote that follows the loss of the connection to the leader. */
   #hint: number | null = null
   #leaderLost = false
-  /** It gave way to another member's pre-vote since it last knew a leader. */
+  /** True when this member gave way to another member's pre-vote since it last knew a leader. */
   #hasYielded = false
   /** Silences of leaders that came back. */
   readonly #stalls: Stalls

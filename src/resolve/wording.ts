@@ -21,7 +21,6 @@ const BARE: readonly Wording[] = [
     /\bHTTPS?ConnectionPool\(host='([^']{1,253})', port=(\d{1,5})\): Max retries exceeded with url: \S{1,800} \(Caused by (?:\w{1,60}\(){1,3}(?:\d{1,3}, )?['"]?(?:<[^>]{1,200}>[:,] ['"]?)?(.{1,600}?)['"]?\){2,4}$/,
     '\u0001$1\u0001:$2: $3',
   ],
-  [/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on '],
   [/^(Unable to make )(.{1,400}?)( accessible: module )/, "$1'$2'$3"],
   // The word in parentheses decides; the branches do not.
   [/^(\[(?:remote )?rejected\])\s+(\S{1,200}) -> (\S{1,200})/, "$1 '$2' -> '$3'"],

@@ -133,6 +133,8 @@ export const jvm: readonly Tool[] = [
     ...java,
     names: 'gradle gradlew kotlin scala',
     errors: [[/^\* What went wrong:$/, wentWrong]],
+    // The arguments differ in every build script.
+    wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [
       // All that is left when only the standard output was kept: it says more than a warning.
       [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 46 })],
