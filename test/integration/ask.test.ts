@@ -18,8 +18,8 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   const cases: readonly (readonly [asked: string, says: RegExp, not: RegExp])[] = [
     ['how do I reset the database', /^✓ remembered answer\n[^]*make db-reset/, /known|possible/],
     ['how do we release', /^✓ known guide {2}Release[^]*Update CHANGELOG\.md/, /possible|remembered/],
-    ['CORS error', /possible matches[^]*CORSMiddleware/, /remembered|way/],
-    [THERE, /^✓ known fix[^]*npm install left-pad/, /possible|way/],
+    ['CORS error', /possible matches[^]*CORSMiddleware/, /remembered|\bguide/],
+    [THERE, /^✓ known fix[^]*npm install left-pad/, /possible|\bguide/],
   ]
   for (const [asked, says, not] of cases) {
     const { code, stderr, stdout } = await (asked === THERE
