@@ -333,7 +333,8 @@ export class Engine {
   }
 
   /** Whether a connected node has a module. */
-  readonly knowsModule = (module: string): boolean => this.#router.knowsModule(module)
+  readonly knowsModule = (module: string, nodes?: readonly NodeId[]): boolean =>
+    this.#router.knowsModule(module, nodes)
 
   /** Milliseconds until the next beat is needed: few while an answer is awaited or a leader may be missing. */
   get beatMs(): number {

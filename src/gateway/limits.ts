@@ -26,15 +26,17 @@ export class Limiter {
     this.#clock = clock
   }
 
-  take(name: string) {
+  /** Takes `tokens` at once, or none; more than the quota cost a full bucket. */
+  take(name: string, tokens = 1) {
     const { quota, windowMs } = this.policy
     const now = this.#clock.now()
     const msPerToken = windowMs / quota
     const ahead = (this.#fullAt.get(name) ?? 0) - now
     const missing = ahead > windowMs + msPerToken ? 0 : Math.max(0, ahead)
-    const left = windowMs - missing - msPerToken + ROUNDING_MS
+    const cost = Math.min(tokens, quota) * msPerToken
+    const left = windowMs - missing - cost + ROUNDING_MS
     const ok = left >= 0
-    const after = ok ? missing + msPerToken : missing
+    const after = ok ? missing + cost : missing
     this.#fullAt.set(name, now + after)
     const remaining = Math.floor((windowMs - after + ROUNDING_MS) / msPerToken)
     return {

@@ -1,9 +1,10 @@
 import { z } from 'zod'
-import { ago, asSwarmError, type Clock } from '../common/index.ts'
+import { ago, asSwarmError, BoundedMap, type Clock } from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
 import type { Answer } from '../engine/index.ts'
+import { Limiter, type Policy } from './limits.ts'
 import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './open-errors.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
@@ -21,6 +22,11 @@ const REPAIRS_MAX = 200
 const ANSWER_MS_MAX = 2_000
 /** Longest wait for other nodes before an answer without a fix is sent. Milliseconds. */
 const ELSEWHERE_MS_MAX = 400
+/**
+ * Messages with which a node asks others about its unknown errors. Each error takes one for every other node, so without a
+ * limit the work of a busy swarm grows with the square of its nodes.
+ */
+const ELSEWHERE_MESSAGES: Policy = { quota: 60, windowMs: 6_000 }
 /** The stages of other nodes are asked for again after this. Milliseconds. */
 const STAGE_MS = 2_000
 
@@ -143,12 +149,20 @@ export interface NodeReport<Name extends ReportName> {
   readonly reply: Report<Name> | undefined
 }
 
+type AskedReports = readonly NodeReport<'asked'>[]
+
 export class Reports {
   readonly #parts: ReportParts
   #stages: { readonly at: number; readonly of: Promise<ReadonlyMap<string, string>> } | undefined
+  readonly #messages: Limiter
+  /** The last replies about each error, by its form. */
+  readonly #asked = new BoundedMap<string, { readonly at: number; readonly all: Promise<AskedReports> }>(
+    ELSEWHERE_MESSAGES.quota,
+  )
 
   constructor(parts: ReportParts) {
     this.#parts = parts
+    this.#messages = new Limiter(ELSEWHERE_MESSAGES, parts.clock)
   }
 
   /** Returns this node's report. */
@@ -232,7 +246,7 @@ export class Reports {
   async withElsewhere(answer: Answer, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
     const { problem, verdict } = answer
     if (verdict === 'known' || !problem || !this.#parts.isSharing) return answer
-    const [own, ...others] = await this.all('asked', { form: formOf(problem) }, msMax)
+    const [own, ...others] = await this.#askAbout(formOf(problem), msMax)
     const ages = others.flatMap(({ reply }) => reply?.agoMs ?? [])
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
     const lease = leaseOf(others, own?.reply?.metMs ?? 0)
@@ -258,6 +272,19 @@ export class Reports {
     return of
   }
 
+  /** Asks all nodes about an error. Over the limit it returns their recent replies about the same error, or none. */
+  async #askAbout(form: string, msMax: number): Promise<AskedReports> {
+    const { clock, peers } = this.#parts
+    const now = clock.now()
+    if (this.#messages.take('all', peers.list().length).ok) {
+      const all = this.all('asked', { form }, msMax)
+      this.#asked.set(form, { at: now, all })
+      return all
+    }
+    const last = this.#asked.get(form)
+    return last && now - last.at <= ELSEWHERE_MESSAGES.windowMs ? last.all : []
+  }
+
   /** Without steps and kinds of which there were no requests. */
   #steps(minutes: number, step: number): Report<'activity'>['steps'] {
     return this.#parts.traffic.steps(minutes, step).flatMap(({ at, kinds }) => {
@@ -280,7 +307,7 @@ export class Reports {
 }
 
 /** Returns the node that solved an error last; else the one that met it first and works on it, if it did so before this one. */
-function leaseOf(others: readonly NodeReport<'asked'>[], ownMs: number): Answer['lease'] {
+function leaseOf(others: AskedReports, ownMs: number): Answer['lease'] {
   const each = (of: 'metMs' | 'solvedMs') =>
     others
       .flatMap(({ name: node, reply }) => (reply?.[of] == null ? [] : [{ node, ms: reply[of] }]))

@@ -81,7 +81,7 @@ export const reportPeers = (engine: () => Engine): ReportPeers => ({
   list: () =>
     engine()
       .status()
-      .members.filter(({ health, id }) => health === 'healthy' && engine().knowsModule(reportModule(id)))
+      .members.filter(({ health, id }) => health === 'healthy' && engine().knowsModule(reportModule(id), [id]))
       .map(({ id, name }) => ({ id, name })),
   ask: (id, asked) =>
     engine().ask('ask-module', { module: reportModule(id), input: outbound('peers', 'swarm', asked).value }),

@@ -200,8 +200,9 @@ export class Router {
     return { ...this.#counts, nodes }
   }
 
-  knowsModule(module: string): boolean {
-    return [...this.#views.keys()].some((id) => this.#workerOf(id).modules.includes(module))
+  /** Returns whether another node has the module: any member, or one of `nodes`. */
+  knowsModule(module: string, nodes: readonly NodeId[] = [...this.#views.keys()]): boolean {
+    return nodes.some((id) => this.#workerOf(id).modules.includes(module))
   }
 
   /** Takes the members as they are, and the table of specialists: the last one, while there is no leader. */
@@ -297,11 +298,11 @@ export class Router {
     const { needs, topic = '' } = question
     const tried = new Set<NodeId>()
     const since = this.#now
-    const next = (error: SwarmError): void => {
+    const next = (error?: SwarmError): void => {
       const node = this.#leastBusy(this.#able(needs, tried), this.#topics[topic] ?? [])
       // The caller can search its own copy, unless it needs a module.
       const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
-      if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error))
+      if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error ?? noNode(needs)))
       if (tried.size > 0) this.#counts.failovers += 1
       tried.add(node.id)
       this.#send(node, question, needs === undefined ? 'search' : 'module', (result) => {
@@ -309,7 +310,7 @@ export class Router {
         else next(result.error)
       })
     }
-    next(noNode(needs))
+    next()
   }
 
   /** Asks those that may know more after a weak answer: they hold other items, know the topic, or search by meaning. */

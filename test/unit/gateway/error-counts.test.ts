@@ -42,7 +42,8 @@ test('errors that differ only in numbers and folders are counted together, also 
   assert.deepEqual(errors.since(dayOf(clock.now()) - 7, 10), [])
 })
 
-test('an answer without a fix says on how many other nodes the error was asked about, and who works on it or solved it', async () => {
+/** Nodes that ask each other for reports directly. */
+function reportingNodes() {
   const clock = new HandClock()
   const swarm = new Map<string, Reports>()
   const sent: string[] = []
@@ -79,14 +80,20 @@ test('an answer without a fix says on how many other nodes the error was asked a
     )
     return errors
   }
+  return { clock, join, sent, swarm }
+}
+
+const unknown = (message: string): Answer => ({
+  ...answer(message),
+  match: 'none',
+  fixes: [],
+  more: 0,
+  receipt: null,
+})
+
+test('an answer without a fix says on how many other nodes the error was asked about, and who works on it or solved it', async () => {
+  const { clock, join, sent, swarm } = reportingNodes()
   const [, ben, cleo, dan] = [join('ana'), join('ben'), join('cleo'), join('dan', false)]
-  const unknown = (message: string): Answer => ({
-    ...answer(message),
-    match: 'none',
-    fixes: [],
-    more: 0,
-    receipt: null,
-  })
   const MESSAGE = "no '/home/ana/x/b.js', line 7"
   const elsewhere = async (node: string, message = MESSAGE): Promise<Answer['elsewhere']> =>
     (await swarm.get(node)?.withElsewhere(unknown(message)))?.elsewhere
@@ -114,6 +121,24 @@ test('an answer without a fix says on how many other nodes the error was asked a
   assert.deepEqual([await elsewhere('ana'), await holder('ana')], [undefined, undefined])
   swarm.set('old', { answer: () => ({ agoMs: 5_000 }) } as never)
   assert.deepEqual(await elsewhere('ana'), { nodes: 1, ago_s: 5 }, 'a node of an earlier version counts too')
+})
+
+test('a node with many unknown errors asks the others at a steady rate, and repeats recent replies in between', async () => {
+  for (const others of [2, 30, 100]) {
+    const { clock, join, sent, swarm } = reportingNodes()
+    join('ana')
+    for (let at = 0; at < others; at++) join(`n${at}`).count(answer('disk full'))
+    const nodesWith = async (message: string): Promise<number | undefined> =>
+      (await swarm.get('ana')?.withElsewhere(unknown(message)))?.elsewhere?.nodes
+    assert.equal(await nodesWith('disk full'), others)
+    for (let at = 0; at < 200; at++) await nodesWith('disk empty')
+    assert.equal(sent.length, Math.max(60, others))
+
+    join('late').count(answer('disk full'))
+    assert.equal(await nodesWith('disk full'), others)
+    clock.pass(6_000)
+    assert.equal(await nodesWith('disk full'), others + 1)
+  }
 })
 
 const report = (name: string, days: object, repairs: object = { known: [], own: [] }) =>
