@@ -99,6 +99,22 @@ test('the peer store of an earlier run is enough to find the others', async (t) 
   assert.equal(discovery.find(({ source }) => source === 'peer store')?.found, 1)
 })
 
+test('a node does not dial a lost peer at an address that is its own', async (t) => {
+  const home = new TestSwarm()
+  const gone = await member(t, quiet({ home }))
+  const address = await addressOf(gone)
+  const options = { home, key: generateNodeKey(), peerStoreDir: join(scratch(), 'peers') }
+  const before = await member(t, quiet({ ...options, join: [address] }))
+  await connected(gone, before)
+  await before.transport.stop()
+  await gone.transport.stop()
+  // Machines have equal loopback addresses and ports; here the node takes the port of its peer.
+  const after = await member(t, quiet({ ...options, port: Number(address.split(':')[1]) }))
+  const lastError = async (): Promise<string | undefined> => (await after.transport.report()).peers[0]?.lastError
+  await until('the dial has ended', async () => (await lastError()) !== undefined)
+  assert.equal(await lastError(), 'its address is unknown')
+})
+
 test('a second process with the same peer store is refused', async (t) => {
   const peerStoreDir = join(scratch(), 'peers')
   await member(t, quiet({ peerStoreDir }))

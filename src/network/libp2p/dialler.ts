@@ -5,7 +5,7 @@ import type { AddressBook } from '../addresses.ts'
 import { type JoinAddress, parseJoin } from '../join.ts'
 import { createRedial, isJoinKey, type JoinKey, joinKey, type TargetKey } from '../redial.ts'
 import { discovery, type DiscoveryReport, peersText, type Timers } from '../transport.ts'
-import { relayIn, type Relays, withoutPeer } from './relay.ts'
+import { directOnes, relayIn, type Relays, withoutPeer } from './relay.ts'
 import type { Sources } from './sources.ts'
 import { dialJoin, explainDial, hostOf, isRefusal, joinLevel } from './join-dialler.ts'
 import { DIAL_ADDRESSES_MAX, DIAL_MS_MAX, type Node } from './node.ts'
@@ -86,12 +86,17 @@ export function createDialler(parts: DiallerParts) {
     return behindRelay.has(peer) || now - (failingSince.get(peer) ?? now) >= RESTART_MS
   }
 
+  /** Returns the addresses of a peer without those that lead to this node, such as the loopback address of another machine. */
+  function addressesOf(peer: NodeId): string[] {
+    const own = new Set(directOnes(node.getMultiaddrs()).map(withoutPeer))
+    return book.of(peer).filter((address) => !own.has(withoutPeer(address)))
+  }
+
   async function dial(key: TargetKey): Promise<void> {
     if (isJoinKey(key)) return dialAddress(key)
     const began = timers.monotonic()
     const relayed = needsRelay(key) ? parts.relays.addressFor(key, parts.directTo) : undefined
-    const addresses = book
-      .of(key)
+    const addresses = addressesOf(key)
       .toSpliced(behindRelay.has(key) ? 0 : DIRECT_FIRST, 0, ...(relayed === undefined ? [] : [relayed]))
       .slice(0, DIAL_ADDRESSES_MAX)
     if (addresses.length === 0) return fail(key, 'its address is unknown')
@@ -151,7 +156,7 @@ export function createDialler(parts: DiallerParts) {
     if (now - (leftRelayAt.get(peer) ?? Number.NEGATIVE_INFINITY) < LEAVE_RELAY_MS) return
     leftRelayAt.set(peer, now)
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(DIAL_MS_MAX)])
-    const targets = book.of(peer).map((address) => withPeer(address, peer))
+    const targets = addressesOf(peer).map((address) => withPeer(address, peer))
     // A firewall may stand between the two: then the relay stays.
     if (targets.length > 0) await node.dial(targets.slice(0, DIAL_ADDRESSES_MAX), { signal }).catch(() => {})
   }
