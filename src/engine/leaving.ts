@@ -1,13 +1,18 @@
 import { holdsSecret, redact, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type KnowledgeStore, type Revision } from '../knowledge/index.ts'
-import { isItemId, ITEM_BYTES_MAX, readJson, utf8Length } from '../common/index.ts'
+import { isItemId, ITEM_BYTES_MAX, readJson, remembering, utf8Length } from '../common/index.ts'
+
+/** Results are remembered, because every other node fetches the same new revisions. */
+const secretsIn = remembering(
+  (body) => {
+    const parsed = readJson(body)
+    return (parsed === undefined ? redact(body) : redactDeep(parsed)).found
+  },
+  { charsMax: ITEM_BYTES_MAX, totalMax: 1_000_000 },
+)
 
 /** mayLeave says whether a body may be sent to others. An older version may have stored secrets that this one recognises. */
-export function mayLeave(body: string): boolean {
-  if (body === '') return true
-  const parsed = readJson(body)
-  return !holdsSecret((parsed === undefined ? redact(body) : redactDeep(parsed)).found)
-}
+export const mayLeave = (body: string): boolean => body === '' || !holdsSecret(secretsIn(body))
 
 /** withoutSecrets returns the same item without its secrets; undefined when the rest is no valid item. */
 export function withoutSecrets(old: Revision): Draft | undefined {
