@@ -8,18 +8,12 @@ const BASE32 = 'abcdefghijklmnopqrstuvwxyz234567'
 
 /** The first `length` characters of the SHA-256 of `text` in lower-case base32 (RFC 4648, no padding). */
 export function shortHash(text: string, length: number): string {
-  const bytes = crypto().hash('sha256', text, 'buffer')
-  let bits = 0
-  let held = 0
-  let out = ''
-  for (const byte of bytes) {
-    held = (held << 8) | byte
-    bits += 8
-    while (bits >= 5 && out.length < length) {
-      out += BASE32[(held >>> (bits - 5)) & 31]
-      bits -= 5
-    }
-    held &= (1 << bits) - 1
+  // A string of bytes is three times as fast as a buffer.
+  const bytes = crypto().hash('sha256', text, 'binary')
+  const codes: number[] = []
+  for (let bit = 0; codes.length < length && bit + 5 <= 8 * bytes.length; bit += 5) {
+    const two = (bytes.charCodeAt(bit >> 3) << 8) | bytes.charCodeAt((bit >> 3) + 1)
+    codes.push(BASE32.charCodeAt((two >> (11 - (bit & 7))) & 31))
   }
-  return out
+  return String.fromCharCode(...codes)
 }

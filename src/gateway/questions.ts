@@ -56,6 +56,7 @@ export async function aboutUnknown(
   place: CommandPlace | undefined,
   isHook = false,
 ): Promise<Answer> {
+  if (answer.verdict === 'known' && !place) return answer
   const all = await Promise.all([
     reports.withElsewhere(answer, isHook ? HOOK_MS_MAX : undefined),
     comparison.withDifferences(answer, place, isHook),

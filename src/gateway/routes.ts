@@ -186,10 +186,17 @@ export const toolScopes = {
 
 export type ToolName = keyof typeof toolScopes
 
+/** Declarations by path and method. The checks of one request read its declaration ten times. */
+const BY_PATH = new Map<string, Map<string, RouteInput>>()
+for (const [name, declared] of Object.entries(routes)) {
+  const [method = '', url = ''] = name.split(' ')
+  BY_PATH.set(url, (BY_PATH.get(url) ?? new Map<string, RouteInput>()).set(method, declared))
+}
+
 /** Returns the declaration of a route by its pattern; an undeclared one needs `admin`. */
 export function routeOf(method: string, url: string): RouteInput {
-  const declared: Readonly<Record<string, RouteInput>> = routes
-  return declared[`${method === 'HEAD' ? 'GET' : method} ${url}`] ?? declared[`* ${url}`] ?? { scope: 'admin' }
+  const methods = BY_PATH.get(url)
+  return methods?.get(method === 'HEAD' ? 'GET' : method) ?? methods?.get('*') ?? { scope: 'admin' }
 }
 
 export const costOf = (method: string, url: string): 'read' | 'write' =>
