@@ -6,6 +6,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { KNOWN_MIN } from '../src/resolve/index.ts'
 
 const project = join(import.meta.dirname, '..')
 const [folder = join(project, '../shared/data/errors'), split = 'dev'] = process.argv.slice(2)
@@ -85,6 +86,7 @@ for (const [items, queries] of [
   ['d1b_clippy_items', 'd1b_clippy_queries'],
 ] as const)
   await learnt(items, queries)
+await confirmed()
 
 interface Row {
   readonly id: string
@@ -94,20 +96,34 @@ interface Row {
   readonly raw_noid: string
 }
 
-/** Adds every other question to its explanation, and asks the rest without the code. */
-async function learnt(items: string, queries: string): Promise<void> {
-  const read = (name: string): Row[] =>
-    readFileSync(join(folder, `${name}.jsonl`), 'utf8')
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line) as Row)
+function read<Line>(name: string): Line[] {
+  return readFileSync(join(folder, `${name}.jsonl`), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Line)
+}
+
+interface Results {
+  readonly results?: readonly { readonly id: string; readonly confidence: number }[]
+}
+
+/** Starts the adapter, for questions that the judge does not ask. */
+function startAdapter(): { call(message: object): Promise<Results>; end(): void } {
   const child = spawn('sh', ['-c', adapter('eval-adapter.ts')], { stdio: ['pipe', 'pipe', 'inherit'] })
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
-  const call = async (message: object): Promise<{ readonly results?: readonly { readonly id: string }[] }> => {
-    child.stdin.write(`${JSON.stringify(message)}\n`)
-    return JSON.parse(String((await answers.next()).value)) as { results?: { id: string }[] }
+  return {
+    async call(message) {
+      child.stdin.write(`${JSON.stringify(message)}\n`)
+      return JSON.parse(String((await answers.next()).value)) as Results
+    },
+    end: () => void child.stdin.end(),
   }
-  const rows = read(`${queries}.dev`)
+}
+
+/** Adds every other question to its explanation, and asks the rest without the code. */
+async function learnt(items: string, queries: string): Promise<void> {
+  const { call, end } = startAdapter()
+  const rows = read<Row>(`${queries}.dev`)
   const isTold = (at: number): boolean => at % 2 === 0
   const learned = Map.groupBy(
     rows.filter((_, at) => isTold(at)),
@@ -115,7 +131,7 @@ async function learnt(items: string, queries: string): Promise<void> {
   )
   await call({
     op: 'import',
-    items: read(items).map(({ id, text, title }) => ({
+    items: read<Row>(items).map(({ id, text, title }) => ({
       id,
       title,
       text,
@@ -132,10 +148,50 @@ async function learnt(items: string, queries: string): Promise<void> {
     ranks.push(rank)
     if (learned.has(code)) known.push(rank)
   }
-  child.stdin.end()
+  end()
   const share = (of: readonly number[], test: (rank: number) => boolean): string =>
     ((100 * of.filter(test).length) / (of.length || 1)).toFixed(1)
   process.stdout.write(
     `| ${queries.split('_')[0]} raw_noid, half of it learnt | | ${share(ranks, (rank) => rank === 0)} (${share(known, (rank) => rank === 0)} of the ${known.length} whose code was learnt) | ${share(ranks, (rank) => rank >= 0)} | | | | | | |\n`,
+  )
+}
+
+interface Thread {
+  readonly id: string
+  readonly family_id: string
+  readonly family: string
+  readonly fix: string
+  readonly query: string
+  readonly looks_like?: string
+  readonly accept?: readonly string[]
+}
+
+/** Shares a fix for the first report of each problem of d7, and confirms it for the second. Asks that and the look-alikes. */
+async function confirmed(): Promise<void> {
+  const { call, end } = startAdapter()
+  const rows = read<Thread>(`d7_threads.${split}`)
+  const problems = Map.groupBy(
+    rows.filter((one) => !one.looks_like),
+    (one) => one.family_id,
+  )
+  const items = [...problems].map(([id, reports]) => ({
+    id,
+    title: reports[0]?.family,
+    text: reports[0]?.fix,
+    errors: reports.slice(0, 2).map(({ query }) => query),
+  }))
+  await call({ op: 'import', items })
+  const knownFor = async (text: string): Promise<string | undefined> => {
+    const { results: [best] = [] } = await call({ op: 'query', id: 'q', text, k: 1 })
+    return best && best.confidence >= KNOWN_MIN ? best.id : undefined
+  }
+  const seconds = items.flatMap(({ errors: [, text], id }) => (text === undefined ? [] : [{ id, text }]))
+  const alike = rows.filter((one) => one.looks_like && !one.accept?.length)
+  let [right, wrong] = [0, 0]
+  for (const { id, text } of seconds) right += Number((await knownFor(text)) === id)
+  for (const { query } of alike) wrong += Number((await knownFor(query)) !== undefined)
+  end()
+  process.stdout.write(
+    `d7, after an outcome: known for ${right} of ${seconds.length} confirmed errors, and for ${wrong} of ${alike.length} look-alikes\n`,
   )
 }

@@ -43,6 +43,8 @@ export const MetRecord = z.looseObject({
   operation: line(60).optional(),
   template: line(MET_TEMPLATE_MAX),
   fingerprints: z.array(line(ITEM_LIMITS.fingerprintMax)).max(MET_FINGERPRINTS_MAX),
+  /** A short checksum of the names in the message. */
+  names: line(16).optional(),
 })
 
 /** The result of trying an item. */

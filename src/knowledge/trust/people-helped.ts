@@ -10,12 +10,6 @@ export type MetError = NonNullable<Outcome['met']>
 /** Errors kept per item. */
 const MET_MAX = 12
 
-interface ConfirmedError {
-  readonly met: MetError
-  /** The last report of each owner. */
-  readonly words: Map<string, Word>
-}
-
 /** What an owner reported about an item. */
 interface Word {
   readonly owner: string
@@ -26,22 +20,30 @@ interface Word {
 /**
  * Returns errors that an item helped against, those named by most owners first. Reports of guests and of excluded
  * authors do not count, or anybody could attach an item to any error. The last report of each owner on an error
- * counts, and an error stays only while more owners say that the item helped than that it did not.
+ * counts, and an error stays only while more owners say that the item helped than that it did not. A failure counts
+ * against the message whatever its names.
  */
 export function errorsHelpedBy(authors: Authors, item: ItemId, now: number): readonly MetError[] {
-  const errors = new Map<string, ConfirmedError>()
-  for (const { met, ...word } of wordsOn(authors, item, now)) {
-    if (!met) continue
-    const key = JSON.stringify([met.tool, met.code, met.template])
-    const one = errors.get(key) ?? { met, words: new Map() }
-    errors.set(key, one)
-    keepLast(one.words, word)
-  }
-  return [...errors]
-    .map(([key, { met, words }]) => {
-      const all = [...words.values()]
-      const helped = all.filter((one) => one.helped)
-      return { key, met, surplus: 2 * helped.length - all.length, at: Math.max(0, ...helped.map(({ at }) => at)) }
+  const reports = wordsOn(authors, item, now).flatMap(({ met, ...word }) =>
+    met ? [{ ...word, met, form: JSON.stringify([met.tool, met.code, met.template]) }] : [],
+  )
+  const failures = Map.groupBy(
+    reports.filter(({ helped }) => !helped),
+    ({ form }) => form,
+  )
+  const successes = Map.groupBy(
+    reports.filter(({ helped }) => helped),
+    ({ form, met }) => `${form}${met.names ?? ''}`,
+  )
+  return [...successes]
+    .flatMap(([key, same]) => {
+      const [first] = same
+      if (!first) return []
+      const words = new Map<string, Word>()
+      for (const word of [...same, ...(failures.get(first.form) ?? [])]) keepLast(words, word)
+      const helped = [...words.values()].filter((one) => one.helped)
+      const at = Math.max(0, ...helped.map((one) => one.at))
+      return { key, met: first.met, surplus: 2 * helped.length - words.size, at }
     })
     .filter(({ surplus }) => surplus > 0)
     .sort((a, b) => b.surplus - a.surplus || b.at - a.at || (a.key < b.key ? -1 : 1))

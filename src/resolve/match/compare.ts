@@ -5,8 +5,8 @@ import { related } from '../parse/all.ts'
 import { type Face, unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { differ, lookAlikeTest, REASON } from './look-alike.ts'
-import { hasNames, namesDiffer } from './names.ts'
+import { differ, isTelling, lookAlikeTest } from './look-alike.ts'
+import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
 import { alike, hashesOf, massOf, shareIn, templateWords, unpackWords } from './words.ts'
 
@@ -21,6 +21,8 @@ export interface Comparison {
   readonly levels: ReadonlySet<Level>
   readonly beside: ReadonlySet<Level>
   readonly isSameTemplate: boolean
+  /** The item helped against this message with these names, or with many. */
+  readonly isConfirmed: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
   readonly isElsewhere: boolean
   /** The message stands in what the item shows: one line of several, say. */
@@ -61,10 +63,11 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const key = primary === null ? undefined : codeKeyOf(primary)
   const params = primary?.params ?? []
   const isLookAlike = lookAlikeTest(detail)
-  const isTelling = !REASON.test(primary?.template ?? '') && massOf(template) >= TELLING_MIN
+  const names = namesChecksum(params)
+  const saysMuch = isTelling(primary?.template ?? '')
   // A name, a message of enough words, or the port of one service says which problem it is.
   const service = primary === null ? undefined : unreachedService(primary)
-  const isSpecific = hasNames(params) || isTelling || (service !== undefined && service !== 'web')
+  const isSpecific = hasNames(params) || saysMuch || (service !== undefined && service !== 'web')
   // With its names, and without them. Of a longer text the other words tell more.
   const asked = [hashesOf(detail.message), template].filter(
     (words) => massOf(words) >= Math.max(PART_MASS, massOf(detail.hashes) / 2),
@@ -89,9 +92,14 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       })
       const likeness = alike(template, templateWords(face.template))
       const isExact = levels.has('exact')
+      const { confirmed = [] } = face
+      const isConfirmed =
+        isSameTemplate && (confirmed.some((one) => one === names) || new Set(confirmed).size >= ANY_NAME_MIN)
       const isElsewhere =
-        shown !== undefined && isLookAlike({ face, own: meta.faces[0], shown, words, around, isExact })
-      const isSame = isExact || (isSameTemplate && isSpecific && !isElsewhere && !namesDiffer(params, face.params))
+        shown !== undefined && isLookAlike({ face, own: meta.faces[0], shown, words, around, isExact, isConfirmed })
+      const isSame =
+        isExact ||
+        (isSameTemplate && !isElsewhere && (isConfirmed || (isSpecific && !namesDiffer(params, face.params))))
       const stated = isSame ? 1 : shareIn(message, said)
       // Of few items one is always the best. An error that the item solved too counts only if it resembles this one.
       const isOther = shown !== undefined && nth > 0 && likeness === 0 && !isSameTemplate
@@ -102,6 +110,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isShown,
         isUntitled,
         isSameTemplate,
+        isConfirmed,
         isElsewhere,
         isPart: isPart && isShown,
         libraries,
@@ -116,7 +125,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           around,
           same: Number(isSame),
           // Clients of one service wrap its message in types of their own.
-          exact: Number(isExact || (isSame && params.length === 0)),
+          exact: Number(isExact || (isSame && (isConfirmed || params.length === 0))),
           whole: Number(isExact && around > WHOLE_MIN),
           template: Number(isSameTemplate || levels.has('template') || levels.has('message')),
           alike: likeness,
@@ -125,7 +134,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           meaning: candidate.meaning ?? 0,
           conflict: Number(isShown && conflicts(primary, face)),
           codeConflict: Number(
-            differ(primary?.code, face.code) || (differ(key, theirKey) && !(isSameTemplate && isTelling)),
+            differ(primary?.code, face.code) || (differ(key, theirKey) && !(isSameTemplate && saysMuch)),
           ),
           commandConflict: Number(
             program.name !== '' && face.tool !== '' && program.isLeaf && !related(program.name, toolName(face.tool)),
@@ -154,8 +163,8 @@ const unpacked = remembering(
 /** Returns `gradlew` for `./gradlew`. */
 const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 
-/** Least weight of the words by which a message without names identifies its problem. */
-const TELLING_MIN = 12
+/** Different names after which a fix counts for any: five successes in a row predict the next with 86 %. */
+const ANY_NAME_MIN = 5
 /** Least weight of a message, and share of its words, by which it counts as a part of the item's output. */
 const PART_MASS = 15
 const PART_MIN = 0.9

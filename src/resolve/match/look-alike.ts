@@ -3,7 +3,7 @@ import type { Face, Shown } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { hasNames, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, unreachedService } from './numbers.ts'
-import { hasWord, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
+import { hasWord, massOf, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
 
 /** An error of an item, with what the item's output says. */
 export interface Known {
@@ -16,17 +16,19 @@ export interface Known {
   readonly around: number
   /** The message of the question is that of the item, letter by letter. */
   readonly isExact: boolean
+  /** The item helped against this message with these names, or with many. */
+  readonly isConfirmed: boolean
 }
 
 /** Headings, and reasons of the operating system: each has many causes. */
-export const REASON =
+const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the text around them tells what. */
 const VERDICT =
-  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
+  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
 /** Faults that the runtime of a language finds in any program: the file that threw one tells which it is. */
@@ -41,6 +43,13 @@ const PERSONAL = /\b(?:user|role|account|login|owner|current branch|container)(?
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
 
+/** Least weight of the words by which a message without names identifies its problem. */
+const TELLING_MIN = 12
+
+/** Returns whether a message identifies its problem without its names. */
+export const isTelling = (template: string): boolean =>
+  !REASON.test(template) && massOf(templateWords(template)) >= TELLING_MIN
+
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const { context, notes, primary, said, thrower } = detail
@@ -53,25 +62,27 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const isBareReason = REASON.test(template) && params.length === 0
   const isVerdict = VERDICT.test(template)
   const isFault = FAULT.test(`${type}: ${message}`)
+  const mark = markOf(template)
   const isSummary = SUMMARY.test(template)
 
   /** The message has many causes, and what stands with it differs. */
-  const hasOtherCause = ({ around, face, isExact, shown }: Known): boolean =>
+  const hasOtherCause = ({ around, face, isConfirmed, isExact, shown }: Known): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
-      (target !== undefined && differ(target, targetOf(face.params))) ||
+      (target !== undefined && !isConfirmed && differ(target, targetOf(face.params))) ||
       (isVerdict && around < AROUND_MIN) ||
       (isFault && shown.thrower !== thrower))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
-  const hasOtherValues = ({ face, own, shown }: Known): boolean => {
+  const hasOtherValues = ({ face, isConfirmed, own, shown }: Known): boolean => {
     const isSame = face.template !== '' && face.template === template
     // An error met elsewhere is kept without its names: those of the item's own error decide.
-    if (face !== own) return isSame && !sharesName(params, own?.params)
+    if (face !== own) return isSame && !isConfirmed && !sharesName(params, own?.params)
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
       (isSame &&
+        !isConfirmed &&
         !PERSONAL.test(template) &&
         (namesDiffer(params, face.params) || phrasesDiffer(params, face.params))) ||
       (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, said) < NOTES_MIN)
@@ -83,7 +94,8 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
     return (
       isSummary ||
       differ(version, known.shown.version) ||
-      (service !== undefined && differ(service, unreachedService(known.face))) ||
+      (service !== undefined && differ(service, unreachedService(known.own ?? known.face))) ||
+      differ(mark, markOf(known.face.template)) ||
       hasOtherCause(known) ||
       hasOtherValues(known) ||
       otherReason(asked, theirs) ||
@@ -91,6 +103,10 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
     )
   }
 }
+
+/** Parts of a message that are no words, but decide: an HTTP status, an operator, a carriage return after `#!`. */
+const MARK = /\b[45]\d\d\b|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
+const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
 
 /** Returns whether two values are both known, and not equal. */
 export const differ = (a: string | undefined, b: string | undefined): boolean =>

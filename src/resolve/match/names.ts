@@ -1,3 +1,4 @@
+import { shortHash } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
 import { alike, templateWords } from './words.ts'
 
@@ -8,12 +9,34 @@ export const NAMING: ReadonlySet<Param['kind']> = new Set(['name', 'function', '
 const namesOf = (params: readonly Param[] = []): readonly string[] =>
   params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : []))
 /** Returns false for quoted data, `[MCP] Sta`, and for names that a program made up: `stmt_1`, `7c3f90ab41de`. */
-const isName = (value: string): boolean => /^[\w@$./:#\\=*-]{2,}$/.test(value) && !MADE.test(value)
+const isName = (value: string): boolean => (NAME.test(value) || BOUND.test(value)) && !MADE.test(value)
+const NAME = /^[\w@$./:#\\=*-]{2,}$/
+/** A type with a trait that it lacks: `Uuid: Serialize`. */
+const BOUND = /^\S+: (?:\w+::)*[A-Z]\S*$/
 const MADE = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
 /** Returns a name in lower case, without a version in it: `glibc` for `GLIBC_2.34`. */
 const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
 
 export const hasNames = (params: readonly Param[]): boolean => namesOf(params).length > 0
+
+/** Characters of a checksum. 15 bits tell the names of one message apart, and many other names have the same. */
+const CHECKSUM_CHARS = 3
+
+/** Returns a checksum of the names in a message, or else of its files and hosts; undefined without any. */
+export function namesChecksum(params: readonly Param[]): string | undefined {
+  const names = params.flatMap(({ kind, value }) => (NAMING.has(kind) && !MADE.test(value) ? unversioned(value) : []))
+  const all = names.length > 0 ? names : params.flatMap((param) => placeOf(param) ?? [])
+  return all.length === 0 ? undefined : shortHash(all.join('\n'), CHECKSUM_CHARS)
+}
+
+function placeOf({ kind, value }: Param): string | undefined {
+  if (kind === 'path') return fileName(value)
+  if (kind === 'url') return value.split('/')[2]
+  return kind === 'host' ? value : undefined
+}
+
+/** Returns a file name without folder and line number. */
+export const fileName = (path: string): string => (path.split(/[/\\]/).at(-1) ?? path).replace(/(?::\d+)+$/, '')
 
 /** Returns whether the first message has a name that the second lacks. */
 export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): boolean {

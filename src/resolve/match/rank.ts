@@ -6,6 +6,7 @@ import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
 import { compared, type Comparison, type Sign } from './compare.ts'
+import { fileName } from './names.ts'
 import { DESCRIBED, ELSEWHERE_SHARE, SHOWN, UNTITLED, type Weights } from './weights.ts'
 import { unpackWords } from './words.ts'
 
@@ -203,7 +204,7 @@ const DIFFERENCES_MAX = 6
 /** Returns why a face matches, strongest reason first, and where it differs. */
 function reasonsFor(
   { detail: { primary } }: Problem,
-  { beside, face, isSameTemplate, levels, signs }: Comparison,
+  { beside, face, isConfirmed, isSameTemplate, levels, signs }: Comparison,
 ): Pick<Match, 'differs' | 'why'> {
   const isSame = isSameTemplate || levels.has('template') || levels.has('message')
   const values = isSame ? differences(primary?.params ?? [], face.params) : []
@@ -212,6 +213,7 @@ function reasonsFor(
   const why = [
     ...(levels.has('exact') ? ['same message'] : []),
     ...(isSame && !levels.has('exact') ? [values.length > 0 ? 'same message, other names' : 'same message'] : []),
+    ...(isConfirmed && !levels.has('exact') ? ['it helped against this error too'] : []),
     ...(signs.strongCode ? [`same error code ${primary?.code}`] : []),
     ...(signs.code && !signs.strongCode ? [`same failure ${primary?.code} of the call ${face.operation}`] : []),
     ...(face.type && face.type === primary?.type ? [`same error type ${face.type}`] : []),
@@ -247,6 +249,3 @@ const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly
     })
     .toSorted((a, b) => a.place - b.place)
     .map(({ text }) => text)
-
-/** Returns a file name without folder and line number. */
-const fileName = (path: string): string => (path.split(/[/\\]/).at(-1) ?? path).replace(/(?::\d+)+$/, '')

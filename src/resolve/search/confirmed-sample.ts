@@ -1,7 +1,9 @@
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
+import { namesChecksum } from '../match/names.ts'
+import { isTelling } from '../match/look-alike.ts'
 import type { Face } from './meta.ts'
-import { isVague, type Problem } from '../understand.ts'
+import { isRecognised, isVague, type Problem } from '../understand.ts'
 
 /**
  * The anonymous form of an error: no names, paths, numbers or text beside the message. An outcome carries it to
@@ -15,6 +17,8 @@ export interface ConfirmedSample {
   readonly operation?: string | undefined
   readonly template: string
   readonly fingerprints: readonly string[]
+  /** See `namesChecksum`. Missing without names, and in outcomes of earlier releases. */
+  readonly names?: string | undefined
 }
 
 /** Characters kept of a template. */
@@ -22,10 +26,13 @@ const TEMPLATE_CHARS_MAX = 600
 /** Levels that hold nothing of one machine. */
 const SAMPLE_LEVELS: readonly Level[] = ['template', 'message', 'code']
 
-/** Returns the anonymous form of a problem; undefined when no tool's reader knew the error. */
-export function sampleOf({ detail: { primary } }: Problem): ConfirmedSample | undefined {
-  if (primary === null || isVague(primary) || primary.template === '') return undefined
-  const { code, language, operation, template, tool, type } = primary
+/** Returns the anonymous form of a problem; undefined without an error, and for a vague one that says little. */
+export function sampleOf(problem: Problem): ConfirmedSample | undefined {
+  const { primary } = problem.detail
+  if (primary === null || primary.template === '') return undefined
+  if (isVague(primary) && !(isRecognised(problem) && isTelling(primary.template))) return undefined
+  const { code, language, operation, params, template, tool, type } = primary
+  const names = namesChecksum(params)
   return {
     tool,
     ...(language === undefined ? {} : { language }),
@@ -36,6 +43,7 @@ export function sampleOf({ detail: { primary } }: Problem): ConfirmedSample | un
     fingerprints: [...fingerprints(primary)].flatMap(([level, print]) =>
       SAMPLE_LEVELS.includes(level) ? [print] : [],
     ),
+    ...(names === undefined ? {} : { names }),
   }
 }
 

@@ -56,8 +56,15 @@ export function toDocument(
     template: primary?.template || mask(error.message ?? title).template,
     tool: error.tool ?? primary?.tool ?? '',
   }
+  const byTemplate = Map.groupBy(met, ({ template }) => template)
+  const withNames = (face: Face): Face => ({
+    ...face,
+    confirmed: byTemplate.get(face.template)?.flatMap(({ names }) => names ?? []),
+  })
   // Without its names the item's own error would fit any other.
-  const elsewhere = met.filter(({ template }) => template !== own.template).slice(0, FACES_MAX)
+  const elsewhere = [...byTemplate]
+    .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
+    .slice(0, FACES_MAX)
   const prints = [
     ...(primary ? [...fingerprints(primary).values()] : code ? codePrints(code) : []),
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
@@ -84,7 +91,10 @@ export function toDocument(
     },
     meta: packMeta({
       v: 3,
-      faces: [own, ...elsewhere.map(faceOf), ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
+      faces: [
+        ...[own, ...elsewhere.map(faceOf)].map(withNames),
+        ...quotes.map((template) => ({ template, tool: own.tool, params: [] })),
+      ],
       words: packWords(
         [...detail.hashes, ...hashesOf(distinctTerms([...said, text].filter(isGiven).join('\n')))],
         ITEM_WORDS_MAX,

@@ -12,6 +12,8 @@ export interface Face {
   readonly strong?: boolean | undefined
   readonly tool: string
   readonly params: readonly Param[]
+  /** Checksums of the names with which the item helped against this message. */
+  readonly confirmed?: readonly string[] | undefined
 }
 
 /** Data of an item for ranking, stored in the index. Texts are packed words, see `match/words.ts`. */

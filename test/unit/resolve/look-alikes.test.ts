@@ -3,16 +3,21 @@ import { test } from 'node:test'
 import { itemId, unwrap } from '../../../src/common/index.ts'
 import { draftItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
-import { type Match, rank, toDocument, understand } from '../../../src/resolve/index.ts'
+import { type Match, rank, sampleOf, toDocument, understand } from '../../../src/resolve/index.ts'
 import { openMemorySearch } from '../../../src/storage/index.ts'
 
-/** Shares a fix as `mcp-swarm share` does, and returns its match for another error. */
-function matchOf(shared: { error: string; action: string; title?: string }, asked: string): Match | undefined {
+/** Shares a fix as `mcp-swarm share` does, and returns its match for another error. `helped`: errors of outcomes. */
+function matchOf(
+  shared: { error: string; action: string; title?: string },
+  asked: string,
+  helped: readonly string[] = [],
+): Match | undefined {
   const item = Item.parse(draftItem({ ...shared, source: 'cli' }, { node: 'a', at: 0 }).item)
   const index = openMemorySearch({ defer: (run) => run() })
   const problem = understand({ text: asked })
   let matches: readonly Match[] = []
-  index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1)], [], 1, unwrap)
+  const met = helped.flatMap((text) => sampleOf(understand({ text })) ?? [])
+  index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1, undefined, met)], [], 1, unwrap)
   index.find(problem.query, (found) => (matches = rank(problem, unwrap(found))))
   void index.close()
   return matches[0]
@@ -175,6 +180,35 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     '418',
     'Call no hook after an early return',
   ],
+  [
+    'an operator',
+    (operator) => `TypeError: unsupported operand type(s) for ${operator}: 'type' and 'NoneType'`,
+    '|',
+    '+',
+    'Import annotations from __future__',
+  ],
+  [
+    'an HTTP status',
+    (status) =>
+      `go: git.example/auth@v0.4.1: reading https://proxy.golang.org/git.example/auth/@v/v0.4.1.mod: ${status}`,
+    '404 Not Found',
+    '502 Bad Gateway',
+    'Set GOPRIVATE',
+  ],
+  [
+    'a carriage return after the interpreter',
+    (name) => `bash: ./run.sh: ${name}: bad interpreter: No such file or directory`,
+    '/bin/bash^M',
+    '/usr/bin/python',
+    'Convert it with dos2unix',
+  ],
+  [
+    'the trait that a type lacks',
+    (bound) => `error[E0277]: the trait bound \`${bound}\` is not satisfied\n --> src/a.rs:8:5`,
+    'Uuid: Serialize',
+    'f64: Ord',
+    'Enable the feature serde',
+  ],
 ]
 for (const [what, errorWith, own, other, action] of CASES)
   test(`${what} decides whether a fix without a title is known`, () => {
@@ -186,6 +220,33 @@ for (const [what, errorWith, own, other, action] of CASES)
 test('a fix for any conflict of packages is known for others too', () => {
   const shared = { error: conflict('react', 'react-dates@21.8.0'), action: 'npm install --legacy-peer-deps' }
   assert.equal(bandOf(shared, conflict('vue', 'vue-router@4.1.6')), 'known')
+})
+
+const noColumn = (name: string): string => `django.db.utils.ProgrammingError: column ${name} does not exist`
+const MIGRATE = { error: noColumn('orders.coupon'), action: 'python manage.py migrate' }
+
+test('a fix that helped with other names is known for these, and after five names for any', () => {
+  const helped = ['users.locale', 'carts.total', 'items.weight', 'shops.city', 'posts.slug'].map(noColumn)
+  const [first = ''] = helped
+  assert.equal(bandOf(MIGRATE, first), 'similar')
+  assert.equal(bandOf(MIGRATE, first, [first]), 'known')
+  assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped.slice(1)), 'similar')
+  assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped), 'known')
+})
+
+test('one name in five files is one name', () => {
+  const missing = (name: string, file: string): string =>
+    `Error [ERR_MODULE_NOT_FOUND]: Cannot find package '${name}' imported from /app/${file}.js`
+  const shared = { error: missing('@acme/ui', 'a'), action: 'Build the workspace first' }
+  const helped = ['b', 'c', 'd', 'e', 'f'].map((file) => missing('@acme/ui', file))
+  assert.equal(bandOf(shared, missing('left-pad', 'a'), helped), 'similar')
+})
+
+test('a fix that helped against the error of an unknown tool is known for it', () => {
+  const shared = { error: 'Failed to initialize NVML: Driver/library version mismatch', action: 'Reboot' }
+  const other = 'the hook failed to start: the loaded kernel module does not match the graphics driver'
+  assert.notEqual(bandOf(shared, other), 'known')
+  assert.equal(bandOf(shared, other, [other]), 'known')
 })
 
 /** The same as CASES, for values that must not decide. */

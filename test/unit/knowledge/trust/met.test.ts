@@ -31,6 +31,15 @@ test('the last report of an owner counts', () => {
   assert.deepEqual(templates(office), [], 'as many say that it does not help')
 })
 
+test('each name of a message is kept, and a failure counts against all', () => {
+  const office = new Office().let('ana')
+  office.report('ana', { met: { ...QUOTA, names: 'abc' }, at: NOW - 3 * DAY_MS })
+  office.report('ana', { met: { ...QUOTA, names: 'def' }, at: NOW - 2 * DAY_MS })
+  assert.deepEqual(templates(office), [QUOTA.template, QUOTA.template])
+  office.report('ana', { met: { ...QUOTA, names: 'ghi' }, result: 'failed', at: NOW - DAY_MS })
+  assert.deepEqual(templates(office), [])
+})
+
 test('errors reported by more owners come first', () => {
   const said: readonly (readonly [string, Reported])[] = [
     ['ana', { met: QUOTA }],
