@@ -129,7 +129,7 @@ $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge review accept': `$ mcp-swarm knowledge review accept --all`,
   'knowledge review reject': `Applies to your nodes. Accept it later to undo this.
 $ mcp-swarm knowledge review reject k_hgiypcu65rixvxuc`,
-  outcome: `Others see how often a fix worked, and the fix is then known for that error too. After five different names in one message it is known for any. Only the form of the error is shared: tool, type, code, the message without names, paths and numbers, and a checksum of 15 bits of the names. A verified result counts twice.
+  outcome: `Others see how often a fix worked, and the fix is then known for that error too; after five different names in one message, for any name. If it did not help against another error than its own, it is only a possible match for that one. Only the form of the error is shared: tool, type, code, the message without names, paths and numbers, and a checksum of 15 bits of the names. A verified result counts twice.
 $ mcp-swarm outcome r_dat7ueehj2tokfgd worked --verified`,
   backup: `Includes private items, but no keys. Exit code 6: the file exists.
 $ mcp-swarm backup /backups/alpha.backup`,

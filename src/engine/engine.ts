@@ -161,7 +161,7 @@ export class Engine {
       row: parts.indexedRow,
       isHeld: () => this.#replica.missing > HELD_MISSING_MIN,
       onError: (text) => this.#note('warn', `the search index is incomplete: ${text}`),
-      met: (item) => this.#trust.met(item),
+      tried: (item) => this.#trust.tried(item),
       onIndexed: (items) => {
         this.#version += 1
         this.#embeddings.kick()

@@ -10,9 +10,9 @@ import {
   waitFor,
 } from '../common/index.ts'
 import { type KnowledgeStore, millisOf, readRecord, type Revision, type StoredRevision } from '../knowledge/index.ts'
+import type { TriedErrors } from '../knowledge/trust/index.ts'
 import {
   bareDocument,
-  type ConfirmedSample,
   type Embedded,
   EMBEDDED_MAX,
   type EmbeddedTexts,
@@ -49,8 +49,8 @@ export interface IndexerParts {
   readonly onError: (text: string) => void
   /** While true, the store has the processor to itself. */
   readonly isHeld: () => boolean
-  /** Errors against which an item is known to have helped, beside its own. */
-  readonly met: (item: ItemId) => readonly ConfirmedSample[]
+  /** Errors that an item was tried against. */
+  readonly tried: (item: ItemId) => TriedErrors
   /** Called when items can be found. */
   readonly onIndexed: (items: readonly ItemId[]) => void
 }
@@ -149,7 +149,7 @@ export class Indexer {
 
   /** Indexes one batch after the other, until nothing is new. The row of the index grows with the last slice of each. */
   *#follow(): Steps<void> {
-    const { heads: readHeads, isHeld, met, onIndexed, search, store } = this.#parts
+    const { heads: readHeads, isHeld, onIndexed, search, store, tried } = this.#parts
     while (!isHeld()) {
       this.#again = false
       /** The row with which each item came first. */
@@ -169,7 +169,7 @@ export class Indexer {
       let written: (() => Steps<void>) | undefined
       for (let at = 0; at === 0 || at < heads.length; at += SLICE) {
         // Made while the index writes those before.
-        const { documents, gone } = split(heads.slice(at, at + SLICE), since, met)
+        const { documents, gone } = split(heads.slice(at, at + SLICE), since, tried)
         const row = at + SLICE >= heads.length ? last : this.#row
         if (written) yield* written()
         written = started<void>((done) => search.index(documents, gone, row, done))
@@ -207,7 +207,7 @@ function subjectOf({ body, deleted, item }: Revision): ItemId | undefined {
 function split(
   heads: readonly StoredRevision[],
   since: ReadonlyMap<string, number>,
-  met: IndexerParts['met'],
+  tried: IndexerParts['tried'],
 ): {
   readonly documents: SearchDocument[]
   readonly gone: ItemId[]
@@ -216,7 +216,7 @@ function split(
   const gone: ItemId[] = []
   for (const { row, revision } of heads) {
     if (!isItemId(revision.item)) continue
-    const document = documentOf(revision, revision.item, row, met(revision.item))
+    const document = documentOf(revision, revision.item, row, tried(revision.item))
     // Only a version gives an item its place; an outcome keeps it.
     if (document) documents.push({ ...document, since: since.get(revision.item) ?? row })
     else gone.push(revision.item)
@@ -228,11 +228,11 @@ function documentOf(
   { body, deleted, hlc, origin }: Revision,
   item: ItemId,
   row: number,
-  met: readonly ConfirmedSample[],
+  { failed, helped }: TriedErrors,
 ): SearchDocument | undefined {
   const read = deleted ? undefined : readBody(body)
   const author = nodeOf(origin)
-  if (read?.is === 'item') return toDocument(read.item, item, row, author, met)
+  if (read?.is === 'item') return toDocument(read.item, item, row, author, helped, failed)
   return read?.is === 'newer'
     ? bareDocument(item, row, { at: millisOf(hlc), author, kind: read.newer.kind })
     : undefined

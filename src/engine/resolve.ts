@@ -6,6 +6,7 @@ import {
   adapted,
   askedText,
   type Environment,
+  FAILED_BEFORE,
   filledIn,
   type Fit,
   fitOf,
@@ -116,7 +117,7 @@ export function answerOf(
     const text = proseOf(item)
     const misfits = fits?.get(match.item)?.misfits ?? []
     const adaptedBand = adaptation?.isSame ? (verdict.confirmed ? 'known' : 'unconfirmed') : 'similar'
-    const band = adaptation?.isAction ? adaptedBand : before
+    const band = adaptation?.isAction && !match.differs.includes(FAILED_BEFORE) ? adaptedBand : before
     return [
       {
         ...shownFields(weighed, head, item),

@@ -31,12 +31,13 @@ import type { Finding } from '../router/index.ts'
 import {
   type AuthorFacts,
   Authors,
-  errorsHelpedBy,
+  errorsTried,
   evidenceText,
   itemsWithErrors,
   Judge,
   Ledger,
   type MetError,
+  type TriedErrors,
   newestOf,
   type PeopleHelped,
   peopleHelped,
@@ -348,9 +349,9 @@ export class TrustService {
     return { match, verdict, weight, band: isSame && !verdict.confirmed ? 'unconfirmed' : match.band }
   }
 
-  /** Returns errors against which an item is known to have helped, beside its own. */
-  met(item: ItemId): readonly ConfirmedSample[] {
-    return errorsHelpedBy(this.authors, item, this.now)
+  /** Returns the errors that an item was tried against. */
+  tried(item: ItemId): TriedErrors {
+    return errorsTried(this.authors, item, this.now)
   }
 
   /** Returns items to index again, because some authors begin or cease to count since the last call. */

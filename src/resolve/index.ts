@@ -12,6 +12,7 @@ export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
 export type { Param, Role } from './occurrence.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
+  FAILED_BEFORE,
   isShown,
   type Judged,
   judged,

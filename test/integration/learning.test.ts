@@ -42,6 +42,26 @@ test('similar fixes can be merged, and an error can be added to an item and remo
   assert.match(nothing.stderr, /no error found in this text/)
 })
 
+test('outcomes decide whether a fix is known for an error with other names, also an adapted one', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-mdns')
+  const report = async (input: string, before: string, result: string, after: string): Promise<void> => {
+    const ask = (): Promise<Answer> => home.json<Answer>(['resolve'], { input })
+    const { fixes, receipt, verdict } = await ask()
+    assert.equal(verdict, before)
+    await home.json(['outcome', receipt ?? '', result, '--item', fixes[0]?.id ?? ''])
+    await until(`the fix is ${after}`, async () => (await ask()).verdict === after)
+  }
+  const closed = (name: string): string => `shop.ledger.LedgerError: journal "${name}" has no open period`
+  await home.json(['share', '--action', 'make open-period'], { input: closed('orders') })
+  await report(closed('refunds'), 'possible', 'worked', 'known')
+
+  const missing = (name: string): string =>
+    `  Problem 1\n    - acme/shop 1.0.0 requires ext-${name} * -> it is missing from your system. Install or enable PHP's ${name} extension.`
+  await home.json(['share', '--action', 'docker-php-ext-install gd'], { input: missing('gd') })
+  await report(missing('redis'), 'known', 'inapplicable', 'possible')
+})
+
 test('a fix for other versions is marked, and no hook shows it', async (t) => {
   const home = new Home(t)
   await home.start('alpha', '--no-mdns')

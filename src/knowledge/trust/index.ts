@@ -2,6 +2,13 @@ export { Authors } from './authors.ts'
 export { evidenceText, ITEM_STATES, type ItemState, Judge, newestOf, type Verdict } from './judge.ts'
 export { Ledger, type Withdrawal } from './ledger.ts'
 export { type AuthorFact, type AuthorFacts, CONFIRMED_MIN, DAY_MS, SHOWN_MIN, type Standing } from './policy.ts'
-export { errorsHelpedBy, itemsWithErrors, type MetError, type PeopleHelped, peopleHelped } from './people-helped.ts'
+export {
+  errorsTried,
+  itemsWithErrors,
+  type MetError,
+  type PeopleHelped,
+  peopleHelped,
+  type TriedErrors,
+} from './people-helped.ts'
 export { authorsCalled, inReview, type Reach, reachOf } from './reach.ts'
 export { UNTRIED } from './tally.ts'

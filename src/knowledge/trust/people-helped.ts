@@ -7,7 +7,7 @@ import type { Judge } from './judge.ts'
 /** An error that an item was tried against, without anything that identifies the person who met it. */
 export type MetError = NonNullable<Outcome['met']>
 
-/** Errors kept per item. */
+/** Errors kept per item, of each result. */
 const MET_MAX = 12
 
 /** What an owner reported about an item. */
@@ -17,38 +17,36 @@ interface Word {
   readonly helped: boolean
 }
 
+/** Errors that an item was tried against, those that most owners agree on first. */
+export interface TriedErrors {
+  readonly helped: readonly MetError[]
+  readonly failed: readonly MetError[]
+}
+
 /**
- * Returns errors that an item helped against, those named by most owners first. Reports of guests and of excluded
- * authors do not count, or anybody could attach an item to any error. The last report of each owner on an error
- * counts, and an error stays only while more owners say that the item helped than that it did not. A failure counts
- * against the message whatever its names.
+ * Returns the errors that an item was tried against. Reports of guests and of excluded authors do not count, or anybody
+ * could attach an item to any error. The last report of each owner on an error counts, and the majority of owners decides.
  */
-export function errorsHelpedBy(authors: Authors, item: ItemId, now: number): readonly MetError[] {
-  const reports = wordsOn(authors, item, now).flatMap(({ met, ...word }) =>
-    met ? [{ ...word, met, form: JSON.stringify([met.tool, met.code, met.template]) }] : [],
-  )
-  const failures = Map.groupBy(
-    reports.filter(({ helped }) => !helped),
-    ({ form }) => form,
-  )
-  const successes = Map.groupBy(
-    reports.filter(({ helped }) => helped),
-    ({ form, met }) => `${form}${met.names ?? ''}`,
-  )
-  return [...successes]
-    .flatMap(([key, same]) => {
-      const [first] = same
-      if (!first) return []
-      const words = new Map<string, Word>()
-      for (const word of [...same, ...(failures.get(first.form) ?? [])]) keepLast(words, word)
-      const helped = [...words.values()].filter((one) => one.helped)
-      const at = Math.max(0, ...helped.map((one) => one.at))
-      return { key, met: first.met, surplus: 2 * helped.length - words.size, at }
-    })
-    .filter(({ surplus }) => surplus > 0)
-    .sort((a, b) => b.surplus - a.surplus || b.at - a.at || (a.key < b.key ? -1 : 1))
-    .slice(0, MET_MAX)
-    .map(({ met }) => met)
+export function errorsTried(authors: Authors, item: ItemId, now: number): TriedErrors {
+  const errors = new Map<string, { readonly met: MetError; readonly words: Map<string, Word> }>()
+  for (const { met, ...word } of wordsOn(authors, item, now)) {
+    if (!met) continue
+    const key = JSON.stringify([met.tool, met.code, met.template, met.names])
+    const one = errors.get(key) ?? { met, words: new Map() }
+    errors.set(key, one)
+    keepLast(one.words, word)
+  }
+  const judgedAs = (helped: boolean): readonly MetError[] =>
+    [...errors]
+      .map(([key, { met, words }]) => {
+        const same = [...words.values()].filter((one) => one.helped === helped)
+        return { key, met, surplus: 2 * same.length - words.size, at: Math.max(0, ...same.map(({ at }) => at)) }
+      })
+      .filter(({ surplus }) => surplus > 0)
+      .sort((a, b) => b.surplus - a.surplus || b.at - a.at || (a.key < b.key ? -1 : 1))
+      .slice(0, MET_MAX)
+      .map(({ met }) => met)
+  return { helped: judgedAs(true), failed: judgedAs(false) }
 }
 
 /** Items with reports that name an error, from any author. */

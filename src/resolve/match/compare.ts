@@ -2,6 +2,7 @@ import { remembering } from '../../common/index.ts'
 import { codeKeyOf, type Level } from '../fingerprint.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
+import { sampleHash } from '../search/confirmed-sample.ts'
 import { type Face, unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
@@ -23,6 +24,8 @@ export interface Comparison {
   readonly isSameTemplate: boolean
   /** The item helped against this message with these names, or with many. */
   readonly isConfirmed: boolean
+  /** The item did not help against this message with these names. */
+  readonly hasFailed: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
   readonly isElsewhere: boolean
   /** The message stands in what the item shows: one line of several, say. */
@@ -64,6 +67,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const params = primary?.params ?? []
   const isLookAlike = lookAlikeTest(detail)
   const names = namesChecksum(params)
+  const hash = sampleHash({ template: primary?.template ?? '', names })
   const saysMuch = isTelling(primary?.template ?? '')
   // A name, a message of enough words, or the port of one service says which problem it is.
   const service = primary === null ? undefined : unreachedService(primary)
@@ -76,6 +80,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
     const isUntitled = shown?.isUntitled === true
+    const hasFailed = meta.failed?.includes(hash) === true
     const hits = hitLevels(problem, candidate)
     const { levels } = hits
     const around = shareIn(detail.hashes, words)
@@ -92,11 +97,11 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       })
       const likeness = alike(template, templateWords(face.template))
       const isExact = levels.has('exact')
-      const { confirmed = [] } = face
-      const isConfirmed =
-        isSameTemplate && (confirmed.some((one) => one === names) || new Set(confirmed).size >= ANY_NAME_MIN)
+      const { confirmed = [], isForAnyName = false } = face
+      const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
       const isElsewhere =
-        shown !== undefined && isLookAlike({ face, own: meta.faces[0], shown, words, around, isExact, isConfirmed })
+        hasFailed ||
+        (shown !== undefined && isLookAlike({ face, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
       const isSame =
         isExact ||
         (isSameTemplate && !isElsewhere && (isConfirmed || (isSpecific && !namesDiffer(params, face.params))))
@@ -111,6 +116,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isUntitled,
         isSameTemplate,
         isConfirmed,
+        hasFailed,
         isElsewhere,
         isPart: isPart && isShown,
         libraries,
@@ -163,8 +169,6 @@ const unpacked = remembering(
 /** Returns `gradlew` for `./gradlew`. */
 const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 
-/** Different names after which a fix counts for any: five successes in a row predict the next with 86 %. */
-const ANY_NAME_MIN = 5
 /** Least weight of a message, and share of its words, by which it counts as a part of the item's output. */
 const PART_MASS = 15
 const PART_MIN = 0.9

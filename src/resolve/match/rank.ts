@@ -197,6 +197,9 @@ export const whyEach = (problem: Problem, candidates: readonly Candidate[]): rea
   }))
 }
 
+/** Stands among the differences of an item that did not help against the error of the question. */
+export const FAILED_BEFORE = 'it did not help before'
+
 const ALIKE_MIN = 0.6
 const MEANING_MIN = 0.5
 const DIFFERENCES_MAX = 6
@@ -204,7 +207,7 @@ const DIFFERENCES_MAX = 6
 /** Returns why a face matches, strongest reason first, and where it differs. */
 function reasonsFor(
   { detail: { primary } }: Problem,
-  { beside, face, isConfirmed, isSameTemplate, levels, signs }: Comparison,
+  { beside, face, hasFailed, isConfirmed, isSameTemplate, levels, signs }: Comparison,
 ): Pick<Match, 'differs' | 'why'> {
   const isSame = isSameTemplate || levels.has('template') || levels.has('message')
   const values = isSame ? differences(primary?.params ?? [], face.params) : []
@@ -224,6 +227,7 @@ function reasonsFor(
   return {
     why: why.length > 0 ? why : [signs.meaning >= MEANING_MIN ? 'close in meaning' : 'similar words'],
     differs: [
+      ...(hasFailed ? [FAILED_BEFORE] : []),
       ...other('error type ', primary?.type, face.type),
       ...other('code ', primary?.code, face.code),
       ...values,

@@ -2,6 +2,7 @@ import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { namesChecksum } from '../match/names.ts'
 import { isTelling } from '../match/look-alike.ts'
+import { hashOf } from '../match/words.ts'
 import type { Face } from './meta.ts'
 import { isRecognised, isVague, type Problem } from '../understand.ts'
 
@@ -46,6 +47,10 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
     ...(names === undefined ? {} : { names }),
   }
 }
+
+/** Returns a number that equal messages with equal names share. */
+export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>
+  hashOf(`${template.slice(0, TEMPLATE_CHARS_MAX).trim()}\n${names}`)
 
 /** Returns the fingerprints of this version. */
 export const printsOf = (met: ConfirmedSample): readonly string[] =>

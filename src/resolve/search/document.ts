@@ -4,11 +4,12 @@ import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
+import { namesChecksum } from '../match/names.ts'
 import { hashesOf, packWords, shareIn } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { type Problem, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
-import { type ConfirmedSample, faceOf, printsOf, textOf } from './confirmed-sample.ts'
+import { type ConfirmedSample, faceOf, printsOf, sampleHash, textOf } from './confirmed-sample.ts'
 import { facetsOf } from './facets.ts'
 import { type Face, packMeta, type Shown } from './meta.ts'
 import type { SearchDocument } from './search.ts'
@@ -17,6 +18,8 @@ const MESSAGE_WORDS_MAX = 80
 const ITEM_WORDS_MAX = 300
 /** Faces kept of errors that others met. */
 const FACES_MAX = 12
+/** Different names after which a fix counts for any: five successes in a row predict the next with 86 %. */
+const ANY_NAME_MIN = 5
 /** The last line of each crash of Node.js: without it, two have nothing in common. */
 const LAST_LINE = /^Node\.js v[\d.]+$/m
 /** Fingerprints of one item. */
@@ -24,7 +27,8 @@ export const DOCUMENT_FINGERPRINTS_MAX = 96
 
 /**
  * Returns an item as the index stores it. Fingerprints are computed from the error again, so that all nodes of
- * one version have the same ones. `met`: errors of others that the item solved, the most relevant first.
+ * one version have the same ones. `met`: errors of others that the item solved, the most relevant first. `failed`:
+ * those that it did not.
  */
 export function toDocument(
   item: Item,
@@ -32,6 +36,7 @@ export function toDocument(
   row: number,
   author?: NodeId,
   met: readonly ConfirmedSample[] = [],
+  failed: readonly ConfirmedSample[] = [],
 ): SearchDocument {
   const { error = {}, solution, tags = [], title } = item
   const { sample = '' } = error
@@ -57,10 +62,12 @@ export function toDocument(
     tool: error.tool ?? primary?.tool ?? '',
   }
   const byTemplate = Map.groupBy(met, ({ template }) => template)
-  const withNames = (face: Face): Face => ({
-    ...face,
-    confirmed: byTemplate.get(face.template)?.flatMap(({ names }) => names ?? []),
-  })
+  const withNames = (face: Face): Face => {
+    const confirmed = byTemplate.get(face.template)?.flatMap(({ names }) => names ?? [])
+    const isForAnyName =
+      new Set(confirmed).size >= ANY_NAME_MIN && failed.every(({ template }) => template !== face.template)
+    return { ...face, confirmed, isForAnyName: isForAnyName || undefined }
+  }
   // Without its names the item's own error would fit any other.
   const elsewhere = [...byTemplate]
     .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
@@ -99,6 +106,7 @@ export function toDocument(
         [...detail.hashes, ...hashesOf(distinctTerms([...said, text].filter(isGiven).join('\n')))],
         ITEM_WORDS_MAX,
       ),
+      ...(failed.length === 0 ? {} : { failed: otherErrors(failed, own) }),
       ...(sample === '' ? {} : { shown: shownOf(item, problem) }),
     }),
     facets: facetsOf(item, {
@@ -124,6 +132,12 @@ export const bareDocument = (
   meta: '',
   facets: facetsOf({ kind, provenance: { at } }, { author, tools: [], languages: [], codes: [] }),
 })
+
+/** Failures against an item's own error are left out: they lower the trust in the item. */
+function otherErrors(failed: readonly ConfirmedSample[], { params, template }: Face): readonly number[] {
+  const own = sampleHash({ template, names: namesChecksum(params) })
+  return failed.map(sampleHash).filter((hash) => hash !== own)
+}
 
 const isGiven = (part: string | undefined): part is string => part !== undefined
 

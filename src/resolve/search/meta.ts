@@ -14,6 +14,8 @@ export interface Face {
   readonly params: readonly Param[]
   /** Checksums of the names with which the item helped against this message. */
   readonly confirmed?: readonly string[] | undefined
+  /** It helped with so many names, and failed with none, that names do not decide. */
+  readonly isForAnyName?: true | undefined
 }
 
 /** Data of an item for ranking, stored in the index. Texts are packed words, see `match/words.ts`. */
@@ -25,6 +27,8 @@ export interface Meta {
   readonly words: string
   /** Present when the item shows its error as it was printed. */
   readonly shown?: Shown
+  /** Other errors that it did not help against, see `sampleHash`. */
+  readonly failed?: readonly number[] | undefined
 }
 export interface Shown {
   /** What the error says, and what the lines below it say. */

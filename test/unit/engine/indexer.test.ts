@@ -14,7 +14,7 @@ test('items that arrive while the index is checked count as work', () => {
     row: 0,
     onError: nothing,
     isHeld: () => false,
-    met: () => [],
+    tried: () => ({ helped: [], failed: [] }),
     onIndexed: nothing,
   })
   while (checks.length === 0) indexer.tick()

@@ -6,18 +6,19 @@ import { Item } from '../../../src/knowledge/index.ts'
 import { type Match, rank, sampleOf, toDocument, understand } from '../../../src/resolve/index.ts'
 import { openMemorySearch } from '../../../src/storage/index.ts'
 
-/** Shares a fix as `mcp-swarm share` does, and returns its match for another error. `helped`: errors of outcomes. */
+/** Shares a fix as `mcp-swarm share` does, and returns its match for another error. `helped`, `failed`: errors of outcomes. */
 function matchOf(
   shared: { error: string; action: string; title?: string },
   asked: string,
   helped: readonly string[] = [],
+  failed: readonly string[] = [],
 ): Match | undefined {
   const item = Item.parse(draftItem({ ...shared, source: 'cli' }, { node: 'a', at: 0 }).item)
   const index = openMemorySearch({ defer: (run) => run() })
   const problem = understand({ text: asked })
   let matches: readonly Match[] = []
-  const met = helped.flatMap((text) => sampleOf(understand({ text })) ?? [])
-  index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1, undefined, met)], [], 1, unwrap)
+  const tried = [helped, failed].map((texts) => texts.flatMap((text) => sampleOf(understand({ text })) ?? []))
+  index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1, undefined, ...tried)], [], 1, unwrap)
   index.find(problem.query, (found) => (matches = rank(problem, unwrap(found))))
   void index.close()
   return matches[0]
@@ -232,6 +233,16 @@ test('a fix that helped with other names is known for these, and after five name
   assert.equal(bandOf(MIGRATE, first, [first]), 'known')
   assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped.slice(1)), 'similar')
   assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped), 'known')
+  assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped, [noColumn('logs.level')]), 'similar')
+})
+
+test('a fix that did not help against a look-alike is a possible match for it, and stays known for its own error', () => {
+  const own = 'Error: Sync failed: the upstream catalogue answered slowly, giving up after 3 tries'
+  const [shared, other] = [{ error: own, action: 'Connect to the VPN' }, `${own} (partner feed)`]
+  assert.equal(bandOf(shared, other), 'known')
+  const match = matchOf(shared, other, [], [other])
+  assert.deepEqual([match?.band, match?.differs[0]], ['similar', 'it did not help before'])
+  assert.equal(bandOf(shared, own, [], [own, other]), 'known')
 })
 
 test('one name in five files is one name', () => {

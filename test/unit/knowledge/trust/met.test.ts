@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { DAY_MS, errorsHelpedBy, type MetError } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS, errorsTried, type MetError } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
 
 const error = (template: string): MetError => ({ tool: 'node', template, fingerprints: [] })
 const [QUOTA, SPACE] = [error('disk quota exceeded'), error('no space left on device')]
-const templates = (office: Office): string[] => {
+const templates = (office: Office, result: 'failed' | 'helped' = 'helped'): string[] => {
   const { authors } = office.judged()
-  return errorsHelpedBy(authors, ITEM, NOW).map(({ template }) => template)
+  return errorsTried(authors, ITEM, NOW)[result].map(({ template }) => template)
 }
 
 test('an error that an item helped against is added to it', () => {
@@ -28,16 +28,16 @@ test('the last report of an owner counts', () => {
   office.report('ana', { met: QUOTA, result: 'inapplicable', at: NOW - 2 * DAY_MS })
   assert.deepEqual(templates(office), [])
   office.report('ana', { met: QUOTA, at: NOW - DAY_MS }).report('ben', { met: QUOTA, result: 'failed' })
-  assert.deepEqual(templates(office), [], 'as many say that it does not help')
+  assert.deepEqual([...templates(office), ...templates(office, 'failed')], [], 'as many say that it does not help')
 })
 
-test('each name of a message is kept, and a failure counts against all', () => {
+test('one message with other names is another error', () => {
   const office = new Office().let('ana')
   office.report('ana', { met: { ...QUOTA, names: 'abc' }, at: NOW - 3 * DAY_MS })
   office.report('ana', { met: { ...QUOTA, names: 'def' }, at: NOW - 2 * DAY_MS })
   assert.deepEqual(templates(office), [QUOTA.template, QUOTA.template])
-  office.report('ana', { met: { ...QUOTA, names: 'ghi' }, result: 'failed', at: NOW - DAY_MS })
-  assert.deepEqual(templates(office), [])
+  office.report('ana', { met: { ...QUOTA, names: 'def' }, result: 'failed', at: NOW - DAY_MS })
+  assert.deepEqual([templates(office), templates(office, 'failed')], [[QUOTA.template], [QUOTA.template]])
 })
 
 test('errors reported by more owners come first', () => {
