@@ -567,7 +567,7 @@ export class Engine {
           this.#perform(this.#replica.record(this.#write, draft))
         }),
       findable: (row) => waitFor((done) => this.#indexer.whenFindable(row, () => done(ok(undefined)))),
-      askModule: (module, input) => this.#router.askModule(module, input),
+      askModule: (module, input, reporter) => this.#router.askModule(module, input, reporter),
       restore: (input) => this.#restore(input),
       perform: (effects) => this.#perform(effects),
       pause: (ticks) => this.#runner.pause(ticks),

@@ -221,7 +221,7 @@ export interface RequestContext {
   /** Returns when the version of this row can be found, or the index has failed. */
   readonly findable: (row: number) => Steps<void>
   /** Asks a node that has the module. */
-  readonly askModule: (module: string, input: SentQuestion) => Steps<object>
+  readonly askModule: (module: string, input: SentQuestion, reporter?: NodeId) => Steps<object>
   /** Stores a part of a backup. */
   readonly restore: (input: RestoreInput) => Steps<Restored>
   readonly perform: (effects: readonly Effect[]) => void

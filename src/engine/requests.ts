@@ -1,4 +1,4 @@
-import type { Steps } from '../common/index.ts'
+import type { NodeId, Steps } from '../common/index.ts'
 import type { SentQuestion } from '../router/index.ts'
 import { approve, block, ignore, knock, listPending, makeTicket, rekey, revoke, setGuest } from './admitting.ts'
 import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
@@ -84,8 +84,12 @@ const handlers = {
 
   'ask-module': (
     { askModule }: RequestContext,
-    { input, module }: { readonly module: string; readonly input: SentQuestion },
-  ): Steps<object> => askModule(module, input),
+    {
+      input,
+      module,
+      reporter,
+    }: { readonly module: string; readonly input: SentQuestion; readonly reporter?: NodeId },
+  ): Steps<object> => askModule(module, input, reporter),
   restore: (node: RequestContext, input: RestoreInput): Steps<Restored> => node.restore(input),
 
   'post-request': postTask,

@@ -84,7 +84,11 @@ export const reportPeers = (engine: () => Engine): ReportPeers => ({
       .members.filter(({ health, id }) => health === 'healthy' && engine().knowsModule(reportModule(id), [id]))
       .map(({ id, name }) => ({ id, name })),
   ask: (id, asked) =>
-    engine().ask('ask-module', { module: reportModule(id), input: outbound('peers', 'swarm', asked).value }),
+    engine().ask('ask-module', {
+      module: reportModule(id),
+      input: outbound('peers', 'swarm', asked).value,
+      reporter: nodeId(id),
+    }),
 })
 
 /** Answers the reports that other nodes ask for, without secrets. */

@@ -56,6 +56,8 @@ export interface Ask {
   readonly topic?: string | undefined
   /** A module that the node must have. Without one, this node can answer by itself. */
   readonly needs?: string | undefined
+  /** The node whose report this is. Reports do not count as questions. */
+  readonly reporter?: NodeId | undefined
 }
 
 /** A question that this node can answer too. */
@@ -145,12 +147,12 @@ class Worker {
     return now >= this.restsUntil && (this.#second !== Math.floor(now / 1000) || this.#sent < PER_SECOND)
   }
 
-  ask(now: number): void {
+  ask(now: number, isQuestion: boolean): void {
     const second = Math.floor(now / 1000)
     this.#sent = second === this.#second ? this.#sent + 1 : 1
     this.#second = second
     this.open += 1
-    this.asked += 1
+    this.asked += Number(isQuestion)
   }
 }
 
@@ -286,8 +288,8 @@ export class Router {
   }
 
   /** Asks a node that has the module. The caller checks its words. */
-  *askModule(module: string, input: SentQuestion): Steps<object> {
-    const question = { about: module, needs: module, input: () => input }
+  *askModule(module: string, input: SentQuestion, reporter?: NodeId): Steps<object> {
+    const question = { about: module, needs: module, reporter, input: () => input }
     const { said } = yield* waitFor<Answered>((done) => this.ask(question, done))
     if (typeof said === 'object' && said !== null) return said
     throw new SwarmError('SWARM_WIRE', `a node answered something else than ${module} does`)
@@ -299,7 +301,7 @@ export class Router {
     const tried = new Set<NodeId>()
     const since = this.#now
     const next = (error?: SwarmError): void => {
-      const node = this.#leastBusy(this.#able(needs, tried), this.#topics[topic] ?? [])
+      const node = this.#leastBusy(this.#able(question, tried), this.#topics[topic] ?? [])
       // The caller can search its own copy, unless it needs a module.
       const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
       if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error ?? noNode(needs)))
@@ -317,7 +319,7 @@ export class Router {
   askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly Answered[]>): void {
     const specialists = this.#topics[question.topic ?? ''] ?? []
     const hasEmbeddings = this.#parts.modules.includes('embeddings')
-    const more = this.#able(question.needs, new Set(asked))
+    const more = this.#able(question, new Set(asked))
       .filter(
         ({ id, isSame }) =>
           !isSame ||
@@ -377,8 +379,9 @@ export class Router {
   }
 
   /** Nodes that may be asked: fit, not drained, draining or resting, and with the module that the question needs. */
-  #able(needs: string | undefined, not: ReadonlySet<NodeId>): NodeView[] {
-    return [...this.#views.values()].filter(({ id, isDrained, isFit }) => {
+  #able({ needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
+    const views = reporter === undefined ? [...this.#views.values()] : [this.#views.get(reporter) ?? []].flat()
+    return views.filter(({ id, isDrained, isFit }) => {
       const worker = this.#workerOf(id)
       if (not.has(id) || !isFit || isDrained || worker.isDraining || !worker.isFree(this.#now)) return false
       return needs === undefined || worker.modules.includes(needs)
@@ -395,12 +398,13 @@ export class Router {
     return (known.length > 0 ? known : ranked).toSorted((a, b) => waitOf(a) - waitOf(b))[0]
   }
 
-  #send({ id: node }: NodeView, { about, input }: Ask, goal: Attempt['for'], done: Done<Answered>): void {
+  #send({ id: node }: NodeView, { about, input, reporter }: Ask, goal: Attempt['for'], done: Done<Answered>): void {
     const since = this.#now
     this.#attempt += 1
     this.#attempts.set(this.#attempt, { node, for: goal, since, done })
-    this.#workerOf(node).ask(since)
-    this.#counts.elsewhere += 1
+    const isQuestion = reporter === undefined
+    this.#workerOf(node).ask(since, isQuestion)
+    this.#counts.elsewhere += Number(isQuestion)
     const question = Object.fromEntries<unknown>(Object.entries(input?.() ?? {}))
     const left = ANSWER_MS_MAX[goal]
     this.#parts.send(node, { kind: 'work', id: this.#attempt, about, input: question, left })

@@ -127,6 +127,14 @@ test('a module is asked where it runs, and waited for', () => {
   assert.equal(world.answerer(request), node(1))
 })
 
+test('a report is asked of its node alone, and does not count as a question', () => {
+  const world = new RouterWorld({ nodes: workers(2) })
+  for (const at of [0, 1]) world.reportLoad(node(at), { modules: ['report'] })
+  world.ask({ needs: 'report', reporter: node(1) })
+  const { elsewhere, nodes } = world.router.view
+  assert.deepEqual([world.open, elsewhere, nodes[1]?.asked], [[node(1)], 0, 0])
+})
+
 test('after a weak answer those that hold other items are asked, for 150 ms', () => {
   const world = new RouterWorld({ role: 'auto', nodes: [{ isSame: false }, { isSame: true }, { isSame: false }] })
   const parts = world.askMore()
