@@ -62,16 +62,11 @@ export function toDocument(
     tool: error.tool ?? primary?.tool ?? '',
   }
   const byTemplate = Map.groupBy(met, ({ template }) => template)
-  const withNames = (face: Face): Face => {
-    const confirmed = byTemplate.get(face.template)?.flatMap(({ names }) => names ?? [])
-    const isForAnyName =
-      new Set(confirmed).size >= ANY_NAME_MIN && failed.every(({ template }) => template !== face.template)
-    return { ...face, confirmed, isForAnyName: isForAnyName || undefined }
-  }
   // Without its names the item's own error would fit any other.
   const elsewhere = [...byTemplate]
     .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
     .slice(0, FACES_MAX)
+  const faces = [own, ...elsewhere.map(faceOf)].map((face) => withNames(face, byTemplate.get(face.template), failed))
   const prints = [
     ...(primary ? [...fingerprints(primary).values()] : code ? codePrints(code) : []),
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
@@ -98,10 +93,7 @@ export function toDocument(
     },
     meta: packMeta({
       v: 3,
-      faces: [
-        ...[own, ...elsewhere.map(faceOf)].map(withNames),
-        ...quotes.map((template) => ({ template, tool: own.tool, params: [] })),
-      ],
+      faces: [...faces, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
       words: packWords(
         [...detail.hashes, ...hashesOf(distinctTerms([...said, text].filter(isGiven).join('\n')))],
         ITEM_WORDS_MAX,
@@ -132,6 +124,19 @@ export const bareDocument = (
   meta: '',
   facets: facetsOf({ kind, provenance: { at } }, { author, tools: [], languages: [], codes: [] }),
 })
+
+/** Adds the names with which the item helped against this message. Its own names say nothing new about the error. */
+function withNames(
+  face: Face,
+  helped: readonly ConfirmedSample[] = [],
+  failed: readonly ConfirmedSample[] = [],
+): Face {
+  const own = namesChecksum(face.params)
+  const confirmed = [...new Set(helped.flatMap(({ names }) => (names === undefined || names === own ? [] : names)))]
+  if (confirmed.length === 0) return face
+  const isForAnyName = confirmed.length >= ANY_NAME_MIN && failed.every(({ template }) => template !== face.template)
+  return { ...face, confirmed, ...(isForAnyName ? { isForAnyName } : {}) }
+}
 
 /** Failures against an item's own error are left out: they lower the trust in the item. */
 function otherErrors(failed: readonly ConfirmedSample[], { params, template }: Face): readonly number[] {
