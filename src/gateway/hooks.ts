@@ -63,7 +63,9 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     onDelivered: OnDelivered,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
-    const question = { text: output, command, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
+    // An agent that reports an error does not always name the exit code.
+    const exitCode = event.exit_code ?? (event.error ? 1 : undefined)
+    const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     const answer = await ask('resolve', { ...question, env })
     const { session_id: session = '' } = event

@@ -48,7 +48,9 @@ export function parse(text: string, exitCode?: number): Parsed {
   const drafts = passed || kind === 'code' || (weak && kind === 'prose') ? [] : found.drafts
   const isLog = cleaned.levels.includes('quiet')
   const message =
-    !passed && !isLog && drafts.every(({ wrapper }) => wrapper) ? whole(cleaned.lines, drafts) : undefined
+    !passed && !isLog && drafts.every(({ wrapper }) => wrapper)
+      ? whole(cleaned.lines, drafts, Boolean(exitCode))
+      : undefined
   if (message) drafts.push(message)
   const [failed] = steps
   const isExplained = drafts.some(

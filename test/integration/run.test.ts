@@ -57,6 +57,18 @@ test('run saves what made a failed command succeed', async (t) => {
   writeFileSync(join(cwd, 'other.js'), "require('./prices')")
   rmSync(join(cwd, 'prices.js'))
   assert.match((await run('other.js')).stderr, /known fix[\s\S]*\$ node generate\.js/)
+
+  // A project's own scripts say little, and seldom "error".
+  for (const [at, message] of ['schema check failed', 'Please generate the translations first'].entries()) {
+    const complain = `if (!require('node:fs').existsSync('made${at}')) console.error('${message}'), process.exit(1)`
+    writeFileSync(join(cwd, `build${at}.js`), complain)
+    writeFileSync(join(cwd, `make${at}.js`), `require('node:fs').writeFileSync('made${at}', '')`)
+    await run(`build${at}.js`)
+    await run(`make${at}.js`)
+    assert.match((await run(`build${at}.js`)).stderr, /kept what fixed/, message)
+    rmSync(join(cwd, `made${at}`))
+    assert.match((await run(`build${at}.js`)).stderr, /✓ known fix/, message)
+  }
 })
 
 test('ci works without a node, and annotates the failure with a built-in fix', async (t) => {

@@ -185,7 +185,7 @@ export class Capture {
       source: 'capture',
       agent: ran.agent,
     })
-    await this.#parts.ask('outcome', { of: id, result: 'worked', verified: true, agent: ran.agent, error: output })
+    await this.#parts.ask('outcome', { of: id, result: 'worked', verified: true, agent: ran.agent })
     this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, took: this.#tookFor(failure) })
     await this.#forgetLeast(root)
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`

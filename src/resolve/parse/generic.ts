@@ -176,8 +176,11 @@ const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
 const QUOTED = /(?:^|[\s"'`(])(?:[\w$]+\.){0,6}([A-Z]\w{1,60}(?:Error|Exception)): ([^"\n]{4,})/
 const EMBEDDED_LINES_MAX = 12
 
-/** Takes a short text without an error as the message itself. */
-export function whole(lines: readonly string[], wrappers: readonly Draft[]): Draft | undefined {
+/** Four words or more, but not the result of a comparison, which also ends with exit code 1. */
+const COMPLAINT = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
+
+/** Takes a short text without an error as the message itself. A sentence of a command that failed is an error. */
+export function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: boolean): Draft | undefined {
   if (lines.length <= EMBEDDED_LINES_MAX) {
     const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
     const embedded = message === undefined ? printedIn(lines) : { type, message }
@@ -191,7 +194,8 @@ export function whole(lines: readonly string[], wrappers: readonly Draft[]): Dra
   const text = full.join('\n').slice(0, WHOLE_CHARS_MAX)
   const plain = PLAIN.exec(text)?.groups
   const message = plain?.['message'] ?? text
-  return { by: 'whole', tool: program(plain?.['who'] ?? ''), message, weight: 30, start: 0, end: lines.length }
+  const by = hasFailed && COMPLAINT.test(text) ? 'generic' : 'whole'
+  return { by, tool: program(plain?.['who'] ?? ''), message, weight: 30, start: 0, end: lines.length }
 }
 
 /** Lines taken from the end of a step. */
