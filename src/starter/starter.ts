@@ -279,7 +279,7 @@ const BUILT_IN = {
 
 /**
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
- * ones; of the same kind, shared ones come first.
+ * ones.
  */
 export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined>): Ask {
   const resolve = async (input: ResolveInput): Promise<Answer> => {
@@ -342,7 +342,7 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
   const titles = new Set(shared.fixes.map(({ title }) => title))
   const others = own.fixes.filter(({ title }) => !titles.has(title))
   const known = others.filter(isKnown)
-  const fixes = known.length > 0 ? [...known, ...shared.fixes] : [...shared.fixes, ...others]
+  const fixes = known.length > 0 ? [...known, ...shared.fixes] : likeliestFirst(shared.fixes, others, limit)
   return {
     ...shared,
     verdict: known.length > 0 ? 'known' : 'possible',
@@ -351,6 +351,16 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
     fixes: fixes.slice(0, limit),
     more: shared.more + Math.max(0, fixes.length - limit),
   }
+}
+
+/** A colleague's possible match counts as this many times as likely as a built-in one: it knows the project. */
+const SHARED_FACTOR = 2
+
+/** Orders possible matches. Built-in ones that are much likelier come first, but leave a place for the best shared one. */
+function likeliestFirst(shared: readonly Fix[], builtIn: readonly Fix[], limit: number): readonly Fix[] {
+  const least = SHARED_FACTOR * (shared[0]?.confidence ?? 1)
+  const ahead = builtIn.filter(({ confidence }) => confidence > least).slice(0, limit - 1)
+  return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one))]
 }
 
 /** Known guides come first; shared ones come before those of the program. */

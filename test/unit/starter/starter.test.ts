@@ -149,6 +149,19 @@ test('fixes of users come first, and a known one is shown alone', async () => {
   await assert.rejects(asks(NOTHING)('get', itemId('k_bbbbbbbbbbbbbbbb')), /none/)
 })
 
+test('a likely built-in match comes before an unlikely one of a colleague, which is still shown', async () => {
+  const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
+  const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
+  const titles = async (confidence: number, limit: number): Promise<readonly string[]> => {
+    const { starter: _starter, ...fix } = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', confidence }
+    const { fixes } = await asks({ ...NOTHING, fixes: [fix], verdict: 'possible' })('resolve', { text, limit })
+    return fixes.map(({ title }) => title)
+  }
+  assert.equal(own.band, 'similar')
+  assert.deepEqual(await titles(0.05, 2), [own.title, 'ours'])
+  assert.deepEqual(await titles(0.5, 2), ['ours', own.title])
+})
+
 test('built-in fixes are listed separately, and become items when edited', async () => {
   const asked: [string, unknown][] = []
   const ask = withStarter(
