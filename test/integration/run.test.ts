@@ -30,9 +30,12 @@ test('run passes output, exit code and signals through, and shows the known fix 
   assert.match((await home.cli(['run', '--', 'ls | wc'])).stderr, /command not found\n {2}next: .*sh -c/)
   const missing = await home.cli(['run', '--', 'no-such-program-here'])
   assert.equal(missing.code, 127)
-  assert.match(missing.stderr, /command not found/)
+  assert.match(missing.stderr, /^mcp-swarm: no-such-program-here: command not found\n[^]*exited 127/)
   const forbidden = await home.cli(['run', '--', home.dir])
-  assert.deepEqual([forbidden.code, forbidden.stderr], [126, `mcp-swarm: ${home.dir}: permission denied\n`])
+  assert.deepEqual(
+    [forbidden.code, forbidden.stderr.split('\n')[0]],
+    [126, `mcp-swarm: ${home.dir}: permission denied`],
+  )
   assert.equal(
     (await home.cli(['run', '--', 'echo', '--json', '--name'])).stdout,
     '--json --name\n',

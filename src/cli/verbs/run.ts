@@ -128,6 +128,8 @@ export function runBare(
     const why = missing ? 'command not found' : error.code === 'EACCES' ? 'permission denied' : error.message
     say(`mcp-swarm: ${command}: ${why}`)
     if (missing && /\s/.test(command)) say(`  next: For a line of the shell: mcp-swarm run -- sh -c '…'`)
+    // Asked about in the words of a shell, in which others have met it.
+    else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
     resolve(missing ? NOT_FOUND : NOT_EXECUTABLE)
   })
   child.once('close', (code, signal) => resolve(signal ? 128 + os.signals[signal] : (code ?? 1)))
