@@ -58,6 +58,8 @@ const CHECKS =
   /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
 const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
+/** Commands with the name of one person, which colleagues must not repeat. */
+const PERSONAL = /\bgit\s+config\b.*\suser\.\w+\s/
 /** Commands that edit files. Their effect is visible in the diff. */
 const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
 
@@ -69,7 +71,7 @@ export const stepOf = (command: string, from: number, to: number): Step | undefi
 
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
 export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Step): Cause | undefined {
-  if (steps.some(({ command }) => SWITCHES.test(command))) return undefined
+  if (steps.some(({ command }) => SWITCHES.test(command) || PERSONAL.test(command))) return undefined
   const isWrittenBy = ({ from, to }: Step, { at }: Changed): boolean =>
     at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS
   // Without changed lines only the mode changed, or the file is binary.

@@ -101,6 +101,7 @@ test('nothing is saved if the cause is unclear', async (t) => {
   const cases: Readonly<Record<string, () => Promise<unknown>>> = {
     'the same files': async () => capture.passed(ran('git status')),
     'another branch': async () => capture.passed(ran('git checkout main')),
+    'the name of a person': async () => capture.passed(ran('git config user.name Ana')),
     'many lines': async () => write('a.js', 'x\n'.repeat(100)),
     'many commands': async () => {
       for (const one of ['make a', 'make b', 'make c', 'make d']) await capture.passed(ran(one))
