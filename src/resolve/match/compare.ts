@@ -22,6 +22,8 @@ export interface Comparison {
   readonly levels: ReadonlySet<Level>
   readonly beside: ReadonlySet<Level>
   readonly isSameTemplate: boolean
+  /** Another type of error of the same tool, with no word of the message in common. */
+  readonly isUnlike: boolean
   /** The item helped against this message with these names, or with many. */
   readonly isConfirmed: boolean
   /** The item did not help against this message with these names. */
@@ -115,6 +117,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isShown,
         isUntitled,
         isSameTemplate,
+        isUnlike: likeness === 0 && differ(primary?.type, face.type) && face.tool === primary?.tool,
         isConfirmed,
         hasFailed,
         isElsewhere,

@@ -111,9 +111,12 @@ const partsOf = (weights: Weights, signs: Comparison['signs']): readonly Part[] 
     .map(([name, weight]) => ({ name, adds: weight * signs[name] }))
     .filter(({ adds }) => adds !== 0)
 
-export const isShown = ({ best: { levels, signs }, candidate, confidence }: Judged): boolean =>
-  (candidate.score > 0 || levels.size > 0) &&
-  (confidence >= POSSIBLE_MIN || Math.log(confidence / (1 - confidence)) + AROUND * signs.around >= AROUND_MIN)
+export function isShown({ best: { isUnlike, levels, signs }, candidate, confidence }: Judged): boolean {
+  if (candidate.score <= 0 && levels.size === 0) return false
+  if (confidence >= POSSIBLE_MIN) return true
+  // All tracebacks of one tool have words in common.
+  return !isUnlike && Math.log(confidence / (1 - confidence)) + AROUND * signs.around >= AROUND_MIN
+}
 
 /** Share of a question's words, by weight, that an item must have; the lower one if no item has that many. */
 const WORDS_SHARE = 0.75

@@ -260,6 +260,13 @@ test('a fix that helped against the error of an unknown tool is known for it', (
   assert.equal(bandOf(shared, other, [other]), 'known')
 })
 
+test('two tracebacks that have only their frames in common are no possible match', () => {
+  const traceback = (error: string): string =>
+    `Traceback (most recent call last):\n  File "/srv/shop/report.py", line 2, in <module>\n    run()\n${error}`
+  const error = traceback("FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'")
+  assert.equal(bandOf({ error, action: 'mkdir out' }, traceback("KeyError: 'SHOP_REGION'")), undefined)
+})
+
 /** The same as CASES, for values that must not decide. */
 const SAME: typeof CASES = [
   [
