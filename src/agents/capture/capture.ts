@@ -49,11 +49,15 @@ interface Failure {
   /** Versions at the time of the failure: its fix may change them. */
   readonly installed: Versions
   readonly steps: Step[]
+  /** Other errors of the same command before this one, each followed by steps; the oldest first. */
+  readonly earlier: readonly Failure[]
   /** The known fix that was shown for it. */
   shown: { readonly receipt: string; readonly item: Past['item']; readonly commands: readonly string[] } | undefined
 }
 
 const FAILURES_MAX = 200
+/** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
+const EARLIER_MAX = 2
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session. */
 const BRIEFING_MAX = 4
@@ -100,6 +104,7 @@ export class Capture {
       tree,
       installed,
       steps: [],
+      earlier: before?.steps.length ? [...before.earlier, { ...before, earlier: [] }].slice(-EARLIER_MAX) : [],
       shown,
     }
     this.#failures.set(keyOf(ran), failure)
@@ -121,21 +126,32 @@ export class Capture {
     }
     this.#failures.delete(keyOf(ran))
     this.#open.delete(failure)
-    if (isApplied(failure)) {
-      await this.#report(failure, 'worked')
-      return undefined
-    }
-    // The known fix was shown but not applied, so the cause is unclear.
-    if (failure.shown || failure.tree === undefined) return undefined
-    const tree = await this.#parts.workspace.snapshot(failure.root)
-    const changes = tree && (await this.#parts.workspace.changes(failure.root, failure.tree, tree))
     const success = { command: ran.command, from: ran.startedAt ?? now, to: now }
-    const cause = changes ? causeOf(changes, failure.steps, success) : undefined
-    if (!cause) return undefined
-    if ((await this.#parts.modeOf(failure.root)) === 'on') return this.#keep(failure, cause)
-    const draft = `d${now.toString(36)}`
-    this.#drafts.set(draft, { failure, cause })
-    return { text: `Save what fixed \`${ran.command}\` (${causeInWords(cause)})?`, draft }
+    const isOn = (await this.#parts.modeOf(failure.root)) === 'on'
+    const cause = await this.#causeOf(failure, success)
+    if (cause && !isOn) {
+      const draft = `d${now.toString(36)}`
+      this.#drafts.set(draft, { failure, cause })
+      return { text: `Save what fixed \`${ran.command}\` (${causeInWords(cause)})?`, draft }
+    }
+    const kept = cause ? [await this.#keep(failure, cause)] : []
+    for (const one of withLaterSteps(failure)) {
+      const before = await this.#causeOf(one, success)
+      // It is unclear which of several errors an edit was for.
+      if (isOn && before?.files.length === 0) kept.push(await this.#keep(one, before))
+    }
+    return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
+  }
+
+  /** Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome instead. */
+  async #causeOf(failure: Failure, success: Step): Promise<Cause | undefined> {
+    const { root, shown, steps, tree: before } = failure
+    if (isApplied(failure)) await this.#report(failure, 'worked')
+    // After a known fix that was shown but not applied the cause is unclear.
+    if (shown || before === undefined) return undefined
+    const tree = await this.#parts.workspace.snapshot(root)
+    const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
+    return changes ? causeOf(changes, steps, success) : undefined
   }
 
   /** Keeps a fix that a person confirmed. */
@@ -246,6 +262,10 @@ export class Capture {
 
 const keyOf = ({ command, cwd }: Ran): string => `${cwd}\n${command}`
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
+
+/** Returns the earlier errors, each with all steps until the success: only together are these known to work. */
+const withLaterSteps = ({ earlier, steps }: Failure): readonly Failure[] =>
+  earlier.map((one, at) => ({ ...one, steps: [...earlier.slice(at).flatMap((later) => later.steps), ...steps] }))
 
 const isApplied = ({ shown, steps }: Failure): boolean =>
   shown !== undefined &&

@@ -72,6 +72,25 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.match(open().briefing(cwd) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
+test('errors that follow each other get the commands from each until the success, but no edits', async (t) => {
+  const sharedAfter = async (isEdited: boolean): Promise<readonly unknown[]> => {
+    const { calls, capture, ran, write } = bench(t)
+    await capture.failed(ran('npm start'), 'no client', answer('no client'))
+    await capture.passed(ran('make client'))
+    await capture.failed(ran('npm start'), 'no schema', answer('no schema'))
+    await capture.passed(ran('make schema'))
+    if (isEdited) write('a.js', 'start()\n')
+    await capture.passed(ran('npm start'))
+    return calls.flatMap(({ input, kind }) => (kind === 'share' ? [[input['error'], input['commands']]] : []))
+  }
+  const [client, schema] = [{ run: 'make client' }, { run: 'make schema' }]
+  assert.deepEqual(await sharedAfter(false), [
+    ['no schema', [schema]],
+    ['no client', [client, schema]],
+  ])
+  assert.deepEqual(await sharedAfter(true), [['no schema', [schema]]])
+})
+
 test('settings and standard imports are shared, source code stays on this machine', async (t) => {
   const { calls, capture, ran, shared, write } = bench(t)
   const edited = async (name: string, before: string, after: string): Promise<Call['input'] | undefined> => {
