@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { basename } from 'node:path'
 import { promisify } from 'node:util'
-import { ITEM_LIMITS as MAX, SwarmError } from '../common/index.ts'
+import { ITEM_LIMITS as MAX, shellWord, SwarmError } from '../common/index.ts'
 
 /** A draft in the format of `mcp-swarm share`. */
 export interface GuideDraft {
@@ -126,8 +126,8 @@ function stepOf({ body, files, subject }: Commit, packages: readonly string[]): 
   const paths = [...new Set(files.map(({ path }) => path))]
   const test = paths.find((path) => TEST.test(path))
   const made = files.find(({ isNew, path }) => isNew && !TEST.test(path))?.path
-  const runner = test === undefined ? undefined : RUNNERS.find(([ending]) => ending.test(test))?.[1](quoted(test))
-  const verify = runner ?? (made === undefined ? undefined : `test -f ${quoted(made)}`)
+  const runner = test === undefined ? undefined : RUNNERS.find(([ending]) => ending.test(test))?.[1](shellWord(test))
+  const verify = runner ?? (made === undefined ? undefined : `test -f ${shellWord(made)}`)
   const install = packages.length > 0 ? ` (npm install ${packages.join(' ')})` : ''
   const [why = ''] = body.split(/\n\s*\n/)
   return {
@@ -143,5 +143,3 @@ const plainSubject = (subject: string): string => {
   const bare = subject.replace(/^[a-z]+(?:\([^)]*\))?!?: /, '')
   return `${bare.charAt(0).toUpperCase()}${bare.slice(1)}`
 }
-const quoted = (path: string): string =>
-  /^[\w./@-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`

@@ -106,3 +106,7 @@ export type Part = string | false | null | undefined
 /** Joins the parts that there are. */
 export const joinLines = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n')
 export const joinParagraphs = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n\n')
+
+/** Returns a text as one word of a POSIX shell, in quotes where it needs them. */
+export const shellWord = (text: string): string =>
+  /^[\w./@-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`

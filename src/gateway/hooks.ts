@@ -2,6 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
 import { plain, RecentMap } from '../common/index.ts'
 import {
+  bareCommand,
+  endOfPiped,
   environmentOf,
   hookAnswer,
   hookEvent,
@@ -64,7 +66,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
     // An agent that reports an error does not always name the exit code.
-    const exitCode = event.exit_code ?? (event.error ? 1 : undefined)
+    const exitCode = event.exit_code || (event.error ? 1 : undefined)
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     const answer = await ask('resolve', { ...question, env })
@@ -109,18 +111,22 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     // Some agents run their hooks after every tool. Only commands fail.
     if (event.tool_name !== undefined && command === undefined) return NOTHING
     const started = `${event.session_id}\n${command}`
+    // The words of `run` are no line of a shell.
+    const bare = name === RUN || command === undefined ? undefined : bareCommand({ command, cwd: cwd ?? '.' })
+    const watched = isWatched && { command: bare?.command ?? command, cwd: bare?.cwd ?? cwd }
     if (BEFORE.test(name)) {
       begun.set(started, clock.now())
-      return { text: isWatched ? capture.warning({ cwd, command }) : undefined }
+      return { text: watched ? capture.warning(watched) : undefined }
     }
-    const ran = isWatched && {
-      cwd,
-      command,
+    const ran = watched && {
+      ...watched,
       startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       project: event.project,
     }
-    const output = outputOfFailure(event)
+    const printed = bare?.filters && event.is_interrupt !== true ? withoutWrapping(textIn(event.tool_response)) : ''
+    const end = bare?.filters ? endOfPiped(bare, printed) : undefined
+    const output = end === 'failed' ? printed : outputOfFailure(event)
     if (output === undefined) {
       if (ran && event.exit_code) {
         // A failure without a word: there is nothing to learn, but it is no success.
@@ -128,6 +134,10 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
         return NOTHING
       }
       if (!ran || event.is_interrupt === true) return NOTHING
+      if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed))) {
+        capture.stepped(ran)
+        return NOTHING
+      }
       const captured = capture.passed(ran).catch(logError)
       const recorded = record(place, { item: captured.then((kept) => kept?.item) })
       if (name === RUN) await recorded

@@ -98,7 +98,7 @@ export interface GatewayParts {
   readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'withDifferences'>
   readonly folders: Pick<Folders, 'add' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly capture: Pick<Capture, 'briefing' | 'failed' | 'keep' | 'passed' | 'warning'>
+  readonly capture: Pick<Capture, 'briefing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'stepped' | 'warning'>
   /** Every setting of this node with its origin. */
   readonly settings: ReplyOf<'GET /v1/config'>['settings']
   readonly settingsFile: SettingsFilePort

@@ -23,6 +23,7 @@ export {
   type Why,
   whyEach,
 } from './match/rank.ts'
+export { isPassed } from './text/document-like.ts'
 export { related } from './parse/all.ts'
 export { asPrinted, plainWords } from './plain.ts'
 export type { ErrorReport } from './report.ts'
@@ -38,4 +39,11 @@ export type {
   SearchIndex,
   SearchQuery,
 } from './search/search.ts'
-export { type OccurrenceSummary, isRecognised, type Problem, type ProblemInput, understand } from './understand.ts'
+export {
+  type OccurrenceSummary,
+  isRecognised,
+  type Problem,
+  type ProblemInput,
+  showsError,
+  understand,
+} from './understand.ts'

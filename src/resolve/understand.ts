@@ -13,6 +13,7 @@ import { choose } from './primary.ts'
 import { type Program, programOf } from './match/program.ts'
 import { draftOf, type ErrorReport } from './report.ts'
 import type { SearchQuery } from './search/search.ts'
+import { isPassed } from './text/document-like.ts'
 
 export interface ProblemInput {
   /** Terminal text as it was printed, of any size. */
@@ -152,6 +153,12 @@ function read({ text = '', report, exitCode }: ProblemInput): {
 /** Returns whether an error was found in the text. */
 export const isRecognised = ({ detail: { primary } }: Problem): boolean =>
   primary !== null && (primary.by !== 'whole' || primary.tool !== '')
+
+/** Returns whether output surely is that of a failure, when its exit code is unknown. */
+export function showsError(text: string): boolean {
+  const { primary } = understand({ text }).detail
+  return primary !== null && primary.weight > KEYWORD_WEIGHT + 4 && !isPassed(text.split('\n'))
+}
 
 export const isVague = (occurrence: Occurrence): boolean =>
   (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= KEYWORD_WEIGHT + 4

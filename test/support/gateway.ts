@@ -150,6 +150,8 @@ export function gatewayBench({
     memory: NO_MEMORY,
     capture: {
       briefing: () => undefined,
+      repeats: () => false,
+      stepped: () => {},
       warning: () => undefined,
       failed: async () => {},
       passed: async () => undefined,

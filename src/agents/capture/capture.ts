@@ -1,6 +1,6 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
-import { type Cause, causeInWords, causeOf, fixOf, quoted, type Step, stepOf } from './cause.ts'
+import { type Cause, causeInWords, causeOf, fixOf, quoted, type Step, stepsIn } from './cause.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import type { Workspace } from './workspace.ts'
@@ -78,10 +78,11 @@ export class Capture {
     this.#parts = parts
   }
 
-  async failed(ran: Ran, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
-    const root = this.#parts.workspace.rootOf(ran.cwd)
+  async failed(line: Ran, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
+    const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(root)) === 'off') return
+    const ran = this.#afterFix(line, problem.message)
     const before = this.#failures.get(keyOf(ran))
     const shown =
       fix?.band === 'known' && receipt !== null
@@ -112,20 +113,30 @@ export class Capture {
     for (const one of this.#open) if (this.#open.size > FAILURES_MAX) this.#open.delete(one)
   }
 
+  /** Returns whether output has the error with which this command failed before. */
+  repeats(ran: Ran, output: string): boolean {
+    const failure = this.#failures.get(keyOf(ran))
+    return failure !== undefined && output.includes(failure.problem)
+  }
+
+  /** Records a command that may be a part of the fix of others. */
+  stepped(ran: Ran): void {
+    for (const one of this.#open)
+      if (keyOf(one.ran) !== keyOf(ran) && ran.cwd.startsWith(one.root)) one.steps.push(...this.#stepsOf(ran, one))
+  }
+
   /** Records a success. Returns the captured fix, if any. */
-  async passed(ran: Ran): Promise<Captured | undefined> {
+  async passed(line: Ran): Promise<Captured | undefined> {
+    const ran = this.#afterFix(line)
     const failure = this.#failures.get(keyOf(ran))
     const now = this.#parts.clock.now()
     if (!failure) {
-      const step = stepOf(ran.command, ran.startedAt ?? now, now)
-      for (const one of this.#open) {
+      for (const one of this.#open)
         if (one.ran.cwd === ran.cwd && isOtherForm(one, ran.command)) this.#keepForm(one, ran.command)
-        else if (step && ran.cwd.startsWith(one.root)) one.steps.push(step)
-      }
+      this.stepped(ran)
       return undefined
     }
-    this.#failures.delete(keyOf(ran))
-    this.#open.delete(failure)
+    this.#close(failure)
     const success = { command: ran.command, from: ran.startedAt ?? now, to: now }
     const isOn = (await this.#parts.modeOf(failure.root)) === 'on'
     const cause = await this.#causeOf(failure, success)
@@ -233,9 +244,41 @@ export class Capture {
   readonly #tookFor = ({ since }: Failure): number => this.#parts.clock.now() - since
 
   #keepForm(failure: Failure, instead: string): void {
+    this.#close(failure)
+    this.#remember(failure, { instead })
+  }
+
+  #close(failure: Failure): void {
     this.#open.delete(failure)
     this.#failures.delete(keyOf(failure.ran))
-    this.#remember(failure, { instead })
+  }
+
+  #stepsOf(ran: Ran, failure: Failure): readonly Step[] {
+    const now = this.#parts.clock.now()
+    return stepsIn(failure.ran.cwd, ran, ran.startedAt ?? now, now)
+  }
+
+  /**
+   * Reads `FIX && COMMAND` for a command that failed before: records the fix as a step, and returns the command. Any other
+   * line is returned as it is. `problem`: the error of the line, which the fix may have had.
+   */
+  #afterFix(line: Ran, problem?: string): Ran {
+    if (this.#failures.has(keyOf(line))) return line
+    const failure = this.#open
+      .values()
+      .find(({ ran }) => ran.cwd === line.cwd && line.command.endsWith(` && ${ran.command}`))
+    if (!failure) return line
+    const fix = {
+      ...line,
+      command: line.command.slice(0, -` && ${failure.ran.command}`.length).replace(/ 2>&1$/, ''),
+    }
+    if (this.#stepsOf(fix, failure).length === 0 || (problem ?? failure.problem) !== failure.problem) {
+      // The cause of a later success would be unclear.
+      this.#close(failure)
+      return line
+    }
+    this.stepped(fix)
+    return { ...line, command: failure.ran.command }
   }
 
   #remember(

@@ -1,4 +1,5 @@
-import { basename } from 'node:path/posix'
+import { basename, relative } from 'node:path/posix'
+import { shellWord } from '../../common/index.ts'
 import { type Risk, riskOf } from '../../safety/index.ts'
 import type { Changed } from './workspace.ts'
 
@@ -63,10 +64,18 @@ const PERSONAL = /\bgit\s+config\b.*\suser\.\w+\s/
 /** Commands that edit files. Their effect is visible in the diff. */
 const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
 
-export const stepOf = (command: string, from: number, to: number): Step | undefined => {
+/** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
+export function stepsIn(
+  folder: string,
+  { command, cwd }: { readonly command: string; readonly cwd: string },
+  from: number,
+  to: number,
+): readonly Step[] {
   const risk: Risk = riskOf(command)
   const isStep = (risk === 'writes' || risk === 'network') && !EDITS.test(command) && !CHECKS.test(command)
-  return isStep || SWITCHES.test(command) ? { command, from, to } : undefined
+  if (!isStep && !SWITCHES.test(command)) return []
+  const path = relative(folder, cwd)
+  return [{ command: path === '' ? command : `(cd ${shellWord(path)} && ${command})`, from, to }]
 }
 
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */

@@ -3,9 +3,10 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { readText } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
-import { type Cause, causeOf, type Step, stepOf } from './cause.ts'
+import { type Cause, causeOf, type Step, stepsIn } from './cause.ts'
 import { looksFailed, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
+import { bareCommand, endOfPiped } from './shell-line.ts'
 import type { Changed } from './workspace.ts'
 
 /* Sessions that coding agents keep on this machine, as what was run and edited in them. */
@@ -182,21 +183,24 @@ export interface PastFix {
 /** Finds fixes in the events of one session, by the rules of `cause.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
   const open = new Map<string, { readonly failure: PastCommand; readonly steps: Step[]; readonly edits: Changed[] }>()
-  return events.flatMap((event): readonly PastFix[] => {
-    if (!('command' in event)) {
-      for (const { edits } of open.values()) edits.push(event)
+  return events.flatMap((given): readonly PastFix[] => {
+    if (!('command' in given)) {
+      for (const { edits } of open.values()) edits.push(given)
       return []
     }
+    const bare = bareCommand(given)
+    const end = bare.filters ? endOfPiped(bare, given.output) : undefined
+    const event = { ...given, command: bare.command, cwd: bare.cwd }
     const key = `${event.cwd}\n${event.command}`
     const known = open.get(key)
-    if (event.hasFailed) {
+    if (event.hasFailed || end === 'failed') {
       open.set(key, { failure: event, steps: [], edits: [] })
       return []
     }
+    if (known && (end === 'unclear' || (end === 'passed' && event.output === known.failure.output))) return []
     open.delete(key)
     if (!known) {
-      const step = stepOf(event.command, event.at, event.at)
-      if (step) for (const { steps } of open.values()) steps.push(step)
+      for (const { failure, steps } of open.values()) steps.push(...stepsIn(failure.cwd, event, event.at, event.at))
       return []
     }
     // A session records edits and commands separately, so time stamps do not matter.

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { homedir, release } from 'node:os'
-import { basename, join, relative, resolve } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { RecentMap, shortHash } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { installedIn, repositoryOf, type Versions } from '../capture/index.ts'
+import { bareCommand, installedIn, isTrivial, repositoryOf, type Versions } from '../capture/index.ts'
 import type { Facts } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
@@ -53,24 +53,10 @@ const ENV_FILE = /^\.env(?:\.[\w-]+)?$/
 const SESSION =
   /^(?:_|PWD|OLDPWD|SHLVL|TERM|COLUMNS|LINES|LS_COLORS|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MAIL|NAME|DISPLAY|WINDOWID|WAYLAND_DISPLAY|XAUTHORITY|PATH|MANPATH|INFOPATH|TMPDIR|EDITOR|VISUAL|PAGER|COLORTERM|COLORFGBG|SUDO_.*|SSH_.*|XDG_.*|DBUS_.*|GNOME_.*|KDE_.*|GTK_.*|QT_.*|GPG_.*|TERM_.*|LESS.*|P?S[1-4]|PROMPT.*|WT_.*|WSL.*|TMUX.*|STY|VTE_.*|ITERM_.*|KITTY_.*|ALACRITTY_.*|VSCODE_.*|CURSOR_.*|CLAUDE.*|CODEX_.*|NO_COLOR|FORCE_COLOR|CLICOLOR.*|GIT_(?:EDITOR|PAGER|TERMINAL_PROMPT)|GEMINI_.*|OPENCODE.*|npm_.*|INIT_CWD|INVOCATION_ID|JOURNAL_STREAM|MEMORY_PRESSURE_.*|(?:MCP_)?SWARM_.*|__.*)$/
 
-/** Programs that only look at files or move them. Their end says nothing about an environment. */
-const TRIVIAL =
-  /^(?:\[|awk|cat|cd|chmod|cp|curl|date|diff|du|echo|env|export|false|file|find|git|grep|head|jq|kill|less|ln|ls|mkdir|mv|printf|ps|pwd|rg|rm|sed|sleep|sort|stat|tail|tee|test|touch|tree|true|uniq|wc|which|xargs)$/
-
-/**
- * Returns a command as a person would type it: agents change into the folder first, and cut the output. Undefined for a
- * command that is not worth comparing.
- */
+/** Returns a command as a person would type it; undefined for one whose end says nothing about an environment. */
 export function plainCommand(place: CommandPlace): CommandPlace | undefined {
-  const [, folder, rest] = /^cd\s+["']?([^"'&;|]+?)["']?\s*&&\s*(.+)$/s.exec(place.command.trim()) ?? []
-  const command = (rest ?? place.command)
-    .replace(/(?:\s*\|\s*(?:cat|head|tail|grep|tee)\b[^|&;]*)+$/, '')
-    .replace(/\s*2>&1$/, '')
-    .trim()
-    .replaceAll(/\s+/g, ' ')
-  const programs = command.split(/&&|\|\|?|;/).map((part) => /^(?:\w+=\S* )*(\S+)/.exec(part.trim())?.[1] ?? 'true')
-  if (programs.every((program) => TRIVIAL.test(program))) return undefined
-  return { ...place, command, cwd: folder === undefined ? place.cwd : resolve(place.cwd, folder) }
+  const { command, cwd } = bareCommand(place)
+  return isTrivial(command) ? undefined : { ...place, command: command.replaceAll(/\s+/g, ' '), cwd }
 }
 
 /** Hashes that are equal in all clones of a project. */

@@ -72,6 +72,23 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.match(open().briefing(cwd) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
+test('a fix in one line with the command is kept, and one in another folder names it', async (t) => {
+  const { calls, capture, cwd, ran } = bench(t)
+  await capture.failed(ran('npm test'), 'no client', answer('no client'))
+  assert.match((await capture.passed(ran('make client && npm test')))?.text ?? '', /`npm test`: `make client`\./)
+
+  await capture.failed(ran('npm test'), 'no schema', answer('no schema'))
+  await capture.passed({ ...ran('make schema'), cwd: join(cwd, 'the db') })
+  assert.match((await capture.passed(ran('npm test')))?.text ?? '', /`\(cd 'the db' && make schema\)`/)
+
+  calls.length = 0
+  await capture.failed(ran('npm test'), 'no seed', answer('no seed'))
+  await capture.failed(ran('make seed && npm test'), 'no user', answer('no user'))
+  await capture.passed(ran('make user'))
+  await capture.passed(ran('npm test'))
+  assert.deepEqual(calls, [], 'it is unknown whether `make seed` or the tests failed')
+})
+
 test('errors that follow each other get the commands from each until the success, but no edits', async (t) => {
   const sharedAfter = async (isEdited: boolean): Promise<readonly unknown[]> => {
     const { calls, capture, ran, write } = bench(t)

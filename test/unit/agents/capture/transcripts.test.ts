@@ -76,3 +76,18 @@ test('fixed failures are found in past sessions of agents', (t) => {
     ['Gemini CLI'],
   ])
 })
+
+test('a past command counts as the same behind `cd` and before a pipe', () => {
+  const ran = (command: string, output: string) => ({ cwd: '/home', command, output, hasFailed: false, at: 0 })
+  const [fix] = pastFixes([
+    ran('cd /shop && npm test 2>&1 | tail -20', "Error: Cannot find module './schema'\n    at run (/shop/a.js:1:1)"),
+    ran('cd /shop && npm run generate | tail -5', 'done'),
+    ran('cd /shop && npm test | tail -1', 'Node.js v24.1.0'),
+    ran('cd /shop/db && make seed', ''),
+    ran('cd /shop && npm test', ''),
+  ])
+  assert.deepEqual(
+    [fix?.failure.command, fix?.cause.steps],
+    ['npm test', ['npm run generate', '(cd db && make seed)']],
+  )
+})

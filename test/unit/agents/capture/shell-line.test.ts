@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { bareCommand, endOfPiped } from '../../../../src/agents/capture/index.ts'
+
+test('a command is found inside what agents write around it', () => {
+  const cases: readonly (readonly [line: string, command: string, cwd: string])[] = [
+    ['cd /srv/shop && npm test 2>&1 | tail -30', 'npm test', '/srv/shop'],
+    ['cd api && make gen && make 2>&1', 'make gen && make', '/srv/web/api'],
+    ['cd web && npm test | tee log | head', 'npm test', '/srv/web'],
+    ['gen-config | tee app.yaml', 'gen-config | tee app.yaml', '/srv/web'],
+    ['git tag | tail -1 > VERSION', 'git tag | tail -1 > VERSION', '/srv/web'],
+    ['jest -t "body|head"', 'jest -t "body|head"', '/srv/web'],
+    ['cd $APP && make', 'cd $APP && make', '/srv/web'],
+    ['make || cat build.log', 'make || cat build.log', '/srv/web'],
+  ]
+  for (const [line, ...expected] of cases) {
+    const { command, cwd } = bareCommand({ command: line, cwd: '/srv/web' })
+    assert.deepEqual([command, cwd], expected, line)
+  }
+})
+
+test('behind a pipe the output decides, and a part of it proves no success', () => {
+  const crash = "Error: Cannot find module 'left-pad'\n    at run (/srv/a.js:1:1)"
+  const cases: readonly (readonly [line: string, output: string, end: string])[] = [
+    ['npm test | tail -20', crash, 'failed'],
+    ['cat app.log | tail -20', crash, 'unclear'],
+    ['npm test | tail -20', `${crash}\nTests:       6 passed, 6 total`, 'unclear'],
+    ['tsc | tail', 'Found 3 errors in 2 files.', 'unclear'],
+    ['npm test | tail -2', 'Node.js v24.1.0', 'unclear'],
+    ['npm test | grep ok', 'ok 1', 'unclear'],
+    ['tsc | tail', 'Found 0 errors.', 'passed'],
+    ['make | tee log', 'cc -c a.c\n'.repeat(50), 'passed'],
+    ['npm test | tail -n 1', 'Tests:       6 passed, 6 total', 'passed'],
+  ]
+  for (const [command, output, end] of cases)
+    assert.equal(endOfPiped(bareCommand({ command, cwd: '/srv' }), output), end, `${command}: ${output}`)
+})
