@@ -7,6 +7,8 @@ import {
   environmentOf,
   hookAnswer,
   hookEvent,
+  isLooking,
+  isTrivial,
   looksFailed,
   textIn,
   withoutWrapping,
@@ -65,8 +67,9 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     onDelivered: OnDelivered,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
-    // An agent that reports an error does not always name the exit code.
-    const exitCode = event.exit_code || (event.error ? 1 : undefined)
+    // With an exit code any sentence counts as an error. Those of `git` are answers, and need no fix.
+    const hasFailed = Boolean(event.exit_code || event.error) && !isTrivial(command ?? '')
+    const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     const answer = await ask('resolve', { ...question, env })
@@ -109,7 +112,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING
     // Some agents run their hooks after every tool. Only commands fail.
-    if (event.tool_name !== undefined && command === undefined) return NOTHING
+    if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return NOTHING
     const started = `${event.session_id}\n${command}`
     // The words of `run` are no line of a shell.
     const bare = name === RUN || command === undefined ? undefined : bareCommand({ command, cwd: cwd ?? '.' })

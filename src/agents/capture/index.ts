@@ -13,5 +13,5 @@ export {
   withoutWrapping,
 } from './hook-forms.ts'
 export { environmentOf, installedIn, lockedPackages, lockfileNames, type Versions } from './installed.ts'
-export { bareCommand, endOfPiped, isTrivial } from './shell-line.ts'
+export { bareCommand, endOfPiped, isLooking, isTrivial } from './shell-line.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'

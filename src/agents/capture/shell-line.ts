@@ -1,5 +1,6 @@
 import { resolve, sep } from 'node:path'
 import { isPassed, showsError } from '../../resolve/index.ts'
+import { riskOf } from '../../safety/index.ts'
 
 /* Agents seldom run a command bare: they change into the folder first, and cut its output. */
 
@@ -33,12 +34,20 @@ export function bareCommand({ command: line, cwd }: Pick<BareCommand, 'command' 
   }
 }
 
-/** Programs that only look at files or move them. */
-const TRIVIAL =
-  /^(?:\[|awk|cat|cd|chmod|cp|curl|date|diff|du|echo|env|export|false|file|find|git|grep|head|jq|kill|less|ln|ls|mkdir|mv|printf|ps|pwd|rg|rm|sed|sleep|sort|stat|tail|tee|test|touch|tree|true|uniq|wc|which|xargs)$/
+/** Programs that only look at files, and other simple ones. */
+const LOOKING = /^(?:\[|cat|cd|diff|du|echo|file|find|grep|head|less|ls|pwd|rg|stat|tail|test|tree|wc|which)$/
+const SIMPLE =
+  /^(?:awk|chmod|cp|curl|date|env|export|false|git|jq|kill|ln|mkdir|mv|printf|ps|rm|sed|sleep|sort|tee|touch|true|uniq|xargs)$/
+
+const programsOf = (command: string): readonly string[] =>
+  command.split(/&&|\|\|?|;/).map((part) => /^(?:\w+=\S* )*(\S+)/.exec(part.trim())?.[1] ?? 'true')
+
+/** Returns whether a command only looks at files. That it finds none is an answer, and needs no fix. */
+export const isLooking = (command: string): boolean =>
+  programsOf(command).every((one) => LOOKING.test(one)) && riskOf(command) === 'none'
 
 export const isTrivial = (command: string): boolean =>
-  command.split(/&&|\|\|?|;/).every((part) => TRIVIAL.test(/^(?:\w+=\S* )*(\S+)/.exec(part.trim())?.[1] ?? 'true'))
+  programsOf(command).every((one) => LOOKING.test(one) || SIMPLE.test(one))
 
 const NONE_FAILED = /\b0 (?:errors?|fail\w*)|\b(?:errors?|fail\w*):? 0\b/gi
 const MAY_HAVE_FAILED =

@@ -6,7 +6,7 @@ import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { type Cause, causeOf, type Step, stepsIn } from './cause.ts'
 import { looksFailed, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
-import { bareCommand, endOfPiped } from './shell-line.ts'
+import { bareCommand, endOfPiped, isLooking } from './shell-line.ts'
 import type { Changed } from './workspace.ts'
 
 /* Sessions that coding agents keep on this machine, as what was run and edited in them. */
@@ -188,6 +188,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       for (const { edits } of open.values()) edits.push(given)
       return []
     }
+    if (isLooking(given.command)) return []
     const bare = bareCommand(given)
     const end = bare.filters ? endOfPiped(bare, given.output) : undefined
     const event = { ...given, command: bare.command, cwd: bare.cwd }

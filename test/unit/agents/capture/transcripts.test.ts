@@ -77,6 +77,12 @@ test('fixed failures are found in past sessions of agents', (t) => {
   ])
 })
 
+test('a file that was not there yet is no error to be fixed', () => {
+  const ran = (command: string, hasFailed = false) => ({ cwd: '/shop', command, output: 'error', hasFailed, at: 0 })
+  const fixesOf = (command: string): number => pastFixes([ran(command, true), ran('make'), ran(command)]).length
+  assert.deepEqual([fixesOf('ls dist'), fixesOf('node dist/a.js')], [0, 1])
+})
+
 test('a past command counts as the same behind `cd` and before a pipe', () => {
   const ran = (command: string, output: string) => ({ cwd: '/home', command, output, hasFailed: false, at: 0 })
   const [fix] = pastFixes([
