@@ -20,6 +20,8 @@ const SETTLE_MS = 30_000
 const ITEMS = 5_000
 /** Fixes that are shared one after the other. The first is slower, because each node compiles its code for it. */
 const FIXES = 6
+/** Questions of one node, one after the other, for which it asks the others who works on the error. */
+const UNKNOWN = 200
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
 
@@ -63,8 +65,14 @@ await bench(async (scope) => {
   await sleep(AT_REST_S * 1000)
   const atRest = (cpuMs() - rest) / (AT_REST_S * 10) / availableParallelism()
 
-  progress('single fixes')
   const [first, second] = nodes as [(typeof nodes)[0], (typeof nodes)[0]]
+  progress('errors that no node knows')
+  const unknownCpu = cpuMs()
+  for (let at = 0; at < UNKNOWN; at++)
+    await first.api.ask({ method: 'POST', path: '/v1/resolve', body: { error: `Error: gear ${at} is stuck` } })
+  const perUnknown = (cpuMs() - unknownCpu) / UNKNOWN
+
+  progress('single fixes')
   const error = 'Error: the first part is missing'
   const sharedMs: number[] = []
   for (let count = 1; count <= FIXES; count++) {
@@ -122,6 +130,7 @@ await bench(async (scope) => {
     header: ['figure', 'measured', 'aim'],
     rows: [
       ['at rest, of the whole computer', `${digits(atRest)} %`, '≤ 10 %'],
+      ['processor of all nodes for each of many unknown errors', `${digits(perUnknown)} ms`, ''],
       ['the first fix is shared → all have it', `${digits(firstMs)} ms`, ''],
       ['a later one, median', `${digits(laterMedian)} ms`, '≤ 300 ms'],
       [`${ITEMS} items imported → all have them`, `${digits(importMs)} ms`, ''],
