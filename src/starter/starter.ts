@@ -1,5 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { asShared, asSwarmError, isItemId, type ItemId, nodeId, originId, SwarmError } from '../common/index.ts'
+import {
+  asShared,
+  asSwarmError,
+  BoundedMap,
+  isItemId,
+  type ItemId,
+  nodeId,
+  originId,
+  SwarmError,
+} from '../common/index.ts'
 import {
   type Answer,
   type Changed,
@@ -277,16 +286,24 @@ const BUILT_IN = {
   ],
 } as const
 
+/** Receipts of answers with built-in fixes that are remembered: outcomes follow their answers soon. */
+const RECEIPTS_MAX = 1_000
+
 /**
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones.
  */
 export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined>): Ask {
+  /** The built-in fix that an answer began with, by its receipt. A receipt itself knows only the shared fixes. */
+  const firstOf = new BoundedMap<string, ItemId>(RECEIPTS_MAX)
   const resolve = async (input: ResolveInput): Promise<Answer> => {
     const answer = await ask('resolve', input)
     if (answer.fixes.some(({ band }) => band !== 'similar')) return answer
     const own = (await starter())?.answer(understand(input), input.limit ?? LIMIT, input.strict)
-    return own === undefined || own.fixes.length === 0 ? answer : joined(answer, own, input.limit ?? LIMIT)
+    if (own === undefined || own.fixes.length === 0) return answer
+    const both = joined(answer, own, input.limit ?? LIMIT)
+    if (both.receipt !== null && both.fixes[0]?.starter) firstOf.set(both.receipt, both.fixes[0].id)
+    return both
   }
   const get = (id: ItemId): Promise<Exchange['get']['reply']> =>
     ask('get', id).catch(async (error: unknown) => {
@@ -327,7 +344,16 @@ export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined
     if (kind === 'resolve') return resolve(input as ResolveInput)
     if (kind === 'guide') return guide(input as GuideInput)
     if (kind === 'edit') return edit(input as Edit)
-    if (kind === 'outcome') return about(kind, input as never, (input as OutcomeInput).of)
+    if (kind === 'outcome') {
+      const { item, of } = input as OutcomeInput
+      const builtIn = firstOf.get(of)
+      if (builtIn === undefined || item !== undefined) return about(kind, input as never, of)
+      throw new SwarmError(
+        'SWARM_BAD_INPUT',
+        `that answer began with ${builtIn}, which is built in`,
+        'Name the item that you tried.',
+      )
+    }
     if (kind === 'delete') return about(kind, input as never, (input as Exchange['delete']['input']).id)
     if (kind === 'list' && (input as ListInput).starter)
       return (await starter())?.list(input as ListInput) ?? { items: [], next: null }

@@ -162,6 +162,17 @@ test('a likely built-in match comes before an unlikely one of a colleague, which
   assert.deepEqual(await titles(0.5, 2), ['ours', own.title])
 })
 
+test('an outcome without an item does not count for a shared fix that stood below a built-in one', async () => {
+  const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
+  const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
+  const { starter: _starter, ...fix } = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', confidence: 0.05 }
+  const ask = asks({ ...NOTHING, fixes: [fix], verdict: 'possible', receipt: 'r_1' })
+  await ask('resolve', { text })
+  const outcome = { of: 'r_1', result: 'worked', verified: false } as const
+  await assert.rejects(ask('outcome', outcome), /began with k_\w+, which is built in/)
+  await assert.rejects(ask('outcome', { ...outcome, item: fix.id }), /none/, 'it reaches the engine')
+})
+
 test('built-in fixes are listed separately, and become items when edited', async () => {
   const asked: [string, unknown][] = []
   const ask = withStarter(
