@@ -146,7 +146,10 @@ const modules: Readonly<Record<string, Rules>> = {
     may: ['common', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'storage'],
     packages: ['yaml', 'zod'],
   },
-  'agents/capture': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['smol-toml', 'yaml'] },
+  'agents/capture': {
+    may: ['common', 'common/files', 'engine', 'resolve', 'safety'],
+    packages: ['smol-toml', 'yaml'],
+  },
   'agents/folders': { may: ['common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/runs': { may: ['agents/capture', 'common', 'common/files'], packages: [] },
   'agents/connect': { may: ['common', 'common/files'], packages: ['jsonc-parser', 'smol-toml'] },
