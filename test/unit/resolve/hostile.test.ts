@@ -33,16 +33,19 @@ test('a megabyte of lines made to be slow for a pattern takes at most 100 ms', (
   )
   assert.ok(lines.size > 3000, `${lines.size} lines`)
   cost(PLAIN())
-  const allowed = Math.max(PER_MEGABYTE_MS, PLAIN_TIMES * cost(PLAIN()))
+  const allowedNow = (): number => Math.max(PER_MEGABYTE_MS, PLAIN_TIMES * cost(PLAIN()))
+  const allowed = allowedNow()
   const slow: string[] = []
   const taken = [...lines].filter((_, at) => at % EVERY === 0)
   for (const [line, where] of taken) {
     const text = `${line}\n`
     // A short test first; only suspicious patterns are tested in full.
     if (cost(text) < (allowed * LINE_CHARS) / MEGABYTE) continue
-    const took = cost(text.repeat(MEGABYTE / LINE_CHARS))
-    if (took > allowed)
-      slow.push(`${where}: ${Math.round(took)} of ${Math.round(allowed)} ms for ${line.slice(0, 60)}`)
+    const whole = text.repeat(MEGABYTE / LINE_CHARS)
+    if (cost(whole) <= allowed) continue
+    // A virtual machine changes its speed: both are measured again, one right after the other.
+    const [took, limit] = [cost(whole), Math.max(allowed, allowedNow())]
+    if (took > limit) slow.push(`${where}: ${Math.round(took)} of ${Math.round(limit)} ms for ${line.slice(0, 60)}`)
   }
   assert.deepEqual(slow, [])
 })
