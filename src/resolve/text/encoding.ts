@@ -14,9 +14,10 @@ const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export const repaired = (text: string): string =>
   text.replaceAll(GARBLED, (run) => {
     for (const page of BYTES) {
-      const bytes = Array.from(run, (char) => page.get(char))
       // What does not go on as UTF-8 does is not tried: a failed attempt costs much.
-      if (bytes.includes(undefined) || ((bytes[1] ?? 0) & 0xc0) !== 0x80) continue
+      if (((page.get(run.charAt(1)) ?? 0) & 0xc0) !== 0x80) continue
+      const bytes = Array.from(run, (char) => page.get(char))
+      if (bytes.includes(undefined)) continue
       try {
         return strict.decode(Uint8Array.from(bytes, (byte) => byte ?? 0))
       } catch {
