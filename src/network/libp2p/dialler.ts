@@ -99,15 +99,22 @@ export function createDialler(parts: DiallerParts) {
     const addresses = addressesOf(key)
       .toSpliced(behindRelay.has(key) ? 0 : DIRECT_FIRST, 0, ...(relayed === undefined ? [] : [relayed]))
       .slice(0, DIAL_ADDRESSES_MAX)
-    if (addresses.length === 0) return fail(key, 'its address is unknown')
+    const unreached = (): void => {
+      if (failingSince.get(key) === undefined) failingSince.set(key, began)
+      if (needsRelay(key)) void parts.relays.reserveFor(key, parts.directTo)
+    }
+    if (addresses.length === 0) {
+      // Machines behind two routers may have the same address.
+      if (book.of(key).length > 0) unreached()
+      return fail(key, 'its address is unknown')
+    }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(DIAL_MS_MAX)])
     const targets = addresses.map((address) => withPeer(address, key))
     const connection = await node.dial(targets, { signal }).catch((thrown: unknown) => {
       const host = hosts.get(key)
       const refused = host !== undefined && isRefusal(thrown, host, addresses)
       if (refused && !stopping.signal.aborted && !parts.isUp(key)) parts.refused(key)
-      if (!refused && failingSince.get(key) === undefined) failingSince.set(key, began)
-      if (!refused && needsRelay(key)) void parts.relays.reserveFor(key, parts.directTo)
+      if (!refused) unreached()
       throw thrown
     })
     const isDirect = relayIn(connection.remoteAddr.toString()) === undefined
