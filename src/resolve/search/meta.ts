@@ -14,7 +14,7 @@ export interface Face {
   readonly params: readonly Param[]
   /** Checksums of the names with which the item helped against this message. */
   readonly confirmed?: readonly string[] | undefined
-  /** It helped with so many names, and failed with none, that names do not decide. */
+  /** The item helped with so many names, and failed with none, that names do not decide. */
   readonly isForAnyName?: true | undefined
 }
 
