@@ -3,13 +3,14 @@ import type { z } from 'zod'
 import { plain, RecentMap } from '../common/index.ts'
 import {
   bareCommand,
-  endOfPiped,
+  endByOutput,
   environmentOf,
   hookAnswer,
   hookEvent,
   isLooking,
   isTrivial,
   looksFailed,
+  ranUntilTimeout,
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
@@ -127,16 +128,18 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       project: event.project,
     }
-    const printed = bare?.filters && event.is_interrupt !== true ? withoutWrapping(textIn(event.tool_response)) : ''
-    const end = bare?.filters ? endOfPiped(bare, printed) : undefined
-    const output = end === 'failed' ? printed : outputOfFailure(event)
+    if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
+      return NOTHING
+    const printed = bare?.tail ? textIn(event.tool_response) : ''
+    const end = bare?.tail ? endByOutput(bare, printed) : undefined
+    const output = end === 'failed' ? withoutWrapping(printed) : outputOfFailure(event)
     if (output === undefined) {
       if (ran && event.exit_code) {
         // A failure without a word: there is nothing to learn, but it is no success.
         await record(place, { failure: { problem: null, output: '' } })
         return NOTHING
       }
-      if (!ran || event.is_interrupt === true) return NOTHING
+      if (!ran) return NOTHING
       if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed))) {
         capture.stepped(ran)
         return NOTHING
@@ -184,10 +187,10 @@ const NOTHING: HookOutput = { text: undefined }
 const commandOf = ({ tool_input: input }: Event): string | undefined =>
   input?.command?.trim().slice(0, COMMAND_CHARS) || undefined
 
-/** Returns undefined if the command succeeded or was interrupted. */
+/** Returns undefined if the command succeeded. */
 function outputOfFailure(event: Event): string | undefined {
-  const { error, exit_code: exit, is_interrupt: isStopped, tool_response: response } = event
-  if (isStopped === true || exit === 0) return undefined
+  const { error, exit_code: exit, tool_response: response } = event
+  if (exit === 0) return undefined
   if (error !== undefined && error.trim() !== '') return withoutWrapping(error)
   // Claude Code reports failures with a separate event.
   if (typeof response === 'object' && response !== null && 'stdout' in response) return undefined
@@ -197,7 +200,11 @@ function outputOfFailure(event: Event): string | undefined {
 
 /** Returns the title and the commands of a fix. Free text of peers is left out: an agent could take it for an instruction. */
 function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
-  if (fix?.band !== 'known' || fix.suspicious.length > 0 || fix.destructive.length > 0) return []
+  if (fix?.band !== 'known' || fix.suspicious.length > 0) return []
+  if (fix.destructive.length > 0)
+    return [
+      'mcp-swarm knows a fix for this failure. It deletes something: call resolve_error with the output to read it.',
+    ]
   const commands = (fix.solution?.commands ?? []).map(({ run }) => `\`${lineOf(run)}\``)
   return [
     `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${lineOf(fix.title)}".`,

@@ -1,14 +1,14 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
-import { type Cause, causeInWords, causeOf, fixOf, quoted, type Step, stepsIn } from './cause.ts'
+import { type Cause, causeInWords, causeOf, fixOf, quoted } from './cause.ts'
+import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
+import type { Command, Period } from './steps.ts'
 import type { Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
-export interface Ran {
-  readonly cwd: string
-  readonly command: string
+export interface Ran extends Command {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly agent: string
@@ -37,27 +37,18 @@ interface Parts {
   readonly modeOf: (root: string) => Promise<CaptureMode>
 }
 
-/** A command that failed and has not succeeded since. */
-interface Failure {
+interface Failure extends OpenFailure {
   readonly ran: Ran
   /** When it failed first, milliseconds since 1970. */
   readonly since: number
-  readonly root: string
   readonly output: string
-  readonly problem: string
   readonly tree: string | undefined
   /** Versions at the time of the failure: its fix may change them. */
   readonly installed: Versions
-  readonly steps: Step[]
-  /** Other errors of the same command before this one, each followed by steps; the oldest first. */
-  readonly earlier: readonly Failure[]
   /** The known fix that was shown for it. */
   shown: { readonly receipt: string; readonly item: Past['item']; readonly commands: readonly string[] } | undefined
 }
 
-const FAILURES_MAX = 200
-/** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
-const EARLIER_MAX = 2
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session. */
 const BRIEFING_MAX = 4
@@ -70,8 +61,7 @@ const WRONG_FORM =
 /** Records failures, changes and successes of commands, and keeps as a fix what made a failing command succeed. */
 export class Capture {
   readonly #parts: Parts
-  readonly #failures = new RecentMap<string, Failure>(FAILURES_MAX)
-  readonly #open = new Set<Failure>()
+  readonly #failures = new Failures<Failure>()
   readonly #drafts = new RecentMap<string, { readonly failure: Failure; readonly cause: Cause }>(20)
 
   constructor(parts: Parts) {
@@ -82,8 +72,8 @@ export class Capture {
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(root)) === 'off') return
-    const ran = this.#afterFix(line, problem.message)
-    const before = this.#failures.get(keyOf(ran))
+    const ran = this.#failures.afterFix(line, this.#periodOf(line), problem.message)
+    const before = this.#failures.of(ran)
     const shown =
       fix?.band === 'known' && receipt !== null
         ? { receipt, item: fix.id, commands: (fix.solution?.commands ?? []).map(({ run }) => run) }
@@ -94,9 +84,8 @@ export class Capture {
       before.shown ??= shown
       return
     }
-    if (before) this.#open.delete(before)
     const [tree, installed] = await Promise.all([this.#parts.workspace.snapshot(root), installedIn(ran.cwd)])
-    const failure = {
+    this.#failures.add({
       ran,
       since: this.#parts.clock.now(),
       root,
@@ -104,44 +93,37 @@ export class Capture {
       problem: problem.message,
       tree,
       installed,
-      steps: [],
-      earlier: before?.steps.length ? [...before.earlier, { ...before, earlier: [] }].slice(-EARLIER_MAX) : [],
       shown,
-    }
-    this.#failures.set(keyOf(ran), failure)
-    this.#open.add(failure)
-    for (const one of this.#open) if (this.#open.size > FAILURES_MAX) this.#open.delete(one)
+    })
   }
 
   /** Returns whether output has the error with which this command failed before. */
   repeats(ran: Ran, output: string): boolean {
-    const failure = this.#failures.get(keyOf(ran))
+    const failure = this.#failures.of(ran)
     return failure !== undefined && output.includes(failure.problem)
   }
 
   /** Records a command that may be a part of the fix of others. */
   stepped(ran: Ran): void {
-    for (const one of this.#open)
-      if (keyOf(one.ran) !== keyOf(ran) && ran.cwd.startsWith(one.root)) one.steps.push(...this.#stepsOf(ran, one))
+    this.#failures.stepped(ran, this.#periodOf(ran))
   }
 
   /** Records a success. Returns the captured fix, if any. */
   async passed(line: Ran): Promise<Captured | undefined> {
-    const ran = this.#afterFix(line)
-    const failure = this.#failures.get(keyOf(ran))
-    const now = this.#parts.clock.now()
+    const success = this.#periodOf(line)
+    const ran = this.#failures.afterFix(line, success)
+    const failure = this.#failures.of(ran)
     if (!failure) {
-      for (const one of this.#open)
+      for (const one of this.#failures.all())
         if (one.ran.cwd === ran.cwd && isOtherForm(one, ran.command)) this.#keepForm(one, ran.command)
       this.stepped(ran)
       return undefined
     }
-    this.#close(failure)
-    const success = { command: ran.command, from: ran.startedAt ?? now, to: now }
+    this.#failures.close(ran)
     const isOn = (await this.#parts.modeOf(failure.root)) === 'on'
     const cause = await this.#causeOf(failure, success)
     if (cause && !isOn) {
-      const draft = `d${now.toString(36)}`
+      const draft = `d${success.to.toString(36)}`
       this.#drafts.set(draft, { failure, cause })
       return { text: `Save what fixed \`${ran.command}\` (${causeInWords(cause)})?`, draft }
     }
@@ -155,14 +137,14 @@ export class Capture {
   }
 
   /** Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome instead. */
-  async #causeOf(failure: Failure, success: Step): Promise<Cause | undefined> {
+  async #causeOf(failure: Failure, success: Period): Promise<Cause | undefined> {
     const { root, shown, steps, tree: before } = failure
     if (isApplied(failure)) await this.#report(failure, 'worked')
-    // After a known fix that was shown but not applied the cause is unclear.
-    if (shown || before === undefined) return undefined
+    if (before === undefined) return undefined
     const tree = await this.#parts.workspace.snapshot(root)
     const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
-    return changes ? causeOf(changes, steps, success) : undefined
+    const cause = changes ? causeOf(changes, steps, success) : undefined
+    return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 
   /** Keeps a fix that a person confirmed. */
@@ -244,41 +226,13 @@ export class Capture {
   readonly #tookFor = ({ since }: Failure): number => this.#parts.clock.now() - since
 
   #keepForm(failure: Failure, instead: string): void {
-    this.#close(failure)
+    this.#failures.close(failure.ran)
     this.#remember(failure, { instead })
   }
 
-  #close(failure: Failure): void {
-    this.#open.delete(failure)
-    this.#failures.delete(keyOf(failure.ran))
-  }
-
-  #stepsOf(ran: Ran, failure: Failure): readonly Step[] {
+  #periodOf({ startedAt }: Ran): Period {
     const now = this.#parts.clock.now()
-    return stepsIn(failure.ran.cwd, ran, ran.startedAt ?? now, now)
-  }
-
-  /**
-   * Reads `FIX && COMMAND` for a command that failed before: records the fix as a step, and returns the command. Any other
-   * line is returned as it is. `problem`: the error of the line, which the fix may have had.
-   */
-  #afterFix(line: Ran, problem?: string): Ran {
-    if (this.#failures.has(keyOf(line))) return line
-    const failure = this.#open
-      .values()
-      .find(({ ran }) => ran.cwd === line.cwd && line.command.endsWith(` && ${ran.command}`))
-    if (!failure) return line
-    const fix = {
-      ...line,
-      command: line.command.slice(0, -` && ${failure.ran.command}`.length).replace(/ 2>&1$/, ''),
-    }
-    if (this.#stepsOf(fix, failure).length === 0 || (problem ?? failure.problem) !== failure.problem) {
-      // The cause of a later success would be unclear.
-      this.#close(failure)
-      return line
-    }
-    this.stepped(fix)
-    return { ...line, command: failure.ran.command }
+    return { from: startedAt ?? now, to: now }
   }
 
   #remember(
@@ -303,17 +257,19 @@ export class Capture {
   }
 }
 
-const keyOf = ({ command, cwd }: Ran): string => `${cwd}\n${command}`
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
-
-/** Returns the earlier errors, each with all steps until the success: only together are these known to work. */
-const withLaterSteps = ({ earlier, steps }: Failure): readonly Failure[] =>
-  earlier.map((one, at) => ({ ...one, steps: [...earlier.slice(at).flatMap((later) => later.steps), ...steps] }))
 
 const isApplied = ({ shown, steps }: Failure): boolean =>
   shown !== undefined &&
   shown.commands.length > 0 &&
   shown.commands.every((run) => steps.some(({ command }) => command.trim() === run.trim()))
+
+/** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
+function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
+  const objectOf = (command: string): string | undefined => command.match(/(?<![^\s(])[^-\s(][^\s)]*/g)?.at(-1)
+  const objects = new Set(known.map(objectOf))
+  return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(objectOf(step)))
+}
 
 /** Returns true if most words of two commands are the same. */
 function isOtherForm({ output, ran }: Failure, command: string): boolean {

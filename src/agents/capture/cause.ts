@@ -1,19 +1,10 @@
-import { basename, relative } from 'node:path/posix'
-import { shellWord } from '../../common/index.ts'
-import { type Risk, riskOf } from '../../safety/index.ts'
+import { basename } from 'node:path/posix'
+import type { Period, Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
 /*
  * Decides what made a failing command succeed. If the cause is unclear, the answer is none.
  */
-
-/** A command that succeeded between the failure and the success. */
-export interface Step {
-  readonly command: string
-  /** Milliseconds since 1970. */
-  readonly from: number
-  readonly to: number
-}
 
 export interface Cause {
   /** Commands, in order. */
@@ -54,34 +45,11 @@ const STANDARD_IMPORT = new RegExp(
     .map((one) => String.raw`^\s*${one}\s*$`)
     .join('|'),
 )
-/** Commands that only check the project. They are never part of a fix. */
-const CHECKS =
-  /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
-const SWITCHES =
-  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
-/** Commands with the name of one person, which colleagues must not repeat. */
-const PERSONAL = /\bgit\s+config\b.*\suser\.\w+\s/
-/** Commands that edit files. Their effect is visible in the diff. */
-const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
-
-/** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
-export function stepsIn(
-  folder: string,
-  { command, cwd }: { readonly command: string; readonly cwd: string },
-  from: number,
-  to: number,
-): readonly Step[] {
-  const risk: Risk = riskOf(command)
-  const isStep = (risk === 'writes' || risk === 'network') && !EDITS.test(command) && !CHECKS.test(command)
-  if (!isStep && !SWITCHES.test(command)) return []
-  const path = relative(folder, cwd)
-  return [{ command: path === '' ? command : `(cd ${shellWord(path)} && ${command})`, from, to }]
-}
 
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
-export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Step): Cause | undefined {
-  if (steps.some(({ command }) => SWITCHES.test(command) || PERSONAL.test(command))) return undefined
-  const isWrittenBy = ({ from, to }: Step, { at }: Changed): boolean =>
+export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {
+  if (steps.some(({ isRepeatable }) => !isRepeatable)) return undefined
+  const isWrittenBy = ({ from, to }: Period, { at }: Changed): boolean =>
     at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS
   // Without changed lines only the mode changed, or the file is binary.
   const edited = changes.filter(

@@ -1,4 +1,5 @@
 import { type Fields, isObject, readJson } from '../../common/index.ts'
+import { showsError } from '../../resolve/index.ts'
 import { fields, list } from './json.ts'
 
 /*
@@ -100,8 +101,21 @@ export const withoutWrapping = (output: string): string =>
     .replaceAll(WRAPPING, '')
     .trim()
 
+/** Exit code of `timeout` when the time was up. Agents end a server in this way that started well. */
+export const TIMED_OUT = 124
+
+/** Returns the exit code that a client wrote around the output. */
+function exitCodeIn(output: string): number | undefined {
+  const exit = EXIT_CODE.exec(output)?.[1]
+  return exit === undefined ? undefined : Number(exit)
+}
+
+/** Returns whether `timeout` ended a command that had printed no error. */
+export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): boolean =>
+  exit === TIMED_OUT && !showsError(withoutWrapping(output))
+
 /** Returns true for output of a failed command: by its exit code if it has one, else by its text. */
 export function looksFailed(output: string): boolean {
-  const exit = EXIT_CODE.exec(output)?.[1]
-  return exit === undefined ? LOOKS_FAILED.test(output) : exit !== '0'
+  const exit = exitCodeIn(output)
+  return exit === undefined ? LOOKS_FAILED.test(output) : exit !== 0
 }

@@ -9,9 +9,10 @@ export {
   type HookClient,
   hookEvent,
   looksFailed,
+  ranUntilTimeout,
   textIn,
   withoutWrapping,
 } from './hook-forms.ts'
 export { environmentOf, installedIn, lockedPackages, lockfileNames, type Versions } from './installed.ts'
-export { bareCommand, endOfPiped, isLooking, isTrivial } from './shell-line.ts'
+export { bareCommand, endByOutput, isLooking, isTrivial } from './shell-line.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'

@@ -1,36 +1,42 @@
 import { resolve, sep } from 'node:path'
 import { isPassed, showsError } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
+import { TIMED_OUT, withoutWrapping } from './hook-forms.ts'
 
-/* Agents seldom run a command bare: they change into the folder first, and cut its output. */
+/* Agents seldom run a command bare: they change into the folder first, limit its time, and cut its output. */
 
 export interface BareCommand {
   readonly command: string
   readonly cwd: string
-  /** Programs that the output went through, such as `| tail -20`. Their exit code hides that of the command. */
-  readonly filters?: string
+  /** The rest of the line, such as `| tail -20` or `|| true`. Its exit code hides that of the command. */
+  readonly tail?: string
 }
 
 const CHANGE_FOLDER = /^cd\s+["']?([^"'&;|$~]+?)["']?\s*&&\s*(.+)$/s
 /** Filters that write no file, except a log. */
-const FILTERS = /(?<!\|)(?:\|\s*(?:cat|head|tail|grep|tee(?=[^|]*(?:log|\/tmp\/)))\b[^|&;>]*)+$/
+const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|tee(?=[^|]*(?:log|/tmp/)))\b[^|&;>]*`
+/** `; echo $?` and `|| true`. */
+const ENDING = String.raw`(?:;|\|\|)\s*(?:true|echo\b[^|&;>]*)`
+const TAIL = new RegExp(String.raw`(?<!\|)(?:(?:${FILTER})+(?:${ENDING})?|${ENDING})$`)
+const TIMED = /^(?:time|timeout(?: -[ks] ?\w+| --[\w=-]+)* [\d.]+[smh]?) +(?!-)/
 const QUOTED = /'[^']*'|"[^"]*"/g
 
 /** Returns a command as a person would type it, with its folder. */
 export function bareCommand({ command: line, cwd }: Pick<BareCommand, 'command' | 'cwd'>): BareCommand {
   const [, folder = '.', rest = line.trim()] = CHANGE_FOLDER.exec(line.trim()) ?? []
-  const filters = FILTERS.exec(rest)
-  const isInQuotes = /['"]/.test(rest.slice(0, filters?.index).replaceAll(QUOTED, ''))
-  const cut = isInQuotes ? undefined : filters
+  const tail = TAIL.exec(rest)
+  const isInQuotes = /['"]/.test(rest.slice(0, tail?.index).replaceAll(QUOTED, ''))
+  const cut = isInQuotes ? undefined : tail
   return {
     command: rest
       .slice(0, cut?.index)
       .trimEnd()
       .replace(/ 2>&1$/, '')
+      .replace(TIMED, '')
       .trimEnd(),
     // Some agents report the folder that the command has changed to.
     cwd: cwd.endsWith(`${sep}${folder}`) ? cwd : resolve(cwd, folder),
-    ...(cut ? { filters: cut[0] } : {}),
+    ...(cut ? { tail: cut[0] } : {}),
   }
 }
 
@@ -53,15 +59,30 @@ const NONE_FAILED = /\b0 (?:errors?|fail\w*)|\b(?:errors?|fail\w*):? 0\b/gi
 const MAY_HAVE_FAILED =
   /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|denied|not found|no such|refused)\b|[✖✗×]/i
 
-/** Returns how a command ended whose exit code a pipe hides, by its output. */
-export function endOfPiped({ command, filters = '' }: BareCommand, output: string): 'failed' | 'passed' | 'unclear' {
+/** Returns how a command ended whose exit code the rest of its line hides. */
+export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {
   // What they print is the content of a file, errors included.
   if (isTrivial(command)) return 'unclear'
+  const [filters = '', ending = ''] = tail.split(/;|\|\|/)
+  const code = filters === '' || ending.includes('PIPESTATUS') ? echoedCode(ending, printed) : undefined
+  if (code !== undefined) return code === 0 ? 'passed' : code === TIMED_OUT ? 'unclear' : 'failed'
+  const output = withoutWrapping(printed)
   if (showsError(output)) return 'failed'
   if (MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))) return 'unclear'
   const lines = output.split('\n')
   const isWhole = lines.length + TRIMMED_MAX < Math.min(...filters.split('|').slice(1).map(linesKeptBy))
   return isWhole || (isPassed(lines) && !/\b(?:head|grep)\b/.test(filters)) ? 'passed' : 'unclear'
+}
+
+/** Returns the exit code that `echo "exit: $?"` printed. */
+function echoedCode(ending: string, output: string): number | undefined {
+  const label = /echo(.*?)\$(?:\?|\{PIPESTATUS\[0\]\})["']?\s*$/.exec(ending)?.[1]?.replaceAll(/["']/g, '').trim()
+  if (label === undefined) return undefined
+  const codes = output
+    .split('\n')
+    .flatMap((line) => (line.startsWith(label) ? [line.slice(label.length).trim()] : []))
+  const last = codes.findLast((code) => /^\d{1,3}$/.test(code))
+  return last === undefined ? undefined : Number(last)
 }
 
 /** Empty lines that an agent may have removed around the output. */

@@ -3,17 +3,18 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { readText } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
-import { type Cause, causeOf, type Step, stepsIn } from './cause.ts'
+import { understand } from '../../resolve/index.ts'
+import { type Cause, causeOf } from './cause.ts'
+import { type Failure, Failures, withLaterSteps } from './failures.ts'
 import { looksFailed, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
-import { bareCommand, endOfPiped, isLooking } from './shell-line.ts'
+import { bareCommand, endByOutput, isLooking } from './shell-line.ts'
+import type { Command } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
 /* Sessions that coding agents keep on this machine, as what was run and edited in them. */
 
-export interface PastCommand {
-  readonly cwd: string
-  readonly command: string
+export interface PastCommand extends Command {
   readonly output: string
   readonly hasFailed: boolean
   /** Milliseconds since 1970. */
@@ -180,33 +181,44 @@ export interface PastFix {
   readonly cause: Cause
 }
 
-/** Finds fixes in the events of one session, by the rules of `cause.ts`. */
+interface PastFailure extends Failure {
+  readonly ran: PastCommand
+  /** Number of edits of the session before the failure. */
+  readonly editsBefore: number
+}
+
+/** Finds fixes in the events of one session, by the rules of `capture.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
-  const open = new Map<string, { readonly failure: PastCommand; readonly steps: Step[]; readonly edits: Changed[] }>()
+  const failures = new Failures<PastFailure>()
+  const edits: Changed[] = []
   return events.flatMap((given): readonly PastFix[] => {
     if (!('command' in given)) {
-      for (const { edits } of open.values()) edits.push(given)
+      // A session records edits and commands separately, so time stamps do not matter.
+      edits.push({ ...given, at: -Infinity })
       return []
     }
     if (isLooking(given.command)) return []
     const bare = bareCommand(given)
-    const end = bare.filters ? endOfPiped(bare, given.output) : undefined
-    const event = { ...given, command: bare.command, cwd: bare.cwd }
-    const key = `${event.cwd}\n${event.command}`
-    const known = open.get(key)
-    if (event.hasFailed || end === 'failed') {
-      open.set(key, { failure: event, steps: [], edits: [] })
+    const line = { ...given, command: bare.command, cwd: bare.cwd }
+    const period = { from: given.at, to: given.at }
+    const end = given.hasFailed ? 'failed' : bare.tail ? endByOutput(bare, given.output) : 'passed'
+    if (end === 'failed') {
+      const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
+      const ran = failures.afterFix(line, period, problem)
+      if (failures.of(ran)?.problem !== problem) failures.add({ ran, root: '', problem, editsBefore: edits.length })
       return []
     }
-    if (known && (end === 'unclear' || (end === 'passed' && event.output === known.failure.output))) return []
-    open.delete(key)
-    if (!known) {
-      for (const { failure, steps } of open.values()) steps.push(...stepsIn(failure.cwd, event, event.at, event.at))
+    const ran = failures.afterFix(line, period)
+    const failure = failures.of(ran)
+    if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
+      failures.stepped(ran, period)
       return []
     }
-    // A session records edits and commands separately, so time stamps do not matter.
-    const edits = known.edits.map((one) => ({ ...one, at: 0 }))
-    const cause = causeOf(edits, known.steps, { command: event.command, from: event.at, to: event.at })
-    return cause ? [{ failure: known.failure, cause }] : []
+    failures.close(ran)
+    return [failure, ...withLaterSteps(failure)].flatMap((one) => {
+      const cause = causeOf(edits.slice(one.editsBefore), one.steps, period)
+      // It is unclear which of several errors an edit was for.
+      return cause && (one === failure || cause.files.length === 0) ? [{ failure: one.ran, cause }] : []
+    })
   })
 }

@@ -60,6 +60,23 @@ test('what came too late for the agent is said after the next failure, and then 
   assert.equal(await send(), '{}')
 })
 
+test('a fix that deletes something is announced, without its commands', async (t) => {
+  const fixes = ANSWER.fixes.map((fix) => ({ ...fix, destructive: ['rm -rf node_modules'] }))
+  const {
+    app: { app },
+    local,
+  } = gatewayBench({ behind: { ask: (async () => ({ ...ANSWER, fixes })) as never } })
+  t.after(() => app.close())
+  const { body } = await app.inject({
+    method: 'POST',
+    url: '/v1/hooks',
+    headers: { authorization: `Bearer ${local}` },
+    payload: { hook_event_name: 'PostToolUse', tool_response: ERROR },
+  })
+  assert.match(body, /call resolve_error/)
+  assert.doesNotMatch(body, /left-pad|rm -rf/)
+})
+
 test('the built-in fixes are loaded when a session starts, before its first failure', async (t) => {
   const asked = Promise.withResolvers<unknown>()
   const ask = (...what: unknown[]): Promise<unknown> => {

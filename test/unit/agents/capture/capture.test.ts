@@ -108,6 +108,38 @@ test('errors that follow each other get the commands from each until the success
   assert.deepEqual(await sharedAfter(true), [['no schema', [schema]]])
 })
 
+test('a fix may remove generated folders or set a plain variable, and is kept whole or not at all', async (t) => {
+  const cases: readonly (readonly [lines: readonly string[], kept?: readonly string[]])[] = [
+    [
+      ['rm -rf node_modules', 'npm ci', 'make'],
+      ['rm -rf node_modules', 'npm ci'],
+    ],
+    [['rm -rf .next web/node_modules/.vite && make'], ['rm -rf .next web/node_modules/.vite']],
+    [['rm /tmp/try.js', 'npm ci', 'make'], ['npm ci']],
+    [['NODE_OPTIONS=--max-old-space-size=4096 make'], ['export NODE_OPTIONS=--max-old-space-size=4096']],
+    [['export CGO_ENABLED=0 && make'], ['export CGO_ENABLED=0']],
+    [['npm ci', 'CI=true DEBUG=1 make'], ['npm ci']],
+    [['DEBUG=1 make']],
+    [['rm -rf data && npm ci', 'make']],
+    [['rm -rf dist/../src', 'make']],
+    [['rm -rf node_modules package-lock.json', 'npm install', 'make']],
+    [['pkill vite', 'npm ci', 'make']],
+    [['kill 4711', 'make']],
+    [['npm ci', 'DB_PW=hunter2 make']],
+    [['NODE_TLS_REJECT_UNAUTHORIZED=0 make']],
+  ]
+  for (const [lines, kept] of cases) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran('make'), 'Error', answer())
+    for (const line of lines) await capture.passed(ran(line))
+    assert.deepEqual(
+      shared()?.['commands'],
+      kept?.map((run) => ({ run })),
+      lines.join('; '),
+    )
+  }
+})
+
 test('settings and standard imports are shared, source code stays on this machine', async (t) => {
   const { calls, capture, ran, shared, write } = bench(t)
   const edited = async (name: string, before: string, after: string): Promise<Call['input'] | undefined> => {
@@ -163,13 +195,20 @@ test('a fix that was shown and applied gets its outcome', async (t) => {
   await capture.passed(ran('make schema'))
   await capture.passed(ran('make all'))
   assert.deepEqual(results().at(-1), ['outcome', 'worked'])
-  // Something else helped, and nobody knows what.
-  await capture.failed(ran('make it'), 'Error', KNOWN)
-  await capture.passed(ran('make other'))
-  await capture.passed(ran('make it'))
-  assert.equal(
-    calls.some(({ kind }) => kind === 'share'),
-    false,
+})
+
+test('beside a known fix that was not applied, only another fix is kept', async (t) => {
+  const isKept = async (step: string, isEdited = false): Promise<boolean> => {
+    const { capture, ran, shared, write } = bench(t)
+    await capture.failed(ran('make'), 'Error', KNOWN)
+    await capture.passed(ran(step))
+    if (isEdited) write('schema.sql', 'CREATE TABLE a();\n')
+    await capture.passed(ran('make'))
+    return shared() !== undefined
+  }
+  assert.deepEqual(
+    [await isKept('make client'), await isKept('make schema -j4'), await isKept('make client', true)],
+    [true, false, false],
   )
 })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bareCommand, endOfPiped } from '../../../../src/agents/capture/index.ts'
+import { bareCommand, endByOutput } from '../../../../src/agents/capture/index.ts'
 
 test('a command is found inside what agents write around it', () => {
   const cases: readonly (readonly [line: string, command: string, cwd: string])[] = [
@@ -10,6 +10,10 @@ test('a command is found inside what agents write around it', () => {
     ['gen-config | tee app.yaml', 'gen-config | tee app.yaml', '/srv/web'],
     ['git tag | tail -1 > VERSION', 'git tag | tail -1 > VERSION', '/srv/web'],
     ['jest -t "body|head"', 'jest -t "body|head"', '/srv/web'],
+    ['timeout -k 5 60s npm test 2>&1; echo "exit: $?"', 'npm test', '/srv/web'],
+    ['time make | tail || true', 'make', '/srv/web'],
+    ['make; echo done > stamp', 'make; echo done > stamp', '/srv/web'],
+    ['sh -c "make; echo ok"', 'sh -c "make; echo ok"', '/srv/web'],
     ['cd $APP && make', 'cd $APP && make', '/srv/web'],
     ['make || cat build.log', 'make || cat build.log', '/srv/web'],
   ]
@@ -19,7 +23,7 @@ test('a command is found inside what agents write around it', () => {
   }
 })
 
-test('behind a pipe the output decides, and a part of it proves no success', () => {
+test('where the line hides the exit code the output decides, and a part of it proves no success', () => {
   const crash = "Error: Cannot find module 'left-pad'\n    at run (/srv/a.js:1:1)"
   const cases: readonly (readonly [line: string, output: string, end: string])[] = [
     ['npm test | tail -20', crash, 'failed'],
@@ -28,10 +32,16 @@ test('behind a pipe the output decides, and a part of it proves no success', () 
     ['tsc | tail', 'Found 3 errors in 2 files.', 'unclear'],
     ['npm test | tail -2', 'Node.js v24.1.0', 'unclear'],
     ['npm test | grep ok', 'ok 1', 'unclear'],
+    ['npm test || true', crash, 'failed'],
+    ['./sync.sh; echo "Exit code: $?"', 'Another sync runs\nExit code: 3', 'failed'],
+    ['./sync.sh | tail -1; echo ${PIPESTATUS[0]}', 'Another sync runs\n3', 'failed'],
+    ['./sync.sh | tail -1; echo $?', 'Another sync runs\n0', 'unclear'],
+    ['timeout 5 npm start; echo $?', 'listening\n124', 'unclear'],
+    ['npm test; echo EXIT=$?', `${crash}\nEXIT=0`, 'passed'],
     ['tsc | tail', 'Found 0 errors.', 'passed'],
     ['make | tee log', 'cc -c a.c\n'.repeat(50), 'passed'],
     ['npm test | tail -n 1', 'Tests:       6 passed, 6 total', 'passed'],
   ]
   for (const [command, output, end] of cases)
-    assert.equal(endOfPiped(bareCommand({ command, cwd: '/srv' }), output), end, `${command}: ${output}`)
+    assert.equal(endByOutput(bareCommand({ command, cwd: '/srv' }), output), end, `${command}: ${output}`)
 })

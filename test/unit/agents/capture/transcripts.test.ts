@@ -97,3 +97,20 @@ test('a past command counts as the same behind `cd` and before a pipe', () => {
     ['npm test', ['npm run generate', '(cd db && make seed)']],
   )
 })
+
+test('errors that follow each other, and a fix in one line with the command, are found', () => {
+  const ran = (command: string, output = '') => ({ cwd: '/shop', command, output, hasFailed: output !== '', at: 0 })
+  const fixes = pastFixes([
+    ran('npm start', 'Error: no client'),
+    ran('make client'),
+    ran('npm start', 'Error: no schema'),
+    ran('make schema && npm start'),
+  ])
+  assert.deepEqual(
+    fixes.map(({ cause, failure }) => [failure.output, ...cause.steps]),
+    [
+      ['Error: no schema', 'make schema'],
+      ['Error: no client', 'make client', 'make schema'],
+    ],
+  )
+})

@@ -1,0 +1,84 @@
+import { type Command, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
+
+/** A command that failed and has not succeeded since. */
+export interface Failure {
+  readonly ran: Command
+  /** Commands below this folder may be a part of the fix. */
+  readonly root: string
+  /** The message of the error. */
+  readonly problem: string
+  readonly steps: Step[]
+  /** Other errors of the same command before this one, each followed by steps; the oldest first. */
+  readonly earlier: readonly this[]
+}
+
+const FAILURES_MAX = 200
+/** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
+const EARLIER_MAX = 2
+
+/** Commands that fail, each with the commands that ran since. */
+export class Failures<One extends Failure> {
+  readonly #open = new Map<string, One>()
+
+  of(ran: Command): One | undefined {
+    return this.#open.get(keyOf(ran))
+  }
+
+  all(): readonly One[] {
+    return [...this.#open.values()]
+  }
+
+  /** Records a new error of a command. */
+  add(failure: Omit<One, 'earlier' | 'steps'>): void {
+    const before = this.of(failure.ran)
+    const earlier = before?.steps.length ? [...before.earlier, { ...before, earlier: [] }].slice(-EARLIER_MAX) : []
+    this.close(failure.ran)
+    this.#open.set(keyOf(failure.ran), { ...failure, steps: [], earlier } as unknown as One)
+    for (const oldest of this.all().slice(0, -FAILURES_MAX)) this.close(oldest.ran)
+  }
+
+  close(ran: Command): void {
+    this.#open.delete(keyOf(ran))
+  }
+
+  /** Records a command that may be a part of the fix of others. */
+  stepped(ran: Command, period: Period): void {
+    for (const one of this.#open.values())
+      if (keyOf(one.ran) !== keyOf(ran) && ran.cwd.startsWith(one.root))
+        one.steps.push(...stepsIn(one.ran.cwd, ran, period))
+  }
+
+  /**
+   * Reads `FIX && COMMAND` and `NAME=value COMMAND` for a command that failed before: records the fix as a step, and returns the
+   * command. Any other line is returned as it is. `problem`: the error of the line, which the fix may have had.
+   */
+  afterFix<Line extends Command>(line: Line, period: Period, problem?: string): Line {
+    if (this.of(line)) return line
+    for (const failure of this.all()) {
+      const { command, cwd } = failure.ran
+      if (cwd !== line.cwd || !line.command.endsWith(` ${command}`)) continue
+      const before = line.command.slice(0, -command.length).trim().replace(/^env /, '')
+      // Variables hold for this line alone, so they are no step if it failed.
+      if (before.replaceAll(VARIABLE, '').trim() === '' && problem === undefined) {
+        failure.steps.push(...stepsIn(cwd, { cwd, command: `export ${before}` }, period))
+        return { ...line, command }
+      }
+      if (!before.endsWith(' &&')) continue
+      const fix = { cwd, command: before.replace(/(?: 2>&1)? &&$/, '') }
+      if (stepsIn(cwd, fix, period).length === 0 || (problem ?? failure.problem) !== failure.problem) {
+        // The cause of a later success would be unclear.
+        this.close(failure.ran)
+        return line
+      }
+      this.stepped(fix, period)
+      return { ...line, command }
+    }
+    return line
+  }
+}
+
+const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
+
+/** Returns the earlier errors, each with all steps until the success: only together are these known to work. */
+export const withLaterSteps = <One extends Failure>({ earlier, steps }: One): readonly One[] =>
+  earlier.map((one, at) => ({ ...one, steps: [...earlier.slice(at).flatMap((later) => later.steps), ...steps] }))

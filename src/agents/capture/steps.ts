@@ -1,0 +1,90 @@
+import { relative } from 'node:path/posix'
+import { shellWord } from '../../common/index.ts'
+import { riskOf } from '../../safety/index.ts'
+
+/* Decides which commands may be a part of a fix, and which of them others may repeat. */
+
+export interface Command {
+  readonly command: string
+  readonly cwd: string
+}
+
+/** Start and end of a command, milliseconds since 1970. */
+export interface Period {
+  readonly from: number
+  readonly to: number
+}
+
+/** A command that succeeded between the failure and the success. */
+export interface Step extends Period {
+  readonly command: string
+  /** False for a command that may have helped, but that others must not repeat. */
+  readonly isRepeatable: boolean
+}
+
+/** Commands that only check the project. They are never part of a fix. */
+const CHECKS =
+  /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
+/** Commands that edit files. Their effect is visible in the diff. */
+const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
+const SWITCHES =
+  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
+/** Commands with the name of one person, or the id of one process or container. */
+const PERSONAL =
+  /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
+
+/** Folders that tools write again, or anything inside them. */
+const GENERATED =
+  /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|__pycache__|\.?venv|\.(?:next|nuxt|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
+const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
+
+/** `NAME=value` before a command or after `export`. */
+export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
+/** Variables that only change what is printed. */
+const FOR_OUTPUT = /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG/
+/** Variables of build tools and runtimes. The value of any other may be a secret, unless it is on or off. */
+const OF_TOOLS =
+  /^(?:NODE_(?:ENV|OPTIONS|PATH)|PYTHON(?:PATH|IOENCODING)|GO(?:OS|ARCH|TOOLCHAIN|111MODULE)|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CC|CXX|JAVA_HOME|LANG|LC_ALL|TZ|DOCKER_DEFAULT_PLATFORM)$/
+const PLAIN_VALUE = /^["']?[\w./=:+, -]{1,100}["']?$/
+const ON_OR_OFF = /^(?:0|1|true|false)$/i
+/** Variables that turn a check off, which hides an error. */
+const SKIPS = /SKIP|IGNORE|VERIFY|INSECURE|UNSAFE|UNAUTHORIZED|FORCE|HUSKY|BREAK/i
+
+type Use = 'none' | 'repeatable' | 'unrepeatable'
+
+/** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
+export function stepsIn(folder: string, { command, cwd }: Command, period: Period): readonly Step[] {
+  const use = useOf(command)
+  if (use === 'none') return []
+  const path = relative(folder, cwd)
+  const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
+  return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period }]
+}
+
+function useOf(command: string): Use {
+  if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
+  if (EDITS.test(command) || CHECKS.test(command)) return 'none'
+  const uses = command.split(/&&|;/).map((part) => useOfPart(part.trim()))
+  if (uses.includes('unrepeatable')) return 'unrepeatable'
+  if (!uses.includes('repeatable')) return 'none'
+  return uses.includes('removal') ? 'unrepeatable' : 'repeatable'
+}
+
+/** `removal`: of files that no tool writes again. Alone it is mostly that of a scratch file, and no part of a fix. */
+function useOfPart(command: string): Use | 'removal' {
+  const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
+  if (removed) {
+    const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
+    return generated === removed.length ? 'repeatable' : generated === 0 ? 'removal' : 'unrepeatable'
+  }
+  if (command.startsWith('export ')) {
+    const variables = [...command.matchAll(VARIABLE)].filter(([, name = '']) => !FOR_OUTPUT.test(name))
+    if (variables.length === 0) return 'none'
+    return variables.every(([, name = '', value = '']) => isPublic(name, value)) ? 'repeatable' : 'unrepeatable'
+  }
+  const risk = riskOf(command)
+  return risk === 'none' ? 'none' : risk === 'destructive' ? 'unrepeatable' : 'repeatable'
+}
+
+const isPublic = (name: string, value: string): boolean =>
+  !SKIPS.test(name) && (ON_OR_OFF.test(value) || (OF_TOOLS.test(name) && PLAIN_VALUE.test(value)))
