@@ -38,11 +38,12 @@ const FAILURES_MAX = 1_000
 const LINE_CHARS = 200
 const COMMAND_CHARS = 4_000
 
-/** Longest wait of an agent for a captured fix. Milliseconds. */
+/** Longest wait of an agent for a captured fix; a later one is named after its next command. Milliseconds. */
 const KEPT_MS_MAX = 200
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
 const RUN = 'Run'
 const BEFORE = /^(?:PreToolUse|BeforeTool)$/
+const AFTER = /^(?:PostToolUse|AfterTool)/
 /** `mcp-swarm run` and `ci` report their commands themselves. */
 const WRAPPED_BY_RUN = /\bmcp-swarm\S*\s+(?:run|ci)\b/
 
@@ -59,17 +60,19 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const failures = new RecentMap<string, number>(FAILURES_MAX)
   const shown = new RecentMap<string, true>(FAILURES_MAX)
   const begun = new RecentMap<string, number>(FAILURES_MAX)
+  /** Notices of captured fixes that a session has not got yet. */
+  const untold = new RecentMap<string | undefined, readonly string[]>(FAILURES_MAX)
 
   const known = async (
     event: Event,
-    output: string,
+    { isSure, output }: { readonly output: string; readonly isSure: boolean },
     folder: string | undefined,
     place: CommandPlace | undefined,
     onDelivered: OnDelivered,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
     // With an exit code any sentence counts as an error. Those of `git` are answers, and need no fix.
-    const hasFailed = Boolean(event.exit_code || event.error) && !isTrivial(command ?? '')
+    const hasFailed = isSure && !isTrivial(command ?? '')
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
@@ -146,10 +149,22 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       }
       const captured = capture.passed(ran).catch(logError)
       const recorded = record(place, { item: captured.then((kept) => kept?.item) })
-      if (name === RUN) await recorded
-      return (await (name === RUN ? captured : Promise.race([captured, sleep(KEPT_MS_MAX)]))) ?? NOTHING
+      if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
+      const noted = captured.then((kept) => {
+        if (!kept?.item) return kept
+        untold.set(event.session_id, [...(untold.get(event.session_id) ?? []), kept.text])
+        return undefined
+      })
+      return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
     }
-    const [answer, text] = await known(event, output, isOwner ? cwd : undefined, ran ? place : undefined, onDelivered)
+    const failure = { output, isSure: end === 'failed' || Boolean(event.exit_code || event.error) }
+    const [answer, text] = await known(
+      event,
+      failure,
+      isOwner ? cwd : undefined,
+      ran ? place : undefined,
+      onDelivered,
+    )
     if (!ran) return { text }
     const item = answer.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(place, { failure: { problem: answer.problem, output }, item })
@@ -174,10 +189,14 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
     const event = readBody(HookBody, hookEvent(request.body))
     const place = placeOf(request, commandOf(event), event.cwd)
-    const { draft, text } = await answered(event, request.caller === OWNER, place, (run) => {
-      reply.raw.once('finish', run)
-    })
-    const answer = text === undefined ? {} : hookAnswer(client, event.hook_event_name, text)
+    const { hook_event_name: name, session_id: session } = event
+    const isOwner = request.caller === OWNER
+    const onDelivered: OnDelivered = (run) => void reply.raw.once('finish', run)
+    const { draft, text } = await answered(event, isOwner, place, onDelivered)
+    const notices = (isOwner && AFTER.test(name) && untold.get(session)) || []
+    if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))
+    const said = [...notices, ...(text === undefined ? [] : [text])]
+    const answer = said.length === 0 ? {} : hookAnswer(client, name, said.join('\n'))
     // In the form of the agent's program, without `schema`.
     return reply.send(draft === undefined ? answer : { ...answer, draft })
   })

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test } from 'node:test'
+import type { Captured, Ran } from '../../../src/agents/capture/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
 const ERROR = "Error: Cannot find module 'left-pad'"
@@ -65,7 +66,7 @@ test('a fix that deletes something is announced, without its commands', async (t
   const {
     app: { app },
     local,
-  } = gatewayBench({ behind: { ask: (async () => ({ ...ANSWER, fixes })) as never } })
+  } = gatewayBench({ behind: { ask: async () => ({ ...ANSWER, fixes }) } })
   t.after(() => app.close())
   const { body } = await app.inject({
     method: 'POST',
@@ -96,4 +97,23 @@ test('the built-in fixes are loaded when a session starts, before its first fail
   })
   assert.equal(statusCode, 200)
   assert.deepEqual(await asked.promise, ['list', { starter: true, limit: 1 }])
+})
+
+test('a fix that was saved too late for the hook is named once, after the next command of that session', async (t) => {
+  const saved = Promise.withResolvers<Captured>()
+  const capture = {
+    ...gatewayBench().parts.capture,
+    passed: async ({ command }: Ran) => (command === 'make' ? saved.promise : undefined),
+  }
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  t.after(() => app.close())
+  const after = async (session: string, command: string): Promise<string> => {
+    const payload = { hook_event_name: 'PostToolUse', session_id: session, cwd: '/shop', tool_input: { command } }
+    return (await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body
+  }
+  assert.equal(await after('a', 'make'), '{}')
+  saved.resolve({ item: 'k_1' as never, text: 'kept what fixed make' })
+  assert.equal(await after('b', 'ls'), '{}')
+  assert.match(await after('a', 'ls'), /kept what fixed make/)
+  assert.equal(await after('a', 'ls'), '{}')
 })
