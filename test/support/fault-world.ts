@@ -77,13 +77,17 @@ export class Trial {
     return this.load.silence(since)
   }
 
-  /** The same for a fault that a node must notice; a short fault may end before any time-out. */
+  /**
+   * The same for a fault that a node must notice. It is repeated for longer until one has: a short fault may end before any
+   * time-out, and SQLite writes for a while into space that it has already.
+   */
   async notice(fault: Fault, ms: number): Promise<number> {
     const { felt } = fault
     const said = (): number =>
       this.world.nodes.flatMap(({ log }) => log.filter((line) => felt?.test(line) === true)).length
     const before = said()
-    const silenceMs = await this.suffer(fault, ms)
+    let silenceMs = await this.suffer(fault, ms)
+    for (const times of [2, 8]) if (felt && said() === before) silenceMs = await this.suffer(fault, times * ms)
     if (felt) await until(`a node says ${felt}`, () => said() > before)
     return silenceMs
   }
