@@ -82,7 +82,8 @@ function useOfPart(command: string): Use | 'removal' {
     if (variables.length === 0) return 'none'
     return variables.every(([, name = '', value = '']) => isPublic(name, value)) ? 'repeatable' : 'unrepeatable'
   }
-  const risk = riskOf(command)
+  // Readers see a mark at every command with `sudo`.
+  const risk = riskOf(command.replace(/^sudo /, ''))
   return risk === 'none' ? 'none' : risk === 'destructive' ? 'unrepeatable' : 'repeatable'
 }
 
