@@ -217,16 +217,27 @@ function outputOfFailure(event: Event): string | undefined {
   return looksFailed(text) ? withoutWrapping(text) : undefined
 }
 
-/** Returns the title and the commands of a fix. Free text of peers is left out: an agent could take it for an instruction. */
+/**
+ * Returns the title and the commands of a fix. Free text of peers is left out: an agent could take it for an instruction. That of a
+ * built-in fix is shown, because its commands are often alternatives, or have placeholders.
+ */
 function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return []
-  if (fix.destructive.length > 0)
+  const head = `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${lineOf(fix.title)}".`
+  const isSafe = fix.destructive.length === 0
+  const commands = isSafe ? (fix.solution?.commands ?? []).map(({ run }) => `\`${lineOf(run)}\``) : []
+  const more = isSafe
+    ? []
+    : ['A command of it needs root or may delete data: call resolve_error with the output to read it.']
+  if (fix.starter)
     return [
-      'mcp-swarm knows a fix for this failure. It deletes something: call resolve_error with the output to read it.',
+      head,
+      fix.solution?.action ?? '',
+      ...(commands.length > 0 ? [`For example: ${commands.join(', ')}.`] : more),
     ]
-  const commands = (fix.solution?.commands ?? []).map(({ run }) => `\`${lineOf(run)}\``)
+  if (!isSafe) return ['mcp-swarm knows a fix for this failure.', ...more]
   return [
-    `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${lineOf(fix.title)}".`,
+    head,
     commands.length > 0
       ? `Commands of it: ${commands.join(', then ')}.`
       : 'Call resolve_error with the output to read it.',

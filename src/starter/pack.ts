@@ -5,6 +5,9 @@ import { type ItemId, itemId, sha256, shortHash, SwarmError } from '../common/in
 import { Item } from '../knowledge/index.ts'
 import { type Level, levelOf, type SearchDocument, toDocument, understand } from '../resolve/index.ts'
 import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
+import { isSpecial, type SpecialCase, specialCaseOf } from './special-cases.ts'
+
+const command = z.string().max(300)
 
 /** One fix as written in `knowledge/*.jsonl`, one file for each family of tools. */
 export const Entry = z.strictObject({
@@ -13,11 +16,19 @@ export const Entry = z.strictObject({
   tool: z.string().min(1).max(40).optional(),
   /** Messages as the tool prints them; the first is shown as the error of the fix. */
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
+  /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*"]` for all with this start. */
+  names: z.array(z.string().min(1)).min(1).optional(),
+  /** Words, one of which must stand near the error, where other programs print the same message: `"ollama|11434"`. */
+  near: z.string().min(2).optional(),
   cause: z.string().min(8).max(600).optional(),
   /** The fix in a sentence or two. */
   fix: z.string().min(8).max(1_200),
-  run: z.array(z.string().max(300)).max(6).optional(),
-  verify: z.string().max(300).optional(),
+  /** Commands. One that fits only some of the errors has their words before it: `["yaml|YAML", "pip install PyYAML"]`. */
+  run: z
+    .array(z.union([command, z.tuple([z.string().min(2), command])]))
+    .max(8)
+    .optional(),
+  verify: command.optional(),
   /** Common attempts that do not help, with the reason. */
   avoid: z.string().max(400).optional(),
   /** `scripts/try-fixes.ts` has verified it. */
@@ -37,11 +48,28 @@ export interface Pack {
   readonly verified: readonly ItemId[]
   /** Fixes that apply to a message with any names, by the message's fingerprint: several are possible matches. */
   readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
+  readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
 }
 
 const SOURCE = 'mcp-swarm'
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
+
+/** Start of the note at a command that fits only some errors. Their words follow. */
+const ONLY_FOR = 'only for: '
+
+const commandOf = (written: NonNullable<Entry['run']>[number]): { readonly run: string; readonly why?: string } =>
+  typeof written === 'string' ? { run: written } : { run: written[1], why: `${ONLY_FOR}${written[0]}` }
+
+/** Returns a fix without the commands that are for other errors than this one. */
+export function fittedTo(error: string, item: Item): Item {
+  if (!item.solution?.commands) return item
+  const commands = item.solution.commands.flatMap(({ run, why }) => {
+    const words = why?.slice(ONLY_FOR.length).split('|')
+    return words?.some((word) => error.includes(word)) === false ? [] : [{ run }]
+  })
+  return { ...item, solution: { ...item.solution, commands } }
+}
 
 /** `place`: index of the error that it shows. */
 function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
@@ -53,7 +81,7 @@ function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: En
     solution: {
       action: fix,
       ...(cause === undefined ? {} : { cause }),
-      ...(run.length > 0 ? { commands: run.map((command) => ({ run: command })) } : {}),
+      ...(run.length > 0 ? { commands: run.map(commandOf) } : {}),
       ...(verify === undefined ? {} : { verify: { run: verify } }),
       ...(avoid === undefined ? {} : { avoid: [{ tried: avoid }] }),
     },
@@ -97,7 +125,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
       if (error === undefined) return []
       // This index is not browsed.
       const { facets: _facets, ...document } = toDocument(itemOf(entry, place), idOf(entry), at + 1)
-      if (!isNamed(entry, error))
+      if (!isSpecial(entry) && !isNamed(entry, error))
         for (const print of generalPrints(
           document.fingerprints,
           () => understand({ text: error }).detail.primary?.type,
@@ -119,6 +147,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
       const items = found.flatMap(([id, entry]) => (entry.errors.some((error) => isNamed(entry, error)) ? [] : [id]))
       return items.length > 0 && (items.length > 1 || found.length === 1) ? [[print, items] as const] : []
     }),
+    special: entries.filter(isSpecial).map((entry) => [idOf(entry), specialCaseOf(entry)]),
   }
 }
 

@@ -47,7 +47,8 @@ import {
   understand,
   withoutOtherNames,
 } from '../resolve/index.ts'
-import { generalPrints, loadPack, type Pack } from './pack.ts'
+import { fittedTo, generalPrints, loadPack, type Pack } from './pack.ts'
+import { caseOf } from './special-cases.ts'
 import { openMemorySearch } from '../storage/index.ts'
 
 type Ask = Engine['ask']
@@ -58,6 +59,7 @@ export class Starter {
   readonly #indexes: readonly SearchIndex[]
   readonly #guides: Pack['guides']
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
+  readonly #special: Pack['special']
   readonly #verified: ReadonlySet<ItemId>
 
   /** `indexes`: one for each list of documents, see `indexing`. */
@@ -65,6 +67,7 @@ export class Starter {
     this.#items = new Map([...pack.items, ...pack.guides.map(({ id, item }) => [id, item] as const)])
     this.#guides = pack.guides
     this.#general = new Map(pack.general)
+    this.#special = pack.special
     this.#verified = new Set(pack.verified)
     this.#indexes = indexes
   }
@@ -108,7 +111,7 @@ export class Starter {
 
   answer(problem: Problem, limit: number, strict = false): Answer {
     const matches = this.#matches(problem)
-    const heads = matches.flatMap(({ item }) => this.#head(item) ?? [])
+    const heads = matches.flatMap(({ item }) => this.#head(item, problem.detail.excerpt) ?? [])
     const nothing = { failing: [], held: 0, others: new Map(), fits: new Map() }
     const answer = answerOf(problem, {
       ...nothing,
@@ -153,9 +156,10 @@ export class Starter {
     return { ...answer.value, guide: guide && { ...guide, starter: true }, receipt: null }
   }
 
-  /** Returns an item in the form that the store of a node has. */
-  #head(item: ItemId): StoredRevision | undefined {
-    const body = this.#items.get(item)
+  /** Returns an item in the form that the store of a node has; for an error, with the commands that fit it. */
+  #head(item: ItemId, error?: string): StoredRevision | undefined {
+    const whole = this.#items.get(item)
+    const body = whole && error !== undefined ? fittedTo(error, whole) : whole
     const revision = { v: 1, item, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '' } as const
     return body && { row: 1, revision: { ...revision, body: JSON.stringify(body) } }
   }
@@ -191,17 +195,33 @@ export class Starter {
         .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
         .map((ids) => ids.filter((id) => by !== 'tool' || this.#isFor(id, tool ?? '')))
         .find((ids) => ids.length > 0) ?? []
+    const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
+    const byName = cases.named?.map(([id]) => id) ?? []
+    const others = cases.other?.map(([id]) => id) ?? []
     // With the same names it is the very error.
     const exact = candidates.flatMap(({ fingerprints, item }) =>
       best.has(item) && fingerprints.some((print) => ['exact', 'param'].includes(levelOf(print) ?? '')) ? [item] : [],
     )
-    if (exact.length > 0) general = exact
+    const special = [
+      ...byName,
+      ...exact.filter((id) => !byName.includes(id) && cases.open?.some(([one]) => one === id)),
+    ]
+    general = [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ?? general
     for (const id of general) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [] }
-      const least = general.length > 1 ? SAME_MIN : this.#verified.has(id) ? KNOWN_MIN : POSSIBLE_MAX
+      const least =
+        general.length > 1 ? SAME_MIN : this.#verified.has(id) || byName.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
       const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
       const confidence = Math.max(best.get(id)?.confidence ?? 0, least + (isOwn ? 0.01 : 0))
       best.set(id, { ...found, level: 'near', confidence, band: 'known', why: ['same message'] })
+    }
+    // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
+    const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
+    const hasBetter = best.values().some((match) => !isWeak(match) && match.confidence >= SAME_MIN)
+    for (const [id, match] of best) {
+      const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(id) ? POSSIBLE_MAX : 1
+      if (isWeak(match) && hasBetter && !exact.includes(id)) best.delete(id)
+      else best.set(id, { ...match, confidence: Math.min(match.confidence, most) })
     }
     // A short question names its subject, as titles do.
     const words = plainWords(excerpt) ?? []

@@ -77,8 +77,47 @@ test('a command that names another value than the error is left out', () => {
   const commands = (text: string): string => JSON.stringify(firstOf(text)?.solution?.commands ?? [])
   assert.match(commands("Error: Cannot find module 'left-pad'"), /npm install left-pad/)
   assert.equal(commands("Error: Cannot find module './lib/util'"), '[]')
-  assert.equal(commands("error: Cannot delete branch 'b' checked out at '/srv/shop'"), '[]')
+  assert.doesNotMatch(commands("fatal: detected dubious ownership in repository at 'C:/shop'"), /\/app/)
   assert.doesNotMatch(commands('zsh: permission denied: ./run.sh'), /deploy/)
+})
+
+test('a command for one of several errors is shown for that one alone', () => {
+  const commands = (name: string): readonly string[] | undefined =>
+    firstOf(`ModuleNotFoundError: No module named '${name}'`)?.solution?.commands?.map(({ run }) => run)
+  assert.deepEqual(commands('yaml'), ['python -m pip install PyYAML'])
+  assert.deepEqual(commands('dateutil'), ['python -m pip install python-dateutil'])
+})
+
+test('a fix with names is first for each of them, and is not offered for another name', () => {
+  for (const { errors, names = [], title } of entries) {
+    const starts = names.map((name) => name.replace('*', ''))
+    const [own, sample] = errors.flatMap((text) => {
+      const value = understand({ text }).detail.primary?.params[0]?.value ?? ''
+      return starts.some((start) => value.startsWith(start)) ? [value, text] : []
+    })
+    if (names.length === 0) continue
+    assert.ok(own && sample, `${title}: no error has one of its names`)
+    const titles = (name: string): readonly string[] =>
+      starter.answer(understand({ text: sample.replaceAll(own, name) }), 3).fixes.map((fix) => fix.title)
+    for (const name of names) assert.equal(titles(name.replace('*', 'x'))[0], title, name)
+    assert.ok(!titles('zorgle').includes(title), title)
+  }
+})
+
+test('a fix for one cause of a common message is known only near its words', () => {
+  const torch = "ModuleNotFoundError: No module named 'torch'"
+  assert.match(firstOf(torch)?.title ?? '', /a module is not installed/)
+  assert.match(firstOf(`Collecting flash-attn\n${torch}`)?.title ?? '', /flash-attn/)
+  assert.notEqual(firstOf('httpx.ConnectError: [Errno 111] Connection refused')?.band, 'known')
+  for (const { near } of entries) assert.equal(near, near?.toLowerCase())
+})
+
+test('beside a good match, fixes that only share a word are left out', () => {
+  const { fixes } = starter.answer(understand({ text: "Error: Cannot find module 'dotenv'" }), 3)
+  assert.deepEqual(
+    fixes.map(({ title }) => title),
+    ['Node.js: a module is not installed'],
+  )
 })
 
 test('a fix for any name fits what the message says with other names', () => {
@@ -86,7 +125,7 @@ test('a fix for any name fits what the message says with other names', () => {
     ['Traceback (most recent call last):\n  File "a.py", line 2, in <module>\nKeyError: \'name\'', /no such key/],
     ["TypeError: unsupported operand type(s) for +: 'coroutine' and 'int'", /does not fit the types/],
     ["App.java:1: error: ';' expected\nclass App { int a }\n                 ^\n1 error", /^Java/],
-    ['sh: 1: jest: not found', /finds no such command/],
+    ['sh: 1: hexyl: not found', /finds no such command/],
     ['Illegal instruction (core dumped)', /The processor does not know/],
   ] as const)
     assert.match(firstOf(text)?.title ?? '', title, text)

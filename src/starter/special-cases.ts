@@ -1,0 +1,49 @@
+import { type Problem, understand } from '../resolve/index.ts'
+
+/* Many fixes are for one cause of a message that has several: "No module named 'torch'" while flash-attn is built. */
+
+interface Conditions {
+  readonly names?: readonly string[] | undefined
+  readonly near?: string | undefined
+}
+
+export interface SpecialCase extends Conditions {
+  /** Fingerprints, with any names, of the messages in which `names` decide. */
+  readonly prints: readonly string[]
+}
+
+export const isSpecial = ({ names, near }: Conditions): boolean => names !== undefined || near !== undefined
+
+export function specialCaseOf({
+  errors,
+  names,
+  near,
+}: Conditions & { readonly errors: readonly string[] }): SpecialCase {
+  const named = errors.map((text) => understand({ text })).filter((problem) => hasName(problem, names))
+  return { names, near, prints: [...new Set(named.flatMap(templatesOf))] }
+}
+
+/**
+ * Returns how an error relates to a special case. `named`: it has the message with one of the names. `other`: it has another
+ * name, or none of the words. `open`: nothing speaks against it.
+ */
+export function caseOf(problem: Problem, { names, near, prints }: SpecialCase): 'named' | 'open' | 'other' {
+  const { excerpt, prints: asked, program } = problem.detail
+  if (near !== undefined) {
+    const text = `${program.name} ${excerpt}`.toLowerCase()
+    if (!near.split('|').some((word) => text.includes(word))) return 'other'
+  }
+  if (!prints.some((print) => asked.get(print)?.at === 0)) return 'open'
+  return hasName(problem, names) ? 'named' : 'other'
+}
+
+const templatesOf = ({ detail }: Problem): readonly string[] =>
+  [...detail.prints].flatMap(([print, { at, level }]) =>
+    at === 0 && (level === 'template' || level === 'message') ? [print] : [],
+  )
+
+/** The first value of a message is its subject; later ones say where it was needed. */
+function hasName({ detail }: Problem, names: readonly string[] = []): boolean {
+  const value = detail.primary?.params[0]?.value ?? ''
+  return names.some((name) => (name.endsWith('*') ? value.startsWith(name.slice(0, -1)) : value === name))
+}
