@@ -245,15 +245,23 @@ interface Commands {
   readonly verify?: { readonly run: string } | undefined
 }
 
-/** Removes commands that name a value of the fix's own error which the text that is asked about does not have. */
+/**
+ * Removes commands that name a value of the fix's own error which the text that is asked about does not have. A value that the fix
+ * speaks of, such as `node_modules`, is no mere example.
+ */
 export function withoutOtherNames<Solution extends Commands>(
   solution: Solution,
-  { error }: Item,
+  { error, solution: own, title }: Item,
   asked: string,
 ): Solution {
+  const said = `${title} ${own?.action}`
   const names = occurrencesOf(error?.sample ?? '')
     .flatMap(({ params }) => params)
-    .flatMap(({ kind, value }) => (EXCHANGED.has(kind) && !asked.includes(value) ? [value] : []))
+    // A value with a blank is a command that the error recommends.
+    .filter(({ value }) => !value.includes(' '))
+    .flatMap(({ kind, value }) =>
+      EXCHANGED.has(kind) && !asked.includes(value) && !hasWhole(said, value) ? [value] : [],
+    )
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
   const { commands, verify } = solution
   return { ...solution, commands: commands?.filter(isOwn), verify: verify && isOwn(verify) ? verify : undefined }

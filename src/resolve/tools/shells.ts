@@ -43,6 +43,10 @@ const FAULT =
 const HARMLESS =
   /^(?:Exiting with failure|Error is not recoverable|Child returned|Error exit delayed|connection unexpectedly|Removing leading|WARNING: |warning: |[Tt]ry |option may|file changed as we read it|see |[Uu]sage)/
 
+/** Programs that start another one, and do not find it. */
+const NOT_STARTED =
+  /^(?:sudo|xargs|(?:timeout|nohup): failed to run command):? ['‘]?(?<name>[\w.+-]{1,80})['’]?: (?:command not found|No such file or directory)$/
+
 /** Unix programs, shells, systemd and the kernel. */
 export const shells: readonly Tool[] = [
   {
@@ -57,7 +61,7 @@ export const shells: readonly Tool[] = [
             '',
           )
           const isFault = PROGRAMS.has(draft.tool) && (KEYWORD.test(message) || FAULT.test(message))
-          if (!isFault) return undefined
+          if (!isFault || NOT_STARTED.test(`${draft.tool}: ${message}`)) return undefined
           return HARMLESS.test(message)
             ? { ...draft, message, weight: 26, wrapper: true }
             : { ...draft, message, weight: 81 }
@@ -78,6 +82,11 @@ export const shells: readonly Tool[] = [
         /^(?:[\w./-]{1,120}:(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
         "command not found: '$<name>'",
       ],
+      [
+        /^Command '(?<name>[^\s']{1,200})' not found(?:, did you mean:|, but can be installed with:)?$/,
+        "command not found: '$<name>'",
+      ],
+      [NOT_STARTED, "command not found: '$<name>'"],
       [
         /^(?<file>[^\s:]{1,200}):(?: line (?<line>\d+):| \d+:|\d+:)? (?<name>\w{1,80}): (?:parameter not set|unbound variable)$/,
         '$<name>: unbound variable',

@@ -125,6 +125,9 @@ test('a fix for any name fits what the message says with other names', () => {
     ['Traceback (most recent call last):\n  File "a.py", line 2, in <module>\nKeyError: \'name\'', /no such key/],
     ["TypeError: unsupported operand type(s) for +: 'coroutine' and 'int'", /does not fit the types/],
     ["App.java:1: error: ';' expected\nclass App { int a }\n                 ^\n1 error", /^Java/],
+    ["Command 'hexyl' not found, but can be installed with:\nsudo apt install hexyl", /finds no such command/],
+    ['sudo: hexyl: command not found', /finds no such command/],
+    ["timeout: failed to run command 'hexyl': No such file or directory", /finds no such command/],
     ['sh: 1: hexyl: not found', /finds no such command/],
     ['Illegal instruction (core dumped)', /The processor does not know/],
   ] as const)
