@@ -140,7 +140,9 @@ function answers(problem: Problem, candidates: readonly Candidate[]): readonly J
     const item = new Set(unpackWords(unpackMeta(one.candidate.meta).words))
     return { one, share: Math.max(...asked.map((words) => shareOfWords(words, item))) }
   })
-  const least = shares.some(({ share }) => share >= WORDS_SHARE) ? WORDS_SHARE : WORDS_SHARE_MIN
+  // People choose other words than the item has. A line of a program, `grep: invalid option`, has none to spare.
+  const isStrict = /\w: \S/.test(excerpt) || shares.some(({ share }) => share >= WORDS_SHARE)
+  const least = isStrict ? WORDS_SHARE : WORDS_SHARE_MIN
   const fitting = shares
     .filter(({ share }) => share >= least)
     .map(({ one }) => one)
