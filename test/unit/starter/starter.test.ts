@@ -108,7 +108,7 @@ test('a fix for one cause of a common message is known only near its words', () 
   const torch = "ModuleNotFoundError: No module named 'torch'"
   assert.match(firstOf(torch)?.title ?? '', /a module is not installed/)
   assert.match(firstOf(`Collecting flash-attn\n${torch}`)?.title ?? '', /flash-attn/)
-  assert.notEqual(firstOf('httpx.ConnectError: [Errno 111] Connection refused')?.band, 'known')
+  assert.doesNotMatch(firstOf('httpx.ConnectError: [Errno 111] Connection refused')?.title ?? '', /Ollama/)
   for (const { near } of entries) assert.equal(near, near?.toLowerCase())
 })
 
