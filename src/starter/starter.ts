@@ -34,21 +34,9 @@ import {
 } from '../engine/index.ts'
 import { match, readGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
-import {
-  asPrinted,
-  type Candidate,
-  levelOf,
-  type Match,
-  plainWords,
-  type Problem,
-  rank,
-  related,
-  type SearchIndex,
-  understand,
-  withoutOtherNames,
-} from '../resolve/index.ts'
-import { fittedTo, generalPrints, loadPack, type Pack } from './pack.ts'
-import { caseOf } from './special-cases.ts'
+import { type Match, type Problem, type SearchIndex, understand, withoutOtherNames } from '../resolve/index.ts'
+import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
+import { fittedTo, loadPack, type Pack } from './pack.ts'
 import { openMemorySearch } from '../storage/index.ts'
 
 type Ask = Engine['ask']
@@ -56,20 +44,14 @@ type Ask = Engine['ask']
 /** Fixes that come with this program. They are not items of the swarm: they are neither counted, listed nor copied. */
 export class Starter {
   readonly #items: ReadonlyMap<ItemId, Item>
-  readonly #indexes: readonly SearchIndex[]
   readonly #guides: Pack['guides']
-  readonly #general: ReadonlyMap<string, readonly ItemId[]>
-  readonly #special: Pack['special']
-  readonly #verified: ReadonlySet<ItemId>
+  readonly #matcher: Matcher
 
   /** `indexes`: one for each list of documents, see `indexing`. */
   constructor(pack: Pack, indexes: readonly SearchIndex[] = [...new Set(indexing(pack))]) {
     this.#items = new Map([...pack.items, ...pack.guides.map(({ id, item }) => [id, item] as const)])
     this.#guides = pack.guides
-    this.#general = new Map(pack.general)
-    this.#special = pack.special
-    this.#verified = new Set(pack.verified)
-    this.#indexes = indexes
+    this.#matcher = new Matcher(pack, this.#items, indexes)
   }
 
   get size(): number {
@@ -110,7 +92,7 @@ export class Starter {
   }
 
   answer(problem: Problem, limit: number, strict = false): Answer {
-    const matches = this.#matches(problem)
+    const matches = this.#matcher.matches(problem)
     const heads = matches.flatMap(({ item }) => this.#head(item, problem.detail.excerpt) ?? [])
     const nothing = { failing: [], held: 0, others: new Map(), fits: new Map() }
     const answer = answerOf(problem, {
@@ -127,7 +109,7 @@ export class Starter {
         ...fix,
         ...this.#solutionFor(problem, fix),
         starter: true,
-        ...(this.#verified.has(fix.id) ? { evidence: { ...fix.evidence, text: TRIED } } : {}),
+        ...(this.#matcher.verified.has(fix.id) ? { evidence: { ...fix.evidence, text: TRIED } } : {}),
       })),
     }
   }
@@ -163,78 +145,6 @@ export class Starter {
     const revision = { v: 1, item, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '' } as const
     return body && { row: 1, revision: { ...revision, body: JSON.stringify(body) } }
   }
-
-  /** Returns true if a fix is for errors of the program, or of programs at all: "cat: x: Permission denied" is no script's. */
-  #isFor(id: ItemId, program: string): boolean {
-    const { sample: text = '', tool = '' } = this.#items.get(id)?.error ?? {}
-    const { by, tool: printedBy, type } = understand({ text }).detail.primary ?? {}
-    return (by === 'tool' && printedBy === program) || type !== undefined || related(tool, program)
-  }
-
-  /** Returns each fix once, by its nearest error. */
-  #matches(problem: Problem): readonly Match[] {
-    const { excerpt } = problem.detail
-    const asked = [plainWords(excerpt) ?? [], plainWords(asPrinted(excerpt)) ?? []].filter(
-      (words) => words.length > 0,
-    )
-    const isNear = ({ confidence }: Match): boolean => asked.length > 0 || confidence >= POSSIBLE_MIN
-    const candidates: Candidate[] = []
-    for (const index of this.#indexes)
-      index.find({ ...problem.query, limit: CANDIDATES }, (result) =>
-        candidates.push(...(result.ok ? result.value : [])),
-      )
-    const best = new Map<ItemId, Match>()
-    // All together, because the lead over the next candidate matters.
-    for (const match of rank(problem, candidates))
-      if (!best.has(match.item) && isNear(match)) best.set(match.item, match)
-    // The same message with other names, for a fix that applies to any name. A verified one is known to help.
-    const { by, code, tool, type } = problem.detail.primary ?? {}
-    const isTyped = code !== undefined || (!tool && !type)
-    let general: readonly ItemId[] =
-      generalPrints(problem.query.fingerprints, () => type)
-        .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
-        .map((ids) => ids.filter((id) => by !== 'tool' || this.#isFor(id, tool ?? '')))
-        .find((ids) => ids.length > 0) ?? []
-    const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
-    const byName = cases.named?.map(([id]) => id) ?? []
-    const others = cases.other?.map(([id]) => id) ?? []
-    // With the same names it is the very error.
-    const exact = candidates.flatMap(({ fingerprints, item }) =>
-      best.has(item) && fingerprints.some((print) => ['exact', 'param'].includes(levelOf(print) ?? '')) ? [item] : [],
-    )
-    const special = [
-      ...byName,
-      ...exact.filter((id) => !byName.includes(id) && cases.open?.some(([one]) => one === id)),
-    ]
-    general = [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ?? general
-    for (const id of general) {
-      const found = best.get(id) ?? { item: id, row: 0, differs: [] }
-      const least =
-        general.length > 1 ? SAME_MIN : this.#verified.has(id) || byName.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
-      const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
-      const confidence = Math.max(best.get(id)?.confidence ?? 0, least + (isOwn ? 0.01 : 0))
-      best.set(id, { ...found, level: 'near', confidence, band: 'known', why: ['same message'] })
-    }
-    // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
-    const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
-    const hasBetter = best.values().some((match) => !isWeak(match) && match.confidence >= SAME_MIN)
-    for (const [id, match] of best) {
-      const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(id) ? POSSIBLE_MAX : 1
-      if (isWeak(match) && hasBetter && !exact.includes(id)) best.delete(id)
-      else best.set(id, { ...match, confidence: Math.min(match.confidence, most) })
-    }
-    // A short question names its subject, as titles do.
-    const words = plainWords(excerpt) ?? []
-    const named = ({ confidence, item }: Match): number => {
-      if (confidence >= KNOWN_MIN || general.includes(item)) return 2
-      const title = this.#items.get(item)?.title.toLowerCase() ?? ''
-      return confidence + words.filter((word) => title.includes(word)).length / Math.max(1, words.length)
-    }
-    const isTried = ({ item }: Match): number => (this.#verified.has(item) ? 1 : 0)
-    return [...best.values()].sort(
-      (a, b) => named(b) - named(a) || b.confidence - a.confidence || isTried(b) - isTried(a),
-    )
-  }
 }
 
 /** Documents that are indexed at once, in about 10 ms. */
@@ -253,17 +163,6 @@ function* indexing({ documents }: Pack): Generator<SearchIndex> {
 }
 
 const ORIGIN = originId(nodeId('starter'), '00000000')
-
-/**
- * Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this
- * project.
- */
-const KNOWN_MIN = 0.97
-const POSSIBLE_MAX = 0.84
-/** Least confidence of one of several fixes for the same message. */
-const SAME_MIN = 0.5
-/** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
-const POSSIBLE_MIN = 0.2
 
 /** Reviewed with the program, so it is trusted; no member of the swarm has tried it yet. */
 const VERDICT: Weighed['verdict'] = {
@@ -291,8 +190,6 @@ const GUIDES_MAX = 5
 const TRIED = 'tested in a small project'
 
 const LIMIT = 3
-/** Most candidates per index. */
-const CANDIDATES = 12
 const NO_VERSION = '0'.repeat(16)
 
 const BUILT_IN = {

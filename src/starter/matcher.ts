@@ -1,0 +1,127 @@
+import type { ItemId } from '../common/index.ts'
+import type { Item } from '../knowledge/index.ts'
+import {
+  asPrinted,
+  type Candidate,
+  levelOf,
+  type Match,
+  plainWords,
+  type Problem,
+  rank,
+  related,
+  type SearchIndex,
+  understand,
+} from '../resolve/index.ts'
+import { generalPrints, type Pack } from './pack.ts'
+import { caseOf } from './special-cases.ts'
+
+/** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
+export const KNOWN_MIN = 0.97
+export const POSSIBLE_MAX = 0.84
+/** Least confidence of one of several fixes for the same message. */
+const SAME_MIN = 0.5
+/** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
+const POSSIBLE_MIN = 0.2
+/** Most candidates per index. */
+const CANDIDATES = 12
+
+/** Finds the built-in fixes for an error. */
+export class Matcher {
+  readonly #items: ReadonlyMap<ItemId, Item>
+  readonly #indexes: readonly SearchIndex[]
+  readonly #general: ReadonlyMap<string, readonly ItemId[]>
+  readonly #special: Pack['special']
+  readonly verified: ReadonlySet<ItemId>
+
+  constructor(pack: Pack, items: ReadonlyMap<ItemId, Item>, indexes: readonly SearchIndex[]) {
+    this.#items = items
+    this.#indexes = indexes
+    this.#general = new Map(pack.general)
+    this.#special = pack.special
+    this.verified = new Set(pack.verified)
+  }
+
+  /** Returns each fix once, by its nearest error, the best first. */
+  matches(problem: Problem): readonly Match[] {
+    const candidates = this.#candidates(problem)
+    const best = ranked(problem, candidates)
+    const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
+    const those = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
+    const [named, open, others] = [those('named'), those('open'), those('other')]
+    const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one)))
+    const special = [...named, ...exact.filter((id) => open.includes(id))]
+    const same =
+      [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ?? this.#forAnyName(problem)
+    for (const id of same) {
+      const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
+      const least = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
+      const tool = problem.detail.primary?.tool
+      const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
+      const confidence = Math.max(found.confidence, least + (isOwn ? 0.01 : 0))
+      best.set(id, { ...found, level: 'near', confidence, band: 'known', why: ['same message'] })
+    }
+    // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
+    const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
+    const hasBetter = best.values().some((match) => !isWeak(match) && match.confidence >= SAME_MIN)
+    const shown = [...best.values()].flatMap((match) => {
+      if (isWeak(match) && hasBetter && !exact.includes(match.item)) return []
+      const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1
+      return [{ ...match, confidence: Math.min(match.confidence, most) }]
+    })
+    return this.#inOrder(problem, shown, same)
+  }
+
+  #candidates({ query }: Problem): readonly Candidate[] {
+    const candidates: Candidate[] = []
+    for (const index of this.#indexes)
+      index.find({ ...query, limit: CANDIDATES }, (result) => candidates.push(...(result.ok ? result.value : [])))
+    return candidates
+  }
+
+  /** Returns the fixes for the same message with other names that apply to any name. */
+  #forAnyName({ detail, query }: Problem): readonly ItemId[] {
+    const { by, code, tool, type } = detail.primary ?? {}
+    const isTyped = code !== undefined || (!tool && !type)
+    return (
+      generalPrints(query.fingerprints, () => type)
+        .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
+        .map((ids) => ids.filter((id) => by !== 'tool' || this.#isFor(id, tool ?? '')))
+        .find((ids) => ids.length > 0) ?? []
+    )
+  }
+
+  /** Returns true if a fix is for errors of the program, or of programs at all: "cat: x: Permission denied" is no script's. */
+  #isFor(id: ItemId, program: string): boolean {
+    const { sample: text = '', tool = '' } = this.#items.get(id)?.error ?? {}
+    const { by, tool: printedBy, type } = understand({ text }).detail.primary ?? {}
+    return (by === 'tool' && printedBy === program) || type !== undefined || related(tool, program)
+  }
+
+  /** `same`: the fixes for the same message, which come first. */
+  #inOrder({ detail }: Problem, matches: readonly Match[], same: readonly ItemId[]): readonly Match[] {
+    // A short question names its subject, as titles do.
+    const words = plainWords(detail.excerpt) ?? []
+    const weight = ({ confidence, item }: Match): number => {
+      if (confidence >= KNOWN_MIN || same.includes(item)) return 2
+      const title = this.#items.get(item)?.title.toLowerCase() ?? ''
+      return confidence + words.filter((word) => title.includes(word)).length / Math.max(1, words.length)
+    }
+    const isTried = ({ item }: Match): number => Number(this.verified.has(item))
+    return matches.toSorted((a, b) => weight(b) - weight(a) || b.confidence - a.confidence || isTried(b) - isTried(a))
+  }
+}
+
+/** Returns the best match of each fix that comes near. */
+function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId, Match> {
+  const { excerpt } = problem.detail
+  const isQuestion = [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
+  const best = new Map<ItemId, Match>()
+  // All together, because the lead over the next candidate matters.
+  for (const match of rank(problem, candidates))
+    if (!best.has(match.item) && (isQuestion || match.confidence >= POSSIBLE_MIN)) best.set(match.item, match)
+  return best
+}
+
+/** Returns whether a candidate has the message of the error with the same names. */
+const isExact = ({ fingerprints }: Candidate): boolean =>
+  fingerprints.some((print) => ['exact', 'param'].includes(levelOf(print) ?? ''))
