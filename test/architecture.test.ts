@@ -108,7 +108,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'gateway/access': { may: ['common'], packages: ['zod'], pure: true },
   'gateway/live': { may: [], packages: [], pure: true },
   'gateway/mcp': { may: [], packages: [], pure: true },
-  'gateway/tls': { may: ['common', 'common/files'], packages: [] },
+  'gateway/tls': { may: ['common', 'common/files'], packages: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },
   node: {
     may: [
       'agents/capture',

@@ -14,7 +14,10 @@ interface Lan extends LanOptions {
  * Returns what the listeners for other machines need, or null when none is configured. Requires a key made for
  * someone, since the API could not be used otherwise, and a certificate. Throws SWARM_BAD_CONFIG, SWARM_STATE_DIR.
  */
-export function prepareLan({ clock, config, name, paths, remark }: NodeContext, keys: Keyring): Lan | null {
+export async function prepareLan(
+  { clock, config, name, paths, remark }: NodeContext,
+  keys: Keyring,
+): Promise<Lan | null> {
   const { hosts, listen, tlsCert, tlsKey } = config.api
   const addresses = listen.map(listenAddress).filter((address) => address !== undefined)
   if (addresses.length === 0) return null
@@ -24,7 +27,7 @@ export function prepareLan({ clock, config, name, paths, remark }: NodeContext, 
       `api.listen (${listen.join(', ')}) opens the API to other machines, but there is no valid API key for them`,
       `Create one first: mcp-swarm keys new --name ${name} --label "who uses it"`,
     )
-  const certificate = loadCertificate({
+  const certificate = await loadCertificate({
     certFile: tlsCert,
     keyFile: tlsKey,
     ownCert: paths.tlsCert,

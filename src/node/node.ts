@@ -189,7 +189,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       'OPEN: this node admits every machine that asks. Anyone on this network can join, read everything the swarm knows, and write to it. Without --open a user approves each machine.',
     )
   const keys = openKeyring(paths, clock)
-  const lan = prepareLan(context, keys)
+  const lan = await prepareLan(context, keys)
 
   const { tasks, indexed, search, store, stored } = await openStores(context, begin)
   const logs = watchLogs(context)

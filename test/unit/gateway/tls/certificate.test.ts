@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import fc from 'fast-check'
 import { type Certificate, loadCertificate } from '../../../../src/gateway/tls/index.ts'
-import { addressBytes, integer, oid, selfSigned, time, tlv } from '../../../../src/gateway/tls/index.ts'
+import { selfSigned } from '../../../../src/gateway/tls/self-signed.ts'
 import { HandClock } from '../../../support/gateway.ts'
 
 const HOSTS = ['node.example', '192.0.2.7', '2001:db8::7']
@@ -19,7 +19,7 @@ function folder(t: TestContext): string {
   return dir
 }
 
-const load = (dir: string, clock: HandClock, more: object = {}): Certificate =>
+const load = (dir: string, clock: HandClock, more: object = {}): Promise<Certificate> =>
   loadCertificate({
     subject: 'mcp-swarm alpha',
     hosts: HOSTS,
@@ -30,29 +30,14 @@ const load = (dir: string, clock: HandClock, more: object = {}): Certificate =>
     ...more,
   })
 
-test('numbers, names and times are valid DER', () => {
-  assert.equal(integer(Buffer.from([0, 0, 1])).toString('hex'), '020101')
-  assert.equal(integer(Buffer.from([0x80])).toString('hex'), '02020080')
-  assert.equal(integer(Buffer.from([0])).toString('hex'), '020100')
-  assert.equal(oid('1.2.840.10045.4.3.2').toString('hex'), '06082a8648ce3d040302')
-  assert.equal(tlv(4, Buffer.alloc(300)).subarray(0, 4).toString('hex'), '0482012c')
-  assert.equal(tlv(4, Buffer.alloc(128)).subarray(0, 3).toString('hex'), '048180')
-  assert.equal(
-    time(Date.UTC(2026, 10, 22, 1, 2, 3))
-      .subarray(2)
-      .toString(),
-    '261122010203Z',
+test('addresses in any form and dates after 2049 are written correctly', () => {
+  const { cert } = selfSigned(
+    { subject: 'a', hosts: ['::ffff:192.0.2.7', 'fe80::1%eth0'] },
+    Date.UTC(2049, 0, 1, 0, 0, 0, 123),
   )
-  assert.equal(
-    time(Date.UTC(2050, 0, 1))
-      .subarray(2)
-      .toString(),
-    '20500101000000Z',
-  )
-  assert.equal(addressBytes('192.0.2.7').toString('hex'), 'c0000207')
-  assert.equal(addressBytes('2001:db8::7').toString('hex'), '20010db8000000000000000000000007')
-  assert.equal(addressBytes('::ffff:192.0.2.7').toString('hex'), '00000000000000000000ffffc0000207')
-  assert.equal(addressBytes('fe80::1%eth0').toString('hex'), 'fe800000000000000000000000000001')
+  const { subjectAltName, validTo } = new X509Certificate(cert)
+  assert.equal(subjectAltName, 'IP Address:0:0:0:0:0:FFFF:C000:207, IP Address:FE80:0:0:0:0:0:0:1')
+  assert.equal(validTo, 'Apr  6 00:00:00 2051 GMT')
 })
 
 test('two parsers read the certificate, and its own key signed it', () => {
@@ -74,9 +59,9 @@ test('two parsers read the certificate, and its own key signed it', () => {
   )
 })
 
-test('openssl accepts it', (t) => {
+test('openssl accepts it', async (t) => {
   const dir = folder(t)
-  const { cert } = load(dir, new HandClock())
+  const { cert } = await load(dir, new HandClock())
   writeFileSync(join(dir, 'cert.pem'), cert)
   const openssl = (...args: string[]): { readonly status: number | null; readonly stdout: string } =>
     spawnSync('openssl', args, { cwd: dir, encoding: 'utf8' })
@@ -111,7 +96,7 @@ test('only a client that trusts it connects', async (t) => {
   const clock = new HandClock()
   // The peer of a handshake uses the real clock.
   clock.time = Date.now()
-  const { cert, fingerprint, key } = load(folder(t), clock)
+  const { cert, fingerprint, key } = await load(folder(t), clock)
   const server = createServer({ cert, key }, (_request, response) => response.end('hello'))
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   t.after(() => server.close())
@@ -132,32 +117,32 @@ test('only a client that trusts it connects', async (t) => {
   await assert.rejects(ask({}), { code: 'DEPTH_ZERO_SELF_SIGNED_CERT' })
 })
 
-test('the self-signed certificate is kept, and replaced when necessary', (t) => {
+test('the self-signed certificate is kept, and replaced when necessary', async (t) => {
   const dir = folder(t)
   const clock = new HandClock()
-  const first = load(dir, clock)
+  const first = await load(dir, clock)
   assert.match(first.remark ?? '', /created a certificate/)
   for (const file of ['tls.crt', 'tls.key']) assert.equal(statSync(join(dir, file)).mode & 0o777, 0o600)
   clock.pass(794 * 86_400_000)
-  const second = load(dir, clock)
+  const second = await load(dir, clock)
   assert.deepEqual([second.fingerprint, second.remark], [first.fingerprint, null])
   clock.pass(2 * 86_400_000)
-  const third = load(dir, clock)
+  const third = await load(dir, clock)
   assert.notEqual(third.fingerprint, first.fingerprint)
   assert.match(third.remark ?? '', /expires soon/)
-  const fourth = load(dir, clock, { hosts: [...HOSTS, 'other.example'] })
+  const fourth = await load(dir, clock, { hosts: [...HOSTS, 'other.example'] })
   assert.match(fourth.remark ?? '', /did not cover other\.example/)
   // Other names of the machine may change. People compare the fingerprint.
-  assert.equal(load(dir, clock, { alsoHosts: ['192.0.2.99'] }).fingerprint, fourth.fingerprint)
+  assert.equal((await load(dir, clock, { alsoHosts: ['192.0.2.99'] })).fingerprint, fourth.fingerprint)
   rmSync(join(dir, 'tls.key'))
-  assert.notEqual(load(dir, clock).fingerprint, fourth.fingerprint)
+  assert.notEqual((await load(dir, clock)).fingerprint, fourth.fingerprint)
   writeFileSync(join(dir, 'tls.crt'), 'garbage')
-  assert.match(load(dir, clock).fingerprint, /^([0-9A-F]{2}:){31}[0-9A-F]{2}$/)
+  assert.match((await load(dir, clock)).fingerprint, /^([0-9A-F]{2}:){31}[0-9A-F]{2}$/)
   chmodSync(join(dir, 'tls.key'), 0o644)
-  assert.throws(() => load(dir, clock), { code: 'SWARM_STATE_DIR' })
+  await assert.rejects(load(dir, clock), { code: 'SWARM_STATE_DIR' })
 })
 
-test("the user's files are used, and errors in them are named", (t) => {
+test("the user's files are used, and errors in them are named", async (t) => {
   const dir = folder(t)
   const clock = new HandClock()
   const write = (name: string, text: string, mode = 0o600): string => {
@@ -168,7 +153,7 @@ test("the user's files are used, and errors in them are named", (t) => {
   const other = selfSigned({ subject: 'other', hosts: ['mine.example'] }, clock.now())
   const certFile = write('mine.crt', mine.cert, 0o644)
   const keyFile = write('mine.key', mine.key)
-  const loaded = load(dir, clock, { certFile, keyFile })
+  const loaded = await load(dir, clock, { certFile, keyFile })
   assert.deepEqual([loaded.cert, loaded.key, loaded.remark], [mine.cert, mine.key, null])
   const wrong: readonly [files: object, code: string, says: RegExp][] = [
     [{ certFile }, 'SWARM_BAD_CONFIG', /only one of/],
@@ -181,8 +166,8 @@ test("the user's files are used, and errors in them are named", (t) => {
     [{ certFile, keyFile: write('open.key', mine.key, 0o644) }, 'SWARM_STATE_DIR', /read by others/],
   ]
   for (const [files, code, says] of wrong)
-    assert.throws(() => load(dir, clock, files), { code, message: says }, JSON.stringify(files))
+    await assert.rejects(load(dir, clock, files), { code, message: says }, JSON.stringify(files))
   clock.pass(900 * 86_400_000)
-  assert.match(load(dir, clock, { certFile, keyFile }).remark ?? '', /clients will refuse it/)
+  assert.match((await load(dir, clock, { certFile, keyFile })).remark ?? '', /clients will refuse it/)
   assert.throws(() => readFileSync(join(dir, 'tls.crt')), { code: 'ENOENT' })
 })
