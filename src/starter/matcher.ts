@@ -58,7 +58,8 @@ export class Matcher {
       const tool = problem.detail.primary?.tool
       const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
       const confidence = Math.max(found.confidence, least + (isOwn ? 0.01 : 0))
-      best.set(id, { ...found, level: 'near', confidence, band: 'known', why: ['same message'] })
+      const differs = named.includes(id) ? [] : found.differs
+      best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })
     }
     // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
