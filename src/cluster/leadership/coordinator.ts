@@ -660,7 +660,9 @@ export class Coordinator {
     if (!server || !isFor) return answer(null)
     if (!mayAsk(from, key, body, seat.state, this.#parts.rights)) {
       const what = body.do === 'command' ? body.command.do : body.do
-      this.#note('warn', `${this.#peers.nameOf(from) ?? from} may not change this and was refused: ${what}`)
+      // A node may lose that job while its request is on the way.
+      const level = what === 'horizon' ? 'info' : 'warn'
+      this.#note(level, `${this.#peers.nameOf(from) ?? from} may not change this and was refused: ${what}`)
       return answer({ outcome: { ok: false, why: 'unfit' }, setting: null })
     }
     server.serve(key, body, this.#peers, answer)
