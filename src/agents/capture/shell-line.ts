@@ -2,12 +2,11 @@ import { resolve, sep } from 'node:path'
 import { isPassed, showsError } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
 import { TIMED_OUT, withoutWrapping } from './hook-forms.ts'
+import type { Command } from './steps.ts'
 
 /* Agents seldom run a command bare: they change into the folder first, limit its time, and cut its output. */
 
-export interface BareCommand {
-  readonly command: string
-  readonly cwd: string
+export interface BareCommand extends Command {
   /** The rest of the line, such as `| tail -20` or `|| true`. Its exit code hides that of the command. */
   readonly tail?: string
 }
@@ -22,7 +21,7 @@ const TIMED = /^(?:time|timeout(?: -[ks] ?\w+| --[\w=-]+)* [\d.]+[smh]?) +(?!-)/
 const QUOTED = /'[^']*'|"[^"]*"/g
 
 /** Returns a command as a person would type it, with its folder. */
-export function bareCommand({ command: line, cwd }: Pick<BareCommand, 'command' | 'cwd'>): BareCommand {
+export function bareCommand({ command: line, cwd }: Command): BareCommand {
   const [, folder = '.', rest = line.trim()] = CHANGE_FOLDER.exec(line.trim()) ?? []
   const tail = TAIL.exec(rest)
   const isInQuotes = /['"]/.test(rest.slice(0, tail?.index).replaceAll(QUOTED, ''))

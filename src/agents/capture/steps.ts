@@ -27,6 +27,7 @@ const CHECKS =
   /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
 /** Commands that edit files. Their effect is visible in the diff. */
 const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
+const DISCARDED = /> ?\/dev\/null/g
 const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
 /** Commands with the name of one person, or the id of one process or container. */
@@ -40,11 +41,12 @@ const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
 
 /** `NAME=value` before a command or after `export`. */
 export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
+const ASSIGNS = new RegExp(String.raw`^(?:(?:export|env|sudo) +|${VARIABLE.source} *)+`)
 /** Variables that only change what is printed. */
-const FOR_OUTPUT = /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG/
+const FOR_OUTPUT = /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG(?:_?LEVEL)?$/
 /** Variables of build tools and runtimes. The value of any other may be a secret, unless it is on or off. */
 const OF_TOOLS =
-  /^(?:NODE_(?:ENV|OPTIONS|PATH)|PYTHON(?:PATH|IOENCODING)|GO(?:OS|ARCH|TOOLCHAIN|111MODULE)|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CC|CXX|JAVA_HOME|LANG|LC_ALL|TZ|DOCKER_DEFAULT_PLATFORM)$/
+  /^(?:[A-Z]+_ENV|NODE_(?:OPTIONS|PATH)|DEBIAN_FRONTEND|PYTHON(?:PATH|IOENCODING)|GO(?:OS|ARCH|TOOLCHAIN|111MODULE)|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CC|CXX|JAVA_HOME|LANG|LC_ALL|TZ|DOCKER_DEFAULT_PLATFORM)$/
 const PLAIN_VALUE = /^["']?[\w./=:+, -]{1,100}["']?$/
 const ON_OR_OFF = /^(?:0|1|true|false)$/i
 /** Variables that turn a check off, which hides an error. */
@@ -63,28 +65,30 @@ export function stepsIn(folder: string, { command, cwd }: Command, period: Perio
 
 function useOf(command: string): Use {
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
-  if (EDITS.test(command) || CHECKS.test(command)) return 'none'
+  if (EDITS.test(command.replaceAll(DISCARDED, ''))) return 'none'
   const uses = command.split(/&&|;/).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'
-  return uses.includes('removal') ? 'unrepeatable' : 'repeatable'
+  return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
 }
 
-/** `removal`: of files that no tool writes again. Alone it is mostly that of a scratch file, and no part of a fix. */
-function useOfPart(command: string): Use | 'removal' {
+/** `aside`: a check, or the removal of what is mostly a scratch file. Alone it is no step, and a step must not include it. */
+function useOfPart(command: string): Use | 'aside' {
   const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
   if (removed) {
     const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
-    return generated === removed.length ? 'repeatable' : generated === 0 ? 'removal' : 'unrepeatable'
+    return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
-  if (command.startsWith('export ')) {
-    const variables = [...command.matchAll(VARIABLE)].filter(([, name = '']) => !FOR_OUTPUT.test(name))
-    if (variables.length === 0) return 'none'
-    return variables.every(([, name = '', value = '']) => isPublic(name, value)) ? 'repeatable' : 'unrepeatable'
-  }
+  if (CHECKS.test(command)) return 'aside'
+  const variables = [...(ASSIGNS.exec(command)?.[0] ?? '').matchAll(VARIABLE)]
   // Readers see a mark at every command with `sudo`.
   const risk = riskOf(command.replace(/^sudo /, ''))
-  return risk === 'none' ? 'none' : risk === 'destructive' ? 'unrepeatable' : 'repeatable'
+  const isChange = command.startsWith('export ')
+    ? variables.some(([, name = '']) => !FOR_OUTPUT.test(name))
+    : risk !== 'none'
+  if (!isChange) return 'none'
+  const isSafe = risk !== 'destructive' && variables.every(([, name = '', value = '']) => isPublic(name, value))
+  return isSafe ? 'repeatable' : 'unrepeatable'
 }
 
 const isPublic = (name: string, value: string): boolean =>
