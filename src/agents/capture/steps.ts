@@ -80,16 +80,21 @@ function useOfPart(command: string): Use | 'aside' {
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
   if (CHECKS.test(command)) return 'aside'
-  const variables = [...(ASSIGNS.exec(command)?.[0] ?? '').matchAll(VARIABLE)]
   // Readers see a mark at every command with `sudo`.
   const risk = riskOf(command.replace(/^sudo /, ''))
   const isChange = command.startsWith('export ')
-    ? variables.some(([, name = '']) => !FOR_OUTPUT.test(name))
+    ? variablesOf(command).some(([, name = '']) => !FOR_OUTPUT.test(name))
     : risk !== 'none'
   if (!isChange) return 'none'
-  const isSafe = risk !== 'destructive' && variables.every(([, name = '', value = '']) => isPublic(name, value))
-  return isSafe ? 'repeatable' : 'unrepeatable'
+  return risk === 'destructive' || setsPrivateVariable(command) ? 'unrepeatable' : 'repeatable'
 }
+
+const variablesOf = (line: string): readonly RegExpExecArray[] =>
+  line.split(/&&|;/).flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
+
+/** Returns whether a line sets a variable whose value must not be shared. */
+export const setsPrivateVariable = (line: string): boolean =>
+  variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value))
 
 const isPublic = (name: string, value: string): boolean =>
   !SKIPS.test(name) && (ON_OR_OFF.test(value) || (OF_TOOLS.test(name) && PLAIN_VALUE.test(value)))

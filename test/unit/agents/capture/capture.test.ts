@@ -148,6 +148,14 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
   }
 })
 
+test('a failed command with a private variable is not shared as the check of its fix', async (t) => {
+  const { capture, ran, shared } = bench(t)
+  await capture.failed(ran('DB_PW=hunter2 make'), 'Error', answer())
+  await capture.passed(ran('make schema'))
+  await capture.passed(ran('DB_PW=hunter2 make'))
+  assert.deepEqual([shared()?.['commands'], shared()?.['verify']], [[{ run: 'make schema' }], undefined])
+})
+
 test('settings and standard imports are shared, source code stays on this machine', async (t) => {
   const { calls, capture, ran, shared, write } = bench(t)
   const edited = async (name: string, before: string, after: string): Promise<Call['input'] | undefined> => {
