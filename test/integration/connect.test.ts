@@ -142,16 +142,23 @@ test('an agent sees the known fix after a failed command, and a warning after th
   const said = (payload: string): string =>
     (JSON.parse(run(payload) || '{}') as { hookSpecificOutput?: { additionalContext: string } }).hookSpecificOutput
       ?.additionalContext ?? ''
-  /** On a busy machine a hook may finish too late to print anything; the next one prints it. */
-  const saidAtLast = async (payload: string): Promise<string> => {
+  let sessions = 0
+  const fail = (): string => said(event(THERE, { session_id: `s${sessions}` }))
+  /** Tries new sessions until one gets a text: on a busy machine a hook may finish too late to print it. */
+  const inNewSession = async (run: () => string): Promise<string> => {
     let text = ''
-    await until('the hook says something', () => (text = said(payload)) !== '')
+    await until('the hook says something', () => {
+      sessions++
+      return (text = run()) !== ''
+    })
     return text
   }
 
-  assert.equal(said(event(THERE)), '')
-  assert.equal(said(event(THERE)), '')
-  assert.match(await saidAtLast(event(THERE)), /the same failure for the \d(?:rd|th) time[\s\S]*resolve_error/)
+  const third = await inNewSession(() => {
+    assert.deepEqual([fail(), fail()], ['', ''])
+    return fail()
+  })
+  assert.match(third, /the same failure for the 3rd time[\s\S]*resolve_error/)
   const share = [
     'share',
     '--action',
@@ -162,17 +169,17 @@ test('an agent sees the known fix after a failed command, and a warning after th
     'left-pad is missing',
   ]
   assert.equal((await home.cli(share, { input: HERE })).code, 0)
-  const known = await saidAtLast(event(THERE, { session_id: 's2' }))
+  const known = await inNewSession(fail)
   assert.match(
     known,
     /KNOWN FIX for this failure, .*"left-pad is missing"[\s\S]*`npm install left-pad`[\s\S]*report_outcome with r_/,
   )
   assert.doesNotMatch(known, /everybody/, 'free text of others does not stand where it reads as an order')
-  assert.equal(said(event(THERE, { session_id: 's2' })), '', 'it stands in the context of the session')
+  assert.equal(fail(), '', 'it stands in the context of the session')
   assert.equal(said(event('all 12 tests passed')), '')
   assert.equal(said(event('', { error: THERE, is_interrupt: true })), '')
   await until('the verb says it too', async () =>
-    (await home.cli(['hook'], { input: event(THERE, { session_id: 's3' }) })).stdout.includes('left-pad'),
+    (await home.cli(['hook'], { input: event(THERE, { session_id: `s${++sessions}` }) })).stdout.includes('left-pad'),
   )
   await home.cli(['stop'])
   assert.deepEqual(
