@@ -77,10 +77,11 @@ export class Leading {
       this.#transfer = null
       if (this.isObsolete) return false
     }
-    if (this.#sinceCheck >= this.timeout) {
-      this.#sinceCheck = 0
-      if (!this.#hasQuorum(({ active }) => active)) return false
-      for (const progress of this.#progress.values()) progress.checked()
+    if (this.#sinceCheck % timing.electionMin === 0) {
+      if (this.#hasQuorum(({ active }) => active)) {
+        this.#sinceCheck = 0
+        for (const progress of this.#progress.values()) progress.checked()
+      } else if (this.#sinceCheck >= this.timeout) return false
     }
     if (++this.#sinceHeartbeat >= timing.heartbeat) this.heartbeat()
     return true

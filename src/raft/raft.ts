@@ -23,7 +23,7 @@ import {
  * 1. A vote and a term are on disk before any message that depends on them is sent.
  * 2. A pre-vote changes neither term nor vote.
  * 3. A node that heard from a leader within `calmMin`, or `electionMin` after a stall, does not help to replace it,
- *    unless its own connection to that leader is closed or the leader itself asked for the election.
+ *    unless its own connection to that leader is closed, or the leader itself asked for the election or for votes.
  * 4. Nothing is applied before it is committed and on disk here.
  */
 
@@ -65,6 +65,8 @@ export class Raft {
   #leaderLost = false
   /** True when this member gave way to another member's pre-vote since it last knew a leader. */
   #hasYielded = false
+  /** The leader that stepped down last. This member does not give way to it, because it may hear nothing. */
+  #steppedDown: MemberId | null = null
   /** Silences of leaders that came back. */
   readonly #stalls: Stalls
   /** Ticks since the term began. */
@@ -146,7 +148,7 @@ export class Raft {
     if (this.#leading) {
       // A leader whose disk hangs steps down, so that its followers can elect a working one.
       const fit = this.#leading.tick() && this.#writingTicks <= this.#leading.timeout
-      if (!fit) this.#follow(this.#term, null)
+      if (!fit) this.#stepDown()
     } else {
       this.#elapsed += 1
       if (this.#hint !== null) this.#hint -= 1
@@ -332,6 +334,12 @@ export class Raft {
     return configIndex > commit && isVoter(this.#log.configAt(configIndex - 1), this.#self)
   }
 
+  /** The pre-vote that follows soon tells the followers, which would otherwise wait a whole time-out. */
+  #stepDown(): void {
+    this.#follow(this.#term, null)
+    this.#timeout = this.#timing.retryMin
+  }
+
   #campaign(): void {
     this.#hint = null
     this.#elapsed = 0
@@ -371,9 +379,15 @@ export class Raft {
   }
 
   #preVote(from: MemberId, { lastIndex, lastTerm, term }: Extract<RaftMessage, { kind: 'pre-vote' }>): void {
+    // A leader asks for votes only after it stepped down.
+    if (from === this.#leader && term > this.#term) {
+      this.#follow(this.#term, null)
+      this.#timeout = this.#drawRetry() + this.#patience
+      this.#steppedDown = from
+    }
     const granted = term > this.#term && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
     this.#out.send(from, { kind: 'pre-vote-reply', term: this.#term, proposed: term, granted })
-    if (granted) this.#yieldTo(from)
+    if (granted && from !== this.#steppedDown) this.#yieldTo(from)
   }
 
   /**
@@ -456,6 +470,7 @@ export class Raft {
     if (leader !== null) {
       this.#leaderLost = false
       this.#attempts = 0
+      this.#steppedDown = null
       this.#hasYielded = false
     }
     if (before === `${role} ${leader} ${this.#term}`) return

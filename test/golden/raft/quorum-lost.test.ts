@@ -18,7 +18,6 @@ test('a bridge: the leader reaches only the one whom everybody else needs (openr
 
 test('one way: the leader is heard by all and hears no node (raft#266)', (t) => {
   const script = new RaftScript({ voters: ['a', 'b', 'c'] }).elect('a').pass(2).forget()
-  // The others let it go first once, when it asks for votes.
   script.mute('b', 'a').mute('c', 'a').pass(50)
   assert.notEqual(script.core('a').status.role, 'leader')
   assert.ok(script.core('b').status.role === 'leader' || script.core('c').status.role === 'leader')

@@ -99,3 +99,22 @@ test('a leader that comes back just after it was replaced gets its successor mor
       assert.equal(wait(raft) >= electionMin, isBusy, `${after} ticks`)
     }
 })
+
+test('voters that wait long for a busy leader replace it soon when it steps down and hears nothing', () => {
+  const preVote = { kind: 'pre-vote', term: 2, lastIndex: 0, lastTerm: 0 } as const
+  for (const seed of seeds) {
+    const raft = follower(seed)
+    const silence = 3 * heartbeat
+    tick(raft, 2 * heartbeat + 1)
+    hear(raft)
+    tick(raft, silence)
+    hear(raft)
+    raft.receive(memberId('b'), { ...preVote, term: 1 })
+    assert.equal(raft.leader, 'b', 'a late message of its own election says nothing')
+    raft.receive(memberId('b'), preVote)
+    raft.receive(memberId('b'), preVote)
+    assert.equal(raft.leader, null)
+    const ticks = wait(raft)
+    assert.ok(ticks < timings.lan.retryMax + silence, `${ticks} ticks`)
+  }
+})
