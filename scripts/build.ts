@@ -16,7 +16,11 @@ const outdir = new URL('../dist/', import.meta.url)
 rmSync(outdir, { recursive: true, force: true })
 mkdirSync(outdir)
 const knowledge = fileURLToPath(new URL('../knowledge/', import.meta.url))
-const starter = JSON.stringify(packOf(readEntries(knowledge), readGuides(knowledge)))
+// A text with only ASCII is read and hashed in half the time.
+const starter = JSON.stringify(packOf(readEntries(knowledge), readGuides(knowledge))).replaceAll(
+  /[\u0080-\uffff]/g,
+  (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+)
 writeFileSync(new URL('starter.json', outdir), starter)
 /** Leaves out the messages of zod in other languages, 300 kB that each process would load. */
 const englishOnly: Plugin = {

@@ -143,7 +143,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/config': { may: ['cluster/membership', 'common'], packages: ['zod', 'yaml'] },
   'node/telemetry': { may: ['safety'], packages: ['pino'] },
   starter: {
-    may: ['common', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'storage'],
+    may: ['common', 'engine', 'knowledge', 'resolve', 'resolve/guide'],
     packages: ['yaml', 'zod'],
   },
   'agents/capture': {

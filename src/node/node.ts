@@ -414,7 +414,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { memory: questions, remembered } = memoryFor(identity.self, sharing, { service: memory, engine, config })
   const starting = withStarter(
     engine.ask.bind(engine),
-    config.starter ? starterOf((text) => remark('warn', text)) : async () => undefined,
+    config.starter ? starterOf((text) => remark('warn', text)) : () => undefined,
   )
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
   const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))

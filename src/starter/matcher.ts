@@ -9,9 +9,9 @@ import {
   type Problem,
   rank,
   related,
-  type SearchIndex,
   understand,
 } from '../resolve/index.ts'
+import { type Find, finderOf } from './fixed-index.ts'
 import { generalPrints, type Pack } from './pack.ts'
 import { caseOf } from './special-cases.ts'
 
@@ -22,20 +22,19 @@ export const POSSIBLE_MAX = 0.84
 const SAME_MIN = 0.5
 /** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
 const POSSIBLE_MIN = 0.2
-/** Most candidates per index. */
-const CANDIDATES = 12
+const CANDIDATES = 32
 
 /** Finds the built-in fixes for an error. */
 export class Matcher {
   readonly #items: ReadonlyMap<ItemId, Item>
-  readonly #indexes: readonly SearchIndex[]
+  readonly #find: Find
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
   readonly #special: Pack['special']
   readonly verified: ReadonlySet<ItemId>
 
-  constructor(pack: Pack, items: ReadonlyMap<ItemId, Item>, indexes: readonly SearchIndex[]) {
+  constructor(pack: Pack, items: ReadonlyMap<ItemId, Item>) {
     this.#items = items
-    this.#indexes = indexes
+    this.#find = finderOf(pack.index)
     this.#general = new Map(pack.general)
     this.#special = pack.special
     this.verified = new Set(pack.verified)
@@ -43,7 +42,7 @@ export class Matcher {
 
   /** Returns each fix once, by its nearest error, the best first. */
   matches(problem: Problem): readonly Match[] {
-    const candidates = this.#candidates(problem)
+    const candidates = this.#find({ ...problem.query, limit: CANDIDATES })
     const best = ranked(problem, candidates)
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
     const those = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
@@ -70,13 +69,6 @@ export class Matcher {
       return [{ ...match, confidence: Math.min(match.confidence, most) }]
     })
     return this.#inOrder(problem, shown, same)
-  }
-
-  #candidates({ query }: Problem): readonly Candidate[] {
-    const candidates: Candidate[] = []
-    for (const index of this.#indexes)
-      index.find({ ...query, limit: CANDIDATES }, (result) => candidates.push(...(result.ok ? result.value : [])))
-    return candidates
   }
 
   /** Returns the fixes for the same message with other names that apply to any name. */

@@ -3,7 +3,8 @@ import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { type ItemId, itemId, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { type Level, levelOf, type SearchDocument, toDocument, understand } from '../resolve/index.ts'
+import { type Level, levelOf, toDocument, understand } from '../resolve/index.ts'
+import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
 import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
 import { isSpecial, type SpecialCase, specialCaseOf } from './special-cases.ts'
 
@@ -39,10 +40,8 @@ export type Entry = z.infer<typeof Entry>
 /** Search data built from the entries, so that a node need not parse them. */
 export interface Pack {
   readonly items: readonly (readonly [id: ItemId, item: Item])[]
-  /**
-   * One index per error position, so that an error is compared with other fixes and not with errors of the same fix.
-   */
-  readonly documents: readonly (readonly SearchDocument[])[]
+  /** Each error of a fix is one document. */
+  readonly index: FixedIndex
   readonly guides: readonly PackedGuide[]
   /** Fixes that were tried on a small project: it failed before and passed afterwards. */
   readonly verified: readonly ItemId[]
@@ -117,27 +116,22 @@ export function generalPrints(fingerprints: readonly string[], typeOf: () => str
 
 export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
   const idOf = ({ id }: Entry): ItemId => itemId(`k_${shortHash(`starter ${id}`, 16)}`)
-  const most = Math.max(0, ...entries.map(({ errors }) => errors.length))
   const owners = new Map<string, Map<ItemId, Entry>>()
-  const documents = Array.from({ length: most }, (_, place) =>
-    entries.flatMap((entry, at) => {
-      const error = entry.errors[place]
-      if (error === undefined) return []
-      // This index is not browsed.
-      const { facets: _facets, ...document } = toDocument(itemOf(entry, place), idOf(entry), at + 1)
+  const documents = entries.flatMap((entry, at) =>
+    entry.errors.map((error, place) => {
+      const document = toDocument(itemOf(entry, place), idOf(entry), at + 1)
       if (!isSpecial(entry) && !isNamed(entry, error))
         for (const print of generalPrints(
           document.fingerprints,
           () => understand({ text: error }).detail.primary?.type,
         ))
           owners.set(print, (owners.get(print) ?? new Map()).set(document.item, entry))
-      // An error shares few words with its solution, which would take a fifth of the memory.
-      return [{ ...document, terms: { ...document.terms, solution: '' } }]
+      return document
     }),
   )
   return {
     items: entries.map((entry) => [idOf(entry), itemOf(entry, 0)]),
-    documents,
+    index: fixedIndexOf(documents),
     guides: guides.map((guide) => packedGuide(guide)),
     verified: entries.filter(({ verified }) => verified).map(idOf),
     general: [...owners].flatMap(([print, fixes]) => {

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   asShared,
   asSwarmError,
@@ -34,10 +33,9 @@ import {
 } from '../engine/index.ts'
 import { match, readGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
-import { type Match, type Problem, type SearchIndex, understand, withoutOtherNames } from '../resolve/index.ts'
+import { type Match, type Problem, understand, withoutOtherNames } from '../resolve/index.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { fittedTo, loadPack, type Pack } from './pack.ts'
-import { openMemorySearch } from '../storage/index.ts'
 
 type Ask = Engine['ask']
 
@@ -47,11 +45,10 @@ export class Starter {
   readonly #guides: Pack['guides']
   readonly #matcher: Matcher
 
-  /** `indexes`: one for each list of documents, see `indexing`. */
-  constructor(pack: Pack, indexes: readonly SearchIndex[] = [...new Set(indexing(pack))]) {
+  constructor(pack: Pack) {
     this.#items = new Map([...pack.items, ...pack.guides.map(({ id, item }) => [id, item] as const)])
     this.#guides = pack.guides
-    this.#matcher = new Matcher(pack, this.#items, indexes)
+    this.#matcher = new Matcher(pack, this.#items)
   }
 
   get size(): number {
@@ -147,21 +144,6 @@ export class Starter {
   }
 }
 
-/** Documents that are indexed at once, in about 10 ms. */
-const SLICE = 256
-
-/** Fills an index for each list of documents, and yields it after each slice. */
-function* indexing({ documents }: Pack): Generator<SearchIndex> {
-  for (const all of documents) {
-    const index = openMemorySearch({ defer: (run) => run() })
-    for (let at = 0; at < all.length; at += SLICE) {
-      const slice = all.slice(at, at + SLICE)
-      index.index(slice, [], at + slice.length, () => {})
-      yield index
-    }
-  }
-}
-
 const ORIGIN = originId(nodeId('starter'), '00000000')
 
 /** Reviewed with the program, so it is trusted; no member of the swarm has tried it yet. */
@@ -210,38 +192,38 @@ const RECEIPTS_MAX = 1_000
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones.
  */
-export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined>): Ask {
+export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
   /** The built-in fix that an answer began with, by its receipt. A receipt itself knows only the shared fixes. */
   const firstOf = new BoundedMap<string, ItemId>(RECEIPTS_MAX)
   const resolve = async (input: ResolveInput): Promise<Answer> => {
     const answer = await ask('resolve', input)
     if (answer.fixes.some(({ band }) => band !== 'similar')) return answer
-    const own = (await starter())?.answer(understand(input), input.limit ?? LIMIT, input.strict)
+    const own = starter()?.answer(understand(input), input.limit ?? LIMIT, input.strict)
     if (own === undefined || own.fixes.length === 0) return answer
     const both = joined(answer, own, input.limit ?? LIMIT)
     if (both.receipt !== null && both.fixes[0]?.starter) firstOf.set(both.receipt, both.fixes[0].id)
     return both
   }
   const get = (id: ItemId): Promise<Exchange['get']['reply']> =>
-    ask('get', id).catch(async (error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? (await starter())?.item(id) : undefined
+    ask('get', id).catch((error: unknown) => {
+      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(id) : undefined
       if (item) return item
       throw error
     })
   const guide = async (input: GuideInput): Promise<GuideAnswer> => {
     const { id } = input
-    const answer = await ask('guide', input).catch(async (error: unknown) => {
-      if (id !== undefined && (await starter())?.item(id)?.kind === 'guide') return NO_GUIDE
+    const answer = await ask('guide', input).catch((error: unknown) => {
+      if (id !== undefined && starter()?.item(id)?.kind === 'guide') return NO_GUIDE
       throw error
     })
     if (answer.guide && answer.guide.band !== 'similar') return answer
-    const own = (await starter())?.guide(input)
+    const own = starter()?.guide(input)
     return own?.guide ? joinedGuides(answer, own) : answer
   }
   /** Edits a copy: fixes that come with the program are read-only. */
   const edit = (input: Edit): Promise<Changed> =>
     ask('edit', input).catch(async (error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? (await starter())?.item(input.id) : undefined
+      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(input.id) : undefined
       if (!item) throw error
       const copy = { ...asShared({ ...item }), source: input.source, agent: input.agent } as NewItem
       const { id } = await ask('share', copy)
@@ -249,8 +231,8 @@ export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined
     })
   /** Asks about one item, and explains what cannot be done with a built-in one. */
   const about = (kind: 'delete' | 'outcome', input: never, id: string): Promise<unknown> =>
-    ask(kind, input).catch(async (error: unknown) => {
-      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND' || !isItemId(id) || !(await starter())?.item(id)) throw error
+    ask(kind, input).catch((error: unknown) => {
+      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND' || !isItemId(id) || !starter()?.item(id)) throw error
       throw new SwarmError(
         'SWARM_BAD_INPUT',
         `${id} is built into mcp-swarm, ${BUILT_IN[kind][0]}`,
@@ -273,7 +255,7 @@ export function withStarter(ask: Ask, starter: () => Promise<Starter | undefined
     }
     if (kind === 'delete') return about(kind, input as never, (input as Exchange['delete']['input']).id)
     if (kind === 'list' && (input as ListInput).starter)
-      return (await starter())?.list(input as ListInput) ?? { items: [], next: null }
+      return starter()?.list(input as ListInput) ?? { items: [], next: null }
     return kind === 'get' ? get(input as ItemId) : ask(kind, input as never)
   }
   return either as Ask
@@ -320,29 +302,18 @@ function joinedGuides(shared: GuideAnswer, own: GuideAnswer): GuideAnswer {
 }
 const OTHERS_MAX = 4
 
-/**
- * Loads the pack with the first question, so that a start does not wait for it. The node goes on between the slices: a
- * leader that is silent for a quarter of a second is replaced.
- */
-export function starterOf(log: (text: string) => void): () => Promise<Starter | undefined> {
-  let loading: Promise<Starter | undefined> | undefined
-  const load = async (): Promise<Starter | undefined> => {
+/** Loads the pack with the first question, so that a start does not wait for it. */
+export function starterOf(log: (text: string) => void): () => Starter | undefined {
+  let loaded: { readonly starter: Starter | undefined } | undefined
+  const load = (): Starter | undefined => {
     try {
-      await nextTurn()
       const pack = loadPack(import.meta.dirname)
-      if (!pack) return undefined
-      const indexes = new Set<SearchIndex>()
-      for (const index of indexing(pack)) {
-        indexes.add(index)
-        // oxlint-disable-next-line no-await-in-loop -- one slice in each turn of the event loop
-        await nextTurn()
-      }
-      return new Starter(pack, [...indexes])
+      return pack && new Starter(pack)
     } catch (error) {
       // Answers from the swarm do not depend on it.
       log(`the built-in fixes cannot be read: ${asSwarmError(error).message}`)
       return undefined
     }
   }
-  return () => (loading ??= load())
+  return () => (loaded ??= { starter: load() }).starter
 }

@@ -32,7 +32,7 @@ export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex
 }
 
 /**
- * Opens a search index in memory and in this thread: for the fixes that come with the program, the simulation and tests.
+ * Opens a search index in memory and in this thread: for the simulation and tests.
  * `defer` runs each call: it decides when a call is answered.
  */
 export function openMemorySearch({ defer }: { readonly defer: (run: () => void) => void }): SearchIndex {

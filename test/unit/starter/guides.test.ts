@@ -51,7 +51,7 @@ const asks = (answer: GuideAnswer): Engine['ask'] =>
       (input as GuideInput).id === undefined
         ? Promise.resolve(answer)
         : Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none')),
-    async () => starter,
+    () => starter,
   )
 
 test('a known guide of a user is shown alone, a similar one beside the built-in ones', async () => {

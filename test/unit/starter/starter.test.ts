@@ -172,7 +172,7 @@ const asks = (answer: Answer): Engine['ask'] =>
   withStarter(
     (kind: string) =>
       kind === 'resolve' ? Promise.resolve(answer) : Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none')),
-    async () => starter,
+    () => starter,
   )
 
 test('fixes of users come first, and a known one is shown alone', async () => {
@@ -224,7 +224,7 @@ test('built-in fixes are listed separately, and become items when edited', async
       if (!isOwn) return Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none'))
       return Promise.resolve({ id: itemId('k_aaaaaaaaaaaaaaaa') } as never)
     },
-    async () => starter,
+    () => starter,
   )
   const page = await ask('list', { starter: true, tool: 'tsc', q: 'ts2307', limit: 1 })
   const [item] = page.items
@@ -254,12 +254,8 @@ test('a built-in fix takes no reports and cannot be deleted, and says so', async
   await assert.rejects(report('k_bbbbbbbbbbbbbbbb'), /none/)
 })
 
-test('other work goes on while the built-in fixes are loaded', async () => {
-  let turns = 0
-  const turning = setInterval(() => (turns += 1), 0)
-  const loaded = await starterOf(assert.fail)()
-  clearInterval(turning)
-  assert.ok(turns >= 5, `${turns} turns`)
+test('a node that runs from the sources makes the same fixes', () => {
+  const loaded = starterOf(assert.fail)()
   const problem = understand({ text: "ModuleNotFoundError: No module named 'distutils'" })
   assert.deepEqual(loaded?.answer(problem, 3), starter.answer(problem, 3))
 })

@@ -1,0 +1,98 @@
+import type { Candidate, SearchDocument, SearchQuery } from '../resolve/index.ts'
+
+/*
+ * A search index for documents that never change. The build computes the BM25 score of each term in each document, so a
+ * search only adds numbers. SQLite takes more than ten times as long for the same scores.
+ */
+
+export interface FixedIndex {
+  readonly documents: readonly Pick<SearchDocument, 'item' | 'meta' | 'row'>[]
+  /** Positions of the documents with each fingerprint. */
+  readonly fingerprints: readonly (readonly [fingerprint: string, documents: readonly number[]])[]
+  /** For each term: the position of a document, its score in hundredths, the next position, and so on. */
+  readonly postings: readonly (readonly [term: string, postings: readonly number[]])[]
+}
+
+/** The parameters of SQLite's BM25, and the weights of its columns: the ranking was fitted to these scores. */
+const K1 = 1.2
+const B = 0.75
+const WEIGHTS = { problem: 6, context: 2 } as const
+const HUNDREDTHS = 100
+
+/** Leaves out the solutions: they share few words with their errors. */
+export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
+  const found = documents.map(({ terms }, at) =>
+    (['problem', 'context'] as const).flatMap((column) =>
+      (terms[column].match(/\S+/g) ?? []).map((term) => ({ at, term, weight: WEIGHTS[column] })),
+    ),
+  )
+  const all = found.flat()
+  // A term is as rare as the items that have it: several documents of one item do not make it common.
+  const items = new Set(documents.map(({ item }) => item)).size
+  const meanLength = all.length / documents.length
+  const postings = Array.from(
+    Map.groupBy(all, ({ term }) => term),
+    ([term, places]) => {
+      const byDocument = Map.groupBy(places, ({ at }) => at)
+      const having = new Set(places.map(({ at }) => documents[at]?.item)).size
+      const rarity = Math.log((items - having + 0.5) / (having + 0.5))
+      const scores = [...byDocument].flatMap(([at, own]) => {
+        const frequency = own.reduce((sum, { weight }) => sum + weight, 0)
+        const length = (found[at]?.length ?? 0) / meanLength
+        const score = (rarity * frequency * (K1 + 1)) / (frequency + K1 * (1 - B + B * length))
+        return [at, Math.max(1, Math.round(score * HUNDREDTHS))]
+      })
+      return [term, scores] as const
+    },
+  )
+  const prints = documents.flatMap(({ fingerprints }, at) => fingerprints.map((print) => ({ at, print })))
+  return {
+    documents: documents.map(({ item, meta, row }) => ({ item, meta, row })),
+    fingerprints: Array.from(
+      Map.groupBy(prints, ({ print }) => print),
+      ([print, places]) => [print, places.map(({ at }) => at)],
+    ),
+    postings,
+  }
+}
+
+export type Find = (query: SearchQuery) => readonly Candidate[]
+
+/** Returns a function that finds documents with the fingerprints first, more and rarer ones before others, then by BM25. */
+export function finderOf({ documents, ...index }: FixedIndex): Find {
+  const withPrint = new Map(index.fingerprints)
+  const withTerm = new Map(index.postings)
+  return ({ fingerprints, limit, terms }) => {
+    const scores = new Uint32Array(documents.length)
+    for (const term of terms) {
+      const postings = withTerm.get(term) ?? []
+      for (let next = 0; next < postings.length; next += 2) {
+        const at = postings[next] ?? 0
+        scores[at] = (scores[at] ?? 0) + (postings[next + 1] ?? 0)
+      }
+    }
+    const prints = new Map<number, string[]>()
+    for (const print of fingerprints)
+      for (const at of withPrint.get(print) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
+    const least = Math.max(1, scores.toSorted().at(-limit) ?? 0)
+    const places = new Set(prints.keys())
+    scores.forEach((score, at) => score >= least && places.add(at))
+    const rarity = ({ fingerprints: shared }: Candidate): number =>
+      shared.reduce((sum, print) => sum + 1 / (withPrint.get(print)?.length ?? 1), 0)
+    return [...places]
+      .flatMap((at) => {
+        const document = documents[at]
+        return document
+          ? { ...document, fingerprints: prints.get(at) ?? [], score: (scores[at] ?? 0) / HUNDREDTHS }
+          : []
+      })
+      .sort(
+        (a, b) =>
+          b.fingerprints.length - a.fingerprints.length ||
+          rarity(b) - rarity(a) ||
+          b.score - a.score ||
+          b.row - a.row,
+      )
+      .slice(0, limit)
+  }
+}
