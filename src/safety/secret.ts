@@ -10,3 +10,9 @@ export interface Secret {
 }
 
 export const put = (instead: string) => (): string => instead
+
+/** Values that appear in place of a secret, and that a fix needs. */
+const HARMLESS =
+  /^(?:<[\w -]*>|\*+|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|%\w+%|process\.env\.\w+|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
+
+export const isHarmless = (value: string): boolean => value.length < 3 || HARMLESS.test(value)

@@ -1,5 +1,6 @@
+import { IN_ARGUMENTS } from './arguments.ts'
 import { HOSTS } from './hosts.ts'
-import { put, type Secret } from './secret.ts'
+import { isHarmless, put, type Secret } from './secret.ts'
 
 const token = (hints: readonly string[], source: string): Secret => ({
   kind: 'token',
@@ -11,12 +12,9 @@ const token = (hints: readonly string[], source: string): Secret => ({
 /** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
 const SECRET_NAME =
   '[\\w.-]{0,60}?(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?'
-/** Values that appear in place of a secret, and that a fix needs. */
-const HARMLESS =
-  /^(?:<[\w -]*>|\*+|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|%\w+%|process\.env\.\w+|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
 
 const unless = (value: string | undefined, hit: string, instead: string): string =>
-  value === undefined || value.length < 3 || HARMLESS.test(value) ? hit : instead
+  value === undefined || isHarmless(value) ? hit : instead
 
 /** Matches the name of a home directory; with spaces, up to `more` further words if a path follows. */
 const userName = (more: number): string =>
@@ -82,7 +80,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['earer ', 'asic ', 'uthorization', 'oken ', 'EARER ', 'UTHORIZATION'],
     pattern: /\b(?<scheme>Bearer|Basic|Digest|Token) {1,4}(?<value>[A-Za-z0-9._~+/=-]{8,4000})/gi,
     replace: (hit, { scheme = '', value }) =>
-      /\d|[A-Z].*[a-z].*[A-Z]|=$/.test(value ?? '') && !HARMLESS.test(value ?? '') ? `${scheme} <secret>` : hit,
+      /\d|[A-Z].*[a-z].*[A-Z]|=$/.test(value ?? '') && !isHarmless(value ?? '') ? `${scheme} <secret>` : hit,
   },
   token(['gh', 'github_pat'], 'gh[pousr]_[A-Za-z0-9]{20,255}|github_pat_[A-Za-z0-9_]{20,255}'),
   token(['glpat', 'gldt', 'glrt'], 'gl(?:pat|dt|rt|ptt|cbt)-[A-Za-z0-9_-]{16,255}'),
@@ -152,13 +150,7 @@ export const SECRETS: readonly Secret[] = [
     replace: (hit, { flag = '', user = '', pass = '' }) =>
       /^\d{1,6}$|^\$|^</.test(pass) || pass === user.replace(/^["']/, '') ? hit : `${flag}${user}:<secret>`,
   },
-  {
-    kind: 'flag',
-    hints: ['sshpass', 'mysql', 'mariadb', 'mongo', 'docker login', 'redis-cli', 'machine '],
-    pattern:
-      /(?<flag>\bsshpass -p ?|\b(?:mysql|mariadb)(?:dump|admin)?\b[^\n|;]{0,120}? -p|\bdocker login\b[^\n|;]{0,120}? -p |\bmongo(?:sh|dump|restore)?\b[^\n|;]{0,120}? -p |\bredis-cli\b[^\n|;]{0,120}? -a |\bmachine \S{1,200}\s{1,3}login \S{1,200}\s{1,3}password )(?<value>["']?[^\s'"<-][^\s'"]{2,200})/g,
-    replace: (hit, { flag = '', value }) => unless(value, hit, `${flag}<secret>`),
-  },
+  IN_ARGUMENTS,
   {
     kind: 'flag',
     hints: ['--'],

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix'
-import { type Period, setsPrivateVariable, type Step } from './steps.ts'
+import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
 /*
@@ -89,7 +89,7 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
     action: isPrivate ? `Change ${cause.files.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
     // The history of a project does not say which command failed.
-    ...(command === '' || setsPrivateVariable(command) ? {} : { verify: command }),
+    ...(command === '' || mayHoldSecret(command) ? {} : { verify: command }),
     // Source code stays on this machine until a person shares it.
     ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
   }

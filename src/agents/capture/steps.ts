@@ -52,6 +52,11 @@ const ON_OR_OFF = /^(?:0|1|true|false)$/i
 /** Variables that turn a check off, which hides an error. */
 const SKIPS = /SKIP|IGNORE|VERIFY|INSECURE|UNSAFE|UNAUTHORIZED|FORCE|HUSKY|BREAK/i
 
+const ABOUT_LOGIN =
+  /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
+/** An argument with letters and digits that is no path, host or version. */
+const RANDOM_WORD = /[\s='"](?=[^\s./]*\d)(?=[^\s./]*[a-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/i
+
 type Use = 'none' | 'repeatable' | 'unrepeatable'
 
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
@@ -86,15 +91,16 @@ function useOfPart(command: string): Use | 'aside' {
     ? variablesOf(command).some(([, name = '']) => !FOR_OUTPUT.test(name))
     : risk !== 'none'
   if (!isChange) return 'none'
-  return risk === 'destructive' || setsPrivateVariable(command) ? 'unrepeatable' : 'repeatable'
+  return risk === 'destructive' || mayHoldSecret(command) ? 'unrepeatable' : 'repeatable'
 }
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line.split(/&&|;/).flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
-/** Returns whether a line sets a variable whose value must not be shared. */
-export const setsPrivateVariable = (line: string): boolean =>
-  variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value))
+/** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
+export const mayHoldSecret = (line: string): boolean =>
+  variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
+  (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line))
 
 const isPublic = (name: string, value: string): boolean =>
   !SKIPS.test(name) && (ON_OR_OFF.test(value) || (OF_TOOLS.test(name) && PLAIN_VALUE.test(value)))

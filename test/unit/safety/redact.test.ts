@@ -71,7 +71,55 @@ const pairs: readonly (readonly [string, string])[] = [
 ]
 for (const [before, after] of pairs) test(`redacts ${before}`, () => assert.equal(redact(before).text, after))
 
+const commands = [
+  "mysqldump -uroot -p'hunter2 x' shop",
+  'redis-cli -a hunter2x ping',
+  'mongosh -u admin -p hunter2x',
+  'sqlcmd -S db -U sa -P hunter2x!',
+  'az login --service-principal -u abc -p hunter2x~abc --tenant t',
+  'npm config set //registry.npmjs.org/:_authToken hunter2x',
+  'git config user.password hunter2x',
+  'aws configure set aws_secret_access_key hunter2x',
+  'openssl pkcs12 -export -passout pass:hunter2x -in a.pem',
+  'keytool -list -storepass hunter2x -keystore a.jks',
+  'echo hunter2x | sudo -S apt update',
+  'echo hunter2x | docker login -u ana --password-stdin',
+  'psql -c "ALTER USER postgres PASSWORD \'hunter2x\'"',
+  'mysql -e "CREATE USER a IDENTIFIED BY \'hunter2x\'"',
+  'kubectl create secret generic db --from-literal=pw=hunter2x',
+  'htpasswd -b .htpasswd ana hunter2x',
+  'zip -P hunter2x a.zip a',
+  'ldapsearch -D cn=admin -w hunter2x',
+  'gh secret set DB --body hunter2x',
+  'vault login hunter2x',
+  'export DB_PASS=hunter2x',
+  'docker run -e SA_PW=hunter2x img',
+  'twine upload -u ana -p hunter2x dist/*',
+  'smbclient //h/s -U ana%hunter2x',
+  'sqlplus scott/hunter2x@db',
+  'dotnet user-secrets set Db:Password hunter2x',
+  'dotnet nuget push a.nupkg -k hunter2x',
+  'composer config http-basic.repo.example.com ana hunter2x',
+  'poetry config pypi-token.pypi hunter2x',
+  'poetry config http-basic.acme ana hunter2x',
+  'bundle config gems.example.com ana:hunter2x',
+  'ngrok config add-authtoken hunter2x',
+  'rabbitmqctl add_user ana hunter2x',
+  'echo "ana:hunter2x" | chpasswd',
+  'mosquitto_pub -u ana -P hunter2x -t a',
+  '7z x -phunter2x a.7z',
+]
+test('removes a password that only its place in a command shows', () => {
+  for (const command of commands) assert.match(redact(command).text, /^(?!.*hunter).*<secret>/)
+})
+
 const kept = [
+  'npm config set //registry.npmjs.org/:_authToken TOKEN',
+  'npm config set registry https://registry.npmjs.org',
+  'echo "$TOKEN" | docker login -u ana --password-stdin',
+  'keytool -list -storepass changeit -cacerts',
+  'Run vault login again',
+  'NUM_PASS=120 mysql -u root -p shop',
   'SyntaxError: Unexpected token } in JSON at position 7',
   "error TS2307: Cannot find module 'tokens' or its corresponding type declarations.",
   'Error: connect ECONNREFUSED 127.0.0.1:5432',
@@ -103,7 +151,7 @@ for (const line of kept) test(`keeps ${line}`, () => assert.deepEqual(redact(lin
 
 test('redacting twice changes nothing more', () => {
   const piece = fc.oneof(
-    fc.constantFrom(...Object.values(planted), ...pairs.map(([before]) => before), ...kept),
+    fc.constantFrom(...Object.values(planted), ...pairs.map(([before]) => before), ...commands, ...kept),
     fc.string({ maxLength: 20 }),
   )
   fc.assert(

@@ -134,6 +134,8 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
     [['pkill vite', 'npm ci', 'make']],
     [['kill 4711', 'make']],
     [['npm ci', 'DB_PW=hunter2 make']],
+    [['acme login --as ana hunter22x', 'make']],
+    [['acme login registry1.example.com --region eu-1', 'make'], ['acme login registry1.example.com --region eu-1']],
     [['NODE_TLS_REJECT_UNAUTHORIZED=0 make']],
   ]
   for (const [lines, kept] of cases) {
