@@ -61,7 +61,9 @@ const BARE: readonly Wording[] = [
     "$1'$2'",
   ],
   [/\b((?:can't|cannot|could not) load [a-z]{2,20}: )(?!['"<`\u2018])([\w$@./:+-]{1,120})$/i, "$1'$2'"],
-  [/\b(cannot load such file -- )(\S{1,200})/, "$1'$2'"],
+  [/\b(cannot load such file -- |no matches found: )(\S{1,200})/, "$1'$2'"],
+  [/^(Could NOT find )(\w{1,80})(?: \(missing: .{1,300}\))?/, "$1'$2'"],
+  [/^(Unable to resolve module )([\w@./-]{1,200})( from \S{1,400}: )\2 /, "$1'$2'$3'$2' "],
 ]
 
 /** Returns a message with its names in quotes, and in one wording where tools have several for one error. */

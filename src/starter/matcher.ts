@@ -22,6 +22,8 @@ export const POSSIBLE_MAX = 0.84
 const SAME_MIN = 0.5
 /** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
 const POSSIBLE_MIN = 0.2
+/** Least confidence of a fix that becomes known because the error repeats its message, and that of no other. */
+const QUOTED_MIN = 0.6
 const CANDIDATES = 32
 
 /** Finds the built-in fixes for an error. */
@@ -60,6 +62,9 @@ export class Matcher {
       const differs = named.includes(id) ? [] : found.differs
       best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })
     }
+    const quoted = same.length < 2 ? onlyQuoted([...best.values()], others) : undefined
+    if (quoted)
+      best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
     // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
     const hasBetter = best.values().some((match) => !isWeak(match) && match.confidence >= SAME_MIN)
@@ -110,9 +115,19 @@ function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId,
   const isQuestion = [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
   const best = new Map<ItemId, Match>()
   // All together, because the lead over the next candidate matters.
-  for (const match of rank(problem, candidates))
-    if (!best.has(match.item) && (isQuestion || match.confidence >= POSSIBLE_MIN)) best.set(match.item, match)
+  for (const match of rank(problem, candidates)) {
+    const first = best.get(match.item) ?? match
+    if (isQuestion || first.confidence >= POSSIBLE_MIN)
+      best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
+  }
   return best
+}
+
+/** Returns the best match, if the error repeats its message and that of no other fix. */
+function onlyQuoted(matches: readonly Match[], excluded: readonly ItemId[]): Match | undefined {
+  const [only, second] = matches.filter(({ isQuoted, item }) => isQuoted && !excluded.includes(item))
+  const least = Math.max(QUOTED_MIN, ...matches.map(({ confidence }) => confidence))
+  return only && !second && only.confidence >= least ? only : undefined
 }
 
 /** Returns whether a candidate has the message of the error with the same names. */

@@ -9,6 +9,7 @@ import type { Problem } from '../understand.ts'
 import { differ, isTelling, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
+import { quoteTest } from './quote.ts'
 import { alike, hashesOf, massOf, shareIn, templateWords, unpackWords } from './words.ts'
 
 /** How a face of an item compares with a problem. */
@@ -32,6 +33,8 @@ export interface Comparison {
   readonly isElsewhere: boolean
   /** The message stands in what the item shows: one line of several, say. */
   readonly isPart: boolean
+  /** The message repeats that of the item, with other text around it: see `quote.ts`. */
+  readonly isQuoted: boolean
   /** Share of the libraries in the problem's text that the item names. */
   readonly libraries: number
   /** What each weight is multiplied with, see `weights.ts`. */
@@ -68,6 +71,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const key = primary === null ? undefined : codeKeyOf(primary)
   const params = primary?.params ?? []
   const isLookAlike = lookAlikeTest(detail)
+  const repeats = quoteTest(detail)
   const names = namesChecksum(params)
   const hash = sampleHash({ template: primary?.template ?? '', names })
   const saysMuch = isTelling(primary?.template ?? '')
@@ -122,6 +126,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         hasFailed,
         isElsewhere,
         isPart: isPart && isShown,
+        isQuoted: isShown && repeats(face.template),
         libraries,
         signs: {
           bias: 1,

@@ -25,6 +25,8 @@ export interface Match {
   readonly why: readonly string[]
   /** Where the two differ. */
   readonly differs: readonly string[]
+  /** The error repeats the message of the item. */
+  readonly isQuoted?: boolean
 }
 
 /** Least confidence of a known fix. */
@@ -43,7 +45,7 @@ const MATCHES_MAX = 20
 /** Highest confidence of a described item that shares neither message nor code. */
 const WORDS_MAX = 0.8
 
-/** Least confidence of an item whose output has the message of the question. */
+/** Least confidence of an item whose output has the message of the question, or whose message the question has. */
 const PART_CONFIDENCE = 0.3
 
 /** A candidate with what its confidence is made of. */
@@ -88,6 +90,7 @@ const LIBRARIES_FREE = 0.3
 function judge({
   isElsewhere,
   isPart,
+  isQuoted,
   isShown,
   isUntitled,
   signs,
@@ -95,7 +98,7 @@ function judge({
   const weights: Weights = isShown ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Sign] ?? 0) * signs[name as Sign]
-  const least = isPart && signs.codeConflict + signs.commandConflict === 0 ? PART_CONFIDENCE : 0
+  const least = (isPart || isQuoted) && signs.codeConflict + signs.commandConflict === 0 ? PART_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isElsewhere ? ELSEWHERE_SHARE : 1), least)
   const isKnown = isShown || signs.template + signs.exact + signs.code > 0
   return { weights, confidence: isKnown ? confidence : Math.min(confidence, WORDS_MAX) }
@@ -161,6 +164,7 @@ export const rank = (problem: Problem, candidates: readonly Candidate[]): readon
       // Equal below ORDERED_MIN: the trust in the author, which nodes see differently, must not change the order.
       confidence: one.confidence < ORDERED_MIN ? UNSURE : rounded(one.confidence),
       band: one.confidence >= KNOWN_MIN ? 'known' : 'similar',
+      isQuoted: one.best.isQuoted,
       ...reasonsFor(problem, one.best),
     }))
 const UNSURE = 0.001

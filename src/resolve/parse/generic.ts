@@ -1,5 +1,6 @@
 import type { Draft } from '../occurrence.ts'
 import type { Step } from '../steps.ts'
+import { STEP } from './exception.ts'
 import { type Reader, shortType, typeAndCode } from './tool.ts'
 
 /** An error that a sentence quotes as code. */
@@ -19,7 +20,7 @@ const TYPED_WITHIN =
 /** A label alone: the message is the next line. */
 const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
 const LABELLED =
-  /^\s*(?:- )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
+  /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /** An error of R, which names the call first. */
 const CALLED = /^Error in .{1,300} :(?: (\S.*)|\s*)$/
 /** Marks that only errors have, of electron-builder and CocoaPods. */
@@ -40,7 +41,7 @@ const FIELD = /^\s*\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
 /** Words of sentences about a failure. */
 export const KEYWORD =
-  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires)\b/i
+  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires)\b/i
 /** `Error syncing pod`: no label, but the subject. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
 /** A compiler's message about a place: `a.dart:3:1: Expected an identifier.` */
@@ -133,6 +134,7 @@ export const generic: Reader = {
     if (!KEYWORD.test(line) && !SENTENCE.test(line)) return undefined
     const plain = PLAIN.exec(line)?.groups
     if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: program(plain['who'] ?? '') })
+    if (STEP.test(bareOf(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)
     return draft(line.trim(), /^\s/.test(line) || EXPLAINS.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT)
   },
 }

@@ -113,11 +113,11 @@ export const scripts: readonly Tool[] = [
       [
         /^\s*Problem 1$/,
         (draft, lines, at) => {
-          // What was not asked to change explains; what is missing or cannot be had is behind an arrow.
+          // What is locked or can be had only explains; what is missing or cannot be had is behind an arrow.
           const reasons = lines
             .slice(at + 1, endOf(lines, at + 1, /^\s+- .{10,}$/, 40))
             .map((line) => line.replace(/^\s+- /, ''))
-          const message = reasons.find((one) => !one.includes(' is locked to version ')) ?? reasons[0]
+          const message = reasons.find((one) => !/ is locked to version | -> satisfiable by /.test(one)) ?? reasons[0]
           return message === undefined ? undefined : { ...draft, message, end: at + 2 }
         },
       ],
@@ -164,9 +164,13 @@ export const scripts: readonly Tool[] = [
       /^(?<message>Could not create Makefile due to|\*\*\* extconf\.rb failed|An error occurred while installing \S{1,80}(?= \()|Make sure that `gem install ).*$/,
     ],
     errors: [
+      [
+        /^ERROR: {1,2}While executing (?<tool>gem) \.{3} \((?:\w{1,40}::){0,4}(?<type>\w{1,80})\)$/,
+        (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').trim() }),
+      ],
       /^ERROR: {2}(?<message>Could not find a valid (?<tool>gem) .*)$/,
       [
-        /^(?:\[!\] |ERROR: {1,2}|Bundler::\w+: )?(?<message>(?:Could not find (?:gem|compatible versions|\S+-\d\S* in|\S+ in any|'.{1,120}' in)|Could not locate Gemfile|There was an error parsing [`']|Bundler could not find compatible|Your Ruby version is|Your bundle only supports|You have already activated|While executing gem|You don't have write permissions|bundler: (?:failed to load command|command not found)|Because (?:every version|\S{1,80} depends(?!.*requires SDK)|Gemfile|rails)).*)$/,
+        /^(?:\[!\] |ERROR: {1,2}|Bundler::\w+: )?(?<message>(?:Could not find (?:gem|compatible versions|\S+-\d\S* in|\S+ in any|'.{1,120}' in)|Could not locate Gemfile|There was an error parsing [`']|Bundler could not find compatible|Your Ruby version is|Your bundle only supports|You have already activated|You don't have write permissions|bundler: (?:failed to load command|command not found)|Because (?:every version|\S{1,80} depends(?!.*requires SDK)|Gemfile|rails)).*)$/,
         continued,
       ],
     ],

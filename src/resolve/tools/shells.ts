@@ -91,6 +91,7 @@ export const shells: readonly Tool[] = [
         /^(?<file>[^\s:]{1,200}):(?: line (?<line>\d+):| \d+:|\d+:)? (?<name>\w{1,80}): (?:parameter not set|unbound variable)$/,
         '$<name>: unbound variable',
       ],
+      /^(?<tool>zsh)(?::\d{1,7})?: (?<message>no matches found: .*)$/,
       // zsh says what is wrong before what it is about.
       [
         /^(?:[\w./-]{1,120}:(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,

@@ -259,3 +259,22 @@ test('a node that runs from the sources makes the same fixes', () => {
   const problem = understand({ text: "ModuleNotFoundError: No module named 'distutils'" })
   assert.deepEqual(loaded?.answer(problem, 3), starter.answer(problem, 3))
 })
+
+test('a fix is known when the error repeats its message inside other text, and that of no other fix', () => {
+  const fix = (id: string, title: string, error: string) => ({
+    id,
+    title,
+    errors: [error],
+    fix: 'Do something about it.',
+  })
+  const locked = fix('locked', 'Accounts: closed for a check', 'error: ledger sealed by nightly auditor')
+  const bandWith = (text: string, ...more: readonly ReturnType<typeof fix>[]): string | undefined =>
+    new Starter(packOf([locked, ...more, ...entries.slice(0, 40)])).answer(understand({ text }), 1).fixes[0]?.band
+  const wrapped = 'error: posting invoices stopped early: ledger sealed by nightly auditor, retry tomorrow morning'
+  assert.equal(bandWith(wrapped), 'known')
+  assert.equal(bandWith('error: posting invoices stopped early: auditor sealed nightly ledger'), 'similar')
+  assert.equal(
+    bandWith(wrapped, fix('stopped', 'Posting stopped', 'error: posting invoices stopped early')),
+    'similar',
+  )
+})

@@ -1,0 +1,66 @@
+import { isHarmless, type Secret } from './secret.ts'
+
+/* Secrets in command lines, which only their place shows. Commands that repair a login are saved as fixes. */
+
+/** Further arguments of the same command. */
+const MORE = String.raw`\b[^\n|;&]{0,120}? `
+const ARGUMENT = String.raw`[^\s"'-]\S{0,200} `
+const FLAGS = String.raw`(?:--?[a-z-]{1,20} ){0,3}`
+/** The name of a setting that holds a secret. */
+const SETTING = String.raw`["']?[^\s=]{0,200}?(?:[Pp]assword|[Ss]ecret(?:_access_key)?|[Tt]oken(?:\.[\w-]{1,40})?|_auth|[Aa]pi[_-]?[Kk]ey)["']? `
+
+/** What stands before a secret, by a word that each such text has. */
+const BEFORE: Readonly<Record<string, string>> = {
+  sshpass: 'sshpass -p ?',
+  mysql: `mysql(?:dump|admin)?${MORE}-p`,
+  mariadb: `mariadb(?:dump|admin)?${MORE}-p`,
+  mongo: `mongo(?:sh|dump|restore)?${MORE}-p `,
+  'redis-cli': `redis-cli${MORE}-a `,
+  sqlcmd: `sqlcmd${MORE}-P ?`,
+  mosquitto_: `mosquitto_[ps]ub${MORE}-P `,
+  sqlplus: String.raw`sqlplus \w{1,40}/`,
+  ldap: `ldap(?:search|add|modify|delete|whoami)${MORE}-w `,
+  ' login': `(?:docker|podman|az|oc|cf|registry) login${MORE}-p |vault login (?=\\S*\\d)`,
+  twine: `twine upload${MORE}-p `,
+  nuget: `nuget push${MORE}-k `,
+  'zip -': '(?:un)?zip -P ',
+  '7z': `7za? [aetx]${MORE}-p`,
+  smbclient: String.raw`smbclient${MORE}-U ?[\w\\.-]{1,80}%`,
+  htpasswd: `htpasswd -[a-zA-Z]{0,4}b[a-zA-Z]{0,4} ${ARGUMENT}${ARGUMENT}`,
+  rabbitmqctl: `rabbitmqctl (?:add_user|change_password) ${ARGUMENT}`,
+  'machine ': String.raw`machine \S{1,200}\s{1,3}login \S{1,200}\s{1,3}password `,
+  'pass:': 'pass(?:in|out|word)? pass:',
+  'pass ': '(?<=-)(?:src|dest)?(?:store|key)pass ',
+  'authtoken ': 'ngrok (?:config add-)?authtoken ',
+  'secret set': `gh secret set${MORE}(?:--body|-b) `,
+  'user-secrets': `user-secrets set ${ARGUMENT}`,
+  'create secret': String.raw`create secret${MORE}--from-literal[= ][\w.-]{1,80}=`,
+  ' config': [
+    `(?:npm|pnpm|yarn|pip|git|poetry|aws) config(?:ure)? (?:set )?${FLAGS}${SETTING}`,
+    `(?:composer|poetry) config ${FLAGS}http-basic\\.${ARGUMENT}${ARGUMENT}`,
+    `composer config ${FLAGS}(?:github-oauth|gitlab-token|bearer)\\.${ARGUMENT}`,
+    String.raw`bundle config (?:set )?${FLAGS}\S{1,200}\.[a-z]{2,20}/? [\w.-]{1,80}:(?!//)`,
+  ].join('|'),
+  'echo ': String.raw`echo (?:-n )?(?=[^|\n]{1,200}\| ?(?:sudo -S|(?:sudo )?chpasswd|[^|\n]{0,120}--(?:password-stdin|with-token)))`,
+  "PASSWORD '": "(?:USER|ROLE)\\b[^\\n;]{0,120}? PASSWORD (?=')",
+  "password '": "(?:alter|create) (?:user|role)\\b[^\\n;]{0,120}? password (?=')",
+  'IDENTIFIED ': "IDENTIFIED (?:WITH \\w{1,40} )?BY (?=')",
+  '_PW=': '[A-Z][A-Z\\d_]{0,60}_PW=',
+  '_PASS=': '[A-Z][A-Z\\d_]{0,60}_PASS=(?!\\d+\\b)',
+}
+
+/** What a fix writes in place of the reader's own secret: `TOKEN`, `your-password`, `$(cat key)`; and Java's default. */
+const PLACEHOLDER = /^(?:[A-Z][A-Z_]+$|[$<`…]|\.\.\.|[Yy]our|changeit$)/
+
+export const IN_ARGUMENTS: Secret = {
+  kind: 'flag',
+  hints: Object.keys(BEFORE),
+  pattern: new RegExp(
+    String.raw`(?<before>\b(?:${Object.values(BEFORE).join('|')}))(?:(?<quote>["'])(?<quoted>[^\n]{1,200}?)\k<quote>|(?<bare>[^\s'"\`|;&-][^\s'"\`]{0,400}))`,
+    'g',
+  ),
+  replace: (hit, { bare, before = '', quote = '', quoted }) => {
+    const value = quoted ?? bare ?? ''
+    return isHarmless(value) || PLACEHOLDER.test(value) ? hit : `${before}${quote}<secret>${quote}`
+  },
+}
