@@ -15,7 +15,7 @@ import { check } from './check.ts'
 import type { Counted } from './run-files.ts'
 
 /** Integration tests that measure how soon nodes notice something; two of them never run at once. */
-const ALONE = ['health', 'requests', 'routing']
+const ALONE = ['coordination', 'health', 'requests', 'routing']
 /** Integration tests mostly wait. */
 const WAITING_AT_ONCE = availableParallelism() + 2
 

@@ -57,7 +57,7 @@ export const leading: readonly Mutant[] = [
     name: 'CheckQuorum off',
     why: 'a leader that is heard and hears no node keeps the group from electing another (R5)',
     file: 'leading.ts',
-    find: 'if (!this.#hasQuorum(({ active }) => active)) return false',
+    find: 'else if (this.#sinceCheck >= this.timeout) return false',
     replace: '',
     seedsMax: 0,
     directed: 'a leader that hears no node stops',

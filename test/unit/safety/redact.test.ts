@@ -77,7 +77,7 @@ const commands = [
   'mongosh -u admin -p hunter2x',
   'sqlcmd -S db -U sa -P hunter2x!',
   'az login --service-principal -u abc -p hunter2x~abc --tenant t',
-  'npm config set //registry.npmjs.org/:_authToken hunter2x',
+  'npm config set //registry.example/:_authToken hunter2x',
   'git config user.password hunter2x',
   'aws configure set aws_secret_access_key hunter2x',
   'openssl pkcs12 -export -passout pass:hunter2x -in a.pem',
@@ -114,8 +114,8 @@ test('removes a password that only its place in a command shows', () => {
 })
 
 const kept = [
-  'npm config set //registry.npmjs.org/:_authToken TOKEN',
-  'npm config set registry https://registry.npmjs.org',
+  'npm config set //registry.example/:_authToken TOKEN',
+  'npm config set registry https://registry.example',
   'echo "$TOKEN" | docker login -u ana --password-stdin',
   'keytool -list -storepass changeit -cacerts',
   'Run vault login again',
