@@ -14,6 +14,7 @@ const USUAL = [
   'memory',
   'spread',
   'resolve-http',
+  'built-in',
   'gateway',
   'gateway-workers',
   'live',

@@ -1,0 +1,30 @@
+/** Measures questions that the built-in fixes answer, as in a new installation: `node bench/built-in.ts`. */
+import { fixtures } from '../test/support/resolve-fixtures.ts'
+import { Client, ensureBuilt, machines, socketOf } from './nodes.ts'
+import { bench, printFigures, timed } from './support.ts'
+
+const WARM_UP = 100
+
+await bench(async (scope) => {
+  ensureBuilt()
+  const started = machines(scope, 2).map(async (machine, at) => {
+    const home = machine.home()
+    await home.startWith({ MCP_SWARM_STARTER: String(at === 0) }, 'alpha')
+    return { client: new Client(scope, socketOf(home, 'alpha')), samples: [] as number[] }
+  })
+  const nodes = await Promise.all(started)
+  for (const [at, { text }] of fixtures().entries())
+    for (const { client, samples } of nodes) {
+      const ms = await timed(async () => {
+        const reply = await client.ask('POST', '/v1/resolve', JSON.stringify({ error: text }))
+        if (!reply.text.includes('"fixes":[')) throw new Error(`not answered: ${reply.text.slice(0, 300)}`)
+      })
+      if (at >= WARM_UP) samples.push(ms)
+    }
+  const [samples = [], anchor = []] = nodes.map((node) => node.samples)
+  printFigures(
+    'Built-in fixes',
+    'The errors of the test fixtures, each once, one after the other, to a node without shared items. Anchor: a node with `starter: false`.',
+    [{ what: 'POST /v1/resolve', unit: 'ms', samples, anchor }],
+  )
+})
