@@ -61,10 +61,15 @@ interface FilePosition {
   readonly folder: string
 }
 
+/** A variable can make a reading command start any program: `GIT_EXTERNAL_DIFF=./x git diff`. */
+const SETS_VARIABLE =
+  /(?:^|[\s;&|(])(?:[A-Z_]|npm_config_)\w*\+?=|(?:^|[;&|(\n]|-c ['"])\s*(?:env|export|declare|read(?:only)?|cross-env)\s+[^\s|]/
+
 async function check({ n, verify }: Step, { allowed, folder }: FilePosition, msLeft: number): Promise<CheckedStep> {
   if (!verify) return { n, state: 'unchecked', evidence: 'it has no check' }
   // Judged here, because the given risk came from another machine.
-  const risk = worse(riskOf(verify.run), verify.risk ?? 'none')
+  const least = SETS_VARIABLE.test(verify.run) ? 'writes' : 'none'
+  const risk = worse(worse(riskOf(verify.run), least), verify.risk ?? 'none')
   const about = { n, check: verify.run, risk }
   if (RISKS.indexOf(risk) > RISKS.indexOf(allowed))
     return {

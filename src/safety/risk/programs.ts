@@ -15,6 +15,9 @@ const O = 'none'
 
 /** Matches one of these words anywhere among the arguments. */
 const any = (words: string): RegExp => new RegExp(`\\s(?:${words.trim().replaceAll(/\s+/g, '|')})(?=\\s)`, 'i')
+/** Matches a subcommand. Rules for reading use it, since the same word may be any argument: `npm run deploy list`. */
+const first = (words: string): RegExp =>
+  new RegExp(String.raw`^\s(?:(?:-[gqrs]|--(?:global|user|json|silent|no-pager)) )*(?:${words})\s`)
 /** Matches a short flag, also combined: -rf contains r and f. */
 const flag = (letters: string): RegExp => new RegExp(`\\s-[a-zA-Z]*[${letters}][a-zA-Z]*(?=\\s)`)
 
@@ -25,10 +28,15 @@ export const SQL_LOSS =
 const CODE_LOSS =
   /rmtree|unlink|rmSync|rmdir|removeSync|\brm\(|rm_rf|rm_r\b|os\.remove|os\.system|subprocess|child_process|\bexec\w*\(|\bsystem\(|popen|shutil\.|File\.delete|FileUtils|eval\(|truncate|DROP TABLE|requests\.delete|base64/i
 
+/** Flags that make a reading command write a file. */
+const OUTPUT_FILE = /\s(?:-o|--output(?:-dir)?)[\s=]/
+/** A second file is the output. */
+const TWO_FILES = /(?:\s[^\s\d-]\S*(?:\s-\S+|\s\d+)*){2}\s$/
+
 const SQL: readonly Rule[] = [
   [SQL_LOSS, D],
   [/\s(?:-f|-i|--file|<|\.read)/, D],
-  [/\s(?:-l|--list|--version)\s/, O],
+  [/^\s(?:(?:-[hpUu]) \S+ )*(?:-l|--list|--version)\s$/, O],
 ]
 const CLOUD: readonly Rule[] = [
   [
@@ -46,22 +54,28 @@ const PACKAGES: readonly Rule[] = [
     N,
   ],
   [/^\s+$/, N],
-  [any('ls list ll why explain config get root bin prefix help -v --version version licenses'), O],
+  [first('ls|list|ll|why|explain|config (?:get|list|ls)|(?:pkg )?get|root|bin|prefix|help|licenses|pm ls'), O],
+  [/^\s(?:-v|--version)\s$/, O],
 ]
 const SYSTEM_PACKAGES: readonly Rule[] = [
   [/\s(?:remove|purge|autoremove|erase|uninstall|del|rm|zap|-R\w*|-e|--purge|autopurge|implode)(?=\s)/, D],
-  [any('list info show search policy depends leaves deps -Q -Qi -qa -l -s --version'), O],
+  [first('list|info|show|search|policy|depends|leaves|deps|services list'), O],
+  [/^\s(?:-Q|-Qi|-qa|-l|-s|--version)\s/, O],
 ]
 const INFRA: readonly Rule[] = [
   [/\s(?:destroy|-destroy|--destroy|-auto-approve|--auto-approve|force-unlock|--yes-really)(?=\s)/, D],
   [/\sstate (?:rm|push)\s|\sworkspace delete\s|\sstack rm\s|\sapply\b.*-replace/, D],
-  [/^\s(?:fmt|validate|version|show|output|graph|providers)\s/, O],
+  [/^\s(?:fmt (?:\S+ )*-check|validate|version|show|output|graph|providers(?! lock| mirror))\s/, O],
 ]
 const CONTAINERS: readonly Rule[] = [
   [any('prune rm rmi remove kill wipe'), D],
   [/\sdown\s(?:.*\s)?(?:-v|--volumes|--rmi\S*)(?=\s)|\svolume (?:rm|prune)\s|\bswarm leave\b/, D],
   [/\s--privileged\s|\s-v \/:|\s--volume[ =]\/:|docker\.sock/, D],
-  [/^\s(?:ps|images|logs|inspect|version|info|stats|top|port|diff|history|events|context|--version)\s/, O],
+  [
+    /^\s(?:ps|images|logs|inspect|version|info|stats|top|port|diff|history|events|context (?:ls|show|inspect)|--version)\s/,
+    O,
+  ],
+  [/^\scompose config .*(?:-o|--output)[\s=]/, W],
   [/^\s(?:compose|image|container|network|volume) (?:ps|ls|list|logs|config|inspect|version|top|images)\s/, O],
   [any('pull push build run login search up create buildx exec'), N],
 ]
@@ -92,12 +106,13 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/\sremote (?:update|show)\s/, N],
     // Starts the named program.
     [/\sgrep\s(?:.*\s)?(?:-O|--open-files)/, D],
+    [/\s--(?:output|ext-diff)[\s=]/, W],
     [
-      /\s(?:status|log|diff|show|blame|rev-parse|ls-files|ls-tree|describe|shortlog|grep|cat-file|reflog|whatchanged|--version|help|version|var|check-ignore|merge-base|name-rev|rev-list|range-diff|fsck|count-objects)\s/,
+      /^\s(?:-C \S+ |--no-pager )*(?:stash (?:show|list)|worktree list|status|log|diff|show|blame|rev-parse|ls-files|ls-tree|describe|shortlog|grep|cat-file|reflog|whatchanged|--version|help|version|var|check-ignore|merge-base|name-rev|rev-list|range-diff|fsck|count-objects)\s/,
       O,
     ],
     [
-      /\s(?:branch|tag|remote|stash list|remote -v|branch -[avr]+|tag -l|config --(?:get|list|show-origin)\S*)\s(?:\S+\s)?$/,
+      /^\s(?:-C \S+ |--no-pager )*(?:branch(?: -[avr]+| --show-current)?|tag|remote(?: -v)?|(?:remote get-url|(?:tag|branch) (?:-l|--list)|config(?: --global| --local)? --(?:get|list|show-origin)\S*)(?: \S+)?)\s$/,
       O,
     ],
     [/./, W],
@@ -124,10 +139,12 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   kubectl: [
     [any('delete drain replace cordon taint evict --prune --force --grace-period=0'), D],
     [/\s--replicas=0\s|\srollout undo\s|\sdebug\s/, D],
+    [/^\skustomize .*(?:-o|--output|--enable-)/, W],
     [/^\s(?:version --client|config (?:view|get-contexts|current-context)|explain|completion|kustomize)\s/, O],
   ],
   helm: [
     [any('uninstall delete del un rollback --force'), D],
+    [/\s--(?:output-dir|post-renderer)[\s=]/, W],
     [/^\s(?:template|lint|version)\s/, O],
   ],
   terraform: INFRA,
@@ -144,7 +161,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   crictl: CONTAINERS,
   minikube: [
     [/\sdelete\s/, D],
-    [/\sstatus\s/, O],
+    [first('status'), O],
   ],
   kind: [[/\sdelete\s/, D]],
   npm: PACKAGES,
@@ -154,15 +171,15 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   corepack: [[/\s(?:enable|prepare|use|install|up)\s/, N]],
   pip: [
     [/\s(?:install|download|index|search|wheel)\s/, N],
-    [/\s(?:list|show|freeze|check|config list|debug|--version)\s/, O],
+    [first('list|show|freeze|check|config list|debug|--version'), O],
   ],
   uv: [
     [/\s(?:sync|add|install|lock|run|tool|python|pip|venv|publish|self)\s/, N],
-    [/\stree\s/, O],
+    [first('tree'), O],
   ],
   poetry: [
     [/\s(?:install|add|update|lock|publish|self)\s/, N],
-    [/\s(?:show|check|env info|version)\s/, O],
+    [first('show|check|env info'), O],
   ],
   pipenv: [
     [/\s(?:install|update|sync|lock)\s/, N],
@@ -172,21 +189,21 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   conda: [
     [/\s(?:remove|uninstall|env remove|clean)\s/, D],
     [/\s(?:install|create|update|env)\s/, N],
-    [/\s(?:list|info)\s/, O],
+    [first('list|info'), O],
   ],
   gem: [
     [/\s(?:uninstall|cleanup|yank)\s/, D],
     [/\s(?:install|update|fetch|push)\s/, N],
-    [/\s(?:list|env|which)\s/, O],
+    [first('list|env|which'), O],
   ],
   bundle: [
     [/\sclean\s/, W],
     [/\s(?:install|update|add|lock|outdated)\s|^\s+$/, N],
-    [/\s(?:list|show|info|check)\s/, O],
+    [first('list|show|info|check'), O],
   ],
   composer: [
     [/\s(?:install|update|require|create-project|global|self-update)\s/, N],
-    [/\s(?:show|validate|why)\s/, O],
+    [first('show|validate|why'), O],
   ],
   cargo: [
     [/\s(?:yank|owner)\s/, D],
@@ -194,17 +211,17 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
       /\s(?:install|add|update|fetch|publish|search|build|run|test|check|bench|clippy|vendor|generate-lockfile|fix)\s/,
       N,
     ],
-    [/\s(?:tree|metadata|--version|version|locate-project|fmt --check)\s/, O],
+    [first('tree|metadata|--version|version|locate-project|fmt --check'), O],
   ],
   rustup: [
     [/\s(?:uninstall|remove)\s/, D],
     [/\s(?:update|install|add|default|self)\s/, N],
-    [/\s(?:show|which)\s/, O],
+    [first('show|which'), O],
   ],
   go: [
     [/\sclean\s.*-modcache/, D],
     [/\s(?:get|install|mod|build|run|test|generate|work|vet)\s/, N],
-    [/\s(?:env|version|list|doc|help)\s/, O],
+    [first('env(?! (?:.* )?-[wu] )|version|list(?! .*-toolexec)|doc|help'), O],
   ],
   apt: SYSTEM_PACKAGES,
   'apt-get': SYSTEM_PACKAGES,
@@ -298,7 +315,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   deno: [
     [/\s(?:-A|--allow-all|--allow-run\S*)\s/, D],
     [/\s(?:run|install|cache|add)\s/, N],
-    [/\s(?:lint|check|fmt --check|info)\s/, O],
+    [first('lint|check|fmt --check|info'), O],
   ],
   php: [
     [CODE_LOSS, D],
@@ -307,15 +324,15 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   rails: [
     [/\sdb:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all)/, D],
-    [/\s(?:routes|about|stats|-v|--version)\s/, O],
+    [first('routes|about|stats|-v|--version'), O],
   ],
   rake: [
     [/\s(?:db:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all)|clobber)/, D],
-    [/\s-T\s/, O],
+    [/^\s-T\s/, O],
   ],
   prisma: [
     [/\smigrate reset\s|--force-reset|--accept-data-loss|\sdb execute\s/, D],
-    [/\s(?:validate|format|version)\s/, O],
+    [first('validate|version'), O],
   ],
   sequelize: [[/\sdb:(?:drop|migrate:undo\S*|seed:undo\S*)/, D]],
   'sequelize-cli': [[/\sdb:(?:drop|migrate:undo\S*|seed:undo\S*)/, D]],
@@ -323,20 +340,20 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   knex: [[/\smigrate:(?:rollback|down)/, D]],
   alembic: [
     [/\sdowngrade\s/, D],
-    [/\s(?:current|history|heads)\s/, O],
+    [first('current|history|heads'), O],
   ],
   flyway: [[/\sclean\s/, D]],
   liquibase: [[/\s(?:dropAll|drop-all|rollback\S*)\s/i, D]],
   ansible: [[/\s-m (?:shell|command|raw|script)\s/, D]],
   systemctl: [
     [/\s(?:poweroff|reboot|halt|kexec|rescue|emergency|isolate|mask|disable|kill|suspend|reset-failed)\s/, D],
-    [/\s(?:status|is-active|is-enabled|list-\S+|show|cat)\s/, O],
+    [first(String.raw`status|is-active|is-enabled|list-\S+|show|cat`), O],
   ],
   launchctl: [
     [/\s(?:remove|bootout|unload|disable)\s/, D],
-    [/\slist\s/, O],
+    [first('list'), O],
   ],
-  service: [[/\sstatus\s/, O]],
+  service: [[/^\s\S+ status\s$/, O]],
   sc: [
     [/\sdelete\s/i, D],
     [/\squery/i, O],
@@ -355,11 +372,11 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   ufw: [
     [/\s(?:reset|disable|delete|default allow)\s/, D],
-    [/\sstatus\s/, O],
+    [first('status'), O],
   ],
   nft: [
     [/\s(?:flush|delete|destroy)\s/, D],
-    [/\slist\s/, O],
+    [first('list'), O],
   ],
   ip: [
     [/\s(?:del|delete|flush)\s|\sset \S+ down\s/, D],
@@ -367,18 +384,18 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   zfs: [
     [/\s(?:destroy|rollback)\s/, D],
-    [/\s(?:list|get)\s/, O],
+    [first('list|get'), O],
   ],
   zpool: [
     [/\s(?:destroy|labelclear|remove|offline|create|export)\s/, D],
-    [/\s(?:list|status|get)\s/, O],
+    [first('list|status|get'), O],
   ],
   btrfs: [[/\s(?:delete|--repair|device remove)\s/, D]],
   mdadm: [[/\s(?:--stop|--zero-superblock|--remove|--fail|--create)/, D]],
   cryptsetup: [[/\s(?:luksFormat|luksErase|erase|reencrypt|luksKillSlot|luksRemoveKey)\s/i, D]],
   diskutil: [
     [/\s(?:erase\S*|partitionDisk|apfs delete\S*|zeroDisk|secureErase|reformat)\s/i, D],
-    [/\s(?:list|info)\s/, O],
+    [first('list|info'), O],
   ],
   reg: [
     [/\s(?:delete|import|restore|unload)\s/i, D],
@@ -424,7 +441,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   openssl: [
     [/\ss_client\s/, N],
-    [/\s(?:version|x509 .*-noout|verify)\s/, O],
+    [first('version|x509 (?!.*-out ).*-noout|verify'), O],
   ],
   eslint: [
     [/--fix/, W],
@@ -442,13 +459,30 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   black: [[/--check|--diff|--version/, O]],
   adb: [
     [/\s(?:uninstall|wipe\S*|format|erase|shell .*\brm\b|reboot|root|remount)\s/, D],
-    [/\s(?:devices|logcat|version)\s/, O],
+    [first('devices|logcat|version'), O],
   ],
   fastboot: [[/./, D]],
   history: [
     [/\s-[cdw]/, D],
     [/./, O],
   ],
+  alias: [[/=/, W]],
+  hash: [[flag('p'), W]],
+  yq: [[/\s(?:-[a-z]*[is]|--inplace|--in-place|--split-exp)\b/, W]],
+  uniq: [[TWO_FILES, W]],
+  xxd: [[TWO_FILES, W]],
+  tree: [[OUTPUT_FILE, W]],
+  base64: [[OUTPUT_FILE, W]],
+  less: [[/\s(?:-[oO]|--log-file|\+)/i, W]],
+  man: [[/\s(?:-[PH]|--pager|--html)/, W]],
+  mypy: [[/--install-types/, N]],
+  dmesg: [[/\s(?:-[cC]|--clear|--read-clear)\s/, W]],
+  journalctl: [[/\s--(?:vacuum|rotate|flush)/, D]],
+  ss: [[/\s(?:-[a-zA-Z]*K|--kill)/, D]],
+  ifconfig: [[/^\s\S+ \S/, W]],
+  ipconfig: [[/\/(?!all\b)/i, W]],
+  route: [[any('add del delete change flush'), W]],
+  arp: [[flag('dsf'), W]],
   ulimit: [[/./, O]],
   hostname: [
     [/\s\S+\s$/, W],
@@ -477,6 +511,9 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   mvn: [[/\s-v\s|--version/, O]],
   'mcp-swarm': [
     [/\s(?:recover|remove|leave|--leave|forget)\s/, D],
-    [/\s(?:status|nodes|knowledge|resolve|doctor|logs|version|leader)\s/, O],
+    [
+      /^\s(?:(?:status|resolve|doctor|logs|version|knowledge (?:list|get))\s|(?:nodes|knowledge|leader)\s(?:--json\s)?$)/,
+      O,
+    ],
   ],
 })

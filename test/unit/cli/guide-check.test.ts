@@ -24,6 +24,8 @@ const CASES: readonly (readonly [run: string | undefined, allowed: Allowed, stat
   ['grep -n helmet app.js', 'none', 'open', /^nothing found$/],
   ['grep -n express gone.js', 'none', 'failed', /No such file[\s\S]*exit code 2/],
   ['node --test', 'none', 'unchecked', /^not run: add --allow writes$/],
+  ['GIT_EXTERNAL_DIFF=./x git diff', 'none', 'unchecked', /^not run: add --allow writes$/],
+  ['env "PAGER"=./x git log', 'none', 'unchecked', /^not run: add --allow writes$/],
   ['touch made && rm -r made', 'network', 'unchecked', /^not run: it may delete data$/],
   ['node -e "console.log(1); throw new Error(\'broken\')"', 'writes', 'failed', /Error: broken/],
   ['echo "password=hunter2hunter2"', 'none', 'done', /^(?!.*hunter2)/],

@@ -28,6 +28,11 @@ node --version
 python3 --version
 npm ls react
 npm config get registry
+npm -g ls
+git -C web status
+git remote get-url origin
+go env GOPROXY
+uniq -c a.txt
 pip list
 pip show requests
 cargo tree
@@ -57,6 +62,20 @@ terraform validate
 unzip -t app.jar
 `,
   writes: String.raw`
+npm config set script-shell ./x
+npm run deploy list
+npm --prefix list run deploy
+npm version patch
+git commit -m status
+git branch new
+git -c diff.external=./x diff
+git diff --output=a.txt
+poetry run deploy show
+go env -w GOFLAGS=-x
+alembic upgrade heads
+yq -i .a=1 f.yml
+uniq a.txt b.txt
+alias ls=./x
 npm test
 npm run build
 make
