@@ -216,7 +216,7 @@ const DIFFERENCES_MAX = 6
 /** Returns why a face matches, strongest reason first, and where it differs. */
 function reasonsFor(
   { detail: { primary } }: Problem,
-  { beside, face, hasFailed, isConfirmed, isSameTemplate, levels, signs }: Comparison,
+  { beside, face, hasFailed, isConfirmed, isQuoted, isSameTemplate, levels, signs }: Comparison,
 ): Pick<Match, 'differs' | 'why'> {
   const isSame = isSameTemplate || levels.has('template') || levels.has('message')
   const values = isSame ? differences(primary?.params ?? [], face.params) : []
@@ -230,7 +230,7 @@ function reasonsFor(
     ...(signs.code && !signs.strongCode ? [`same failure ${primary?.code} of the call ${face.operation}`] : []),
     ...(face.type && face.type === primary?.type ? [`same error type ${face.type}`] : []),
     ...(beside.size > 0 ? ['another error of this text is known'] : []),
-    ...(!isSame && signs.alike >= ALIKE_MIN ? ['similar message'] : []),
+    ...(!isSame && (isQuoted || signs.alike >= ALIKE_MIN) ? ['similar message'] : []),
     ...(face.tool !== '' && face.tool === primary?.tool ? [`same tool ${face.tool}`] : []),
   ]
   return {
