@@ -200,7 +200,7 @@ export class Capture {
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`
     return {
       item: id,
-      text: `mcp-swarm kept what fixed \`${ran.command}\`: ${causeInWords(cause)}${fix.visibility === 'private' ? ' (on this machine only)' : ''}.${undo}`,
+      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${fix.visibility === 'private' ? ' (on this machine only)' : ''}.${undo}`,
     }
   }
 

@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix'
+import { withoutKeys } from '../../safety/index.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
@@ -95,7 +96,8 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
   }
 }
 
-export const quoted = (command: string): string => `\`${command}\``
+/** Without secrets, as others will see it. */
+export const quoted = (command: string): string => `\`${withoutKeys(command)}\``
 
 const inLines = ({ lines }: Cause): readonly string[] =>
   lines.map(({ file, line }) =>

@@ -54,8 +54,10 @@ const SKIPS = /SKIP|IGNORE|VERIFY|INSECURE|UNSAFE|UNAUTHORIZED|FORCE|HUSKY|BREAK
 
 const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
-/** An argument with letters and digits that is no path, host or version. */
-const RANDOM_WORD = /[\s='"](?=[^\s./]*\d)(?=[^\s./]*[a-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/i
+/** Names of packages have such words too. */
+const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
+/** An argument with letters and digits that is no path, host, version or region. */
+const RANDOM_WORD = /[\s='"](?![a-z-]+-\d\b)(?=[^\s./]*\d)(?=[^\s./]*[a-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/i
 
 type Use = 'none' | 'repeatable' | 'unrepeatable'
 
@@ -100,7 +102,7 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
 /** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
 export const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
-  (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line))
+  (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
 
 const isPublic = (name: string, value: string): boolean =>
   !SKIPS.test(name) && (ON_OR_OFF.test(value) || (OF_TOOLS.test(name) && PLAIN_VALUE.test(value)))

@@ -134,8 +134,13 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
     [['pkill vite', 'npm ci', 'make']],
     [['kill 4711', 'make']],
     [['npm ci', 'DB_PW=hunter2 make']],
+    [['pip install google-auth psycopg2-binary', 'make'], ['pip install google-auth psycopg2-binary']],
+    [['npm config set legacy-peer-deps true', 'make'], ['npm config set legacy-peer-deps true']],
     [['acme login --as ana hunter22x', 'make']],
-    [['acme login registry1.example.com --region eu-1', 'make'], ['acme login registry1.example.com --region eu-1']],
+    [
+      ['acme login registry1.example.com --region eu-central-1', 'make'],
+      ['acme login registry1.example.com --region eu-central-1'],
+    ],
     [['NODE_TLS_REJECT_UNAUTHORIZED=0 make']],
   ]
   for (const [lines, kept] of cases) {
@@ -148,6 +153,13 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
       lines.join('; '),
     )
   }
+})
+
+test('the notice of a captured fix shows its command without the secret', async (t) => {
+  const { capture, ran } = bench(t)
+  await capture.failed(ran('make'), 'Error', answer())
+  await capture.passed(ran('npm config set _authToken plainsecret'))
+  assert.match((await capture.passed(ran('make')))?.text ?? '', /`npm config set _authToken <secret>`/)
 })
 
 test('a failed command with a private variable is not shared as the check of its fix', async (t) => {
