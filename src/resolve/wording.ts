@@ -62,6 +62,9 @@ const BARE: readonly Wording[] = [
   ],
   [/\b((?:can't|cannot|could not) load [a-z]{2,20}: )(?!['"<`\u2018])([\w$@./:+-]{1,120})$/i, "$1'$2'"],
   [/\b(cannot load such file -- |no matches found: )(\S{1,200})/, "$1'$2'"],
+  // Python 2, and Node.js before 16.
+  [/^(No module named )([\w.]{1,200})$/, "$1'$2'"],
+  [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],
   // Gradle has the same words in lower case.
   [/^(Could NOT find )(\w{1,80})(?: \(missing: .{1,300}\))?/, "$1CMake package '$2'"],
   [/^(Unable to resolve module )([\w@./-]{1,200})( from \S{1,400}: )\2 /, "$1'$2'$3'$2' "],

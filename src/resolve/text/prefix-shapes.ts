@@ -74,6 +74,7 @@ export const SHAPES: readonly Shape[] = [
     'actions',
     String.raw`\ufeff?${DAY}T\d\d:\d\d:\d\d\.\d{6,9}Z(?: (?!\s*(?:ERROR|WARN|INFO|DEBUG|TRACE|FATAL)\b)|$)`,
   ),
+  unique('cloudflare', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{3,6}Z(?:\t(?!${LEVEL}\b)|$)`),
   unique('azure', String.raw`##\[(?<level>error|warning|debug)\]`, { unique: 'line' }),
   unique('teamcity', String.raw`\[\d\d:\d\d:\d\d\] ?(?<level>[EWFi])?:\s{0,2}(?:\[[^\]\n]{1,80}\] ?)?`),
   unique('teamcity', String.raw`\[\d\d:\d\d:\d\d\]\[[^\]\n]{1,80}\] ?`),

@@ -185,7 +185,13 @@ export const compiled: readonly Tool[] = [
       ],
       [
         /^go: (?<message>(?!finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
-        continued,
+        (draft, lines, at) => {
+          // A chain of modules that require each other ends with the reason.
+          const last = endOf(lines, at, / requires$/, 20)
+          return last > at
+            ? { ...draft, message: (lines[last] ?? '').trim(), end: Math.max(draft.end, last + 1) }
+            : continued(draft, lines, at)
+        },
       ],
       /^(?<message>(?:no Go files in|pattern \S{1,200}: |build constraints exclude all|no required module provides|cannot find (?:package|module|main)|package \S{1,200}(?: is not in|:| provided)|found packages|missing go\.sum|verifying \S{1,200}: |ambiguous import).*)$/,
       /^\s+imports \S{1,300}: (?<message>import .*)$/,
@@ -203,6 +209,7 @@ export const compiled: readonly Tool[] = [
         /^(\S{1,200}) undefined \(type (\S{1,200}) has no field or method (\w{1,80}).*/,
         "'$1' undefined (type '$2' has no field or method '$3')",
       ],
+      [/^.{1,600}: parsing go\.mod: (?=module declares)/, ''],
       [/^(package )(\S{1,200}) is not in (?:GOROOT|std)(?: \([^)]{0,300}\))?/, "$1'$2' is not in std"],
       [/^((?:cannot find module providing package|no required module provides package) )([^\s;:]{1,200})/, "$1'$2'"],
     ],

@@ -117,6 +117,15 @@ export const jvm: readonly Tool[] = [
     errors: [
       /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
       [
+        /^#? ?A fatal error has been detected by the Java Runtime Environment:$/,
+        (draft, lines, at) => {
+          const signal = findBelow(lines, at, /^#? {0,2}(SIG[A-Z]{3,4}|EXCEPTION_\w{1,40}|Internal Error) \(/, 4)?.[1]
+          const library = findBelow(lines, at, /^#? ?[CV] {2}\[([^\]+]{1,100})/, 12)?.[1]
+          const message = `The Java runtime crashed with ${signal ?? 'a fatal error'}${library ? ` in '${library}'` : ''}`
+          return { ...draft, message, weight: 95, end: endOf(lines, at, /^#/, 20) }
+        },
+      ],
+      [
         /^APPLICATION FAILED TO START$/,
         (draft, lines, at) => {
           const from = lines.findIndex((line, next) => next > at && next < at + 8 && line === 'Description:') + 1

@@ -117,7 +117,8 @@ export const scripts: readonly Tool[] = [
           const reasons = lines
             .slice(at + 1, endOf(lines, at + 1, /^\s+- .{10,}$/, 40))
             .map((line) => line.replace(/^\s+- /, ''))
-          const message = reasons.find((one) => !/ is locked to version | -> satisfiable by /.test(one)) ?? reasons[0]
+          const message =
+            reasons.find((one) => !/ is locked to version | -> satisfiable by |^Conclusion: /.test(one)) ?? reasons[0]
           return message === undefined ? undefined : { ...draft, message, end: at + 2 }
         },
       ],
