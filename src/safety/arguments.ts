@@ -46,21 +46,23 @@ const BEFORE: Readonly<Record<string, string>> = {
   "password '": "(?:alter|create) (?:user|role)\\b[^\\n;]{0,120}? password (?=')",
   'IDENTIFIED ': "IDENTIFIED (?:WITH \\w{1,40} )?BY (?=')",
   '_PW=': '[A-Z][A-Z\\d_]{0,60}_PW=',
-  '_PASS=': '[A-Z][A-Z\\d_]{0,60}_PASS=(?!\\d+\\b)',
+  '_PASS=': '[A-Z][A-Z\\d_]{0,60}_PASS=(?!\\d+\\b|https?:)',
 }
 
 /** What a fix writes in place of the reader's own secret: `TOKEN`, `your-password`, `$(cat key)`; and Java's default. */
-const PLACEHOLDER = /^(?:[A-Z][A-Z_]+$|[$<`…]|\.\.\.|[Yy]our|changeit$)/
+const PLACEHOLDER =
+  /^(?:(?:[A-Z]+_)*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY|VALUE)$|\$[({A-Z]|[<`…]|\.\.\.|your[_-]|changeit$)/
 
 export const IN_ARGUMENTS: Secret = {
   kind: 'flag',
   hints: Object.keys(BEFORE),
   pattern: new RegExp(
-    String.raw`(?<before>\b(?:${Object.values(BEFORE).join('|')}))(?:(?<quote>["'])(?<quoted>[^\n]{1,200}?)\k<quote>|(?<bare>[^\s'"\`|;&-][^\s'"\`]{0,400}))`,
-    'g',
+    String.raw`(?<before>\b(?:${Object.values(BEFORE).join('|')}))(?:(?<quote>["'])(?<quoted>[^\n]{1,200}?)(?:\k<quote>|$)|(?<bare>[^\s'"\`|;&-][^\s'"\`]{0,400}))`,
+    'gm',
   ),
   replace: (hit, { bare, before = '', quote = '', quoted }) => {
     const value = quoted ?? bare ?? ''
-    return isHarmless(value) || PLACEHOLDER.test(value) ? hit : `${before}${quote}<secret>${quote}`
+    const isLiteral = quote === "'" && value.startsWith('$')
+    return (isHarmless(value) && !isLiteral) || PLACEHOLDER.test(value) ? hit : `${before}${quote}<secret>${quote}`
   },
 }
