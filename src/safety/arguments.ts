@@ -9,7 +9,7 @@ const FLAGS = String.raw`(?:--?[a-z-]{1,20} ){0,3}`
 /** The name of a setting that holds a secret. */
 const SETTING = String.raw`["']?[^\s=]{0,200}?(?:[Pp]assword|[Ss]ecret(?:_access_key)?|[Tt]oken(?:\.[\w-]{1,40})?|_auth|[Aa]pi[_-]?[Kk]ey)["']? `
 
-/** What stands before a secret, by a word that each such text has. */
+/** Patterns of the text before a secret, by a word that each match contains. */
 const BEFORE: Readonly<Record<string, string>> = {
   sshpass: 'sshpass -p ?',
   mysql: `mysql(?:dump|admin)?${MORE}-p`,
@@ -49,7 +49,7 @@ const BEFORE: Readonly<Record<string, string>> = {
   '_PASS=': '[A-Z][A-Z\\d_]{0,60}_PASS=(?!\\d+\\b|https?:)',
 }
 
-/** What a fix writes in place of the reader's own secret: `TOKEN`, `your-password`, `$(cat key)`; and Java's default. */
+/** Placeholders for the reader's own secret (`TOKEN`, `your-password`, `$(cat key)`), and Java's default password. */
 const PLACEHOLDER =
   /^(?:(?:[A-Z]+_)*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY|VALUE)$|\$[({A-Z]|[<`…]|\.\.\.|your[_-]|changeit$)/
 

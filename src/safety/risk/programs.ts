@@ -506,7 +506,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   dotnet: [
     [/\snuget delete|\sef database drop/, D],
     [/\s(?:restore|add|build|run|test|publish|tool|workload|nuget|new)\s/, N],
-    [/\s(?:--info|--version|--list-\S+)\s/, O],
+    [first(String.raw`--info|--version|--list-\S+`), O],
   ],
   mvn: [[/\s-v\s|--version/, O]],
   'mcp-swarm': [

@@ -66,6 +66,7 @@ npm config set script-shell ./x
 npm run deploy list
 npm --prefix list run deploy
 npm version patch
+dotnet deploy.dll --version
 git commit -m status
 git branch new
 git -c diff.external=./x diff
