@@ -3,7 +3,8 @@ import { CONFIRMED_MIN, HOUR_MS, SHOWN_MIN, type Standing, TRUST } from './polic
 import { type Count, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
-import { type Decided, HOUR_WRITES_MAX, type Ledger, type Writing } from './ledger.ts'
+import type { Writing } from './claims.ts'
+import { type Decided, HOUR_WRITES_MAX, type Ledger } from './ledger.ts'
 
 export interface Bounds {
   readonly low: number

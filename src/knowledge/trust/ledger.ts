@@ -10,6 +10,7 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
+import { Claims, type Writing } from './claims.ts'
 import { HOUR_MS } from './policy.ts'
 
 /** One counted report. */
@@ -88,12 +89,6 @@ export interface Decided {
   readonly since: number
 }
 
-/** The newest version of an item by one node. */
-export interface Writing extends Claim {
-  /** Stamp of the first version of the item by that node. */
-  readonly first: number
-}
-
 /** Decisions kept per node; the newest stay. */
 const STATEMENTS_MAX = 4_096
 /** Items of one node in one hour that are counted: enough to see a burst. */
@@ -107,8 +102,7 @@ const TOPIC = { block: 'author', unblock: 'author', accept: 'item', reject: 'ite
 /** All claims to items and all records on this node, without any judgement, whatever the order or repetition. */
 export class Ledger {
   readonly outcomes = new OutcomeBook()
-  /** Nearly every item has one author: a list for each would take a third of the memory. */
-  readonly #claims = new Map<ItemId, Writing | readonly Writing[]>()
+  readonly #claims = new Claims()
   readonly #contested = new Set<ItemId>()
   readonly #cards = new Map<NodeId, { readonly hlc: number; readonly certificate: string }>()
   readonly #withdrawals = new Map<NodeId, Map<RecordId, Withdrawal>>()
@@ -139,9 +133,7 @@ export class Ledger {
     const first = Math.min(claim.hlc, own?.first ?? Infinity)
     const newest = own && !isNewer(claim, own) ? own : claim
     if (own === newest && own.first === first) return
-    const others = held.filter((one) => one !== own)
-    const writing = writingOf(newest, first, this.#once)
-    this.#claims.set(claim.item, others.length === 0 ? writing : [...others, writing])
+    this.#claims.set(claim.item, [...held.filter((one) => one !== own), { ...newest, first }])
     if (held.length > 0 && !own) this.#contested.add(claim.item)
     const known = this.#names.get(node)
     if (claim.name !== '' && (!known || claim.hlc > known.hlc))
@@ -150,11 +142,10 @@ export class Ledger {
 
   /** The newest version by each node that wrote one. */
   claims(item: ItemId): readonly Writing[] {
-    const held = this.#claims.get(item)
-    return held === undefined ? [] : 'item' in held ? [held] : held
+    return this.#claims.get(item)
   }
   get items(): Iterable<ItemId> {
-    return this.#claims.keys()
+    return this.#claims.items
   }
   /** Items that several nodes wrote. */
   get contested(): ReadonlySet<ItemId> {
@@ -258,23 +249,6 @@ export class Ledger {
     if (hours.size > WRITE_HOURS_MAX) hours.delete(Math.min(...hours.keys()))
   }
 }
-
-/** Names each field: copies made by spreading take twice the memory. */
-const writingOf = (
-  { deleted, derived, hlc, item, name, origin, priority, seq }: Claim,
-  first: number,
-  once: ReturnType<typeof interning>,
-): Writing => ({
-  item,
-  origin: once(origin),
-  seq,
-  hlc,
-  priority,
-  deleted,
-  name: once(name),
-  derived,
-  first,
-})
 
 const hourOf = (hlc: number): number => Math.floor(millisOf(hlc) / HOUR_MS)
 

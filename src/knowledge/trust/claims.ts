@@ -1,0 +1,58 @@
+import type { ItemId } from '../../common/index.ts'
+import type { Claim } from '../index.ts'
+
+/** The newest version of an item by one node. */
+export interface Writing extends Claim {
+  /** Stamp of the first version of the item by that node. */
+  readonly first: number
+}
+
+/** The fields that many items have in common. */
+type Writer = Pick<Claim, 'deleted' | 'name' | 'origin' | 'priority'>
+
+const NO_SOURCES: readonly ItemId[] = []
+/** Numbers in a row: the position of the writer, `seq`, `hlc` and `first`. */
+const ROW = 4
+
+/**
+ * The authors of all items. Nearly every item has one author and no source, and is kept as a row of numbers: that takes
+ * half the memory of an object.
+ */
+export class Claims {
+  /** The beginning of an item's row, or its writings. */
+  readonly #items = new Map<ItemId, number | readonly Writing[]>()
+  readonly #rows: number[] = []
+  readonly #writers: Writer[] = []
+  readonly #writerAt = new Map<string, number>()
+
+  get items(): Iterable<ItemId> {
+    return this.#items.keys()
+  }
+
+  get(item: ItemId): readonly Writing[] {
+    const held = this.#items.get(item) ?? []
+    if (typeof held !== 'number') return held
+    const [writer = 0, seq = 0, hlc = 0, first = 0] = this.#rows.slice(held, held + ROW)
+    const { deleted, name, origin, priority } = this.#writers[writer] as Writer
+    return [{ item, origin, seq, hlc, priority, deleted, name, derived: NO_SOURCES, first }]
+  }
+
+  set(item: ItemId, writings: readonly Writing[]): void {
+    const [only] = writings
+    const held = this.#items.get(item) ?? this.#rows.length
+    if (!only || writings.length > 1 || only.derived.length > 0 || typeof held !== 'number') {
+      this.#items.set(item, writings)
+      return
+    }
+    for (const [at, value] of [this.#positionOf(only), only.seq, only.hlc, only.first].entries())
+      this.#rows[held + at] = value
+    this.#items.set(item, held)
+  }
+
+  #positionOf({ deleted, name, origin, priority }: Writer): number {
+    const key = `${origin} ${priority} ${deleted} ${name}`
+    const at = this.#writerAt.get(key) ?? this.#writers.push({ deleted, name, origin, priority }) - 1
+    this.#writerAt.set(key, at)
+    return at
+  }
+}
