@@ -151,7 +151,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
             differ(primary?.code, face.code) || (differ(key, theirKey) && !(isSameTemplate && saysMuch)),
           ),
           commandConflict: Number(
-            program.name !== '' && face.tool !== '' && program.isLeaf && !related(program.name, toolName(face.tool)),
+            program.isStandalone && face.tool !== '' && !related(program.name, toolName(face.tool)),
           ),
         },
       }

@@ -20,7 +20,7 @@ import { type Reader, readersOf, type Tool, type Wording } from './tool.ts'
 import { traceback } from './traceback.ts'
 
 /** All tools; the first whose rule matches a line reads it, so specific ones come first. */
-const TOOLS: readonly Tool[] = [
+export const TOOLS: readonly Tool[] = [
   ...javascript,
   ...boxes,
   ...compilers,

@@ -18,6 +18,12 @@ export interface Tool {
   readonly language?: string
   /** The first of several errors is the one to fix. */
   readonly isCompiler?: true
+  /** Its programs that print only their own errors, never those of another tool. */
+  readonly standalone?: string
+  /** Subcommands with which these run other programs after all. */
+  readonly runsOthers?: string
+  /** Lines that name the version of a program; `<V>` stands for the version. */
+  readonly versions?: Readonly<Record<string, RegExp>>
   readonly errors?: readonly Rule[]
   /** Errors that say less than those of other tools. */
   readonly weak?: readonly Rule[]

@@ -135,7 +135,16 @@ const block: More = (draft, lines, at) => {
 
 /** Tools that print errors as blocks: npm, Terraform, and pnpm, uv and swc. */
 export const boxes: readonly Tool[] = [
-  { names: 'npm npx', family: 'javascript', language: 'javascript', errors: [[/^\s*npm (?:error|ERR!)/, block]] },
+  {
+    names: 'npm npx',
+    standalone: 'npm',
+    runsOthers:
+      'run run-script test t tst start stop restart exec x ci install i add rebuild init create publish pack version update link',
+    versions: { npm: /\bnpm(?:@|\/| version )<V>/ },
+    family: 'javascript',
+    language: 'javascript',
+    errors: [[/^\s*npm (?:error|ERR!)/, block]],
+  },
   {
     names: 'uv pnpm swc oxlint',
     isCompiler: true,
@@ -148,6 +157,9 @@ export const boxes: readonly Tool[] = [
   },
   {
     names: 'terraform tofu opentofu terragrunt',
+    standalone: 'terraform',
+    runsOthers: 'apply destroy plan init',
+    versions: { terraform: /^Terraform <V>/ },
     isCompiler: true,
     errors: [
       [/^(?:Terraform|OpenTofu) has no command named (?<name>"[^"]{1,80}")/, 'there is no command named $<name>'],

@@ -109,6 +109,8 @@ export const compiled: readonly Tool[] = [
   {
     ...rust,
     names: 'rustc clippy rust cargo',
+    standalone: 'rustc',
+    versions: { rustc: /\brustc <V>\b/ },
     errors: [
       [
         /^\s*thread '[^'\n]{0,200}' (?:\(\d+\) )?panicked at (?:'(?<message>.*)', )?(?<file>\S.*?):(?<line>\d+):\d+:?$/,
@@ -150,6 +152,7 @@ export const compiled: readonly Tool[] = [
   {
     ...rust,
     names: 'cargo rustup',
+    versions: { cargo: /^cargo <V>\b/ },
     errors: [
       [
         /^(?:error|Error): (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).+)$/,
@@ -159,6 +162,7 @@ export const compiled: readonly Tool[] = [
   },
   {
     names: 'go',
+    versions: { go: /\bgo version go<V>\b|\/go-?<V>\/src\// },
     language: 'go',
     isCompiler: true,
     errors: [

@@ -69,6 +69,7 @@ const c: readonly Wording[] = [
 export const compilers: readonly Tool[] = [
   {
     names: 'dotnet msbuild nuget csc',
+    versions: { dotnet: /\.NET SDK <V>|\.NET(?: Core)? <V>\b/ },
     language: 'csharp',
     isCompiler: true,
     errors: [
@@ -104,6 +105,11 @@ export const compilers: readonly Tool[] = [
   },
   {
     names: 'gcc g++ clang clang++ cc swiftc',
+    standalone: 'gcc g++ clang',
+    versions: {
+      gcc: /^gcc(?: version|.{0,60}\)) <V>|The C(?:XX)? compiler identification is GNU <V>/,
+      clang: /\bclang version <V>/,
+    },
     family: 'c',
     isCompiler: true,
     errors: [
@@ -147,6 +153,7 @@ export const compilers: readonly Tool[] = [
   },
   {
     names: 'valgrind',
+    versions: { valgrind: /Using Valgrind-<V>/ },
     family: 'c',
     language: 'c',
     isCompiler: true,

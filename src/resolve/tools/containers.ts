@@ -15,6 +15,9 @@ export const containers: readonly Tool[] = [
   },
   {
     names: 'docker podman buildx buildkit dockerd containerd runc',
+    standalone: 'docker podman',
+    runsOthers: 'build buildx run exec compose logs start attach',
+    versions: { docker: /^Docker version <V>/ },
     family: 'docker',
     aside:
       /\.?\s*See 'docker [\w ]{0,40}--help'\.?$|^(?:failed to solve(?: with frontend [\w.:-]{1,60})?: |rpc error: code = \w{1,20} desc = ){1,4}| of ref [\w:-]{8,120}| on endpoint \S{1,120} \([0-9a-f]{8,64}\)|^failed to create (?:task|shim).{0,500}?: (?=exec: |error mounting |exec )|^(?:OCI runtime |unable to start container).{0,400}?(?=exec: ")|: unknown\.?$/g,
@@ -51,6 +54,7 @@ export const containers: readonly Tool[] = [
   },
   {
     names: 'helm',
+    standalone: 'helm',
     family: 'kubernetes',
     errors: [
       /^(?:Error: )?(?:(?:INSTALLATION|UPGRADE) FAILED: )?(?:template|parse error at|execution error at)(?:: | \()(?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,7})?\)?:? (?:executing "[^"]{1,300}" at <.{1,200}?>: )?(?<message>.{3,600})/,
@@ -60,6 +64,8 @@ export const containers: readonly Tool[] = [
   },
   {
     names: 'kubectl kubernetes k8s minikube kind kubelet',
+    standalone: 'kubectl',
+    runsOthers: 'exec logs run debug attach',
     family: 'kubernetes',
     errors: [
       [

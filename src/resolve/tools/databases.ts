@@ -11,6 +11,7 @@ const known: More = (draft) => ({
 export const databases: readonly Tool[] = [
   {
     names: 'mysql mariadb mysqldump mysqladmin mysqld',
+    standalone: 'mysql',
     family: 'sql',
     language: 'sql',
     isCompiler: true,
@@ -24,6 +25,7 @@ export const databases: readonly Tool[] = [
   },
   {
     names: 'sqlite sqlite3',
+    standalone: 'sqlite3',
     family: 'sql',
     language: 'sql',
     // Where, not what.
@@ -34,6 +36,7 @@ export const databases: readonly Tool[] = [
   },
   {
     names: 'redis redis-cli redis-server valkey',
+    standalone: 'redis-cli',
     aside: /^AUTH failed: /g,
     errors: [
       /^\(error\) (?<message>(?:ERR |(?<code>[A-Z]{4,20}) ).{3,400})/,
@@ -63,6 +66,8 @@ export const databases: readonly Tool[] = [
   },
   {
     names: 'postgres psql postgresql pg node-postgres pg_dump pg_restore createdb dropdb psycopg2',
+    standalone: 'psql',
+    versions: { postgres: /\bPostgreSQL <V>\b/ },
     family: 'sql',
     language: 'sql',
     errors: [

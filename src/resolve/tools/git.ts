@@ -8,6 +8,8 @@ const OWN =
 export const git: readonly Tool[] = [
   {
     names: 'git',
+    standalone: 'git',
+    runsOthers: 'commit push merge rebase am cherry-pick bisect submodule pull clone filter-branch checkout switch',
     isCompiler: true,
     family: 'ssh',
     errors: [

@@ -112,6 +112,8 @@ export const jvm: readonly Tool[] = [
   {
     ...java,
     names: 'java javac kotlinc scalac spring junit',
+    standalone: 'javac',
+    versions: { java: /\b(?:openjdk|java) version "<V>"|Java version: <V>|\(build <V>\)/ },
     wording: WORDING,
     aside: /, please define.*/g,
     errors: [
@@ -141,6 +143,7 @@ export const jvm: readonly Tool[] = [
   {
     ...java,
     names: 'gradle gradlew kotlin scala',
+    versions: { gradle: /^(?:Welcome to )?Gradle <V>/ },
     errors: [[/^\* What went wrong:$/, wentWrong]],
     // The arguments differ in every build script.
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
@@ -152,6 +155,7 @@ export const jvm: readonly Tool[] = [
   {
     ...java,
     names: 'maven mvn',
+    versions: { maven: /^Apache Maven <V>/ },
     isCompiler: true,
     errors: [
       [

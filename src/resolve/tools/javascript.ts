@@ -73,6 +73,8 @@ export const javascript: readonly Tool[] = [
   {
     ...compiler,
     names: 'tsc typescript ts-node tsx',
+    standalone: 'tsc',
+    versions: { typescript: /^Version <V>$|\btypescript@<V>/ },
     language: 'typescript',
     errors: [
       /^\s*(?<file>\S[^(\n]{0,300}?\.(?:[cm]?[jt]sx?|vue|svelte))(?:\((?<line>\d+),\d+\):|:(?<line>\d+):\d+ -) error ?(?<code>TS\d{4,5})?: (?<message>.*)$/,
@@ -84,6 +86,8 @@ export const javascript: readonly Tool[] = [
   {
     ...compiler,
     names: 'eslint',
+    standalone: 'eslint',
+    versions: { eslint: /^ESLint: <V>/ },
     errors: [
       [new RegExp(String.raw`^\s*(?<line>\d{1,7}):\d{1,7}\s+(?:error|✖)\s+(?<message>\S.{0,800}?)${RULE}$`), inFile],
       [/^Oops! Something went wrong! :\($/, oops],
@@ -93,6 +97,7 @@ export const javascript: readonly Tool[] = [
   {
     ...compiler,
     names: 'prettier',
+    standalone: 'prettier',
     errors: [
       /^(?:\[error\] )?(?<file>[^\s:[][^:\n]{0,300}\.\w{1,12}): (?<type>\w{0,40}Error): (?<message>.{3,400}?)(?: \((?<line>\d{1,7}):\d{1,7}\))?$/,
       /^\[error\] (?<message>(?:No (?:parser|files|supported)|Invalid configuration|Couldn't|Cannot|Explicitly specified|.{1,200}:\s).{0,400})/,
@@ -174,6 +179,7 @@ export const javascript: readonly Tool[] = [
   {
     ...js,
     names: 'node nodejs javascript swc babel deno',
+    versions: { node: /^(?:Node\.js|node) <V>$|\bnode(?:js)? version <V>\b/ },
     errors: [
       [/(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/, '$<message>'],
       /^(?:\s*FATAL ERROR: |# Fatal error in )(?<message>.{3,300})$/,

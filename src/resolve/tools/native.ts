@@ -28,6 +28,7 @@ export const native: readonly Tool[] = [
   },
   {
     names: 'ld lld mold collect2',
+    standalone: 'ld',
     family: 'c',
     language: 'c',
     isCompiler: true,
@@ -66,6 +67,7 @@ export const native: readonly Tool[] = [
   },
   {
     names: 'cmake',
+    versions: { cmake: /^cmake version <V>|running version <V>$/ },
     isCompiler: true,
     errors: [
       [

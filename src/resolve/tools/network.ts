@@ -4,11 +4,13 @@ import type { Tool } from '../parse/tool.ts'
 export const network: readonly Tool[] = [
   {
     names: 'curl',
+    standalone: 'curl',
     errors: [/(?:^|\s|\d)curl: \((?<code>\d{1,3})\) (?<message>.*)$/],
     wording: [[/^(option )(--?[\w-]{1,80})(: is unknown)/, "$1'$2'$3"]],
   },
   {
     names: 'wget',
+    standalone: 'wget',
     errors: [
       [/^(?<what>Connecting|Resolving) .{1,200}\.\.\. failed: (?<why>.{3,100}?)\.?$/, '$<what> failed: $<why>'],
       [
@@ -33,6 +35,7 @@ export const network: readonly Tool[] = [
   },
   {
     names: 'openssl',
+    standalone: 'openssl',
     isCompiler: true,
     // The stack of them begins with the reason, except that asking the stores in turn is said first and says nothing.
     errors: [

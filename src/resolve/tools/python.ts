@@ -48,6 +48,7 @@ export const python: readonly Tool[] = [
   {
     ...py,
     names: 'pip pip3',
+    standalone: 'pip pip3',
     errors: [
       [/^error: externally-managed-environment/, 'externally-managed-environment'],
       [
@@ -94,6 +95,7 @@ export const python: readonly Tool[] = [
   {
     ...lint,
     names: 'mypy',
+    standalone: 'mypy',
     errors: [
       [new RegExp(`${PLACE}(?:\\d+:)? error: (?<message>.*?)(?:\\s+\\[(?<code>[a-z][\\w-]{1,40})\\])?$`), coded],
     ],
@@ -101,6 +103,7 @@ export const python: readonly Tool[] = [
   {
     ...lint,
     names: 'pyright',
+    standalone: 'pyright',
     errors: [
       [
         /^\s{0,40}(?<file>\S{1,300}\.pyi?):(?<line>\d{1,7}):\d{1,7} - error: (?<message>.{3,600}?)(?: \((?<code>report\w{3,60})\))?$/,
@@ -121,6 +124,7 @@ export const python: readonly Tool[] = [
   {
     ...lint,
     names: 'ruff flake8 isort pyflakes',
+    standalone: 'ruff',
     errors: [
       new RegExp(`${PLACE}\\d{1,5}: (?<code>[A-Z]{1,4}\\d{3,4}):? (?:\\[\\*\\] )?(?<message>.{3,600})`),
       [
@@ -156,6 +160,7 @@ export const python: readonly Tool[] = [
   {
     ...py,
     names: 'python python3 unittest tox pipenv',
+    versions: { python: /\bPython <V>\b|\/python<V>\// },
     errors: [
       // What `-m` says without a traceback is the same problem as with one.
       [

@@ -82,6 +82,7 @@ export const scripts: readonly Tool[] = [
   {
     ...php,
     names: 'php phpunit',
+    versions: { php: /^PHP <V> |Runtime:\s{1,8}PHP <V>|your php version \(<V>\)/ },
     aside: /, called in \S+ on line \d+.*$| \(include_path=.{0,400}\)$/g,
     errors: [
       [
@@ -160,6 +161,7 @@ export const scripts: readonly Tool[] = [
   {
     ...ruby,
     names: 'bundler gem',
+    standalone: 'gem',
     wrappers: [
       /^(?:Gem::\S{1,80}: |.{0,300}?: )?(?:ERROR: {1,2})?(?<message>Failed to build gem native extension.*)$/,
       /^(?<message>Could not create Makefile due to|\*\*\* extconf\.rb failed|An error occurred while installing \S{1,80}(?= \()|Make sure that `gem install ).*$/,
@@ -179,6 +181,7 @@ export const scripts: readonly Tool[] = [
   {
     ...ruby,
     names: 'ruby rails minitest',
+    versions: { ruby: /^ruby <V>|\/ruby\/<V>\// },
     errors: [
       [HEAD, raised],
       [
@@ -208,6 +211,7 @@ export const scripts: readonly Tool[] = [
   {
     ...beam,
     names: 'elixir mix exunit erlang',
+    versions: { elixir: /\(elixir <V>\)|^Elixir <V>/ },
     errors: [
       [
         /^\s*\*\* \((?<type>[A-Z][\w.]*|exit|throw|stop)\) ?(?:(?<file>[^\s:]{1,300}\.(?:exs?|eex|heex|leex)):(?<line>\d{1,7})(?::\d{1,6})?: )?(?<message>.*)$/,
@@ -239,6 +243,7 @@ export const scripts: readonly Tool[] = [
   },
   {
     names: 'perl',
+    versions: { perl: /This is perl \d, version \d+, subversion \d+ \(<V>\)/ },
     language: 'perl',
     isCompiler: true,
     // The folders it looked in differ on every machine.

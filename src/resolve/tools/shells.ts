@@ -51,6 +51,8 @@ const NOT_STARTED =
 export const shells: readonly Tool[] = [
   {
     names: 'unix',
+    standalone:
+      'cat ls cp mv rm rmdir mkdir touch ln chmod chown head tail less grep rg sed awk sort cut tr wc diff tar unzip zip gzip ps kill df du mount ip ifconfig ping',
     errors: [
       [
         /^(?:[\w.~-]{0,40}\/[\w./+-]{0,200}\/)?(?<tool>\[|[a-z][\w.+-]{0,20}): (?<message>\S.{2,600})$/,
@@ -151,6 +153,7 @@ export const shells: readonly Tool[] = [
   },
   {
     names: 'systemd systemctl journalctl service',
+    standalone: 'systemctl journalctl',
     errors: [
       /(?:^|: )(?<message>(?:Failed at step [A-Z_]+ spawning|Failed to (?:execute(?= command| \S*\/)|locate executable|load environment files?)) .{1,300})/,
       [

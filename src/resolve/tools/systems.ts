@@ -4,6 +4,7 @@ import type { Tool } from '../parse/tool.ts'
 export const systems: readonly Tool[] = [
   {
     names: 'apt apt-get aptitude',
+    standalone: 'apt apt-get',
     errors: [
       /^E: (?<message>(?!Sub-process |Unable to correct problems|Some index files).{3,400})/,
       /^(?<message>The following packages have unmet dependencies)/,
@@ -18,11 +19,13 @@ export const systems: readonly Tool[] = [
   },
   {
     names: 'dnf yum rpm',
+    standalone: 'dnf yum',
     errors: [
       /^(?:Error: )?(?<message>(?:No match for argument: |Unable to find a match: |No such command: |Problem: |- nothing provides |Cannot find a valid baseurl|Failed to download metadata for repo|No package .{1,80} available|Cannot prepare internal mirrorlist|GPG check FAILED|Cannot retrieve repository).{0,300}?)(?:\. Please use .*)?$/,
     ],
   },
   {
     names: 'brew',
+    standalone: 'brew',
   },
 ]
