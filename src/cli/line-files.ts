@@ -7,6 +7,7 @@ import {
   openSync,
   readFileSync,
   readSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
@@ -30,6 +31,17 @@ interface Written {
   readonly lines: number
 }
 
+/**
+ * Returns the absolute path of a file to write, after following links. The finished file is renamed to it, which would
+ * replace a link, a pipe or a device such as /dev/stdout.
+ */
+export function fileToWrite(file: string): string {
+  if (!existsSync(file)) return resolve(file)
+  const found = statSync(file)
+  if (found.isFile() || found.isDirectory()) return realpathSync(file)
+  throw wrongUsage(`${file} is not a regular file`, 'Name a file. Without one, an export goes to standard output.')
+}
+
 /** Writes a node's answer to a file, which gets its name when it is complete, or to standard output. */
 export async function writeLines(
   route: string,
@@ -37,7 +49,7 @@ export async function writeLines(
   file: string | undefined,
   flags: Common & { readonly force?: boolean },
 ): Promise<Written> {
-  const target = file === undefined || file === '-' ? undefined : resolve(file)
+  const target = file === undefined || file === '-' ? undefined : fileToWrite(file)
   if (target !== undefined && existsSync(target) && !flags.force)
     throw new SwarmError('SWARM_CONFLICT', `${target} exists already`, 'Choose another name, or add --force.')
   const node = runningNode(flags)

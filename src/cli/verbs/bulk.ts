@@ -2,7 +2,16 @@ import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { projectHere } from '../../common/files/index.ts'
 import { call, type Common, type LineError, NoLineTaken, pickNode, type Reply, stateOf } from '../client.ts'
-import { countLines, foreignItems, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
+import {
+  countLines,
+  fileToWrite,
+  foreignItems,
+  linesIn,
+  progress,
+  SILENCE_MS,
+  whileWaiting,
+  writeLines,
+} from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
 
 type Taken = Reply<'POST /v1/knowledge'>
@@ -122,7 +131,7 @@ export async function backup(
   file: string | undefined,
   flags: Common & { readonly force?: boolean },
 ): Promise<number> {
-  const body = { file: file === undefined ? undefined : resolve(file), force: flags.force }
+  const body = { file: file === undefined ? undefined : fileToWrite(file), force: flags.force }
   const copying = call(flags, 'POST /v1/backups', { body, timeoutMs: BACKUP_MS_MAX })
   return show(
     flags,

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { Home } from '../support/cli.ts'
+
+test('export and backup write through a link, and never replace a pipe or a device', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  await home.cli(['share', '--title', 'Tabs', '--text', 'We use tabs.'])
+  const [pipe, link, file] = [join(home.dir, 'pipe'), join(home.dir, 'link'), join(home.dir, 'file')]
+  execFileSync('mkfifo', [pipe])
+  symlinkSync(file, link)
+  for (const verb of ['export', 'backup']) {
+    const refused = await home.cli([verb, '--force', pipe])
+    assert.match(refused.stderr, /pipe is not a regular file/)
+    assert.ok(lstatSync(pipe).isFIFO())
+    writeFileSync(file, '')
+    assert.equal((await home.cli([verb, '--force', link])).code, 0)
+    assert.ok(lstatSync(link).isSymbolicLink())
+    assert.notEqual(readFileSync(file).length, 0)
+  }
+})
