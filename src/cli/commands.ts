@@ -468,7 +468,7 @@ export const COMMANDS: readonly CommandRow[] = [
   ofKnowledge('import', 'import items from JSON lines, Markdown notes or other memory tools', bulk('importItems'), {
     '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
     '--visibility <who>': ['who can see them', VISIBILITY],
-    '--project': 'assign them to the project in this folder',
+    '--project': 'offer them only in clones of this project; private items stay private',
     '--restore': 'replace newer and deleted items too',
   }),
   ofKnowledge('outcome', 'report whether a fix worked', trust('outcome'), {

@@ -68,7 +68,9 @@ async function imported(
   }
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
     const given = isObject(value) ? asShared(value) : value
-    const body = readBody(ShareBody, isObject(given) ? { ...given, ...forAll } : given, ITEM_DEPTH_MAX)
+    // Assigning a file to a project must not send its private items to other nodes.
+    const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
+    const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...forAll } : given, ITEM_DEPTH_MAX)
     const item = { ...shareInput({ ...body, source: 'import' }), imported: { ...exportedOf(value), restore } }
     const { duplicate, kept = false, updated = false } = await patiently(() => ask('share', item))
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'

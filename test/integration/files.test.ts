@@ -22,3 +22,23 @@ test('export and backup write through a link, and never replace a pipe or a devi
     assert.notEqual(readFileSync(file).length, 0)
   }
 })
+
+test('import --project offers the items only in this project, and needs one', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const shop = join(home.dir, 'shop')
+  execFileSync('git', ['init', '-q', shop])
+  execFileSync('git', ['-C', shop, 'remote', 'add', 'origin', 'git@example.com:acme/shop.git'])
+  const line = (title: string, visibility?: string): string =>
+    `${JSON.stringify({ kind: 'note', title, text: title, visibility })}\n`
+  const outside = await home.cli(['import', '--project'], { input: line('outside') })
+  assert.match(outside.stderr, /does not belong to a project/)
+  await home.json(['import', '--project'], { input: line('flag') + line('mine', 'private'), cwd: shop })
+  await home.json(['import', '--visibility', 'project'], { input: line('value'), cwd: shop })
+  const { items } = await home.ask<{ items: { title: string; scope?: { visibility: string } }[] }>('/v1/items')
+  assert.deepEqual(Object.fromEntries(items.map(({ scope, title }) => [title, scope?.visibility])), {
+    flag: 'project',
+    mine: 'private',
+    value: 'project',
+  })
+})

@@ -1,7 +1,16 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { projectHere } from '../../common/files/index.ts'
-import { call, type Common, type LineError, NoLineTaken, pickNode, type Reply, stateOf } from '../client.ts'
+import {
+  call,
+  type Common,
+  type LineError,
+  NoLineTaken,
+  pickNode,
+  type Reply,
+  requireProject,
+  stateOf,
+} from '../client.ts'
 import {
   countLines,
   fileToWrite,
@@ -44,8 +53,9 @@ export async function importItems(
   file: string | undefined,
   flags: Common & { readonly visibility?: string; readonly project?: boolean; readonly restore?: boolean },
 ): Promise<number> {
-  const project = flags.project ? await projectHere() : undefined
-  const query = { visibility: flags.visibility, project, restore: flags.restore }
+  const { visibility = flags.project ? 'project' : undefined } = flags
+  const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
+  const query = { visibility, project, restore: flags.restore }
   const foreign = file === undefined || file === '-' ? undefined : foreignItems(file)
   const lines = foreign
     ? Readable.from([foreign.join('\n')], { objectMode: false })
