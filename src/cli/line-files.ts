@@ -219,12 +219,15 @@ type Fields = Readonly<Record<string, unknown>>
 const text = (value: unknown): string => (typeof value === 'string' ? value.trim() : '')
 const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text).filter(Boolean) : [])
 
-function note(file: string): object {
+const MARKDOWN = /\.(?:md|markdown)$/i
+
+/** Returns the line of a Markdown file; an empty one for a file without text. */
+function note(file: string): string {
   const body = decodeConsole(readFileSync(file))
     .replaceAll('\r\n', '\n')
     .replace(/^---\n[\s\S]*?\n---\n/, '')
-  const title = /^#\s+(.+)$/m.exec(body)?.[1] ?? basename(file, '.md')
-  return { kind: 'note', title: title.slice(0, TITLE_CHARS), text: body.trim() || title }
+  const title = /^#\s+(.+)$/m.exec(body)?.[1] ?? basename(file).replace(MARKDOWN, '')
+  return body.trim() && JSON.stringify({ kind: 'note', title: title.slice(0, TITLE_CHARS), text: body.trim() })
 }
 
 /** An entity of the reference memory server; its relations are useless without it. */
@@ -250,11 +253,12 @@ function unit({ domains, insight }: Fields): object {
 export function foreignItems(file: string): readonly string[] | undefined {
   const found = statSync(file, { throwIfNoEntry: false })
   if (found?.isDirectory())
-    return globSync('**/*.md', { cwd: file })
+    return globSync('**/*', { cwd: file, exclude: (path) => basename(path) === 'node_modules' })
+      .filter((name) => MARKDOWN.test(name))
       .toSorted()
-      .map((name) => JSON.stringify(note(join(file, name))))
+      .map((name) => note(join(file, name)))
   if (!found) return undefined
-  if (file.endsWith('.md')) return [JSON.stringify(note(file))]
+  if (MARKDOWN.test(file)) return [note(file)]
   if (!/"(?:entityType|insight)"\s*:/.test(decodeConsole(beginningOf(file)))) return undefined
   const whole = decodeConsole(readFileSync(file))
   return (objectLines(whole) ?? whole).split('\n').map(converted)

@@ -18,9 +18,14 @@ test('notes, the memory of an MCP server and units of cq become items', (t) => {
   mkdirSync(join(folder, 'notes/deep'), { recursive: true })
   file('notes/deep/deploy.md', '---\ntags: a\n---\n# Deploy\nNot on Fridays.\n')
   file('notes/plain.md', 'Tabs.')
+  file('notes/spaces.markdown', 'Two.')
+  file('notes/empty.md', '\n')
+  mkdirSync(join(folder, 'notes/deep/node_modules/left-pad'), { recursive: true })
+  file('notes/deep/node_modules/left-pad/README.md', '# left-pad')
   assert.deepEqual(foreignItems(join(folder, 'notes')), [
     { kind: 'note', title: 'Deploy', text: '# Deploy\nNot on Fridays.' },
     { kind: 'note', title: 'plain', text: 'Tabs.' },
+    { kind: 'note', title: 'spaces', text: 'Two.' },
   ])
   const entity = { type: 'entity', name: 'Kim', entityType: 'person', observations: ['likes tabs'] }
   const relation = { type: 'relation', from: 'Kim', to: 'Ann', relationType: 'knows' }
