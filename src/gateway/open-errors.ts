@@ -51,6 +51,8 @@ interface Line {
   readonly tool: string
   readonly message: string
   readonly known: boolean
+  /** True when a private item answered it. */
+  readonly isPrivate?: true
 }
 
 type Counted = {
@@ -59,6 +61,8 @@ type Counted = {
   lost: Record<string, number>
   known: number
   last: number
+  /** True while only private items answered it: its message is part of such an item. */
+  isPrivate: boolean
   /** True until the command passes. */
   isOpen: boolean
   /** When the error was met first, as long as it is met again and no fix is known. Milliseconds since 1970. */
@@ -66,6 +70,10 @@ type Counted = {
   /** When the command passed again without a known fix. */
   solved: number | undefined
 } & Pick<CountedError, 'message' | 'tool'>
+
+type Answered = Pick<Answer, 'problem' | 'verdict'> & {
+  readonly fixes?: readonly Pick<Answer['fixes'][number], 'visibility'>[]
+}
 
 interface ErrorJournal {
   append(line: string): void
@@ -92,23 +100,24 @@ export class ErrorCounts {
   }
 
   /** Counts an answered question; one without an error is none. */
-  count({ problem, verdict }: Pick<Answer, 'problem' | 'verdict'>): void {
+  count({ fixes = [], problem, verdict }: Answered): void {
     if (problem === null || problem.message.trim() === '') return
-    const line = {
+    const line: Line = {
       at: this.#clock.now(),
       tool: problem.tool ?? '',
       message: alike(problem.message),
       known: verdict === 'known',
+      ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
     }
     if (this.#add(line)) this.#journal.append(JSON.stringify(line))
   }
 
   /** Errors since a day, the most frequent first. */
-  since(day: number, max: number): readonly CountedError[] {
+  since(day: number, max: number, forOthers = false): readonly CountedError[] {
     const countOf = ({ days }: CountedError): number =>
       Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= day ? count : 0), 0)
     return [...this.#errors.values()]
-      .filter((one) => countOf(one) > 0)
+      .filter((one) => countOf(one) > 0 && !(forOthers && one.isPrivate))
       .toSorted((a, b) => countOf(b) - countOf(a))
       .slice(0, max)
       .map(({ days, known, lost, message, tool }) => ({ days, known, lost, message, tool }))
@@ -153,7 +162,7 @@ export class ErrorCounts {
   }
 
   /** Returns false for a repeated question. */
-  #add({ at, known, message, tool }: Line): boolean {
+  #add({ at, isPrivate, known, message, tool }: Line): boolean {
     const key = `${tool}\n${message}`
     const one = this.#errors.get(key) ?? {
       tool,
@@ -163,6 +172,7 @@ export class ErrorCounts {
       lost: {},
       known: 0,
       last: -Infinity,
+      isPrivate: true,
       isOpen: false,
       since: undefined,
       solved: undefined,
@@ -181,6 +191,7 @@ export class ErrorCounts {
     one.solved = undefined
     if (day > oldest) one.days[day] = (one.days[day] ?? 0) + 1
     one.known += Number(known)
+    one.isPrivate &&= isPrivate === true
     one.last = at
     // The map is in the order of the last question.
     this.#errors.set(key, one)

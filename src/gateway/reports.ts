@@ -169,7 +169,7 @@ export class Reports {
   own<Name extends ReportName>(name: Name, input: ReportInput<Name>, asker = this.#parts.self.id): Report<Name> {
     const made: { readonly [Each in ReportName]: (input: ReportInput<Each>) => Report<Each> } = {
       activity: ({ minutes, step }) => ({ steps: this.#steps(minutes, step) }),
-      week: ({ days }) => this.#week(days),
+      week: ({ days }) => this.#week(days, asker !== this.#parts.self.id),
       log: ({ level, lines }) => ({
         lines: this.#parts.log(lines, level).map((line) => line.slice(0, LINE_CHARS_MAX)),
       }),
@@ -293,11 +293,11 @@ export class Reports {
     })
   }
 
-  #week(days: number): Report<'week'> {
+  #week(days: number, forOthers: boolean): Report<'week'> {
     const { capture, clock, errors } = this.#parts
     const today = dayOf(clock.now())
     // The period before shows whether an error rises.
-    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX)
+    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers)
     const { known, own } = capture.repairs(clock.now() - days * 86_400_000)
     return {
       errors: counted.map((one) => ({ ...one, days: { ...one.days }, lost: { ...one.lost } })),

@@ -181,3 +181,22 @@ test('the time saved is the difference between usual repairs and those with a kn
     saved_s: (11 * 3 - 6) * 60,
   })
 })
+
+test('an error that only private items answered is not in the reports for other nodes', async () => {
+  const { clock, join, swarm } = reportingNodes()
+  const [ana] = [join('ana'), join('ben')]
+  const privately = (message: string) => ({
+    ...answer(message, 'known'),
+    fixes: [{ visibility: 'private' as const }],
+  })
+  ana.count(answer('asked of others before'))
+  clock.pass(60_000)
+  ana.count(privately('asked of others before'))
+  ana.count(privately('the vault is sealed'))
+  const seenBy = async (node: string): Promise<readonly string[] | undefined> =>
+    (await swarm.get(node)?.all('week', { days: 7 }))
+      ?.flatMap(({ reply }) => reply?.errors ?? [])
+      .map(({ message }) => message)
+  assert.deepEqual(await seenBy('ana'), ['asked of others before', 'the vault is sealed'])
+  assert.deepEqual(await seenBy('ben'), ['asked of others before'])
+})
