@@ -158,6 +158,10 @@ test('a running node: its flags are shown, other ones refused, and restart keeps
   const before = await pid()
   const wrong = await home.cli(['restart', '--listen', 'nowhere'])
   assert.deepEqual([wrong.code, await pid()], [2, before], 'a wrong flag stops nothing')
+  const typo = await home.cli(['restart'], { env: { MCP_SWARM_LOG_LEVEL: 'loud' } })
+  assert.deepEqual([typo.code, await pid()], [78, before], 'a wrong setting stops nothing')
+  const noToken = await home.cli(['restart', '--token-file', 'none'])
+  assert.deepEqual([noToken.code, await pid()], [5, before], 'a wrong token stops nothing')
   const { code, stderr } = await home.cli(['restart', '--with', 'memory'])
   assert.equal(code, 0, stderr)
   assert.notEqual(await pid(), before)
@@ -165,5 +169,10 @@ test('a running node: its flags are shown, other ones refused, and restart keeps
   assert.deepEqual(
     ['role', 'discovery.mdns', 'with', 'specialize'].map((name) => after.find(({ key }) => key === name)?.value),
     ['worker', false, ['memory'], ['postgres', 'typescript']],
+  )
+  const keyless = await home.cli(['restart', '--listen', '0.0.0.0'])
+  assert.match(
+    keyless.stderr,
+    /no valid API key[^]*The node is stopped; start it with: mcp-swarm start .*--role worker/,
   )
 })

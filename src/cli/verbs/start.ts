@@ -237,9 +237,21 @@ export async function restart(flags: StartFlags): Promise<number> {
   const kept = running.filter(({ from, key }) => from === COMMAND_LINE && !given.some((one) => one.key === key))
   const args = startArgs([...kept, ...given])
   keepVariables(running)
+  // A typo in a settings file or a token must not leave the machine without a node either.
+  const { config } = loadConfig(await readSources(settingsOf(flags), process.env, process.cwd()))
+  const { tokenOf } = await import('../../node/index.ts')
+  tokenOf(config)
   await stopNode(node)
   const place = flags.stateDir === undefined ? [] : ['--state-dir', stateOf(flags).root]
-  return startBackground(node, ['start', '--name', node.name, ...place, ...args], flags)
+  const line = ['start', '--name', node.name, ...place, ...args]
+  try {
+    return await startBackground(node, line, flags)
+  } catch (error) {
+    if (!(error instanceof SwarmError) || holderOf(node.paths.lock)) throw error
+    // Only the stopped node knew its flags.
+    const again = `The node is stopped; start it with: mcp-swarm ${line.join(' ')} --detach`
+    throw new SwarmError(error.code, error.why, error.next === undefined ? again : `${error.next}\n        ${again}`)
+  }
 }
 
 /** Sets the variables that the running node was started with, unless this shell has them. */
