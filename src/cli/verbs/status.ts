@@ -300,7 +300,7 @@ function opened(url: string): Promise<boolean> {
   const child = spawn(command, [...args, url], { stdio: 'ignore', detached: true })
   child.once('error', () => resolve(false)).once('exit', (code) => resolve(code === 0))
   child.unref()
-  // Some openers run as long as the browser.
-  setTimeout(() => resolve(true), 2_000).unref()
-  return promise
+  // Some openers run as long as the browser. The timer also keeps this process alive until the result is known.
+  const timer = setTimeout(() => resolve(true), 2_000)
+  return promise.finally(() => clearTimeout(timer))
 }
