@@ -188,7 +188,7 @@ function tomlWith(text: string, target: EntryTarget): string {
   return result
 }
 
-/** Takes out the table and those below it, with the empty line before. */
+/** Takes out the table and those below it, with the empty line before. Comments after its last value stay. */
 function tomlWithout(text: string, { file, path }: Target): string {
   if (at(tomlOf(text, file), path) === undefined) return text
   const name = path.map((part) => `["']?${part}["']?`).join(String.raw`\s*\.\s*`)
@@ -196,12 +196,20 @@ function tomlWithout(text: string, { file, path }: Target): string {
   const lines = text.split(/(?<=\n)/)
   const kept: string[] = []
   let isOwn = false
-  for (const line of lines) {
+  for (const [index, line] of lines.entries()) {
     if (/^\s*\[/.test(line)) isOwn = own.test(line)
+    else if (isOwn) isOwn = !isCommentAfter(lines.slice(index))
     if (!isOwn) kept.push(line)
     else if (own.test(line) && kept.at(-1)?.trim() === '') kept.pop()
   }
   return kept.join('')
+}
+
+/** Returns whether the lines up to the next table hold a comment and no value. */
+function isCommentAfter(lines: readonly string[]): boolean {
+  const end = lines.findIndex((line) => !/^\s*(?:#|$)/.test(line))
+  const before = end < 0 ? lines : lines.slice(0, end)
+  return before.some((line) => line.includes('#')) && (end < 0 || /^\s*\[/.test(lines[end] ?? ''))
 }
 
 function tomlOf(text: string, file: string): object {

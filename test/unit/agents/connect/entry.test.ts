@@ -58,6 +58,8 @@ test('an entry is added to TOML as a table, and removed again', () => {
   const between =
     '[mcp_servers.mcp-swarm]\ncommand = "/old"\n\n[mcp_servers.mcp-swarm.env]\nA = "1"\n\n[tui]\nx = 1\n'
   assert.equal(withoutEntry(between, toml), '[tui]\nx = 1\n')
+  for (const later of ['# a note\n', '\n# Colours\n[tui]\nx = 1\n', '\n# [tui]\n# x = 1\n\n[tools]\n'])
+    assert.equal(withoutEntry(withEntry('a = 1\n', toml) + later, toml), `a = 1\n${later}`)
   assert.match(withEntry(between, toml), /^\[tui\]\nx = 1\n\n\[mcp_servers\.mcp-swarm\]/)
 })
 
