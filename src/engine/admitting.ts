@@ -143,10 +143,13 @@ function decide<Value>(
 }
 
 function knownMember(node: RequestContext, name: string): Certificate {
-  const { certificate, known } = admissionOf(node)
+  const admission = admissionOf(node)
+  const all = [...admission.known, admission.certificate]
+  // A revoked machine returns under its old name, with another id.
+  const present = all.filter((one) => one.name === name && !admission.isRevoked(one.node))
   const next = 'See `mcp-swarm nodes`, use the whole id, or run it on a node that knows the member.'
   return memberCalled(
-    [...known, certificate],
+    present.length > 0 ? present : all,
     name,
     (called) => new SwarmError('SWARM_NOT_FOUND', `this node knows no member called ${called}`, next),
   )

@@ -160,7 +160,12 @@ export class SwarmEntry {
     this.#of = own.ok ? swarm : null
     if (!own.ok) {
       if (admission.isRevoked(key.self)) {
-        this.#wait({ waits: 'this node was revoked and is not a member any more', words: null, answer: null })
+        const back = 'To ask to join again: mcp-swarm stop, mcp-swarm nodes new-identity, mcp-swarm start'
+        this.#wait({
+          waits: `this node was revoked and is not a member any more. ${back}`,
+          words: null,
+          answer: null,
+        })
         return false
       }
       this.#wait({

@@ -123,3 +123,25 @@ test('a machine that joins keeps its knowledge, also of projects, and its old sw
   assert.equal((await bert.cli(['resolve'], { input: THERE })).code, 4)
   assert.ok(readdirSync(bert.dir).some((file) => /^swarm\.key\.[0-9a-f]{12}$/.test(file)))
 })
+
+test('a revoked machine is told how to return, and its name then means its new identity', async (t) => {
+  const [anna, bert] = [new Home(t), new Home(t)]
+  await anna.start('anna', '--no-mdns', '--no-beacon')
+  const enter = async (): Promise<void> => {
+    const { token } = await anna.json<{ token: string }>(['token', 'new'])
+    await bert.cli(['start', '-d', '--name', 'bert', '--no-mdns', '--no-beacon'], { env: { MCP_SWARM_TOKEN: token } })
+    await until('bert is in', async () => (await nodes(anna)) === 2)
+  }
+  await enter()
+  await anna.json(['nodes', 'remove', 'bert', '--revoke'])
+  await until('bert knows', async () => /revoked/.test((await status(bert))?.swarm.waiting?.waits ?? ''))
+  const { stdout } = await bert.cli(['doctor'])
+  assert.match(stdout, /was revoked.*mcp-swarm nodes new-identity/)
+  assert.doesNotMatch(stdout, /update the older node/)
+  await until('bert is out', async () => (await nodes(anna)) === 1)
+  await bert.cli(['stop'])
+  await bert.json(['nodes', 'new-identity', '--name', 'bert'])
+  await enter()
+  const { node } = await anna.json<{ node?: string }>(['nodes', 'guest', 'bert'])
+  assert.equal(node, (await status(bert))?.node.id)
+})

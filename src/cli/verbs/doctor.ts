@@ -348,7 +348,7 @@ export function connections({
     ...(isCopied ? [] : refusals).map(({ name, why }) => {
       const detail = `${plain(name)} is not connected: ${plain(why)}`
       if (DATED.test(why)) return problem('connections', detail, COMPARE)
-      const look = 'check mcp-swarm logs on both, and update the older node'
+      const look = !why.includes('was revoked') && 'check mcp-swarm logs on both, and update the older node'
       return warning('connections', detail, why.includes('same node key') ? newIdentity(node.name) : look)
     }),
   ]
