@@ -89,7 +89,7 @@ const questionIn = ({ goal, report, text }: Asked): string =>
 function pairOf(asked: Asked, answer: Answer | GuideAnswer): Pick<GivenMemory, 'question' | 'response'> | null {
   if ('guide' in answer) {
     const { guide } = answer
-    if (!guide || !asked.goal) return null
+    if (!guide || guide.band === 'similar' || !asked.goal) return null
     const steps = guide.steps.map((step, at) => `${at + 1}. ${step.do}`)
     return {
       question: asked.goal.slice(0, QUESTION_CHARS),

@@ -28,6 +28,25 @@ async function keptOf(visibility: Shown | undefined): Promise<GivenMemory | unde
   return kept
 }
 
+test('a guide for a similar goal is not remembered as the answer', async () => {
+  const kept: GivenMemory[] = []
+  for (const band of ['similar', 'known']) {
+    const answer = { guide: { id: 'k_1', title: band, band, steps: [] }, others: [] }
+    const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
+      recall: () => Promise.resolve([]),
+      keep: (memory) => Promise.resolve(void kept.push(memory)),
+      projects: () => [],
+      visibilityFor: () => 'swarm',
+      after: () => Promise.resolve(),
+    })
+    await ask('guide', { goal: 'release the shop' })
+  }
+  assert.deepEqual(
+    kept.map(({ response }) => response),
+    ['known (k_1)\n'],
+  )
+})
+
 test('a remembered answer is visible to no more users than its fix', async () => {
   assert.equal((await keptOf(undefined))?.visibility, 'swarm')
   assert.equal((await keptOf('project'))?.visibility, 'project')
