@@ -77,8 +77,11 @@ export function usageError({ message }: CommanderError, program: Command, args: 
   const [first = '', ...rest] = message.replace(/^error: /, '').split('\n')
   const verbs = program.commands.map((command) => command.name())
   const verb = args.find((arg) => verbs.includes(arg))
-  const meant = /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ?? nearestChoice(first)
   const command = program.commands.find((one) => one.name() === verb)
+  const meant =
+    longerFlag(first, command) ??
+    /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ??
+    nearestChoice(first)
   const word = args.slice(args.indexOf(verb ?? '') + 1).find((arg) => !arg.startsWith('-'))
   const subcommands = command?.commands.map((one) => one.name()) ?? []
   const isUnknown = word !== undefined && subcommands.length > 0 && !subcommands.includes(word)
@@ -93,6 +96,12 @@ export function usageError({ message }: CommanderError, program: Command, args: 
   const named = word !== undefined && subcommands.includes(word) ? `${verb} ${word}` : verb
   const help = named === undefined ? '`mcp-swarm --help` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
   return new SwarmError('SWARM_USAGE', first, meant === undefined ? help : `Did you mean ${meant}? ${help}`)
+}
+
+/** Returns the flag that takes the value from a file. By spelling alone, --token is closer to --open than to --token-file. */
+function longerFlag(message: string, command: Command | undefined): string | undefined {
+  const [, given] = /^unknown option '(--[a-z]+)['=]/.exec(message) ?? []
+  return given && command?.options.find(({ long }) => long === `${given}-file`)?.long
 }
 
 /** Commander suggests commands and flags, but not values of a flag. */

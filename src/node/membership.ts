@@ -345,6 +345,12 @@ const damaged = (file: string): SwarmError => new SwarmError('SWARM_STATE_DIR', 
 
 /** Reads a token's file, or systemd's credential. Throws SWARM_BAD_TOKEN when it cannot be read. */
 export function readTokenFile(file: string): string {
+  if (file.startsWith('mcpst_') && !existsSync(file))
+    throw new SwarmError(
+      'SWARM_BAD_TOKEN',
+      '--token-file takes the name of a file, not the token itself',
+      'Save the token in a file, or set MCP_SWARM_TOKEN.',
+    )
   try {
     return decodeConsole(readFileSync(file))
   } catch (error) {

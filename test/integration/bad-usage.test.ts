@@ -12,6 +12,7 @@ test('an unknown flag, command or choice: exit code 2, and a suggestion', async 
     ['--bogus', /unknown option '--bogus'[\s\S]*mcp-swarm --help/],
     ['statu', /unknown command 'statu'[\s\S]*Did you mean status\?/],
     ['start --detatch', /unknown option '--detatch'[\s\S]*Did you mean --detach\?[\s\S]*mcp-swarm start --help/],
+    ['start --token mcpst_x', /Did you mean --token-file\?/],
     ['start --role worke', /'worke' is invalid[\s\S]*Allowed choices are auto, [\s\S]*Did you mean worker\?/],
     ['start --port http', /'http' is invalid/],
     ['start --port 70000', /0 to 65535/],
@@ -105,4 +106,11 @@ test('an invalid variable is named, and a misspelt one gets a suggestion', async
     (await home.cli(['doctor'], { env })).stdout,
     /! configuration +there is no setting MCP_SWARM_API_PROT/,
   )
+})
+
+test('a token in the place of its file is not printed', async (t) => {
+  const { code, stderr } = await new Home(t).cli(['start', '-d', '--token-file', 'mcpst_secret'])
+  assert.equal(code, 5)
+  assert.match(stderr, /MCP_SWARM_TOKEN/)
+  assert.doesNotMatch(stderr, /secret/)
 })
