@@ -29,6 +29,8 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     assert.match(stdout, says)
     assert.doesNotMatch(stdout, not)
   }
+  await home.cli(['restart', '--with', 'memory,personality'])
+  assert.equal((await home.cli(['ask', question])).stderr, '', 'no sentence says that nothing is known')
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)
   assert.match(nothing.stdout, /^nothing known about: how to bake bread/)

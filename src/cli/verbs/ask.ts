@@ -33,10 +33,10 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const best = bestOf(await answersTo(runningNode(flags), text.trim()))
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)
-  const { message } = guide?.guide ? guide : resolve
+  const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
+  const message = guide?.guide ? guide.message : hasFixes && resolve.message
   if (message && !flags.json) say(plain(message))
   const at = { now: Date.now(), stream: process.stdout }
-  const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
   show(flags, { schema: 1, verdict, ...best }, () =>
     joinParagraphs(
       hasFixes && renderAnswer(resolve, at.now, at.stream, words.join(' ')),
