@@ -64,7 +64,13 @@ export class Scopes {
     const [key] = this.keys(project)
     if (key !== undefined) return ok({ scope: { visibility, project: key } })
     const why = project === undefined ? 'no project is given' : 'the project has no address that other clones share'
-    return failed(new SwarmError('SWARM_BAD_INPUT', why, 'Use the URL of its git remote, or another visibility.'))
+    return failed(
+      new SwarmError(
+        'SWARM_BAD_INPUT',
+        why,
+        'Run it in a clone with a git remote (API: send its URL as `project`), or choose another visibility.',
+      ),
+    )
   }
 
   /** Returns the audience of a question. */

@@ -166,7 +166,7 @@ export function promptShown(said: Spoken): string {
 }
 
 export const noPersonality = (name: string): SwarmError =>
-  new SwarmError('SWARM_NOT_FOUND', `there is no personality ${name}`, 'See GET /v1/personalities.')
+  new SwarmError('SWARM_NOT_FOUND', `there is no personality ${name}`, 'See `mcp-swarm personality list`.')
 
 /** An unreadable record was written by a later version, and is ignored. */
 export function heldIn(name: string, { value, version }: Pick<SettingView, 'value' | 'version'>): Held {
@@ -249,7 +249,7 @@ export function mountPersonality(mount: Mount, { ask, clock, personality }: Gate
       throw new SwarmError(
         'SWARM_CONFLICT',
         `the personality ${name} exists already`,
-        `Edit it with PUT /v1/personalities/${name}, or choose another name.`,
+        `Choose another name, or change it: mcp-swarm personality edit ${name}`,
       )
     const view = await write(call, given, held)
     void call.reply.code(201).header('etag', `"${view.etag}"`).header('location', `/v1/personalities/${name}`)
@@ -276,7 +276,7 @@ export function mountPersonality(mount: Mount, { ask, clock, personality }: Gate
         ? new SwarmError(
             'SWARM_FORBIDDEN',
             `${name} is a built-in personality`,
-            'Change it with PUT; deleting the change restores the original.',
+            `It can only be changed: mcp-swarm personality edit ${name}`,
           )
         : noPersonality(name)
     await audited({ action: 'personality-changed', subject: name, detail: 'deleted' }, () =>

@@ -114,3 +114,15 @@ test('a token in the place of its file is not printed', async (t) => {
   assert.match(stderr, /MCP_SWARM_TOKEN/)
   assert.doesNotMatch(stderr, /secret/)
 })
+
+test('everyday mistakes name a next step in the words of the command line', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const cases: readonly [line: string, says: RegExp][] = [
+    ['personality use mentr', /next: .*mcp-swarm personality list/],
+    ['personality delete neutral', /next: .*mcp-swarm personality edit neutral/],
+    ['share --project --title a --text b', /next: Run it in a clone/],
+    ['config validate none.yaml', /none\.yaml cannot be read[^]*next: Check the path/],
+  ]
+  for (const [line, says] of cases) assert.match((await home.cli(line.split(' '))).stderr, says)
+})

@@ -182,7 +182,7 @@ function tomlWith(text: string, target: EntryTarget): string {
     throw new SwarmError(
       'SWARM_CONFLICT',
       `${path[0]} in ${file} is not written as tables`,
-      `Write its entries as [${path[0]}.NAME] and try again. Nothing was changed.`,
+      `Write its entries as [${path[0]}.NAME] and try again. This file was not changed.`,
     )
   }
   return result
@@ -228,5 +228,5 @@ const unreadable = (file: string, why: string): SwarmError =>
   new SwarmError(
     'SWARM_BAD_CONFIG',
     `${file} cannot be read: ${why}`,
-    'Correct it and try again. Nothing was changed.',
+    'Correct it and try again. This file was not changed.',
   )

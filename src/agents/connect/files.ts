@@ -64,7 +64,7 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
       throw new SwarmError(
         'SWARM_BAD_CONFIG',
         `${file} is a link to a file that does not exist`,
-        'Create that file or remove the link, and try again. Nothing was changed.',
+        'Create that file or remove the link, and try again. This file was not changed.',
       )
     changes.set(file, { client: client.id, file, before, after: change(changes.get(file)?.after ?? before ?? '') })
   }
@@ -178,7 +178,11 @@ function textOf(file: string): string | undefined {
     bytes = readFileSync(file)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw new SwarmError('SWARM_BAD_CONFIG', `${file} cannot be read: ${fileReason(error)}`, 'Nothing was changed.')
+    throw new SwarmError(
+      'SWARM_BAD_CONFIG',
+      `${file} cannot be read: ${fileReason(error)}`,
+      'This file was not changed.',
+    )
   }
   const text = decodeText(bytes)
   // Writing it back as UTF-8 would change the file.
@@ -186,7 +190,7 @@ function textOf(file: string): string | undefined {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `${file} is not UTF-8`,
-      'Save it as UTF-8 and try again. Nothing was changed.',
+      'Save it as UTF-8 and try again. This file was not changed.',
     )
   return bytes.toString('utf8')
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { fileReason } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
@@ -128,8 +129,20 @@ function written(flags: ConfigFlags, code: number): number {
 
 export async function configValidate(file: string | undefined, flags: ConfigFlags): Promise<number> {
   if (file === undefined) loadConfig(await readSources({}, process.env, process.cwd()))
-  else await checkSettings(file, decodeConsole(readFileSync(file)))
+  else await checkSettings(file, settingsText(file))
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`)
+}
+
+function settingsText(file: string): string {
+  try {
+    return decodeConsole(readFileSync(file))
+  } catch (error) {
+    throw new SwarmError(
+      'SWARM_BAD_CONFIG',
+      `${file} cannot be read: ${fileReason(error)}`,
+      'Check the path and its permissions.',
+    )
+  }
 }
 
 export async function configEdit(flags: ConfigFlags): Promise<number> {
