@@ -29,7 +29,8 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
       {item && (
         <article>
           <h2>
-            {item.title} <Badge kind="">{item.kind}</Badge>
+            {item.title} <Badge kind="">{item.kind}</Badge>{' '}
+            {item.scope && <Badge kind="">{item.scope.visibility}</Badge>}
           </h2>
           {[...item.suspicious, ...item.destructive.map((run) => `destructive: ${run}`)].map((text) => (
             <p key={text} class="notice bad">

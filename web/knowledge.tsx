@@ -87,10 +87,10 @@ function Search(): JSX.Element {
             </tr>
           </thead>
           <tbody>
-            {data.items.map(({ id, kind, provenance, title, trust }) => (
+            {data.items.map(({ id, kind, provenance, scope, title, trust }) => (
               <tr key={id}>
                 <td>
-                  <a href={`#/knowledge/${id}`}>{title}</a>
+                  <a href={`#/knowledge/${id}`}>{title}</a> {scope && <Badge kind="">{scope.visibility}</Badge>}
                 </td>
                 <td>{kind}</td>
                 <td>

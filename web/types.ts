@@ -111,6 +111,8 @@ export interface Fix {
 }
 
 export interface Item {
+  /** Missing for an item that everyone sees. */
+  readonly scope?: { readonly visibility: string }
   readonly id: string
   readonly kind: string
   readonly title: string

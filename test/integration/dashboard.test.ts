@@ -82,6 +82,24 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
       .waitFor()
   })
 
+  await t.test('a private item is marked in the list and on its page', async () => {
+    const own = await home.json<{ id: string }>([
+      'share',
+      '--name',
+      seen,
+      '--private',
+      '--title',
+      'Mine',
+      '--text',
+      'a',
+    ])
+    for (const path of ['knowledge', `knowledge/${own.id}`]) {
+      await open(path)
+      await page.locator('.badge', { hasText: 'private' }).waitFor({ timeout: 10_000 })
+    }
+    await home.json(['knowledge', 'delete', '--name', seen, own.id, '--yes'])
+  })
+
   await t.test('an edit reaches all nodes, and does not overwrite a newer one', async () => {
     await open(`knowledge/${id}`)
     await page.getByRole('button', { name: 'Edit' }).click()
