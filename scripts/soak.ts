@@ -1,7 +1,7 @@
 /**
  * Runs three nodes under a steady load that adds no new data in the end: `npm run soak -- [--minutes 60]`. Memory,
- * open files and the size of the state directory must stop growing. Prints a line a minute; exits with 1 if one of
- * them grew by more than a tenth in the second half. Needs root for network namespaces.
+ * open files and the size of the state directory must stop growing. Prints a line a minute; exits with 1 if the
+ * peak of one of them grew by more than a tenth in the second half. Needs root for network namespaces.
  */
 import { globSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -133,13 +133,12 @@ await Promise.all(workers)
 
 for (const [reason, count] of refused) console.log(`refused ${count} times: ${reason}`)
 
-const median = (numbers: readonly number[]): number =>
-  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0
+// Memory and disk rise for some minutes and fall at the next collection or checkpoint: only the peaks can be compared.
 const grown = nodes.flatMap((node, at) =>
   (['memory', 'handles', 'disk'] as const).flatMap((what) => {
     const all = (samples[at] ?? []).map((one) => one[what])
     const quarter = Math.ceil(all.length / 4)
-    const [third, last] = [median(all.slice(-2 * quarter, -quarter)), median(all.slice(-quarter))]
+    const [third, last] = [Math.max(...all.slice(-2 * quarter, -quarter)), Math.max(...all.slice(-quarter))]
     return last > third * GROWTH_MAX ? [`${what} of ${node.name}: ${third.toFixed(1)} → ${last.toFixed(1)}`] : []
   }),
 )
