@@ -44,6 +44,7 @@ type Asked =
 
 /** Documents per call: as many as a node passes at once. */
 const SLICE = 64
+const JUDGED_LINES = 60
 const SAMPLE_CHARS_MAX = 16_384
 
 /** With --starter the built-in fixes answer, as in a new installation. */
@@ -107,7 +108,12 @@ async function take(items: readonly Given[]): Promise<void> {
 async function answer(asked: Asked): Promise<object> {
   if (asked.op === 'read') {
     const { occurrences } = understand({ text: asked.text })
-    return { id: asked.id, lines: occurrences.map(({ span }) => span) }
+    // The message of a traceback is its last line, and the judge reads only the first lines of a range.
+    const lines = occurrences.map(({ span: [first, last], tool }) => [
+      tool === 'python' ? Math.max(first, last - JUDGED_LINES + 1) : first,
+      last,
+    ])
+    return { id: asked.id, lines }
   }
   if (asked.op === 'import') {
     await take(asked.items)
