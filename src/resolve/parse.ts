@@ -16,7 +16,7 @@ import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
 const TRIGGER =
-  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup/i
+  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|would reformat|^! /i
 
 export interface Parsed {
   readonly cleaned: Cleaned
@@ -44,7 +44,11 @@ export function parse(text: string, exitCode?: number): Parsed {
   const weak = vague && found.drafts.every(({ weight }) => weight <= WEAK_MAX)
   const passed = weak && isPassed(cleaned.lines)
   const isLogged = cleaned.levels.includes('error')
-  const kind = vague && !isLogged && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
+  // Source code has no labelled error at the margin.
+  const isLabelled = found.drafts.some(
+    ({ start, weight }) => weight > SAID_WEIGHT && /^(?:error|fatal): /i.test(cleaned.lines[start] ?? ''),
+  )
+  const kind = vague && !isLogged && !isLabelled && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
   const drafts = passed || kind === 'code' || (weak && kind === 'prose') ? [] : found.drafts
   const isLog = cleaned.levels.includes('quiet')
   const message =

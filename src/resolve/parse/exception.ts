@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { shortType, typeAndCode } from './tool.ts'
+import { endOf, shortType, typeAndCode } from './tool.ts'
 
 /** Stack frames by runtime. */
 const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp])[] = [
@@ -8,7 +8,7 @@ const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp]
   [
     'java',
     'java',
-    /^\s*(?:at (?:[\w.@-]{1,80}\/)?[\w.$<>]{1,300}\((?:[^()\s:]{1,120}(?::\d+)?|Native Method|Unknown Source)\)|\.{3} \d+ (?:more|common frames))/,
+    /^\s*(?:at (?:[\w.@-]{1,80}\/)?[\w.$<>]{1,300} ?\((?:[^()\s:]{1,120}(?::\d+)?|Native Method|Unknown Source)\)|\.{3} \d+ (?:more|common frames))/,
   ],
   ['dotnet', 'csharp', /^\s+at \S{1,300}\.[^\s(]{1,200}\(.{0,400}\)(?: in .{1,300}:line \d{1,7})?\s*$/],
   ['vitest', 'javascript', /^\s*❯ \S/],
@@ -24,11 +24,14 @@ const LOOSE = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
 )
 const CAUSE = /^\s*(?:\[cause\]|\[errors\]|Caused by: |---> )/
+/** Source that Vitest quotes between an error and its cause. */
+const SOURCE = /^\s{1,12}\d{0,7}\||^$/
+const SOURCE_LINES_MAX = 10
 /** Messages of bundlers that are followed by the actual errors. */
 const HOLLOW = /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|^Could not find or load main class/
 /** Messages of build tools that only say which step failed, or that the reason was printed above. */
 export const STEP =
-  /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Internal compiler error|Multiple build operations failed|A build operation failed|There was a failure while executing)/
+  /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Multiple build operations failed|A build operation failed|There was a failure while executing)/
 /** Types whose cause says less than they do. */
 const WHOLE = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
 /** Longest message before its stack, in lines. */
@@ -87,7 +90,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   } else end = at + 1
   const isOpen = (lines[end - 1] ?? '').endsWith('{')
   const block = isOpen ? propertiesFrom(lines, end, indent(line), causeAt) : { end }
-  cause ??= block.cause ?? causeAt(block.end)
+  cause ??= block.cause ?? causeAt(endOf(lines, block.end, SOURCE, SOURCE_LINES_MAX))
   const [tool, language] =
     frame ?? (type.startsWith('java') ? ['java', 'java'] : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)

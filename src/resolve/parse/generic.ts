@@ -9,7 +9,7 @@ const SPAN = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√•·]|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking .*\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: |ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 const TYPED =
   /^\s*(?:\S{1,200}:\d{1,7} )?(?:Uncaught (?:\(in promise\) )?|Unhandled |error: |ERROR: )?((?:[\w$]+(?:\.|::))*[A-Z][\w$]*(?:Error|Exception|Failure|Fault)|Error(?= \[\w+\]: )|(?:\w+\.){1,6}(?:errors?|exc|exceptions?)\.[A-Z]\w*|(?:[A-Z]\w*::){1,6}[A-Z]\w*)(?: \[(\w+)\])?(?:: | - (?=\S{3}))(.*)$/
@@ -22,7 +22,7 @@ const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
 const LABELLED =
   /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /** An error of R, which names the call first. */
-const CALLED = /^Error in .{1,300} :(?: (\S.*)|\s*)$/
+const CALLED = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
 /** Marks that only errors have, of electron-builder and CocoaPods. */
 const LOUD = /^\s*(?:⨯|\[!\])\s+(\S.{8,})$/
 /** A message after a mark: `✘ no token`, `[FAIL] x.md: no title`. */
@@ -108,7 +108,7 @@ export const generic: Reader = {
     const next = (lines[at + 1] ?? '').trim()
     if (LABEL_ALONE.test(line) && next.length > 8 && !/error/i.test(next)) return draft(next, 70, { end: at + 2 })
     const called = CALLED.exec(line)
-    if (called) return called[1] ? draft(called[1], 78) : draft(next, 78, { end: at + 2 })
+    if (called) return called[1] ? draft(called[1], 78) : draft(next.replace(/^! /, ''), 78, { end: at + 2 })
     const loud = KEYWORD.test(line) ? LOUD.exec(line) : null
     if (loud) return draft(loud[1] ?? '', 80)
     const warning = WARNING.exec(line)

@@ -20,7 +20,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
   let odd = 0
   for (let next = at + 1; next < Math.min(lines.length, at + SPAN_LINES_MAX); next++) {
     const line = view(next)
-    if (/^\s*$|^[│╰└]/.test(line) || line.length - line.trimStart().length > indent) continue
+    if (/^[\s~^]*$|^[│╰└]/.test(line) || line.length - line.trimStart().length > indent) continue
     if (named !== undefined && !line.startsWith(named)) continue
     const [, type, said = ''] = EXCEPTION.exec(line.trim()) ?? []
     // Rows that a screen broke stand at the margin, too.

@@ -26,6 +26,11 @@ export interface Cleaned {
 const ESCAPES =
   // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
   /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)?|[PX^_][^\x1b\n]*(?:\x1b\\)?|[()*+][0-9A-Za-z]|[ -/]*[0-~])|\x9b[0-?]*[ -/]*[@-~]/g
+/** A colour whose escape character was made visible, as `gh run view`, JSON and TeamCity do, or was lost when the text was copied. */
+const SHOWN_COLOUR =
+  /(?:\^\[|[←␛\ufffd]|\\(?:u001[bB]|x1[bB]|033)|\|0x001[bB]\|)?\[\d{1,2}(?:;\d{1,3}){0,9}m(?!\]| ?\d{1,2}s\b)/g
+/** The end of such a colour: without one, `[5m` is text. */
+const SHOWN_RESET = /\[(?:0|39)m/
 // A cursor sent to the first column starts the line anew, as a carriage return does.
 // oxlint-disable-next-line no-control-regex -- as above
 const COLUMN_ONE = /\x1b\[[01]?G/g
@@ -132,10 +137,11 @@ function settleAll(input: string): Marked {
   return { lines, levels: lines.map(() => ''), origins }
 }
 
-const unescaped = (text: string): string =>
-  text.includes('\u001b') || text.includes('\u009b')
-    ? text.replaceAll(COLUMN_ONE, '\r').replaceAll(ESCAPES, '')
-    : text
+function unescaped(text: string): string {
+  const hasEscapes = text.includes('\u001b') || text.includes('\u009b')
+  const bare = hasEscapes ? text.replaceAll(COLUMN_ONE, '\r').replaceAll(ESCAPES, '') : text
+  return SHOWN_RESET.test(bare) ? bare.replaceAll(SHOWN_COLOUR, '') : bare
+}
 
 /** Returns a line as a terminal shows it, after carriage returns and backspaces. */
 function settle(raw: string, boxed: boolean): string {

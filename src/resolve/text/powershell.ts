@@ -5,7 +5,7 @@ const CATEGORY = /^\s*\+ CategoryInfo\b/
 const HEAD = /^[\w.\\/:~-]{1,160} :(?: |$)/
 const QUOTED_COMMAND = /^\s*\+ /
 /** Starts of rows that do not continue the full row above: indented ones, causes and places. */
-const OWN_LINE = /^(?:\s{2}|\t| ---> |\S{1,200}:\d+:)/
+const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] |\S{1,200}:\d+:)/
 /** End of a row within a path. */
 const PATH_CUT = /[\\/][^\s:]*$/
 /** Longest block above and below that line. */
@@ -72,7 +72,9 @@ function blockAround(lines: readonly string[], category: number, done: number): 
   while (start > Math.max(done, category - HEAD_LINES_MAX) && !HEAD.test(lines[start] ?? '')) start -= 1
   let command = start
   while (command < category && !QUOTED_COMMAND.test(lines[command] ?? '')) command += 1
-  const place = Math.max(start + 1, command - 1)
+  // In a narrow window the place takes several rows.
+  const at = lines.slice(start + 1, command).findLastIndex((row) => row.startsWith('At '))
+  const place = at < 0 ? Math.max(start + 1, command - 1) : start + 1 + at
   let end = category
   while (end < Math.min(lines.length, category + TAIL_LINES_MAX) && (lines[end] ?? '').trim() !== '') end += 1
   const native = lines.slice(category, end).join('').replaceAll(/\s/g, '').includes('NativeCommandError')

@@ -66,9 +66,11 @@ export const SHAPES: readonly Shape[] = [
   // Steps of a build that are not timed stand between: `#8 [4/5] RUN npm ci`.
   unique('buildkit', String.raw`#(?<source>\d{1,4}) \d{1,6}\.\d{1,3} ?`),
   shape('buildkit', String.raw`^#\d{1,4} (?:\d+\.\d{1,3} ?|\[[^\]\d]{0,40}\d{1,4}\/\d{1,4}\] )?`),
-  unique('buildkit', String.raw`(?:\d\.\d{3}|\d\d\.\d\d|\d{3,4}\.\d|\d\d\.\d{3})(?: (?=\S*[A-Za-z])|$)`, {
+  unique('buildkit', String.raw`(?:\d\.\d{3}|\d\d\.\d\d|\d{3,4}\.\d|\d\d\.\d{3})(?: (?= *[^\s\d]*[A-Za-z×│╰])|$)`, {
     unique: 'line',
   }),
+  unique('ant', String.raw` {1,6}\[(?:exec|javac|java|junit)\] ?`),
+  unique('vercel', 'Building: '),
   unique('dagger', String.raw`\d{1,5} +: \[[\d.]{1,8}s\] \| ?`),
   unique(
     'actions',

@@ -122,7 +122,7 @@ function peelOne(shape: Shape, lines: string[], levels: Loudness[], at: number):
 
 /** Starts of all unique prefixes. */
 const STARTS =
-  /^(?:[\d[#<\ufeff]|[A-Z](?:[a-z]{2} [ \d]|, \[|\d{4}|[A-Z]+[:[])|[VDIWEF]\/|[\w.-]{1,90}\s*\||[@\w./-]{1,80}(?::| build| test)|[^\t]{1,120}\t)/
+  /^(?:[\d[#<\ufeff]|[A-Z](?:[a-z]{2} [ \d]|, \[|\d{4}|[A-Z]+[:[])|[VDIWEF]\/|[\w.-]{1,90}\s*\||[@\w./-]{1,80}(?::| build| test)| {1,6}\[|[^\t]{1,120}\t)/
 
 /** Marks a line so that no reader looks at it. */
 export const quiet = (line: string): string => (QUIET_LINE.test(line) ? line : `INFO ${line}`)

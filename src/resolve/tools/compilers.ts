@@ -75,7 +75,7 @@ export const compilers: readonly Tool[] = [
     errors: [
       [
         new RegExp(`${MICROSOFT}error (?<code>${DOTNET}) ?: (?<message>.*?)${PROJECT}`),
-        (draft) => ({ ...draft, weight: /^MSB(?:3073|3721|4181)$/.test(draft.code ?? '') ? 40 : 92 }),
+        (draft) => ({ ...draft, weight: /^MSB(?:3073|3721|4181|8066)$/.test(draft.code ?? '') ? 40 : 92 }),
       ],
       // A row of the error list of Visual Studio, copied.
       new RegExp(`^Error\\t(?<code>${DOTNET})\\t(?<message>[^\\t]{3,2000})`),
@@ -118,6 +118,8 @@ export const compilers: readonly Tool[] = [
         /^e: (?:file:\/\/(?:\/(?=[A-Z]:))?)?(?<file>[^\n(]{1,300}\.kts?): ?\(?(?<line>\d{1,7})[:,] ?\d{1,6}\)?:? (?<message>.*)$/,
         compiled,
       ],
+      // As xcpretty and xcbeautify print them.
+      [/^❌ {1,2}(?<file>\/[^:\n]{1,300}):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/, compiled],
       // The driver itself: `gcc: error: unrecognized command-line option`.
       /^(?:\S{0,200}\/)?(?:cc1(?:plus)?|(?<tool>gcc|g\+\+|c\+\+|cc|clang\+\+|clang|nvcc|gfortran)(?:-\d{1,2})?(?:\.exe)?): (?:fatal )?error: (?<message>(?!linker command failed).*)$/,
     ],
@@ -125,11 +127,32 @@ export const compilers: readonly Tool[] = [
     wording: c,
   },
   {
+    names: 'latex pdflatex xelatex lualatex latexmk',
+    isCompiler: true,
+    errors: [
+      /^(?:! |(?<file>\S{1,300}\.(?:tex|sty|cls)):(?<line>\d{1,7}): )(?<message>(?:(?:LaTeX|Package \S{1,40}|Class \S{1,40}) Error: |Undefined control sequence|Missing |Extra |Misplaced |Illegal |Too many |File ended |Paragraph ended |I can't find file|Font ).{0,400})/,
+    ],
+  },
+  {
     names: 'dart flutter',
     language: 'dart',
     isCompiler: true,
     errors: [
       /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
+      [
+        /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,
+        (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),
+      ],
+    ],
+  },
+  {
+    names: 'objc',
+    language: 'objective-c',
+    errors: [
+      [
+        /\*\*\* Terminating app due to uncaught exception '(?<type>\w{1,80})', reason: '(?<message>.{1,600})'$/,
+        (draft) => ({ ...draft, weight: 95 }),
+      ],
     ],
   },
   {

@@ -145,6 +145,8 @@ export const jvm: readonly Tool[] = [
     names: 'gradle gradlew kotlin scala',
     versions: { gradle: /^(?:Welcome to )?Gradle <V>/ },
     errors: [[/^\* What went wrong:$/, wentWrong]],
+    // A failed test whose exception has no message.
+    weak: [[/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, 'test failed: $<message>']],
     // The arguments differ in every build script.
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [

@@ -146,6 +146,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
       /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|nexpected|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
+      /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>"[^"]{1,200}" is not exported by .{3,600})/,
     ],
   },
   {
@@ -192,7 +193,7 @@ export const javascript: readonly Tool[] = [
     names: 'pnpm pnpx',
     errors: [/(?<code>ERR_PNPM_[A-Z0-9_]{1,80})[\]\s:\u2009\u202f]{1,9}(?<message>\S.*)$/],
     wrappers: [
-      /^(?!npm )(?<message>.{0,80}(?:ELIFECYCLE|Command failed with exit code \d).*|error: script "[^"]{1,100}" exited with code \d+)$/,
+      /^(?!npm )(?<message>.{0,80}(?:ELIFECYCLE|Command failed with exit code \d).*|error: script "[^"]{1,100}" (?:exited with code|was terminated by) .*)$/,
     ],
   },
   {

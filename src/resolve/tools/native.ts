@@ -38,7 +38,7 @@ export const native: readonly Tool[] = [
       /(?<message>(?:multiple definition of|duplicate symbol:?) [^;]{1,400})/,
 
       /^(?!.{0,300}warning: ).{0,300}?(?<message>relocation (?:R_|against|truncated).*)$/,
-      /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!.*in function|warning: |.{0,200}warning: ).*)$/,
+      /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!.*in function|warning: |NOTE: |.{0,200}warning: ).*)$/,
     ],
   },
   {
@@ -55,6 +55,7 @@ export const native: readonly Tool[] = [
       /^g?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated|Killed|Segmentation fault.*)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
     ],
   },
+  { names: 'scons platformio pio', wrappers: [/^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/] },
   {
     names: 'ninja',
     errors: [/^ninja: (?:fatal|error): (?<message>.*)$/],

@@ -136,7 +136,10 @@ export const python: readonly Tool[] = [
   {
     ...lint,
     names: 'black',
-    errors: [/^error: cannot format (?<file>[^\s:]{1,300}): (?<message>Cannot parse|.{3,400})/],
+    errors: [
+      /^error: cannot format (?<file>[^\s:]{1,300}): (?<message>Cannot parse|.{3,400})/,
+      [/^[Ww]ould reformat:? (?<file>\S{1,300})$/, 'would reformat $<file>'],
+    ],
   },
   {
     ...lint,
@@ -151,7 +154,7 @@ export const python: readonly Tool[] = [
       [/^E {2,}\S/, marked],
       /^\s{0,40}(?<message>import file mismatch):?$/,
       /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|usage|Error|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing|Invalid).{0,300})/,
-      /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: )(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+      /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
     ],
     weak: [
       /^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - (?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
