@@ -1,4 +1,4 @@
-import { isItemId, type ItemId, nodeOf, ok, type Steps, SwarmError, unwrap } from '../common/index.ts'
+import { isItemId, type ItemId, ok, type Steps, SwarmError, unwrap } from '../common/index.ts'
 import {
   folded,
   following,
@@ -94,7 +94,7 @@ function* write(node: RequestContext, given: Contribution): Steps<Written<Shared
     : present && NAMED.has(present.kind) && !hasSameContent(present, item)
   if (present && isOther) {
     if (isWider(present, item)) throw narrower(visibilityOf(present))
-    const isOwn = imported?.restore || authors.isOwn(nodeOf(head.origin), now)
+    const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
     return isOwn
       ? yield* record(node, replacement, item, { ...report, updated: true })
       : yield* record(node, draft, item, report)

@@ -319,7 +319,7 @@ export class TrustService {
       const present = this.judge.standingClaim(item, this.now)
       return this.ledger
         .claims(item)
-        .some((claim) => isNewer(claim, present ?? claim) && this.authors.isGuest(nodeOf(claim.origin), this.now))
+        .some((claim) => isNewer(claim, present ?? claim) && this.authors.isGuest(this.authors.of(claim), this.now))
     }
     return [...this.ledger.contested].filter(isProposal).sort()
   }

@@ -4,7 +4,6 @@ import {
   isPrivateOrigin,
   ITEM_LIMITS,
   type ItemId,
-  nodeOf,
   type OriginId,
   readJson,
   type Steps,
@@ -191,7 +190,7 @@ export function* readHistory(node: RequestContext, id: ItemId): Steps<ItemVersio
 }
 
 const judgedHistory = (item: ItemId, revisions: readonly Revision[], trust: TrustService): History =>
-  historyOf(revisions, trust.standing(item), ({ origin }) => trust.authors.isShutOut(nodeOf(origin), trust.now))
+  historyOf(revisions, trust.standing(item), (one) => trust.authors.isShutOut(trust.authors.of(one), trust.now))
 
 export const noItem = (): SwarmError =>
   new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
@@ -216,7 +215,7 @@ function headsOf(history: History, trust: TrustService): readonly VersionHead[] 
   const { others, present, revisions } = history
   const { authors, ledger, now } = trust
   return revisions.map((revision) => {
-    const node = nodeOf(revision.origin)
+    const node = authors.of(revision)
     const { agent, source, title } = briefOf(revision)
     return {
       version: revisionId(revision),

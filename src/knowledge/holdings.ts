@@ -53,7 +53,10 @@ export class Holdings {
     this.#sum = new SetSum(state.sum?.hex, state.sum?.count)
     this.#self = self
     this.#mayLeave = mayLeave
-    const own = (state.claims ?? []).filter(({ origin }) => nodeOf(origin) === self)
+    const { claims = [] } = state
+    // A private origin of another id is from a former identity of this node.
+    const selves = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
+    const own = claims.filter(({ origin }) => selves.has(nodeOf(origin)))
     for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#wrote(claim)
   }
 
@@ -88,14 +91,14 @@ export class Holdings {
 
   hold(revision: Revision, hash: string): void {
     const { origin, seq } = revision
-    this.#wrote(revision)
+    if (nodeOf(origin) === this.#self) this.#wrote(revision)
     this.#have.set(origin, withRange(this.held(origin), seq, seq))
     if (!isPrivateOrigin(origin)) this.#add(hash)
   }
 
   /** The revision replaces one that was `displaced`. */
   replace(revision: Revision, hash: string): void {
-    this.#wrote(revision)
+    if (nodeOf(revision.origin) === this.#self) this.#wrote(revision)
     if (!isPrivateOrigin(revision.origin)) this.#add(hash)
   }
 
@@ -202,7 +205,7 @@ export class Holdings {
   }
 
   #wrote({ deleted, item, origin }: Pick<Revision, 'item' | 'origin' | 'deleted'>): void {
-    if (!isItemId(item) || nodeOf(origin) !== this.#self) return
+    if (!isItemId(item)) return
     if (isPrivateOrigin(origin) && !deleted) this.#private.add(item)
     else this.#private.delete(item)
   }

@@ -133,6 +133,8 @@ test('a revoked machine is told how to return, and its name then means its new i
     await until('bert is in', async () => (await nodes(anna)) === 2)
   }
   await enter()
+  await bert.json(['share', '--private', '--text', 'only mine'])
+  await bert.json(['share', '--text', 'for all'])
   await anna.json(['nodes', 'remove', 'bert', '--revoke'])
   await until('bert knows', async () => /revoked/.test((await status(bert))?.swarm.waiting?.waits ?? ''))
   const { stdout } = await bert.cli(['doctor'])
@@ -142,6 +144,9 @@ test('a revoked machine is told how to return, and its name then means its new i
   await bert.cli(['stop'])
   await bert.json(['nodes', 'new-identity', '--name', 'bert'])
   await enter()
+  const exported = (await bert.cli(['export', '--private'])).stdout
+  assert.match(exported, /only mine/)
+  assert.doesNotMatch(exported, /for all/)
   const { node } = await anna.json<{ node?: string }>(['nodes', 'guest', 'bert'])
   assert.equal(node, (await status(bert))?.node.id)
 })

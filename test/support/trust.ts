@@ -4,6 +4,7 @@ import {
   type NodeId,
   nodeId,
   originId,
+  privateOriginOf,
   type RecordId,
   recordId,
   shortHash,
@@ -70,11 +71,11 @@ export class Office {
   item(
     name: string,
     by: string,
-    { at = NOW - 50 * DAY_MS, deleted = false, from = [] as readonly ItemId[], text = '' } = {},
+    { at = NOW - 50 * DAY_MS, deleted = false, from = [] as readonly ItemId[], text = '', isPrivate = false } = {},
   ): ItemId {
     const item = itemId(`k_${shortHash(name, 16)}`)
     const provenance = { node: by, ...(from.length > 0 ? { derived_from: from } : {}) }
-    this.#write(item, by, at, deleted ? '' : JSON.stringify({ text, provenance }), deleted)
+    this.#write(item, by, at, deleted ? '' : JSON.stringify({ text, provenance }), deleted, isPrivate)
     return item
   }
 
@@ -122,13 +123,13 @@ export class Office {
     return this.judged().judge.verdict(item, now)
   }
 
-  #write(item: Revision['item'], by: string, at: number, body: string, deleted: boolean): void {
+  #write(item: Revision['item'], by: string, at: number, body: string, deleted: boolean, isPrivate = false): void {
     this.#seq += 1
     const origin = originId(nodeId(by), '00000001')
     this.revisions.push({
       v: 1,
       item,
-      origin,
+      origin: isPrivate ? privateOriginOf(origin) : origin,
       seq: this.#seq,
       hlc: hlcOf(at) + this.#seq,
       priority: 50,

@@ -1,4 +1,4 @@
-import type { ItemId, NodeId } from '../../common/index.ts'
+import { isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
 import { millisOf } from '../index.ts'
 import type { Decided, Ledger, Report, Withdrawal } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
@@ -54,6 +54,11 @@ export class Authors {
     }
     facts.set(node, fact)
     return fact
+  }
+
+  /** Returns the author of a version. Private ones never leave a node, so they are its own under any former identity. */
+  of({ origin }: { readonly origin: OriginId }): NodeId {
+    return isPrivateOrigin(origin) ? this.#parts.self : nodeOf(origin)
   }
 
   /** This node's owner. */

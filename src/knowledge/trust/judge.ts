@@ -133,7 +133,7 @@ export class Judge {
 
   verdict(item: ItemId, now: number): Verdict {
     const claim = this.standingClaim(item, now)
-    const author = claim ? nodeOf(claim.origin) : undefined
+    const author = claim && this.authors.of(claim)
     const counted = tally(this.authors, item, author, now, this.#os)
     const none = { belief: 0, confirmed: false, author: author ?? null, tally: counted }
     if (!claim || claim.deleted)
@@ -153,11 +153,11 @@ export class Judge {
   standingClaim(item: ItemId, now: number): Writing | undefined {
     const all = this.ledger.claims(item)
     if (all.length < 2) return all[0]
-    const heard = all.filter(({ origin }) => !this.authors.isShutOut(nodeOf(origin), now))
-    const members = heard.filter(({ origin }) => !this.authors.isGuest(nodeOf(origin), now))
+    const heard = all.filter((one) => !this.authors.isShutOut(this.authors.of(one), now))
+    const members = heard.filter((one) => !this.authors.isGuest(this.authors.of(one), now))
     if (members.length > 0) return newestOf(members)
-    const [author] = heard.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
-    return author ?? newestOf(all)
+    const [first] = heard.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
+    return newestOf(first ? heard.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */
@@ -189,7 +189,7 @@ export class Judge {
 
   /** The result for one claim, without its sources. */
   #held(claim: Writing, now: number): Lineage {
-    const node = nodeOf(claim.origin)
+    const node = this.authors.of(claim)
     const standing = this.authors.standing(node, now)
     const lineage = (state: ItemState, why: string): Lineage => ({ standing, held: { state, why } })
     switch (standing) {
@@ -228,7 +228,7 @@ export class Judge {
   #collidesWith(item: ItemId, now: number): ItemId | undefined {
     const other = this.#collisions.get(item)
     const claim = other && this.standingClaim(other, now)
-    if (!claim || claim.deleted || this.authors.isShutOut(nodeOf(claim.origin), now)) return undefined
+    if (!claim || claim.deleted || this.authors.isShutOut(this.authors.of(claim), now)) return undefined
     return this.#decided(other, now) === 'reject' ? undefined : other
   }
 

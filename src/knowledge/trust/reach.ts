@@ -1,4 +1,4 @@
-import { type ItemId, type NodeId, nodeOf } from '../../common/index.ts'
+import type { ItemId, NodeId } from '../../common/index.ts'
 import type { Claim } from '../index.ts'
 import type { Authors } from './authors.ts'
 import type { Judge } from './judge.ts'
@@ -13,15 +13,15 @@ export interface Reach {
 
 /** Returns what is removed when all revisions of an author go: a node, or an owner with all nodes. */
 export function reachOf(ledger: Ledger, authors: Authors, author: string, now: number): Reach {
-  const isTheirs = ({ origin }: Claim): boolean => {
-    const node = nodeOf(origin)
+  const isTheirs = (claim: Claim): boolean => {
+    const node = authors.of(claim)
     return node === author || authors.fact(node, now).owner === author
   }
   const written = new Set<ItemId>()
   const children = new Map<ItemId, ItemId[]>()
   for (const item of ledger.items) {
     const claims = ledger.claims(item)
-    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isShutOut(nodeOf(claim.origin), now))
+    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isShutOut(authors.of(claim), now))
     if (others.length < claims.length && others.every(({ deleted }) => deleted)) {
       if (claims.some((claim) => isTheirs(claim) && !claim.deleted)) written.add(item)
       continue

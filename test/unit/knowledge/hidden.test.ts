@@ -114,6 +114,15 @@ test('after a restart private items are known from the store', () => {
   }
   const state = { ...emptyState, items: 1, have: new Map([[SECRET, [[1, 1]] as const]]), claims: [claim] }
   assert.deepEqual([replica(state).items, replica(state).itemsVisible], [1, 0])
+
+  const former = originId(nodeId('former'), '00000001')
+  const before = { ...claim, origin: privateOriginOf(former) }
+  const renewed = replica({ ...emptyState, items: 1, claims: [before] })
+  const body = JSON.stringify({ v: 1, kind: 'outcome', item: claim.item })
+  const [outcome] = wrote(write(renewed, { item: recordId(`o_${'a'.repeat(16)}`), body, deleted: false }))
+  assert.equal(outcome?.origin, SECRET, 'also those of a former identity')
+  const published = { ...claim, origin: former, hlc: 8 }
+  assert.equal(replica({ ...emptyState, items: 1, claims: [before, published] }).itemsVisible, 1)
 })
 
 /** Three revisions of this node; the second is from before the rule. */

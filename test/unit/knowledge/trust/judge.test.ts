@@ -284,3 +284,17 @@ test('an author is found by id, owner, name, or the start of the id', () => {
   assert.deepEqual(called('12D3KooW'), ['12D3KooWana', '12D3KooWbo'])
   assert.deepEqual(called('12'), [])
 })
+
+test("private items of a former identity are this node's own, and its shared ones are not", () => {
+  for (const standing of ['revoked', 'member'] as const) {
+    const office = new Office().let('former', { standing }).let('ana')
+    office.decide('ana', 'guest', 'me')
+    const item = office.item('private', 'former', { isPrivate: true })
+    office.item('published', 'former', { isPrivate: true })
+    const published = office.item('published', 'former')
+    assert.deepEqual([office.verdict(item).state, office.verdict(item).standing], ['offered', 'local'])
+    assert.equal(office.verdict(published).standing, standing === 'revoked' ? 'quarantined' : 'member')
+    office.item('private', 'me', { isPrivate: true, deleted: true })
+    assert.equal(office.verdict(item).state, 'gone')
+  }
+})
