@@ -393,6 +393,22 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.deepEqual(questionsOf(await store.search({ ...asks(), words: ['secretword'], limit: 5 })), ['m'])
     })
 
+    it('does not hide a stored answer behind one remembered in another project', async (store) => {
+      const stored = draft({ question: 'Port in use?', response: 'stored', project: 'a', visibility: 'project' })
+      await store.put(stored)
+      for (const visibility of ['private', 'swarm'] as const) {
+        const asked = draft({
+          question: 'Port in use?',
+          response: 'remembered',
+          project: 'b',
+          visibility,
+          at: AT + 1,
+        })
+        await store.put({ ...asked, source: 'request' })
+        assert.equal((await store.get(stored.questionId, asks({ projects: ['a'] })))?.response, 'stored')
+      }
+    })
+
     it('deletes by age and number, except pinned ones', async (store) => {
       for (let at = 0; at < 12; at++)
         await store.put(draft({ questionId: `m${at}`, question: `m${at}`, at: AT + at * 1000 }))

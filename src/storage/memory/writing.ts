@@ -75,16 +75,19 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
     const all = await rowsOf(
       within,
       sql<Omit<VersionRow, 'question' | 'response'>>`
-        SELECT id, rev, realm, content, forgotten, pinned, created, updated, source FROM memory_versions
+        SELECT id, rev, realm, newest, content, forgotten, pinned, created, updated, source FROM memory_versions
         WHERE question_id = ${row.question_id} ORDER BY rev DESC`,
     )
+    // A remembered answer would hide one that a user stored, also in a realm that its writer does not see.
+    const stored = all.find(
+      ({ forgotten, newest, source }) => newest === 1 && forgotten === 0 && source !== 'request',
+    )
+    if (stored && draft.source === 'request') return unchanged(within, stored.id)
     const known = all.filter(({ realm }) => realms.includes(realm))
     const head = known[0]
     const isOther = head !== undefined && (head.forgotten === 1 || head.content !== row.content)
     const isOlder = isOther && draft.answered !== undefined && (draft.answered ?? 0) <= head.updated
-    // The node's own answers do not replace one that a user stored.
-    const isOwn = isOther && head.forgotten === 0 && draft.source === 'request' && head.source !== 'request'
-    if (isOlder || isOwn) return { memory: memoryOf(await rowWith(within, head.id)), is: 'kept', duplicateOf: null }
+    if (isOlder) return unchanged(within, head.id)
     const isLate = head !== undefined && draft.at <= head.updated
     const lives = head !== undefined && head.forgotten === 0
     const same =
@@ -225,6 +228,12 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
 
 const rowWith = async (db: MemoryDb, id: number): Promise<VersionRow> =>
   (await rowsOf(db, sql<VersionRow>`SELECT * FROM memory_versions WHERE id = ${id}`))[0] as VersionRow
+
+const unchanged = async (db: MemoryDb, id: number): Promise<Stored> => ({
+  memory: memoryOf(await rowWith(db, id)),
+  is: 'kept',
+  duplicateOf: null,
+})
 
 /** Adopts a wider visibility and additional tags; never narrows. */
 async function widen(db: MemoryDb, id: number, draft: Draft): Promise<Memory> {
