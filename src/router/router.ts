@@ -308,7 +308,7 @@ export class Router {
       if (tried.size > 0) this.#counts.failovers += 1
       tried.add(node.id)
       this.#send(node, question, needs === undefined ? 'search' : 'module', (result) => {
-        if (result.ok || result.error === SILENT) done(result)
+        if (result.ok || result.error === SILENT || result.error.code === 'SWARM_FORBIDDEN') done(result)
         else next(result.error)
       })
     }
@@ -369,6 +369,8 @@ export class Router {
   #answered(from: NodeId, { failed: failure, found, id, said }: Worked): void {
     const attempt = this.#attempts.get(id)
     if (attempt?.node !== from) return
+    if (failure?.code === 'SWARM_FORBIDDEN' && attempt.for === 'module')
+      return this.#end(id, attempt, failed(new SwarmError(failure.code, failure.why, ASK_MEMBER)))
     if (failure) {
       if (!WORKING.has(failure.code)) this.#fail(attempt, failure.why)
       return this.#end(id, attempt, failed(new SwarmError('SWARM_NO_NODE', failure.why, AGAIN)))
@@ -523,6 +525,7 @@ const short = (all: readonly string[]): string[] =>
   all.slice(0, REASONS_MAX).map((text) => text.slice(0, REASON_CHARS_MAX))
 
 const AGAIN = 'Try again; `mcp-swarm nodes` lists the nodes.'
+const ASK_MEMBER = 'Ask a full member to do it, or to run: mcp-swarm nodes trust NAME'
 const GONE = new SwarmError('SWARM_NO_NODE', 'the node that worked on it is gone', AGAIN)
 const SILENT = new SwarmError('SWARM_TIMEOUT', 'no node answered in time', AGAIN)
 const noNode = (needs: string | undefined): SwarmError =>

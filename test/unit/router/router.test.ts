@@ -107,6 +107,15 @@ test('a busy node may refuse; one that fails is not asked for a while', () => {
   assert.deepEqual(world.warnings, ['n0 gets no questions for a while: as it says'])
 })
 
+test('what a module forbids is reported as forbidden, and no other node is asked', () => {
+  const world = new RouterWorld({ nodes: workers(2) })
+  for (const at of [0, 1]) world.reportLoad(node(at), { modules: ['memory'] })
+  const request = world.ask({ needs: 'memory' })
+  world.refuse(world.open[0] ?? node(9), 'SWARM_FORBIDDEN')
+  const result = world.done.get(request)?.result
+  assert.deepEqual([world.open, result?.ok === false && result.error.code], [[], 'SWARM_FORBIDDEN'])
+})
+
 test('a question goes to three nodes at the most', () => {
   const world = new RouterWorld({ nodes: workers(5) })
   const request = world.ask()
