@@ -7,16 +7,16 @@ import {
   openSync,
   readFileSync,
   readSync,
-  realpathSync,
   renameSync,
   rmSync,
   statSync,
 } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { basename, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
+import { fileToWrite } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, readJson, SwarmError } from '../common/index.ts'
 
 /* JSON lines between a node and a file or pipe. */
@@ -29,17 +29,6 @@ interface Written {
   /** Undefined for standard output. */
   readonly file: string | undefined
   readonly lines: number
-}
-
-/**
- * Returns the absolute path of a file to write, after following links. The finished file is renamed to it, which would
- * replace a link, a pipe or a device such as /dev/stdout.
- */
-export function fileToWrite(file: string): string {
-  if (!existsSync(file)) return resolve(file)
-  const found = statSync(file)
-  if (found.isFile() || found.isDirectory()) return realpathSync(file)
-  throw wrongUsage(`${file} is not a regular file`, 'Name a file. Without one, an export goes to standard output.')
 }
 
 /** Writes a node's answer to a file, which gets its name when it is complete, or to standard output. */

@@ -4,7 +4,7 @@ import { accessSync, closeSync, constants, existsSync, linkSync, openSync, renam
 import { open } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { syncDirectory } from '../common/files/index.ts'
+import { fileToWrite, syncDirectory } from '../common/files/index.ts'
 import { codeOf, type Done, SwarmError } from '../common/index.ts'
 import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
@@ -88,14 +88,16 @@ const workerFor = (): WorkerClient<BackupOptions, BackupRequest> =>
 
 /**
  * Makes a backup of the store: copies it while it is in use, verifies and syncs the copy, and then renames it. An
- * existing file is kept unless `force`. Throws SWARM_CONFLICT, SWARM_STATE_DIR, SWARM_DISK_FULL, SWARM_STORE_CORRUPT.
+ * existing file is kept unless `force`. Throws SWARM_BAD_INPUT, SWARM_CONFLICT, SWARM_STATE_DIR, SWARM_DISK_FULL,
+ * SWARM_STORE_CORRUPT.
  */
 export async function makeBackup(
   source: CopySource,
-  file: string,
+  path: string,
   about: About,
   force: boolean,
 ): Promise<MadeBackup> {
+  const file = fileToWrite(path)
   refuseBadPlace(file, force)
   const draft = `${file}.${randomBytes(4).toString('hex')}${DRAFT}`
   try {

@@ -3,7 +3,21 @@ import { execFileSync } from 'node:child_process'
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { httpCall } from '../../src/cli/client.ts'
+import { nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { Home } from '../support/cli.ts'
+
+const backUp = async (home: Home, file: string): Promise<number | undefined> => {
+  const reply = await httpCall({
+    socketPath: nodePaths(statePaths({}, home.dir), 'alpha').socket,
+    method: 'POST',
+    path: '/v1/backups',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ file, force: true }),
+    silenceMsMax: 30_000,
+  })
+  return reply.resume().statusCode
+}
 
 test('export and backup write through a link, and never replace a pipe or a device', async (t) => {
   const home = new Home(t)
@@ -20,6 +34,16 @@ test('export and backup write through a link, and never replace a pipe or a devi
     assert.equal((await home.cli([verb, '--force', link])).code, 0)
     assert.ok(lstatSync(link).isSymbolicLink())
     assert.notEqual(readFileSync(file).length, 0)
+  }
+  const broken = join(home.dir, 'broken')
+  symlinkSync(join(home.dir, 'none'), broken)
+  for (const [path, status] of [
+    [pipe, 400],
+    [broken, 400],
+    [link, 201],
+  ] as const) {
+    assert.equal(await backUp(home, path), status)
+    assert.ok(!lstatSync(path).isFile())
   }
 })
 

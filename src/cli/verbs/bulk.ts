@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { projectHere } from '../../common/files/index.ts'
+import { fileToWrite } from '../../common/files/index.ts'
 import {
   call,
   type Common,
@@ -11,16 +12,7 @@ import {
   requireProject,
   stateOf,
 } from '../client.ts'
-import {
-  countLines,
-  fileToWrite,
-  foreignItems,
-  linesIn,
-  progress,
-  SILENCE_MS,
-  whileWaiting,
-  writeLines,
-} from '../line-files.ts'
+import { countLines, foreignItems, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
 
 type Taken = Reply<'POST /v1/knowledge'>
