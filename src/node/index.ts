@@ -1,4 +1,5 @@
 export { openKeyring } from './keys.ts'
+export { noLanKey } from './lan.ts'
 export { moveMemory, restoreLater } from './stopped-node.ts'
 export { renewIdentity } from './membership.ts'
 export { type NodeOptions, type RunningNode, startNode } from './node.ts'

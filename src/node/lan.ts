@@ -1,7 +1,7 @@
 import { hostname, networkInterfaces } from 'node:os'
 import type { Keyring } from '../gateway/access/index.ts'
 import { SwarmError } from '../common/index.ts'
-import { listenAddress } from './config/index.ts'
+import { type Config, listenAddress } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import type { LanOptions } from '../gateway/index.ts'
 import { loadCertificate } from '../gateway/tls/index.ts'
@@ -21,12 +21,7 @@ export async function prepareLan(
   const { hosts, listen, tlsCert, tlsKey } = config.api
   const addresses = listen.map(listenAddress).filter((address) => address !== undefined)
   if (addresses.length === 0) return null
-  if (!keys.hasMade)
-    throw new SwarmError(
-      'SWARM_BAD_CONFIG',
-      `api.listen (${listen.join(', ')}) opens the API to other machines, but there is no valid API key for them`,
-      `Create one first: mcp-swarm keys new --name ${name} --label "who uses it"`,
-    )
+  if (!keys.hasMade) throw noLanKey(config, name)
   const certificate = await loadCertificate({
     certFile: tlsCert,
     keyFile: tlsKey,
@@ -40,6 +35,13 @@ export async function prepareLan(
   if (certificate.remark !== null) remark('warn', certificate.remark)
   return { addresses, cert: certificate.cert, key: certificate.key, fingerprint: certificate.fingerprint }
 }
+
+export const noLanKey = ({ api }: Config, name: string): SwarmError =>
+  new SwarmError(
+    'SWARM_BAD_CONFIG',
+    `api.listen (${api.listen.join(', ')}) opens the API to other machines, but there is no valid API key for them`,
+    `Create one first: mcp-swarm keys new --name ${name} --label "who uses it"`,
+  )
 
 const isWildcard = (host: string): boolean => host === '0.0.0.0' || new Set(['::', '0:0:0:0:0:0:0:0']).has(host)
 

@@ -89,6 +89,18 @@ test('an invalid configuration names the file and the setting, and nothing start
   assertRefused(await home.cli(['start']), 'SWARM_BAD_CONFIG', /mcp-swarm\/config\.yaml/)
 })
 
+test('config validate and doctor refuse a token or a listener that a start would refuse', async (t) => {
+  const home = new Home(t)
+  const file = join(home.dir, 'config/mcp-swarm/config.yaml')
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, 'token: abc\n')
+  for (const named of [[], [file]])
+    assertRefused(await home.cli(['config', 'validate', ...named]), 'SWARM_BAD_CONFIG', /token: it must begin with/)
+  writeFileSync(file, 'api:\n  listen: [192.0.2.10]\n')
+  assertRefused(await home.cli(['config', 'validate']), 'SWARM_BAD_CONFIG', /no valid API key/)
+  assert.match((await home.cli(['doctor'])).stdout, /✗ configuration .*no valid API key/)
+})
+
 test('an invalid variable is named, and a misspelt one gets a suggestion', async (t) => {
   const home = new Home(t)
   const wrong: readonly [Record<string, string>, RegExp][] = [

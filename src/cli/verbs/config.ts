@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { fileReason } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
+  type Config,
   leafKeys,
   loadConfig,
   readSources,
@@ -128,9 +129,37 @@ function written(flags: ConfigFlags, code: number): number {
 }
 
 export async function configValidate(file: string | undefined, flags: ConfigFlags): Promise<number> {
-  if (file === undefined) loadConfig(await readSources({}, process.env, process.cwd()))
-  else await checkSettings(file, settingsText(file))
-  return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`)
+  const sources =
+    file === undefined
+      ? await readSources({}, process.env, process.cwd())
+      : [{ origin: 'user', name: file, settings: await checkSettings(file, settingsText(file)) } as const]
+  const { config } = loadConfig(sources)
+  // A named file may be meant for another machine, which has the token file and the keys.
+  if (file === undefined) await checkStart(config, flags)
+  else if (config.token !== undefined) await checkToken(config)
+  const needsKey = file !== undefined && config.api.listen.length > 0
+  return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
+    needsKey && 'With api.listen a node starts only if it has an API key: mcp-swarm keys new',
+  ])
+}
+
+/** Throws SWARM_BAD_CONFIG when a start would fail on the token, or on a missing key for `api.listen`. */
+export async function checkStart(config: Config, flags: Common): Promise<void> {
+  if ((config.token ?? config.tokenFile) !== undefined) await checkToken(config)
+  if (config.api.listen.length === 0) return
+  const { noLanKey, openKeyring } = await import('../../node/index.ts')
+  const { name, paths } = pickNode(config.name === undefined ? flags : { name: config.name, ...flags })
+  if (!existsSync(paths.keys) || !openKeyring(paths, { now: Date.now }).hasMade) throw noLanKey(config, name)
+}
+
+async function checkToken(config: Config): Promise<void> {
+  const { tokenOf } = await import('../../node/index.ts')
+  try {
+    tokenOf(config)
+  } catch (error) {
+    const { next, why } = asSwarmError(error)
+    throw new SwarmError('SWARM_BAD_CONFIG', `${config.token === undefined ? 'tokenFile' : 'token'}: ${why}`, next)
+  }
 }
 
 function settingsText(file: string): string {
