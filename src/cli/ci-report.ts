@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs'
+import { outputError } from '../common/files/index.ts'
 import { shortHash, SwarmError } from '../common/index.ts'
 import { type Common, fromProblem, httpCall, pickNode, type Problem, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
@@ -86,5 +87,9 @@ export function reportIssues({ codeQuality }: CiFlags, name: string, issues: rea
     severity: 'major',
     location: { path: file, lines: { begin: line } },
   }))
-  writeFileSync(codeQuality, `${JSON.stringify(entries, null, 2)}\n`)
+  try {
+    writeFileSync(codeQuality, `${JSON.stringify(entries, null, 2)}\n`)
+  } catch (error) {
+    throw outputError(codeQuality, error)
+  }
 }

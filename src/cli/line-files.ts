@@ -16,7 +16,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
-import { fileToWrite } from '../common/files/index.ts'
+import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, readJson, SwarmError } from '../common/index.ts'
 
 /* JSON lines between a node and a file or pipe. */
@@ -55,7 +55,7 @@ export async function writeLines(
     if (target === undefined) await pipeline(stream, counting, process.stdout, { end: false })
     else await writeWhole(target, stream, counting)
   } catch (error) {
-    throw brokenOff(error, node.name)
+    throw brokenOff(error, node.name, target ?? 'standard output')
   } finally {
     shown.end()
   }
@@ -90,12 +90,12 @@ async function writeWhole(
   }
 }
 
-function brokenOff(error: unknown, name: string): unknown {
-  const { code, message, syscall } = error as NodeJS.ErrnoException
+function brokenOff(error: unknown, name: string, file: string): unknown {
+  const { code, syscall } = error as NodeJS.ErrnoException
   if (code === 'EPIPE') return wrongUsage('the program that reads the output has ended')
   if (syscall === undefined || code === 'ECONNRESET')
     return new SwarmError('SWARM_NO_NODE', `node "${name}" stopped sending: the file is incomplete`, 'Try again.')
-  return new SwarmError('SWARM_STATE_DIR', message, 'Choose a folder that you can write to.')
+  return outputError(file, error)
 }
 
 /** Lines of a file that the command `from` wrote for the command `to`, or of standard input. */

@@ -45,6 +45,7 @@ export const errorTable = {
   SWARM_ALREADY_RUNNING: { http: 409, exit: 1, retry: false, title: 'A node with this name is already running' },
   SWARM_PORT_IN_USE: { http: 500, exit: 1, retry: false, title: 'The port is in use' },
   SWARM_STATE_DIR: { http: 500, exit: 1, retry: false, title: 'The state directory cannot be used' },
+  SWARM_OUTPUT_FILE: { http: 500, exit: 1, retry: false, title: 'The file cannot be written' },
   SWARM_DISK_FULL: { http: 507, exit: 1, retry: true, title: 'The disk is full' },
   SWARM_STORE_CORRUPT: { http: 500, exit: 1, retry: false, title: 'The database file is damaged' },
   SWARM_STORE_IO: { http: 500, exit: 1, retry: true, title: 'The database could not be read or written' },

@@ -35,6 +35,9 @@ test('export and backup write through a link, and never replace a pipe or a devi
     assert.ok(lstatSync(link).isSymbolicLink())
     assert.notEqual(readFileSync(file).length, 0)
   }
+  const lost = await home.cli(['export', join(home.dir, 'none/a')])
+  assert.match(lost.stderr, /The file cannot be written: .*none does not exist/)
+  assert.equal(lost.code, 1)
   const broken = join(home.dir, 'broken')
   symlinkSync(join(home.dir, 'none'), broken)
   for (const [path, status] of [

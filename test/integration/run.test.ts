@@ -92,6 +92,10 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
     stderr: '',
   })
   assert.equal(readFileSync(report, 'utf8'), '[]\n', 'the fixed failure is no longer reported')
+  const lost = await home.cli(['ci', '--code-quality', 'none/q.json', '--', process.execPath, 'app.js'], {
+    cwd: home.dir,
+  })
+  assert.match(lost.stderr, /npm install express[^]*cannot be written: none\/q\.json: the folder none does not exist/)
   await assert.rejects(home.status(), /no node runs/)
 })
 

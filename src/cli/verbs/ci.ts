@@ -30,9 +30,8 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
     process.env['RUNNER_TEMP'] || tmpdir(),
     `mcp-swarm-ci-${shortHash(`${process.cwd()}\n${words.join(' ')}`, 16)}.json`,
   )
+  const issues: Issue[] = []
   try {
-    // The report of an earlier build may still be there.
-    reportIssues(flags, 'mcp-swarm', [])
     const post = postTo(flags)
     if (code === 0) await reportSuccess(note, post)
     else {
@@ -46,7 +45,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       const text = lines.filter(Boolean).join('\n')
       if (known) {
         annotate({ level: 'error', title: `Known fix: ${known.title}`, text })
-        reportIssues(flags, 'mcp-swarm', [issueOf(known, text, output)])
+        issues.push(issueOf(known, text, output))
       }
       if (fix && answer.receipt !== null)
         writeFileSync(
@@ -56,11 +55,22 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
         )
     }
   } catch (error) {
-    // The exit code is the command's.
-    const { message, next } = asSwarmError(error)
-    say(`mcp-swarm ci: ${message}${next === undefined ? '' : `\n  next: ${next}`}`)
+    warn(error)
+  } finally {
+    try {
+      // Also without issues: the report of an earlier build may still be there.
+      reportIssues(flags, 'mcp-swarm', issues)
+    } catch (error) {
+      warn(error)
+    }
   }
   return code
+}
+
+/** Only prints the error, since the exit code is the command's. */
+function warn(error: unknown): void {
+  const { message, next } = asSwarmError(error)
+  say(`mcp-swarm ci: ${message}${next === undefined ? '' : `\n  next: ${next}`}`)
 }
 
 async function resolved(text: string, command: string, exitCode: number, post: Post | undefined): Promise<Answer> {

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { SwarmError } from '../index.ts'
+import { dirname, resolve } from 'node:path'
+import { codeOf, SwarmError } from '../index.ts'
+import { fileReason } from './state-error.ts'
 
 /**
  * Returns the absolute path of a file to write, after following links. The finished file is renamed to it, which would
@@ -12,6 +13,15 @@ export function fileToWrite(file: string): string {
   if (found?.isFile() || found?.isDirectory()) return realpathSync(file)
   throw new SwarmError('SWARM_BAD_INPUT', `${file} is not a regular file`, 'Name a file, or leave it out.')
 }
+
+/** Explains why a file that the user named could not be written. */
+export const outputError = (file: string, thrown: unknown): SwarmError =>
+  new SwarmError(
+    'SWARM_OUTPUT_FILE',
+    `${file}: ${codeOf(thrown) === 'ENOENT' ? `the folder ${dirname(file)} does not exist` : fileReason(thrown)}`,
+    'Name a file in a folder that exists and that you can write to.',
+    { cause: thrown },
+  )
 
 /** True also for a link that leads nowhere. */
 function isTaken(file: string): boolean {

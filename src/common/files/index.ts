@@ -1,5 +1,5 @@
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
-export { fileToWrite } from './file-to-write.ts'
+export { fileToWrite, outputError } from './file-to-write.ts'
 export { type Journal, openJournal } from './journal.ts'
 export { type Holder, holderOf, isRunning, takeLock } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
