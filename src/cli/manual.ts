@@ -224,7 +224,7 @@ NAME  WORDS                 ROLE  FROM                      WAITS  VERSION  ID
 beta  bullet talk few wrap  auto  /ip4/10.0.0.7/tcp/58482   4 s    0.1.0    12D3Ko…4wPy2W`,
   'nodes approve': `Compare the four words first. Edits and deletions of a member apply on every node. Exit code 5: this node may not admit machines.
 $ mcp-swarm nodes approve beta`,
-  'nodes trust': `Also applies to what it wrote before.
+  'nodes trust': `Also applies to what it wrote before: its proposed changes and deletions take effect. See them first with "knowledge conflicts".
 $ mcp-swarm nodes trust beta`,
   'nodes guest': `Also applies to what it wrote before.
 $ mcp-swarm nodes guest beta`,

@@ -9,7 +9,16 @@ import {
   type Ticket,
   ticketId,
 } from '../cluster/admission/index.ts'
-import { type NodeId, ok, type Result, type Steps, SwarmError, unwrap, waitFor } from '../common/index.ts'
+import {
+  type ItemId,
+  type NodeId,
+  ok,
+  type Result,
+  type Steps,
+  SwarmError,
+  unwrap,
+  waitFor,
+} from '../common/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import type { Authors } from '../knowledge/trust/index.ts'
 import { decideGuest } from './outcomes.ts'
@@ -75,7 +84,12 @@ export function* makeTicket(node: RequestContext, input: NewTicket): Steps<Ticke
 export function* setGuest(
   node: RequestContext,
   { guest, node: name }: { readonly node: string; readonly guest: boolean },
-): Steps<{ readonly node: NodeId; readonly name: string; readonly standing: 'member' | 'guest' }> {
+): Steps<{
+  readonly node: NodeId
+  readonly name: string
+  readonly standing: 'member' | 'guest'
+  readonly applied: readonly { readonly id: ItemId; readonly deleted: boolean }[]
+}> {
   const member = knownMember(node, name)
   // A swarm of guests alone could never have members again.
   if (guest && member.node === node.self)
@@ -84,8 +98,14 @@ export function* setGuest(
       'a node cannot make itself a guest',
       'Run it on another member: `mcp-swarm nodes`.',
     )
+  const { trust } = node
+  const proposed = guest ? [] : trust.proposals().map((id) => ({ id, before: trust.standing(id) }))
   yield* decideGuest(node, { about: member.node, guest })
-  return { node: member.node, name: member.name, standing: guest ? 'guest' : 'member' }
+  const applied = proposed.flatMap(({ before, id }) => {
+    const present = trust.judge.standingClaim(id, trust.now)
+    return present && present.origin !== before?.origin ? [{ id, deleted: present.deleted }] : []
+  })
+  return { node: member.node, name: member.name, standing: guest ? 'guest' : 'member', applied }
 }
 
 export function revoke(

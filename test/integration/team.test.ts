@@ -129,7 +129,13 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
       ),
     )
     await done(ana, ['knowledge', 'merge', id, '--take', (await conflictsOf(ana))[0]?.present.version ?? ''])
-    await done(ana, ['nodes', 'trust', 'cem'])
+    const { id: other } = await ana.json<{ id: string }>(['share', '--text', 'Soon outdated.'])
+    await until('cem has it', async () => (await cem.cli(['knowledge', 'delete', other, '--yes'])).code === 0)
+    await until('ana has the proposal', async () => (await done(ana, ['knowledge', 'conflicts'])).includes(other))
+    assert.match(
+      await done(ana, ['nodes', 'trust', 'cem']),
+      new RegExp(`0 changes, 1 deletion\\n  ${other}  deleted`),
+    )
   })
 
   await t.test('a machine that was removed returns, with another role, and is connected to all', async () => {

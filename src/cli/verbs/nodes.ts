@@ -76,11 +76,31 @@ export const nodesTrust = (node: string, flags: Common): Promise<number> => setG
 export const nodesGuest = (node: string, flags: Common): Promise<number> => setGuest(node, true, flags)
 
 const setGuest = async (node: string, guest: boolean, flags: Common): Promise<number> =>
-  show(flags, await call(flags, 'PUT /v1/nodes/:node/guest', { params: { node }, body: { on: guest } }), ({ name }) =>
-    guest
-      ? `${plain(name)} is a guest: its items are unconfirmed, and its edits of others' items are proposals`
-      : `${plain(name)} is a full member: its edits and deletions apply on every node`,
+  show(
+    flags,
+    await call(flags, 'PUT /v1/nodes/:node/guest', { params: { node }, body: { on: guest } }),
+    ({ applied = [], name }) =>
+      guest
+        ? `${plain(name)} is a guest: its items are unconfirmed, and its edits of others' items are proposals`
+        : joinLines(
+            `${plain(name)} is a full member: its edits and deletions apply on every node`,
+            ...appliedLines(applied),
+          ),
   )
+
+/** Items that `nodes trust` names. */
+const APPLIED_MAX = 20
+
+function appliedLines(applied: readonly { readonly id: string; readonly deleted: boolean }[]): readonly string[] {
+  if (applied.length === 0) return []
+  const deletions = applied.filter(({ deleted }) => deleted).length
+  return [
+    `applied what it had proposed: ${counted(applied.length - deletions, 'change')}, ${counted(deletions, 'deletion')}`,
+    ...applied.slice(0, APPLIED_MAX).map(({ deleted, id }) => `  ${id}  ${deleted ? 'deleted' : 'changed'}`),
+    ...(applied.length > APPLIED_MAX ? [`  and ${applied.length - APPLIED_MAX} more`] : []),
+    'see one: mcp-swarm knowledge history <id>; undo it: mcp-swarm knowledge restore <id> <version>',
+  ]
+}
 
 export async function nodesRemove(
   node: string,

@@ -79,7 +79,16 @@ export const accessContracts = {
   }),
   'PUT /v1/nodes/:node/guest': returns(
     'Make a member a guest, or a guest a full member.',
-    { node: z.string(), name: z.string(), standing: MemberStanding },
+    {
+      node: z.string(),
+      name: z.string(),
+      standing: MemberStanding,
+      applied: z
+        .array(z.object({ id: z.string(), deleted: z.boolean() }))
+        .readonly()
+        .optional()
+        .describe('Items whose proposed change or deletion applies by this decision.'),
+    },
     { errors: ['SWARM_CONFLICT'] },
   ),
   'POST /v1/nodes/:node/revoke': returns(
