@@ -527,7 +527,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '--tokens <count>': ['number of tokens of the answer', read(count)],
     '--agent <name>': 'agent that asked',
     '--private': 'keep it on this node; it is never sent',
-    '--project': 'show it only in clones of this project',
+    '--project': 'show it only in clones of this project, and only on the node that stores it',
     '--visibility <who>': ['who can see it', VISIBILITY],
   }),
   sub('memory forget <question_id...>', 'delete questions for good', memory('memoryForget')),
