@@ -165,11 +165,12 @@ function decide<Value>(
 function knownMember(node: RequestContext, name: string): Certificate {
   const admission = admissionOf(node)
   const all = [...admission.known, admission.certificate]
-  // A revoked machine returns under its old name, with another id.
-  const present = all.filter((one) => one.name === name && !admission.isRevoked(one.node))
+  // A machine that was revoked or has left returns under its old name, with another id.
+  const valid = all.filter((one) => one.name === name && !admission.isRevoked(one.node))
+  const present = valid.filter((one) => node.members().some(({ health, id }) => id === one.node && health !== 'left'))
   const next = 'See `mcp-swarm nodes`, use the whole id, or run it on a node that knows the member.'
   return memberCalled(
-    present.length > 0 ? present : all,
+    [present, valid].find(({ length }) => length > 0) ?? all,
     name,
     (called) => new SwarmError('SWARM_NOT_FOUND', `this node knows no member called ${called}`, next),
   )

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
@@ -124,7 +124,7 @@ test('a machine that joins keeps its knowledge, also of projects, and its old sw
   assert.ok(readdirSync(bert.dir).some((file) => /^swarm\.key\.[0-9a-f]{12}$/.test(file)))
 })
 
-test('a revoked machine is told how to return, and its name then means its new identity', async (t) => {
+test('a revoked machine is told how to return; after that or after leaving, its name means its new identity', async (t) => {
   const [anna, bert] = [new Home(t), new Home(t)]
   await anna.start('anna', '--no-mdns', '--no-beacon')
   const enter = async (): Promise<void> => {
@@ -149,4 +149,12 @@ test('a revoked machine is told how to return, and its name then means its new i
   assert.doesNotMatch(exported, /for all/)
   const { node } = await anna.json<{ node?: string }>(['nodes', 'guest', 'bert'])
   assert.equal(node, (await status(bert))?.node.id)
+
+  await bert.cli(['stop', '--leave'])
+  await until('bert has left', async () => (await nodes(anna)) === 1)
+  rmSync(join(bert.dir, 'nodes'), { recursive: true })
+  rmSync(join(bert.dir, 'swarm.json'))
+  await enter()
+  const again = await anna.json<{ node?: string }>(['nodes', 'guest', 'bert'])
+  assert.equal(again.node, (await status(bert))?.node.id)
 })
