@@ -404,7 +404,8 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
           visibility,
           at: AT + 1,
         })
-        await store.put({ ...asked, source: 'request' })
+        const { memory } = await store.put({ ...asked, source: 'request' })
+        assert.equal(memory.response, 'remembered', 'the stored answer is not returned to another project')
         assert.equal((await store.get(stored.questionId, asks({ projects: ['a'] })))?.response, 'stored')
       }
     })

@@ -82,7 +82,10 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
     const stored = all.find(
       ({ forgotten, newest, source }) => newest === 1 && forgotten === 0 && source !== 'request',
     )
-    if (stored && draft.source === 'request') return unchanged(within, stored.id)
+    if (stored && draft.source === 'request')
+      return realms.includes(stored.realm)
+        ? unchanged(within, stored.id)
+        : { memory: memoryOf(row), is: 'kept', duplicateOf: null }
     const known = all.filter(({ realm }) => realms.includes(realm))
     const head = known[0]
     const isOther = head !== undefined && (head.forgotten === 1 || head.content !== row.content)
