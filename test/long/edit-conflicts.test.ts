@@ -72,7 +72,7 @@ test('a deletion and an edit at the same time lose nothing, and taking the edit 
     async () => {
       const deleted = await home.cli(['knowledge', 'delete', id, '--name', 'beta', '--yes'])
       assert.match(deleted.stdout, /^deleted k_/m)
-      assert.match(deleted.stderr, /other nodes delete it too[\s\S]*undo: mcp-swarm knowledge restore/)
+      assert.match(deleted.stderr, /delete it too[\s\S]*undo: mcp-swarm knowledge restore/)
     },
   )
   for (const name of ['alpha', 'beta']) {

@@ -31,7 +31,7 @@ test('an admitted machine edits, deletes and imports for all nodes', async (t) =
     assert.deepEqual([(await fix(other))?.band, (await fix(other))?.copies], ['known', 0])
   }
   assert.equal((await first.cli(['knowledge', 'review'])).stdout, 'nothing waits for review\n')
-  assert.match((await second.cli(['knowledge', 'delete', id, '--yes'])).stderr, /other nodes delete it too/)
+  assert.match((await second.cli(['knowledge', 'delete', id, '--yes'])).stderr, /delete it too/)
   await until('it is gone on alpha', async () => (await fix(first)) === undefined)
 })
 

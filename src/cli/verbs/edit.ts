@@ -107,14 +107,16 @@ export async function knowledgeDelete(
   const { changed, counts, follows, note } = reply
   const done = counts ? 'deleted' : 'proposed to delete'
   return show(flags, reply, () => (changed ? `${done} ${id}` : `${id} was deleted already`), [
-    note === null ? '  other nodes delete it too, also those that are offline, when they return' : `  ${plain(note)}`,
+    note === null
+      ? '  other nodes that have it delete it too, also those that are offline, when they return'
+      : `  ${plain(note)}`,
     follows[0] !== undefined && `  undo: mcp-swarm knowledge restore ${id} ${follows[0]}`,
   ])
 }
 
 async function isSure(id: string, flags: Common): Promise<boolean> {
-  const { title } = await getItem(id, flags)
-  const what = `delete "${plain(title).slice(0, 100)}" on every node`
+  const { scope, title } = await getItem(id, flags)
+  const what = `delete "${plain(title).slice(0, 100)}"${scope?.visibility === 'private' ? '' : ' on every node'}`
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')
   return /^y(?:es)?$/i.test((await answerTo(`${what}? [y/N] `))?.trim() ?? '')
 }
