@@ -1,7 +1,6 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { projectHere } from '../../common/files/index.ts'
-import { fileToWrite } from '../../common/files/index.ts'
+import { fileToWrite, projectHere } from '../../common/files/index.ts'
 import {
   call,
   type Common,
