@@ -77,6 +77,8 @@ interface Seen {
   readonly machines: Map<string, string>
   /** Copies of texts that lost to another machine, with what to tell the user. */
   readonly copies: Map<string, string>
+  /** The folder had files, and does not exist. */
+  isMissing: boolean
   trouble: string | undefined
 }
 
@@ -271,13 +273,19 @@ export class Folders {
     const listing = listFiles(folder.path)
     const hadFiles = [...folder.files].some(([path, { hash }]) => hash !== null && path !== ITSELF)
     // A folder that is not mounted, or was moved, must not empty the other machines.
-    state.trouble =
-      listing.files === undefined && hadFiles
-        ? `${folder.path} does not exist; nothing is deleted elsewhere`
-        : undefined
+    const wasMissing = state.isMissing
+    state.isMissing = listing.files === undefined && hadFiles
+    state.trouble = state.isMissing
+      ? `${folder.path} does not exist; nothing is deleted elsewhere. To get its files back, create the folder`
+      : undefined
     const before = state.listing.files
     state.listing = listing
-    if (state.trouble !== undefined) return false
+    if (state.isMissing) return false
+    // A folder that was created again lacks files that no user deleted: they are fetched from the other machines.
+    if (wasMissing) {
+      for (const path of folder.files.keys()) if (!listing.files?.has(path)) folder.files.delete(path)
+      this.#peers.clear()
+    }
     let isChanged = false
     for (const [path, { at: deleted, hash }] of folder.files)
       if (hash === null && this.#parts.clock.now() - deleted > DELETED_MS) folder.files.delete(path)
@@ -332,7 +340,10 @@ export class Folders {
       for (const [path, text] of got) contents.set(path, Buffer.from(text, 'base64'))
       left = got.length === 0 ? [] : left.filter(([path]) => !contents.has(path))
     }
-    for (const [path, version] of theirs) this.#merge(folder, path, version, contents.get(path))
+    // A file written into a missing folder would create it, and all its other files would count as deleted.
+    if (theirs.length > 0) this.#scan(folder)
+    if (!this.#stateOf(folder.name).isMissing)
+      for (const [path, version] of theirs) this.#merge(folder, path, version, contents.get(path))
     if (theirs.length > 0) this.#save()
     return reply === undefined ? undefined : reply !== null
   }
@@ -403,6 +414,7 @@ export class Folders {
       secrets: new Set(),
       machines: new Map(),
       copies: new Map(),
+      isMissing: false,
       trouble: undefined,
     }
     this.#seen.set(name, seen)

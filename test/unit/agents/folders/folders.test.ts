@@ -160,6 +160,29 @@ test('a missing folder deletes nothing, secrets are named, and a shared file wor
   await assert.rejects(ana.folders.add({ name: 'x', path: '/tmp/x', key: 'wrong' }), /not a key/)
 })
 
+/** Returns two machines that share a folder with two files. */
+async function sharing(t: TestContext): Promise<readonly [Machine, Machine]> {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  ana.write('a.md', 'a')
+  ana.write('deep/b.md', 'b')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  await ana.look()
+  return [ana, ben]
+}
+
+test('a missing folder deletes nothing when a file changes elsewhere, and is filled when it is created again', async (t) => {
+  const [ana, ben] = await sharing(t)
+  rmSync(ben.file('.'), { recursive: true })
+  ana.write('a.md', 'changed')
+  for (const one of [ana, ben, ben, ana]) await one.look()
+  assert.deepEqual([ana.read('a.md'), ana.read('deep/b.md'), existsSync(ben.file('.'))], ['changed', 'b', false])
+
+  ben.write('c.md', 'c')
+  for (const one of [ben, ana]) await one.look()
+  for (const one of [ana, ben]) assert.deepEqual(['a.md', 'deep/b.md', 'c.md'].map(one.read), ['changed', 'b', 'c'])
+})
+
 test('sealed text passes the redaction of messages unchanged, and only the key opens it', () => {
   const key = newKey()
   for (let length = 1; length < 300_000; length = length * 2 + 7) {
