@@ -56,22 +56,30 @@ export function listFiles(root: string): Listing {
   const files = new Map<string, string>()
   const skipped = new Map<string, string>()
   const take = (path: string, stat: Stats): void => {
-    if (stat.size > FILE_BYTES_MAX) skipped.set(path, `larger than ${FILE_BYTES_MAX / 1024} KiB`)
+    if (!stat.isFile()) skipped.set(path, stat.isSymbolicLink() ? 'it is a link' : 'it is no regular file')
+    else if (stat.size > FILE_BYTES_MAX) skipped.set(path, `larger than ${FILE_BYTES_MAX / 1024} KiB`)
     else if (files.size >= FILES_MAX) skipped.set(path, `the folder has more than ${FILES_MAX} files`)
     else files.set(path, `${stat.size} ${stat.mtimeMs} ${stat.ino}`)
   }
   const walk = (folder: string, depth: number): void => {
     for (const name of readdirSync(placeOf(root, folder)).toSorted()) {
       const path = folder === ITSELF ? name : `${folder}/${name}`
-      const stat = isInside(path) ? statOf(placeOf(root, path)) : undefined
-      if (stat?.isDirectory() && depth < DEPTH_MAX) walk(path, depth + 1)
-      else if (stat?.isFile()) take(path, stat)
+      const stat = SKIPPED.test(name) ? undefined : statOf(placeOf(root, path))
+      if (!stat) continue
+      if (!isInside(path)) skipped.set(path, 'its name is too long, or has a character such as ":" or "\\"')
+      else if (!stat.isDirectory()) take(path, stat)
+      else if (depth < DEPTH_MAX) walk(path, depth + 1)
+      else skipped.set(path, `it is ${DEPTH_MAX} folders deep`)
     }
   }
-  if (found.isFile()) take(ITSELF, found)
-  else if (found.isDirectory()) walk(ITSELF, 1)
+  if (found.isDirectory()) walk(ITSELF, 1)
+  else take(ITSELF, found)
   return { files, skipped }
 }
+
+/** Returns whether a file, or a folder above it, is left out. Such a file is neither deleted nor replaced. */
+export const isSkipped = ({ skipped }: Listing, path: string): boolean =>
+  skipped.has(ITSELF) || path.split('/').some((_part, at, parts) => skipped.has(parts.slice(0, at + 1).join('/')))
 
 export const hashOf = (content: Uint8Array): string => sha256(content).slice(0, 32)
 

@@ -10,6 +10,7 @@ import {
   FILE_BYTES_MAX,
   hashOf,
   isInside,
+  isSkipped,
   ITSELF,
   keepReplaced,
   type Listing,
@@ -141,7 +142,7 @@ export class Folders {
         problems: [
           ...(trouble === undefined ? [] : [trouble]),
           ...[...copies].filter(([copy]) => existsSync(copy)).map(([, said]) => said),
-          ...[...listing.skipped].map(([file, why]) => `${file} is not shared: ${why}`),
+          ...[...listing.skipped].map(([file, why]) => `${file === ITSELF ? path : file} is not shared: ${why}`),
         ],
       }
     })
@@ -293,7 +294,7 @@ export class Folders {
     for (const [path, mark] of here)
       if (before?.get(path) !== mark) isChanged = this.#scanFile(folder, path, at) || isChanged
     for (const [path, { hash }] of folder.files) {
-      if (hash !== null && !here.has(path) && !listing.skipped.has(path))
+      if (hash !== null && !here.has(path) && !isSkipped(listing, path))
         isChanged = this.#scanFile(folder, path, at) || isChanged
     }
     return isChanged
@@ -342,8 +343,9 @@ export class Folders {
     }
     // A file written into a missing folder would create it, and all its other files would count as deleted.
     if (theirs.length > 0) this.#scan(folder)
-    if (!this.#stateOf(folder.name).isMissing)
-      for (const [path, version] of theirs) this.#merge(folder, path, version, contents.get(path))
+    const { isMissing, listing } = this.#stateOf(folder.name)
+    for (const [path, version] of theirs)
+      if (!isMissing && !isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
     if (theirs.length > 0) this.#save()
     return reply === undefined ? undefined : reply !== null
   }

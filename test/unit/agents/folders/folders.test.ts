@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -181,6 +182,20 @@ test('a missing folder deletes nothing when a file changes elsewhere, and is fil
   ben.write('c.md', 'c')
   for (const one of [ben, ana]) await one.look()
   for (const one of [ana, ben]) assert.deepEqual(['a.md', 'deep/b.md', 'c.md'].map(one.read), ['changed', 'b', 'c'])
+})
+
+test('files that are replaced by links stay on other machines, and files that are left out are named', async (t) => {
+  for (const linked of ['a.md', 'deep', '.']) {
+    const [ana, ben] = await sharing(t)
+    const moved = join(dirname(ben.file('.')), 'dotfiles')
+    renameSync(ben.file(linked), moved)
+    symlinkSync(moved, ben.file(linked))
+    ana.write('12:30.md', 'x')
+    for (const one of [ben, ana, ben, ana]) await one.look()
+    assert.deepEqual(['a.md', 'deep/b.md'].map(ana.read), ['a', 'b'], linked)
+    assert.match(ben.folders.list()[0]?.problems.join() ?? '', /is not shared: it is a link/)
+    assert.match(ana.folders.list()[0]?.problems.join() ?? '', /^12:30\.md is not shared: its name/)
+  }
 })
 
 test('sealed text passes the redaction of messages unchanged, and only the key opens it', () => {
