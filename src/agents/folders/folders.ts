@@ -90,6 +90,8 @@ export class Folders {
   readonly #seen = new Map<string, Seen>()
   /** When each peer was asked, and whether it may have the key. */
   readonly #peers = new Map<string, { readonly at: number; readonly hasKey: boolean }>()
+  /** Folders with changes of this machine that the others have not been notified of. */
+  readonly #changed = new WeakSet<SharedFolder>()
   #key: string | undefined
   #timer: NodeJS.Timeout | undefined
   #turn: Promise<void> = Promise.resolve()
@@ -245,15 +247,15 @@ export class Folders {
   look(): Promise<void> {
     const look = async (): Promise<void> => {
       this.#isLooking = true
-      const changed = [...this.#folders.values()].filter((folder) => this.#scan(folder))
+      for (const folder of this.#folders.values()) this.#scan(folder)
+      const changed = [...this.#folders.values()].filter((folder) => this.#changed.delete(folder))
       if (changed.length > 0) this.#save()
       const now = this.#parts.clock.now()
       for (const peer of this.#parts.peers.list()) {
         const known = this.#peers.get(peer.id)
-        if (known && now - known.at < (known.hasKey ? AGAIN_MS : STRANGER_MS)) {
-          if (known.hasKey) for (const { name } of changed) await this.#ask(peer.id, { ask: 'changed', name })
-          continue
-        }
+        if (known?.hasKey !== false)
+          for (const { name } of changed) await this.#ask(peer.id, { ask: 'changed', name })
+        if (known && now - known.at < (known.hasKey ? AGAIN_MS : STRANGER_MS)) continue
         const reached = new Set<boolean | undefined>()
         for (const folder of this.#folders.values()) reached.add(await this.#pull(peer, folder))
         // One that does not answer is asked again soon.
@@ -268,8 +270,8 @@ export class Folders {
     return (this.#turn = this.#turn.then(look).catch(failed).finally(ended))
   }
 
-  /** Records changes of the files here, as made at `at`. Returns whether there are any. */
-  #scan(folder: SharedFolder, at = this.#parts.clock.now()): boolean {
+  /** Records changes of the files here, as made at `at`. */
+  #scan(folder: SharedFolder, at = this.#parts.clock.now()): void {
     const state = this.#stateOf(folder.name)
     const listing = listFiles(folder.path)
     const hadFiles = [...folder.files].some(([path, { hash }]) => hash !== null && path !== ITSELF)
@@ -281,26 +283,22 @@ export class Folders {
       : undefined
     const before = state.listing.files
     state.listing = listing
-    if (state.isMissing) return false
+    if (state.isMissing) return
     // A folder that was created again lacks files that no user deleted: they are fetched from the other machines.
     if (wasMissing) {
       for (const path of folder.files.keys()) if (!listing.files?.has(path)) folder.files.delete(path)
       this.#peers.clear()
     }
-    let isChanged = false
     for (const [path, { at: deleted, hash }] of folder.files)
       if (hash === null && this.#parts.clock.now() - deleted > DELETED_MS) folder.files.delete(path)
     const here = listing.files ?? new Map<string, string>()
-    for (const [path, mark] of here)
-      if (before?.get(path) !== mark) isChanged = this.#scanFile(folder, path, at) || isChanged
+    for (const [path, mark] of here) if (before?.get(path) !== mark) this.#scanFile(folder, path, at)
     for (const [path, { hash }] of folder.files) {
-      if (hash !== null && !here.has(path) && !isSkipped(listing, path))
-        isChanged = this.#scanFile(folder, path, at) || isChanged
+      if (hash !== null && !here.has(path) && !isSkipped(listing, path)) this.#scanFile(folder, path, at)
     }
-    return isChanged
   }
 
-  #scanFile(folder: SharedFolder, path: string, at = this.#parts.clock.now()): boolean {
+  #scanFile(folder: SharedFolder, path: string, at = this.#parts.clock.now()): void {
     const { remark, self } = this.#parts
     const content = readContent(folder.path, path)
     const hash = content ? hashOf(content) : null
@@ -311,9 +309,9 @@ export class Folders {
       if (!secrets.has(path)) remark('warn', `${file} seems to contain a secret; it is copied to your other machines`)
       secrets.add(path)
     } else secrets.delete(path)
-    if ((known?.hash ?? null) === hash) return false
+    if ((known?.hash ?? null) === hash) return
     folder.files.set(path, nextVersion(known, { hash, at, node: self }))
-    return true
+    this.#changed.add(folder)
   }
 
   /** Fetches what another machine changed. Returns whether it has the key; undefined if it does not answer. */

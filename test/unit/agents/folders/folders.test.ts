@@ -198,6 +198,15 @@ test('files that are replaced by links stay on other machines, and files that ar
   }
 })
 
+test('changes on two machines at once arrive at the next look', async (t) => {
+  const [ana, ben] = await sharing(t)
+  for (const one of [ben, ana, ben, ana]) await one.folders.look()
+  ana.write('a.md', 'of the laptop')
+  ben.write('c.md', 'of the desktop')
+  for (const one of [ana, ben, ana]) await one.folders.look()
+  assert.deepEqual([ben.read('a.md'), ana.read('c.md')], ['of the laptop', 'of the desktop'])
+})
+
 test('sealed text passes the redaction of messages unchanged, and only the key opens it', () => {
   const key = newKey()
   for (let length = 1; length < 300_000; length = length * 2 + 7) {
