@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { covers, type Keyring, type Sessions } from './access/index.ts'
-import { SwarmError } from '../common/index.ts'
+import { sha256, SwarmError } from '../common/index.ts'
 import {
   type Caller,
   cookieIn,
@@ -157,14 +157,18 @@ function wrongKey(request: FastifyRequest, reply: FastifyReply, kind: ListenerKi
 
 function callerOf(request: FastifyRequest, kind: ListenerKind, parts: AuthHookParts): Caller | Refusal {
   const key = keyIn(request.headers)
-  if (key === undefined) return sessionOf(request, parts) ?? ticketOf(request, parts)
+  if (key === undefined) {
+    const caller = sessionOf(request, parts) ?? ticketOf(request, parts)
+    if (caller instanceof SwarmError || !caller?.keyId) return caller
+    return parts.keys.isValid(caller.keyId, caller.keyHash) ? caller : undefined
+  }
   const holder = parts.keys.check(key)
   // The local key stands for a user who can read this machine's files: from elsewhere it is a leaked copy.
   if (!holder || (kind === 'lan' && holder.isLocal)) return undefined
   const actor = `key ${holder.id}`
   if (holder.isFirst)
     void parts.audit.record({ action: 'key-used', actor, subject: actor, detail: `from ${request.ip}` })
-  return { actor, scopes: holder.scopes, keyId: holder.id, allowance: actor }
+  return { actor, scopes: holder.scopes, keyId: holder.id, keyHash: sha256(key), allowance: actor }
 }
 
 /** A cookie alone is never enough, and a change must come from a page of this address. */

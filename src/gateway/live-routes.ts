@@ -63,7 +63,7 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
         'Use another node, or try later.',
       )
   }
-  const isLetIn = ({ keyId }: Caller): boolean => keyId === null || keys.isValid(keyId)
+  const isLetIn = ({ keyHash, keyId }: Caller): boolean => keyId === null || keys.isValid(keyId, keyHash)
 
   app.route({
     method: 'GET',
@@ -110,8 +110,8 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
 
   // A page cannot send a header with a WebSocket, and a key or cookie must not be in a URL.
   app.post('/v1/live/tickets', async (request, reply) => {
-    const { actor, keyId, scopes } = request.caller
-    const { ends, ticket } = sessions.issue({ actor, keyId, scopes }, 'live')
+    const { actor, keyHash, keyId, scopes } = request.caller
+    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes }, 'live')
     return reply
       .code(201)
       .header('cache-control', 'no-store')

@@ -137,8 +137,8 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
   })
 
   mount('POST /v1/session/tickets', ({ reply, request }) => {
-    const { actor, keyId, scopes } = request.caller
-    const { ends, ticket } = sessions.issue({ actor, keyId, scopes })
+    const { actor, keyHash, keyId, scopes } = request.caller
+    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes })
     void reply.code(201).header('cache-control', 'no-store')
     return { ticket, expires: iso(ends) }
   })

@@ -165,10 +165,12 @@ export class Keyring {
     return { id: record.id, scopes: record.scopes, isFirst, isLocal: record.local }
   }
 
-  /** True while the key with this id is valid; checked for sessions that began with it. */
-  isValid(id: string): boolean {
+  /** True while the key with this id is valid, and its secret with this hash; checked for sessions that began with it. */
+  isValid(id: string, hash?: string): boolean {
+    const now = this.#parts.clock.now()
     const record = this.#keys.find((key) => key.id === id)
-    return record !== undefined && stateOf(record, this.#parts.clock.now()) === 'valid'
+    if (!record || stateOf(record, now) !== 'valid') return false
+    return hash === undefined || hash === record.hash || (hash === record.old?.hash && now < record.old.until)
   }
 
   list(): readonly KeyView[] {

@@ -17,6 +17,8 @@ export interface Principal {
   readonly scopes: readonly Scope[]
   /** The key that it began with; null for the owner's socket. */
   readonly keyId: string | null
+  /** Hash of that key's secret, which a rotation makes invalid. Missing in sessions of earlier releases. */
+  readonly keyHash?: string | undefined
 }
 
 /** A ticket is valid for a session, or for one live connection. */

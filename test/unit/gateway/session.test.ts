@@ -101,6 +101,13 @@ test('a session ends on request, and with its key', async () => {
   assert.equal(await ask(second), 200)
   bench.keys.revoke(made.view.id)
   assert.equal(await ask(second), 401)
+
+  const third = await begin(bench)
+  const rotated = bench.keys.rotate(keyId(bench.local), 60_000)
+  const fourth = await begin({ ...bench, local: rotated.key })
+  assert.equal(await ask(third), 200, 'the old secret is still valid')
+  bench.keys.rotate(keyId(bench.local), 0)
+  assert.deepEqual([await ask(third), await ask(fourth)], [401, 401], 'a session ends with its secret')
 })
 
 test('only admins create tickets, and wrong tickets count like wrong keys', async () => {
