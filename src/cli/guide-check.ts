@@ -39,6 +39,7 @@ const RUN_MS_MAX = 5 * 60_000
 const OUTPUT_BYTES = 64 * 1024
 const EVIDENCE_LINES = 3
 const EVIDENCE_CHARS = 200
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const NO_TIME = 'no time left'
 
 /**
@@ -118,6 +119,12 @@ interface Ended {
 /** Runs a command in its own process group, so that a time-out ends everything it started. */
 function shell(command: string, cwd: string, msMax: number): Promise<Ended> {
   const isWindows = process.platform === 'win32'
+  // Ctrl-C does not reach another process group.
+  const interrupt = (signal: NodeJS.Signals): void => {
+    kill()
+    process.kill(process.pid, signal)
+  }
+  for (const signal of ENDING_SIGNALS) process.once(signal, interrupt)
   const child = spawn(command, {
     cwd,
     shell: true,
@@ -131,13 +138,24 @@ function shell(command: string, cwd: string, msMax: number): Promise<Ended> {
   child.stderr.on('data', (chunk: Buffer) => kept.push(chunk))
   const { promise, resolve } = Promise.withResolvers<Ended>()
   let isLate = false
+  const kill = (): void => {
+    try {
+      if (isWindows || child.pid === undefined) child.kill()
+      else process.kill(-child.pid, 'SIGKILL')
+    } catch {
+      // The group has ended.
+    }
+    // A daemon that left the group would hold the output open.
+    child.stdout.destroy()
+    child.stderr.destroy()
+  }
   const timer = setTimeout(() => {
     isLate = true
-    if (isWindows || child.pid === undefined) child.kill()
-    else process.kill(-child.pid, 'SIGKILL')
+    kill()
   }, msMax)
   const end = (code: number | null, more = ''): void => {
     clearTimeout(timer)
+    for (const signal of ENDING_SIGNALS) process.off(signal, interrupt)
     resolve({ code, isLate, output: `${kept.end().bytes.toString('utf8')}${more}` })
   }
   child.on('error', (error) => end(null, error.message))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -48,6 +48,22 @@ test('outside a repository a git search explains what it needs', async (t) => {
   const steps = [{ n: 1, id: 'a', do: 'x', verify: { run: 'git grep -n x' } }]
   const [checked] = await checkSteps(steps, { allowed: 'none', folder })
   assert.deepEqual([checked?.state, checked?.evidence.includes('git init')], ['unchecked', true])
+})
+
+test('Ctrl-C ends a running check', (t) => {
+  const folder = project(t, { 'check.sh': 'exec >pipe; kill -INT "$CALLER"; sleep 2; touch late' })
+  const script = `
+    import { checkSteps } from '${import.meta.resolve('../../../src/cli/guide-check.ts')}'
+    process.env.CALLER = process.pid
+    await checkSteps([{ n: 1, verify: { run: 'sh check.sh' } }], { allowed: 'writes', folder: '.' })`
+  // `cat` ends only after the check.
+  const line = 'mkfifo pipe; cat pipe & "$0" --input-type=module -e "$1"; echo $?; wait'
+  const { stdout } = spawnSync('sh', ['-c', line, process.execPath, script], {
+    cwd: folder,
+    encoding: 'utf8',
+    timeout: 30_000,
+  })
+  assert.deepEqual([stdout, existsSync(join(folder, 'late'))], ['130\n', false])
 })
 
 test('steps left when the time is over are unchecked', async (t) => {
