@@ -32,6 +32,12 @@ const textOf = (value: unknown): string => {
 }
 const timeOf = (value: unknown): number => (typeof value === 'number' ? value : Date.parse(textOf(value)) || 0)
 
+/** Answers of an agent to a command that it did not start, which are no errors of the command. */
+const NOT_STARTED =
+  /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled)/
+/** Answers of an agent to a command that has not ended. */
+const STILL_RUNNING = /^(?:Command running in background with ID|Process running with session ID)/m
+
 const pastCommand = (
   cwd: unknown,
   command: unknown,
@@ -39,7 +45,7 @@ const pastCommand = (
   hasFailed: boolean,
   at: unknown,
 ): readonly Event[] =>
-  typeof command === 'string'
+  typeof command === 'string' && !NOT_STARTED.test(output)
     ? [{ cwd: textOf(cwd), command: command.trim(), output: withoutWrapping(output), hasFailed, at: timeOf(at) }]
     : []
 
@@ -210,7 +216,8 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     }
     const ran = failures.afterFix(line, period)
     const failure = failures.of(ran)
-    if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
+    const isUnclear = end === 'unclear' || STILL_RUNNING.test(given.output)
+    if (!failure || isUnclear || (bare.tail && given.output.includes(failure.problem))) {
       failures.stepped(ran, period)
       return []
     }

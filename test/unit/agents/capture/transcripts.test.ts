@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { causeInWords, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
 
 const time = (minute: number): string => `2026-12-22T05:${String(minute).padStart(2, '0')}:00.000Z`
@@ -41,13 +41,19 @@ const gemini = (id: number, command: string, output: string): object => ({
   ],
 })
 
-test('fixed failures are found in past sessions of agents', (t) => {
+/** Returns a home directory, and a function that writes a session into it. */
+function sessions(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), 'sessions-'))
   t.after(() => rmSync(home, { recursive: true, force: true }))
   const write = (file: string, lines: readonly object[]): void => {
     mkdirSync(dirname(join(home, file)), { recursive: true })
     writeFileSync(join(home, file), lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
   }
+  return { home, write }
+}
+
+test('fixed failures are found in past sessions of agents', (t) => {
+  const { home, write } = sessions(t)
   write('.claude/projects/-shop/a.jsonl', [
     ...claude(1, 'Bash', { command: 'make' }, "Exit code 2\nerror: unknown type name 'uint8_t'", true),
     ...claude(2, 'Edit', { file_path: 'a.c', old_string: 'int a;', new_string: '#include <stdint.h>\nint a;' }, 'ok'),
@@ -75,6 +81,26 @@ test('fixed failures are found in past sessions of agents', (t) => {
     ['Codex', ['/shop', "Error: Cannot find module './schema'", '`npm run generate`']],
     ['Gemini CLI'],
   ])
+})
+
+test('a command that was refused has not failed, and one that still runs has not succeeded', (t) => {
+  const { home, write } = sessions(t)
+  const ends = [
+    ['Permission to use Bash with command make has been denied.', 'done'],
+    ['<tool_use_error>InputValidationError: Bash failed</tool_use_error>', 'done'],
+    ['Exit code 2\nError: no schema', 'Command running in background with ID: b1f2'],
+    ['Exit code 2\nError: no schema', 'Wall time: 10 seconds\nProcess running with session ID 47\nOutput:\n'],
+  ] as const
+  for (const [at, [first, last]] of ends.entries())
+    write(`.claude/projects/-shop/${at}.jsonl`, [
+      ...claude(1, 'Bash', { command: 'make' }, first, true),
+      ...claude(2, 'Bash', { command: 'make schema' }, 'ok'),
+      ...claude(3, 'Bash', { command: 'make' }, last),
+    ])
+  assert.deepEqual(
+    [...transcripts(home)].map(({ events }) => pastFixes(events).length),
+    [0, 0, 0, 0],
+  )
 })
 
 test('a file that was not there yet is no error to be fixed', () => {
