@@ -107,7 +107,11 @@ const codex: Reader = (lines) => {
     const args = fields(readJson(textOf(call['arguments'])))
     const command = args['cmd'] ?? args['command']
     const words = Array.isArray(command) ? command.at(-1) : command
-    return pastCommand(args['workdir'] ?? cwd, words, output, looksFailed(output), line['timestamp'])
+    // The tool `shell` records the output and the exit code as JSON.
+    const result = fields(readJson(output))
+    const exit = fields(result['metadata'])['exit_code']
+    const [text, hasFailed] = typeof exit === 'number' ? [textOf(result), exit !== 0] : [output, looksFailed(output)]
+    return pastCommand(args['workdir'] ?? cwd, words, text, hasFailed, line['timestamp'])
   })
 }
 

@@ -103,6 +103,37 @@ test('a command that was refused has not failed, and one that still runs has not
   )
 })
 
+test('the output of the tool `shell` of Codex is read from its JSON', (t) => {
+  const { home, write } = sessions(t)
+  const shell = (id: number, line: string, exit: number, output: string): readonly object[] => [
+    {
+      payload: {
+        type: 'function_call',
+        name: 'shell',
+        call_id: id,
+        arguments: JSON.stringify({ command: ['bash', '-lc', line] }),
+      },
+    },
+    {
+      payload: {
+        type: 'function_call_output',
+        call_id: id,
+        output: JSON.stringify({ output, metadata: { exit_code: exit } }),
+      },
+    },
+  ]
+  write('.codex/sessions/a.jsonl', [
+    ...shell(1, 'pytest', 1, "KeyError: 'cache'\n"),
+    ...shell(2, 'make cache', 0, ''),
+    ...shell(3, 'pytest', 0, '3 passed, 0 failed'),
+  ])
+  const fixes = [...transcripts(home)].flatMap(({ events }) => pastFixes(events))
+  assert.deepEqual(
+    fixes.map(({ cause, failure }) => [failure.output, ...cause.steps]),
+    [["KeyError: 'cache'", 'make cache']],
+  )
+})
+
 test('a file that was not there yet is no error to be fixed', () => {
   const ran = (command: string, hasFailed = false) => ({ cwd: '/shop', command, output: 'error', hasFailed, at: 0 })
   const fixesOf = (command: string): number => pastFixes([ran(command, true), ran('make'), ran(command)]).length
