@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix'
+import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
@@ -47,9 +48,12 @@ const STANDARD_IMPORT = new RegExp(
     .join('|'),
 )
 
+/** A node refuses an item with such a command. */
+const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
+
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
 export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {
-  if (steps.some(({ isRepeatable }) => !isRepeatable)) return undefined
+  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
   const isWrittenBy = ({ from, to }: Period, { at }: Changed): boolean =>
     at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS
   // Without changed lines only the mode changed, or the file is binary.
@@ -90,7 +94,7 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
     action: isPrivate ? `Change ${cause.files.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
     // The history of a project does not say which command failed.
-    ...(command === '' || mayHoldSecret(command) ? {} : { verify: command }),
+    ...(command === '' || isTooLong(command) || mayHoldSecret(command) ? {} : { verify: command }),
     // Source code stays on this machine until a person shares it.
     ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
   }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { causeInWords, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
+import { causeInWords, fixOf, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
 
 const time = (minute: number): string => `2026-12-22T05:${String(minute).padStart(2, '0')}:00.000Z`
 
@@ -169,5 +169,16 @@ test('errors that follow each other, and a fix in one line with the command, are
       ['Error: no schema', 'make schema'],
       ['Error: no client', 'make client', 'make schema'],
     ],
+  )
+})
+
+test('a command that is too long for an item is neither a step nor a check', () => {
+  const ran = (command: string, output = '') => ({ cwd: '/shop', command, output, hasFailed: output !== '', at: 0 })
+  const long = `node build.js${' part'.repeat(100)}`
+  assert.deepEqual(pastFixes([ran('make', 'Error: no schema'), ran(long), ran('make')]), [])
+  const fixes = pastFixes([ran(long, 'Error: no schema'), ran('make schema'), ran(long)])
+  assert.deepEqual(
+    fixes.map(({ cause, failure }) => 'verify' in fixOf(cause, failure)),
+    [false],
   )
 })
