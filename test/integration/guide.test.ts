@@ -105,7 +105,7 @@ test('a guide written on one node is found on another in other words, step by st
       },
     }
     const { id } = await home.json<{ id: string }>(on('beta', 'share'), { input: JSON.stringify(checks) })
-    const checked = await home.cli(on('beta', 'guide', id, '--check'))
+    const checked = await home.cli(on('beta', 'guide', id, '--check', '--max-tokens', '50'))
     assert.equal(checked.code, 1, checked.stderr)
     assert.match(
       checked.stdout,

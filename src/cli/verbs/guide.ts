@@ -36,7 +36,8 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
       ...(isItemId(goal) ? { guide: goal } : { goal }),
       stack: stack.length > 0 ? stack : undefined,
       step: flags.step,
-      max_tokens: flags.maxTokens,
+      // Steps that were left out would not be checked.
+      max_tokens: flags.check ? undefined : flags.maxTokens,
       project: await projectHere(),
       agent: 'mcp-swarm guide',
     },
