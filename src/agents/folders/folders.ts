@@ -80,7 +80,8 @@ interface Seen {
   readonly copies: Map<string, string>
   /** The folder had files, and does not exist. */
   isMissing: boolean
-  trouble: string | undefined
+  /** Messages about files of other machines that cannot be written, by path. */
+  readonly unwritten: Map<string, string>
 }
 
 /** Keeps folders equal on all machines that have the same key. */
@@ -134,7 +135,7 @@ export class Folders {
 
   list(): readonly FolderView[] {
     return [...this.#folders.values()].map(({ files, name, path }) => {
-      const { copies, listing, machines, secrets, trouble } = this.#stateOf(name)
+      const { copies, isMissing, listing, machines, secrets, unwritten } = this.#stateOf(name)
       return {
         name,
         path,
@@ -142,7 +143,10 @@ export class Folders {
         machines: [...machines.values()],
         secrets: [...secrets],
         problems: [
-          ...(trouble === undefined ? [] : [trouble]),
+          ...(isMissing
+            ? [`${path} does not exist; nothing is deleted elsewhere. To get its files back, create the folder`]
+            : []),
+          ...unwritten.values(),
           ...[...copies].filter(([copy]) => existsSync(copy)).map(([, said]) => said),
           ...[...listing.skipped].map(([file, why]) => `${file === ITSELF ? path : file} is not shared: ${why}`),
         ],
@@ -278,9 +282,6 @@ export class Folders {
     // A folder that is not mounted, or was moved, must not empty the other machines.
     const wasMissing = state.isMissing
     state.isMissing = listing.files === undefined && hadFiles
-    state.trouble = state.isMissing
-      ? `${folder.path} does not exist; nothing is deleted elsewhere. To get its files back, create the folder`
-      : undefined
     const before = state.listing.files
     state.listing = listing
     if (state.isMissing) return
@@ -350,6 +351,8 @@ export class Folders {
 
   #merge(folder: SharedFolder, path: string, theirs: Version, content: Buffer | undefined): void {
     const { clock, remark, replaced } = this.#parts
+    const { unwritten } = this.#stateOf(folder.name)
+    unwritten.delete(path)
     // The file may have changed since it was listed.
     this.#scanFile(folder, path)
     const mine = folder.files.get(path)
@@ -373,8 +376,7 @@ export class Folders {
       else if (isNew) removeFile(folder.path, path)
       folder.files.set(path, theirs)
     } catch (error) {
-      this.#stateOf(folder.name).trouble =
-        `${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`
+      unwritten.set(path, `${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`)
     }
   }
 
@@ -415,7 +417,7 @@ export class Folders {
       machines: new Map(),
       copies: new Map(),
       isMissing: false,
-      trouble: undefined,
+      unwritten: new Map(),
     }
     this.#seen.set(name, seen)
     return seen

@@ -207,6 +207,18 @@ test('changes on two machines at once arrive at the next look', async (t) => {
   assert.deepEqual([ben.read('a.md'), ana.read('c.md')], ['of the laptop', 'of the desktop'])
 })
 
+test('a file that cannot be written is named until it arrives', async (t) => {
+  const [ana, ben] = await sharing(t)
+  mkdirSync(ben.file('c.md'))
+  ana.write('c.md', 'c')
+  for (const one of [ana, ben]) await one.look()
+  await ben.folders.look()
+  assert.match(ben.folders.list()[0]?.problems.join() ?? '', /^c\.md cannot be written/)
+  rmSync(ben.file('c.md'), { recursive: true })
+  await ben.look()
+  assert.deepEqual([ben.read('c.md'), ben.folders.list()[0]?.problems], ['c', []])
+})
+
 test('sealed text passes the redaction of messages unchanged, and only the key opens it', () => {
   const key = newKey()
   for (let length = 1; length < 300_000; length = length * 2 + 7) {
