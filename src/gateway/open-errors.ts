@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
+import { LEARN_AGENT } from '../agents/capture/index.ts'
 import { BoundedMap, type Clock, shortHash } from '../common/index.ts'
 import type { Answer, NodeEvent, ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
@@ -226,7 +227,7 @@ export const countingErrors =
   (ask: Ask, errors: ErrorCounts): Ask =>
   async (kind, input) => {
     const reply = await ask(kind, input)
-    if (kind === 'resolve') errors.count(reply as Answer)
+    if (kind === 'resolve' && (input as ResolveInput).agent !== LEARN_AGENT) errors.count(reply as Answer)
     return reply
   }
 

@@ -15,4 +15,4 @@ export {
 } from './hook-forms.ts'
 export { environmentOf, installedIn, lockedPackages, lockfileNames, type Versions } from './installed.ts'
 export { bareCommand, endByOutput, isLooking, isTrivial } from './shell-line.ts'
-export { type PastFix, pastFixes, transcripts } from './transcripts.ts'
+export { LEARN_AGENT, type PastFix, pastFixes, transcripts } from './transcripts.ts'

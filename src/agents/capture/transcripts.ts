@@ -14,6 +14,9 @@ import type { Changed } from './workspace.ts'
 
 /* Sessions that coding agents keep on this machine, as what was run and edited in them. */
 
+/** The `agent` of questions about past errors, which are not counted as errors of today. */
+export const LEARN_AGENT = 'mcp-swarm learn'
+
 export interface PastCommand extends Command {
   readonly output: string
   readonly hasFailed: boolean

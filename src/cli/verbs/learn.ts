@@ -1,5 +1,13 @@
 import { homedir } from 'node:os'
-import { causeInWords, fixOf, gitFixes, type PastFix, pastFixes, transcripts } from '../../agents/capture/index.ts'
+import {
+  causeInWords,
+  fixOf,
+  gitFixes,
+  LEARN_AGENT,
+  type PastFix,
+  pastFixes,
+  transcripts,
+} from '../../agents/capture/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { out, outJson, plain } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
@@ -30,7 +38,7 @@ export async function learn(flags: LearnFlags): Promise<number> {
   let known = 0
   for await (const { agent, cause, failure } of allPast()) {
     const { command, output } = failure
-    const asked = { strict: true, max_fixes: 1, agent: 'mcp-swarm learn' }
+    const asked = { strict: true, max_fixes: 1, agent: LEARN_AGENT }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { problem, verdict } = await call(node, 'POST /v1/resolve', { body })
     const words = causeInWords(cause)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Answer } from '../../../src/engine/index.ts'
-import { dayOf, ErrorCounts, formOf } from '../../../src/gateway/open-errors.ts'
+import { countingErrors, dayOf, ErrorCounts, formOf } from '../../../src/gateway/open-errors.ts'
 import { Reports } from '../../../src/gateway/reports.ts'
 import { Traffic } from '../../../src/gateway/traffic.ts'
 import { errorsOf, repairsOf } from '../../../src/gateway/activity.ts'
@@ -199,4 +199,13 @@ test('an error that only private items answered is not in the reports for other 
       .map(({ message }) => message)
   assert.deepEqual(await seenBy('ana'), ['asked of others before', 'the vault is sealed'])
   assert.deepEqual(await seenBy('ben'), ['asked of others before'])
+})
+
+test('past errors that `learn` asks about are not counted', async () => {
+  const errors = new ErrorCounts(new HandClock(), { lines: [], append: () => {} })
+  const ask = countingErrors(async () => answer('no schema'), errors)
+  await ask('resolve', { text: 'no schema', via: 'api', agent: 'mcp-swarm learn' })
+  assert.equal(errors.since(0, 10).length, 0)
+  await ask('resolve', { text: 'no schema', via: 'api' })
+  assert.equal(errors.since(0, 10).length, 1)
 })
