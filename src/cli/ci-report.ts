@@ -36,6 +36,12 @@ export function postTo(flags: CiFlags): Post | undefined {
       silenceMsMax: ASK_MS_MAX,
     }).catch((error: unknown) => {
       const why = error instanceof Error ? error.message : String(error)
+      if ((error as NodeJS.ErrnoException).code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
+        throw new SwarmError(
+          'SWARM_NO_NODE',
+          `${address} has a certificate that this machine does not trust`,
+          "Copy tls.crt from the node's folder, and set NODE_EXTRA_CA_CERTS to its path.",
+        )
       throw new SwarmError('SWARM_NO_NODE', `${address ?? 'the node of this machine'} does not answer: ${why}`)
     })
     const answer: unknown = JSON.parse(await textOf(reply))
