@@ -49,6 +49,9 @@ test('machines compare failures, see who works on them, share memories, and fore
       compared,
   )
 
+  const unknown = await home.cli(['compare', '--name', 'ana', '--', 'node', '-e', 'run("a b")'], { cwd: shop('ana') })
+  assert.ok(unknown.stdout.endsWith(`mcp-swarm run -- node -e 'run("a b")'\n`), unknown.stdout)
+
   // A built-in fix knows nothing about the machines.
   const known = "if (!process.env.REGION) [].port.map(() => {}); else console.log('ok')"
   writeFileSync(join(shop('ana'), 'list.js'), known)

@@ -1,3 +1,4 @@
+import { shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader } from '../client.ts'
 import { counted, missingText, paint, plain, show } from '../print.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
@@ -7,7 +8,9 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { differences, fails, missing, passes, recorded } = reply
   const title = paint('bold', plain(command))
-  const hint = (how: string): string => `${how}: mcp-swarm run -- ${plain(command)}`
+  // A single word is a whole line in quotes.
+  const typed = words.length === 1 ? command : words.map(shellWord).join(' ')
+  const hint = (how: string): string => `${how}: mcp-swarm run -- ${plain(typed)}`
   const lines = [
     `${title} fails on ${counted(fails, 'machine')} and passes on ${passes}`,
     ...differences.map(({ text }) => `  ${plain(text)}`),
