@@ -96,6 +96,7 @@ test('machines compare failures, see who works on them, share memories, and fore
   lock('cleo', '1.3.0', 'old')
   lock('cleo', '2.1.0', 'new')
   const forecast = ['forecast', '--name', 'cleo', 'old/package-lock.json', 'new/package-lock.json']
+  assert.equal((await home.cli(['forecast', 'old', 'new'], { cwd: join(home.dir, 'cleo') })).code, 2)
   const env = { GITHUB_ACTIONS: 'true' }
   await until('the upgrade is known to break one project of two', async () =>
     (await home.cli(forecast, { cwd: join(home.dir, 'cleo'), env })).stdout.includes(

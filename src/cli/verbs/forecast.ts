@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { lockedPackages, lockfileNames, type Versions } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
@@ -103,7 +103,7 @@ function versionsOf(file: string, text: string): Versions {
 
 function betweenFiles(before: string, after: string): Changed {
   const [old, fresh] = [before, after].map((file) => {
-    if (existsSync(file)) return readFileSync(file, 'utf8')
+    if (existsSync(file) && !statSync(file).isDirectory()) return readFileSync(file, 'utf8')
     throw wrongUsage(`there is no file ${file}`, 'Name two lockfiles, or a Git range such as main...HEAD.')
   }) as [string, string]
   // The name of a copy, such as package-lock.json.old, says nothing about its format.
