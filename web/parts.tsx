@@ -28,8 +28,11 @@ export function useApi<Data>(path: string | null, everyMs?: number): Loaded<Data
     }
     look()
     const timer = everyMs === undefined ? 0 : window.setInterval(look, everyMs)
+    // A link that was opened in a background tab loads when the tab is shown.
+    if (document.hidden) document.addEventListener('visibilitychange', look, { once: true })
     return () => {
       isCurrent = false
+      document.removeEventListener('visibilitychange', look)
       clearInterval(timer)
     }
   }, [path, everyMs, turn])

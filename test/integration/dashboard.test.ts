@@ -100,6 +100,17 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await home.json(['knowledge', 'delete', '--name', seen, own.id, '--yes'])
   })
 
+  await t.test('an item that was opened in a background tab appears when the tab is shown', async () => {
+    await open('ask')
+    await page.evaluate("void Object.defineProperty(document, 'hidden', { value: true, configurable: true })")
+    await open(`knowledge/${id}`)
+    await page.getByText('All items').waitFor()
+    // Effects run after the next frame.
+    await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done, 100)))')
+    await page.evaluate("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'))")
+    await page.getByRole('button', { name: 'Edit' }).waitFor({ timeout: 10_000 })
+  })
+
   await t.test('an edit reaches all nodes, and does not overwrite a newer one', async () => {
     await open(`knowledge/${id}`)
     await page.getByRole('button', { name: 'Edit' }).click()
