@@ -23,7 +23,7 @@ export function useApi<Data>(path: string | null, everyMs?: number): Loaded<Data
       if (document.hidden) return
       api<Data>('GET', path).then(
         (data) => isCurrent && setState({ path, data }),
-        (error: Error) => isCurrent && setState((last) => ({ ...last, path, error })),
+        (error: Error) => isCurrent && setState((last) => ({ ...(last.path === path ? last : {}), path, error })),
       )
     }
     look()

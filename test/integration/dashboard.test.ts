@@ -111,6 +111,15 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.getByRole('button', { name: 'Edit' }).waitFor({ timeout: 10_000 })
   })
 
+  await t.test('a refused search shows no results of the search before', async () => {
+    await open('knowledge')
+    await page.getByRole('table').waitFor()
+    await page.getByLabel('Tool').fill('nmp')
+    await page.getByRole('button', { name: 'Search' }).click()
+    await page.getByRole('alert').waitFor()
+    assert.equal(await page.getByRole('table').count(), 0)
+  })
+
   await t.test('an edit reaches all nodes, and does not overwrite a newer one', async () => {
     await open(`knowledge/${id}`)
     await page.getByRole('button', { name: 'Edit' }).click()
