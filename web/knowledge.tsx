@@ -174,9 +174,7 @@ function VersionCard({
 }
 
 function Review(): JSX.Element {
-  const { data, error, reload } = useApi<{
-    readonly items: readonly { readonly id: string; readonly title: string; readonly why?: string | null }[]
-  }>('/v1/review')
+  const { data, error, reload } = useApi<{ readonly items: readonly Item[] }>('/v1/review')
   const decide = (id: string, accept: boolean) => () =>
     api('POST', `/v1/review/${id}`, { body: { accept } }).then(reload)
   return (
@@ -186,9 +184,12 @@ function Review(): JSX.Element {
         <Empty>Nothing waits. Items of guests come here when they contradict what is confirmed.</Empty>
       )}
       <ul class="plain">
-        {data?.items.map(({ id, title, why }) => (
+        {data?.items.map(({ id, provenance, title, trust }) => (
           <li key={id} class="row">
-            <a href={`#/knowledge/${id}`}>{title}</a> <small>{why}</small>
+            <a href={`#/knowledge/${id}`}>{title}</a>{' '}
+            <small>
+              {provenance.node}: {trust?.why}
+            </small>
             <Action kind="primary" run={decide(id, true)}>
               Accept
             </Action>

@@ -120,6 +120,15 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     assert.equal(await page.getByRole('table').count(), 0)
   })
 
+  await t.test('an item that waits for review shows its node and the reason', async () => {
+    const item = await home.json<object>(['knowledge', 'get', id, '--name', other])
+    const items = [{ ...item, trust: { state: 'review', why: 'it contradicts a confirmed item' } }]
+    await page.route('**/v1/review', (route) => route.fulfill({ json: { items, more: false } }))
+    await open('knowledge/review')
+    await page.getByText(`${other}: it contradicts a confirmed item`).waitFor({ timeout: 10_000 })
+    await page.unroute('**/v1/review')
+  })
+
   await t.test('an edit reaches all nodes, and does not overwrite a newer one', async () => {
     await open(`knowledge/${id}`)
     await page.getByRole('button', { name: 'Edit' }).click()
