@@ -331,18 +331,17 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
 
     it('finds the few visible memories among many hidden ones', async (store) => {
       const all = vectors(600, 32, 5, 1, 0.2)
-      await Promise.all(
-        all.map((_, at) =>
-          store.put(
-            draft({
-              questionId: `m${at}`,
-              question: `m${at}`,
-              visibility: at % 100 === 0 ? 'swarm' : 'private',
-              at: AT + at,
-            }),
-          ),
-        ),
+      const drafts = all.map((_, at) =>
+        draft({
+          questionId: `m${at}`,
+          question: `m${at}`,
+          visibility: at % 100 === 0 ? 'swarm' : 'private',
+          at: AT + at,
+        }),
       )
+      // On a busy machine the last of 600 calls would wait too long for a connection.
+      for (let at = 0; at < drafts.length; at += 20)
+        await Promise.all(drafts.slice(at, at + 20).map((one) => store.put(one)))
       await store.keepVectors(
         's',
         all.map((values, at) => ({ questionId: `m${at}`, rev: 1, values })),
