@@ -60,6 +60,7 @@ await bench(async (scope) => {
     return `${digits(residentMiB((await home.json<Status>(['status'])).node.pid))} MiB`
   }
   const filled = [await atRest(), await ask(socket)]
+  progress(`before the restart: ${filled.join(', ')}`)
   await home.cli(['stop'])
   const startMs = await timed(() => home.start('alpha'))
   const restarted = [await atRest(), await ask(socket)]
