@@ -9,7 +9,7 @@ const SPAN = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√✅•·]|checking .*\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: |ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 const TYPED =
   /^\s*(?:\S{1,200}:\d{1,7} )?(?:Uncaught (?:\(in promise\) )?|Unhandled |error: |ERROR: )?((?:[\w$]+(?:\.|::))*[A-Z][\w$]*(?:Error|Exception|Failure|Fault)|Error(?= \[\w+\]: )|(?:\w+\.){1,6}(?:errors?|exc|exceptions?)\.[A-Z]\w*|(?:[A-Z]\w*::){1,6}[A-Z]\w*)(?: \[(\w+)\])?(?:: | - (?=\S{3}))(.*)$/

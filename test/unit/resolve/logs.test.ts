@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { clean } from '../../../src/resolve/text/clean.ts'
+import { programOf } from '../../../src/resolve/match/program.ts'
 import { parse } from '../../../src/resolve/parse.ts'
 
 /** What stands in the way of the cause, the output of a failed run, and the message of its cause. */
@@ -104,6 +105,22 @@ for (const [title, text, message] of LOGS)
 test('durations in brackets are no colours', () => {
   const text = '^[[1mrate(teas[5m])^[[0m still creating [03m30s elapsed]'
   assert.deepEqual(clean(text).lines, ['rate(teas[5m]) still creating [03m30s elapsed]'])
+})
+
+test('progress of configure and debconf hides no error of theirs', () => {
+  const lines = [
+    'checking for scales... configure: error: no scales in /shop',
+    'debconf: DbDriver "config": config.dat is locked by another process: could not lock it',
+  ]
+  for (const line of lines) assert.equal(parse(`starting\n${line}`).occurrences[0]?.by, 'generic', line)
+})
+
+test('a command is standalone unless it runs other programs', () => {
+  const commands = ['sudo -E /usr/bin/psql shop', 'git log', 'git commit -m tea', 'CI=1 npm test', 'make', '']
+  assert.deepEqual(
+    commands.map((command) => programOf(command).isStandalone),
+    [true, true, false, false, false, false],
+  )
 })
 
 test('repetitions come after the other errors', () => {
