@@ -89,7 +89,7 @@ test('an invalid configuration names the file and the setting, and nothing start
   assertRefused(await home.cli(['start']), 'SWARM_BAD_CONFIG', /mcp-swarm\/config\.yaml/)
 })
 
-test('config validate and doctor refuse a token or a listener that a start would refuse', async (t) => {
+test('config validate and doctor name a token or a listener that a start would refuse', async (t) => {
   const home = new Home(t)
   const file = join(home.dir, 'config/mcp-swarm/config.yaml')
   mkdirSync(dirname(file), { recursive: true })
@@ -97,8 +97,10 @@ test('config validate and doctor refuse a token or a listener that a start would
   for (const named of [[], [file]])
     assertRefused(await home.cli(['config', 'validate', ...named]), 'SWARM_BAD_CONFIG', /token: it must begin with/)
   writeFileSync(file, 'api:\n  listen: [192.0.2.10]\n')
-  assertRefused(await home.cli(['config', 'validate']), 'SWARM_BAD_CONFIG', /no valid API key/)
-  assert.match((await home.cli(['doctor'])).stdout, /✗ configuration .*no valid API key/)
+  const validated = await home.cli(['config', 'validate'])
+  assert.equal(validated.code, 0)
+  assert.match(validated.stderr, /A start would fail: .*no valid API key/)
+  assert.match((await home.cli(['doctor'])).stdout, /! configuration .*no valid API key/)
 })
 
 test('an invalid variable is named, and a misspelt one gets a suggestion', async (t) => {

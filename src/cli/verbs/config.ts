@@ -134,22 +134,28 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
       ? await readSources({}, process.env, process.cwd())
       : [{ origin: 'user', name: file, settings: await checkSettings(file, settingsText(file)) } as const]
   const { config } = loadConfig(sources)
+  if (config.token !== undefined) await checkToken(config)
   // A named file may be meant for another machine, which has the token file and the keys.
-  if (file === undefined) await checkStart(config, flags)
-  else if (config.token !== undefined) await checkToken(config)
+  const lacking = file === undefined ? await lackingForStart(config, flags) : undefined
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
+    lacking && `A start would fail: ${lacking.why}${lacking.next === undefined ? '' : `\n  next: ${lacking.next}`}`,
     needsKey && 'With api.listen a node starts only if it has an API key: mcp-swarm keys new',
   ])
 }
 
-/** Throws SWARM_BAD_CONFIG when a start would fail on the token, or on a missing key for `api.listen`. */
-export async function checkStart(config: Config, flags: Common): Promise<void> {
-  if ((config.token ?? config.tokenFile) !== undefined) await checkToken(config)
-  if (config.api.listen.length === 0) return
+/**
+ * Returns why this user could not start a node with valid settings: the token, or a key for `api.listen`. A service may
+ * have both.
+ */
+export async function lackingForStart(config: Config, flags: Common): Promise<SwarmError | undefined> {
+  const bad =
+    (config.token ?? config.tokenFile) === undefined ? undefined : await checkToken(config).catch(asSwarmError)
+  if (bad) return bad
+  if (config.api.listen.length === 0) return undefined
   const { noLanKey, openKeyring } = await import('../../node/index.ts')
   const { name, paths } = pickNode(config.name === undefined ? flags : { name: config.name, ...flags })
-  if (!existsSync(paths.keys) || !openKeyring(paths, { now: Date.now }).hasMade) throw noLanKey(config, name)
+  return existsSync(paths.keys) && openKeyring(paths, { now: Date.now }).hasMade ? undefined : noLanKey(config, name)
 }
 
 async function checkToken(config: Config): Promise<void> {

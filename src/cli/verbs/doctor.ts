@@ -7,7 +7,7 @@ import { loadConfig, misspelt, readSources } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
 import { call, type Common, type Found, pickNode, type Reply, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
-import { checkStart } from './config.ts'
+import { lackingForStart } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
 import { CLOCK_TELL_MS, clockText, type Status, vectorsText } from './status.ts'
@@ -96,7 +96,8 @@ async function config(flags: Common): Promise<Check> {
   const name = 'configuration'
   try {
     const { config: settings, origins } = loadConfig(await readSources({}, process.env, process.cwd()))
-    await checkStart(settings, flags)
+    const lacking = await lackingForStart(settings, flags)
+    if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
     const wrong = misspelt(process.env)
     if (wrong.length > 0) return warning(name, wrong.join(', '))
     return ok(name, [...origins].map(([key, from]) => `${key} from ${from}`).join(', ') || 'all defaults')
