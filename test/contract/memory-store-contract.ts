@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test, type TestContext } from 'node:test'
-import { asks, AT, cosine, draft, remember, STRANGER, vectors, type RawStore } from '../support/memories.ts'
+import { asks, AT, cosine, draft, putAll, remember, STRANGER, vectors, type RawStore } from '../support/memories.ts'
 
 /** Opens stores on one place, which is empty at first; several at once where several nodes may share it. */
 export interface MemoryPlace {
@@ -339,9 +339,7 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
           at: AT + at,
         }),
       )
-      // On a busy machine the last of 600 calls would wait too long for a connection.
-      for (let at = 0; at < drafts.length; at += 20)
-        await Promise.all(drafts.slice(at, at + 20).map((one) => store.put(one)))
+      await putAll(store, drafts)
       await store.keepVectors(
         's',
         all.map((values, at) => ({ questionId: `m${at}`, rev: 1, values })),

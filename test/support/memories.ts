@@ -73,11 +73,20 @@ export const cosine = (a: Float32Array, b: Float32Array): number => {
   return dot / Math.sqrt(x * y)
 }
 
+const BATCH = 20
+
+/** Stores memories in batches: on a busy machine the last of hundreds of calls would wait too long for a connection. */
+export async function putAll(store: RawStore, drafts: readonly ReturnType<typeof draft>[]): Promise<void> {
+  for (let at = 0; at < drafts.length; at += BATCH)
+    await Promise.all(drafts.slice(at, at + BATCH).map((one) => store.put(one)))
+}
+
 /** Stores the memories `m0`, `m1` …, each with its vector. */
 export async function remember(store: RawStore, space: string, values: readonly Float32Array[]): Promise<void> {
   const ids = values.map((_, at) => `m${at}`)
-  await Promise.all(
-    ids.map((questionId, at) => store.put(draft({ questionId, question: `what is ${questionId}`, at: AT + at }))),
+  await putAll(
+    store,
+    ids.map((questionId, at) => draft({ questionId, question: `what is ${questionId}`, at: AT + at })),
   )
   await store.keepVectors(
     space,
