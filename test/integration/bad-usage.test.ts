@@ -136,7 +136,7 @@ test('everyday mistakes name a next step in the words of the command line', asyn
     ['personality use mentr', /next: .*mcp-swarm personality list/],
     ['personality delete neutral', /next: .*mcp-swarm personality edit neutral/],
     ['share --project --title a --text b', /next: Run it in a clone/],
-    ['config validate none.yaml', /none\.yaml cannot be read[^]*next: Check the path/],
+    ['config validate none.yaml', /none\.yaml cannot be read: there is no such file[^]*next: Check the path/],
   ]
   for (const [line, says] of cases) assert.match((await home.cli(line.split(' '))).stderr, says)
 })

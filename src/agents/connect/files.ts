@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { decodeText, SwarmError } from '../../common/index.ts'
-import { fileReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
+import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, type Place, type Scope, type Server } from './clients.ts'
 import { withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
 import { withBlock, withoutBlock } from './instructions.ts'
@@ -180,7 +180,7 @@ function textOf(file: string): string | undefined {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
-      `${file} cannot be read: ${fileReason(error)}`,
+      `${file} cannot be read: ${readReason(error)}`,
       'This file was not changed.',
     )
   }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { fileReason } from '../../common/files/index.ts'
+import { readReason } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
@@ -174,7 +174,7 @@ function settingsText(file: string): string {
   } catch (error) {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
-      `${file} cannot be read: ${fileReason(error)}`,
+      `${file} cannot be read: ${readReason(error)}`,
       'Check the path and its permissions.',
     )
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { decodeConsole, SwarmError } from '../../common/index.ts'
 import { loadConfig, readSources } from '../../node/config/index.ts'
-import { fileReason } from '../../common/files/index.ts'
+import { readReason } from '../../common/files/index.ts'
 import { type Common, pickNode } from '../client.ts'
 import { counted, paint, plain, say, show, wrongUsage } from '../print.ts'
 
@@ -65,7 +65,7 @@ function textOf(file: string): string {
   } catch (error) {
     throw new SwarmError(
       'SWARM_BAD_INPUT',
-      `${file} cannot be read (${fileReason(error)})`,
+      `${file} cannot be read (${readReason(error)})`,
       'Check the path and its permissions.',
     )
   }

@@ -7,6 +7,6 @@ export { type NodePaths, nodePaths, type StatePaths, statePaths } from './paths.
 export { projectHere } from './project.ts'
 export { namesIn, readText } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'
-export { fileReason, stateError } from './state-error.ts'
+export { fileReason, readReason, stateError } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'
 export { createSecret, readSecret, replaceSecret, restore, syncDirectory } from './secret-file.ts'

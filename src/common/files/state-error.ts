@@ -14,7 +14,14 @@ export function stateError(place: string, thrown: unknown): SwarmError {
       )
 }
 
-/** Describes common errors in words; others as the system does. */
+/** Describes in words why a file cannot be read. */
+export function readReason(thrown: unknown): string {
+  const code = (thrown as NodeJS.ErrnoException | undefined)?.code
+  if (code === 'ENOENT') return 'there is no such file'
+  return code === 'EACCES' || code === 'EPERM' ? 'you have no read access' : fileReason(thrown)
+}
+
+/** Describes common errors of writing in words; others as the system does. */
 export function fileReason(thrown: unknown): string {
   switch ((thrown as NodeJS.ErrnoException | undefined)?.code) {
     case 'EACCES':

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { fileReason, readSecret, replaceSecret } from '../../common/files/index.ts'
+import { readReason, readSecret, replaceSecret } from '../../common/files/index.ts'
 import { type Clock, SwarmError } from '../../common/index.ts'
 import type { Names } from './self-signed.ts'
 
@@ -64,11 +64,7 @@ function readPem(file: string, setting: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch (error) {
-    throw notUsable(
-      file,
-      setting,
-      (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'there is no such file' : fileReason(error),
-    )
+    throw notUsable(file, setting, readReason(error))
   }
 }
 
