@@ -11,7 +11,7 @@ import { placeOf } from './parse/place.ts'
 import type { Loudness } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
 import { choose, isSymptom, sameness } from './primary.ts'
-import { afterScript, failedSteps } from './steps.ts'
+import { afterScript, failedSteps, testNoise } from './steps.ts'
 import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
@@ -65,7 +65,8 @@ export function parse(text: string, exitCode?: number): Parsed {
   )
   const last = failed === undefined || isExplained ? undefined : lastWords(cleaned.lines, failed)
   if (last) drafts.push(last)
-  const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps }, counts)
+  const noise = drafts.length > 1 ? testNoise(cleaned.lines) : []
+  const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps, noise }, counts)
   return {
     cleaned,
     occurrences: chosen.map(({ draft, role }) => ({

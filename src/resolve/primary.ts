@@ -12,6 +12,8 @@ export interface Run {
   /** Lines of the whole text: where in it an error stands. */
   readonly lines?: number
   readonly steps?: readonly Step[]
+  /** Places of errors that failed no test. */
+  readonly noise?: readonly Step[]
 }
 
 /** Bonus of a root cause over the error that wraps it. */
@@ -32,6 +34,8 @@ const VAGUE_MALUS = 5
 const ELSEWHERE_MALUS = 60
 const LATER_MALUS = 10
 const DISTANCE_MALUS = 2
+/** Malus of an error that failed no test. */
+const NOISE_MALUS = 30
 const NEAR_LINES = 16
 /** Highest weight of a warning. */
 const WARNING_WEIGHT = 45
@@ -75,6 +79,7 @@ export function choose(
     let score = weigh(chosen, draft.start / lines, run)
     score -= flood(counts.get(sameness(draft)) ?? 1, draft)
     score += place(draft)
+    if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_MALUS
     return { chosen, score }
   })
   const [best] = scored.toSorted((a, b) => b.score - a.score)

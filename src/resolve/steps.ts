@@ -35,3 +35,29 @@ export function afterScript(lines: readonly string[], at: number): number {
   const end = lines.slice(at, at + SCRIPT_LINES_MAX).indexOf('##[endgroup]')
   return end === -1 ? at : at + end + 1
 }
+
+/** Lines with which Jest, pytest, Rust and Go begin the output of a test or of a file of tests, or end the last one. */
+const TEST_START =
+  /^(?: ?(?:PASS|FAIL) .{1,200}\.[cm]?[jt]sx?\b|Test Suites: |\S+\.py::\S|test \S.{0,200} \.\.\.|=== RUN )/
+const FILE_PASSED = /^ ?PASS /
+const TEST_PASSED = /^(?:PASSED\b|XFAIL\b|ok$|\s*--- PASS: )/
+/** Lines that end a test that did not pass, or after which the output of several tests is mixed. */
+const TEST_ENDED = /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/
+/** Jest's heading of what a test logged, whether or not it passed. */
+const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
+
+/** Returns the places of errors that failed no test: the output of tests that passed, and what tests logged. */
+export function testNoise(lines: readonly string[]): readonly Step[] {
+  const noise: Step[] = []
+  let start: number | undefined
+  for (const [at, line] of lines.entries()) {
+    if (noise.length >= STEPS_MAX) break
+    const isStart = TEST_START.test(line)
+    const hasPassed = isStart ? FILE_PASSED.test(lines[start ?? -1] ?? '') : TEST_PASSED.test(line)
+    if (start !== undefined && hasPassed && at > start + 1) noise.push({ start, exit: at })
+    if (isStart) start = at
+    else if (hasPassed || TEST_ENDED.test(line)) start = undefined
+    else if (LOGGED.test(line)) noise.push({ start: at, exit: at + 2 })
+  }
+  return noise
+}

@@ -158,3 +158,19 @@ test('takes the reason from the field that a logger adds', () => {
   ])
     assert.equal(parse(line).occurrences[0]?.message, 'no node matches')
 })
+
+test('the failed test comes before errors that other tests printed', () => {
+  const stack = 'TypeError: fetch failed\n          at load (src/a.js:1:37)\n'
+  const jest = 'FAIL ./b.test.js\n  ● adds\n\n    expect(received).toBe(expected)\n\nTest Suites: 1 failed, 2 total\n'
+  const traceback = 'Traceback (most recent call last):\n  File "a.py", line 4, in a\nOSError: database is down\n'
+  const panic = (name: string, message: string, end: string): string =>
+    `test ${name} ... \nthread '${name}' panicked at r.rs:1:77:\n${message}\nnote: run with RUST_BACKTRACE=1\n${end}\n`
+  for (const [log, message] of [
+    [`PASS ./a.test.js\n      ${stack}\n${jest}`, 'expect(received).toBe(expected)'],
+    [`  console.error\n    ${stack}\n${jest}`, 'expect(received).toBe(expected)'],
+    [`a.py::test_a\n${traceback}PASSED [ 50%]\na.py::test_b FAILED\nE       AssertionError: 2 != 3\n`, '2 != 3'],
+    [`a.py::test_a\n${traceback}FAILED [ 50%]\nE       AssertionError: 2 != 3\n`, 'database is down'],
+    [panic('a', 'the tax is wrong', 'FAILED') + panic('b', 'index out of bounds', 'ok'), 'the tax is wrong'],
+  ] as const)
+    assert.equal(parse(log).occurrences[0]?.message, message, log)
+})
