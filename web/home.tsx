@@ -15,6 +15,11 @@ interface PendingNode {
   readonly since: string
 }
 
+interface Review {
+  readonly items: readonly unknown[]
+  readonly more: boolean
+}
+
 interface Notice {
   readonly kind: 'bad' | 'warn' | 'info'
   readonly text: string
@@ -23,7 +28,8 @@ interface Notice {
 }
 
 /** Returns the current problems, worst first, each with one action. */
-function noticesOf(status: Status, all: readonly NodeView[], held: number): readonly Notice[] {
+function noticesOf(status: Status, all: readonly NodeView[], review: Review | undefined): readonly Notice[] {
+  const held = review?.items.length ?? 0
   const { coordination, degraded, knowledge, swarm } = status
   const away = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
   const reachable = coordination.voters.filter(({ connected, id }) => connected || id === status.node.id).length
@@ -58,7 +64,7 @@ function noticesOf(status: Status, all: readonly NodeView[], held: number): read
     },
     held > 0 && {
       kind: 'info',
-      text: `${number(held)} ${held === 1 ? 'item of a guest waits' : 'items of guests wait'} for a review.`,
+      text: `${review?.more ? 'More than ' : ''}${number(held)} ${held === 1 ? 'item of a guest waits' : 'items of guests wait'} for a review.`,
       href: '#/knowledge/review',
       go: 'Review',
     },
@@ -81,11 +87,11 @@ function noticesOf(status: Status, all: readonly NodeView[], held: number): read
 export function Home(): JSX.Element {
   const { data: status, error, reload } = useApi<Status>('/v1/status', 3_000)
   const { data: joining, reload: look } = useApi<{ readonly pending: readonly PendingNode[] }>('/v1/newcomers', 3_000)
-  const { data: review } = useApi<{ readonly items: readonly unknown[] }>('/v1/review', 30_000)
+  const { data: review } = useApi<Review>('/v1/review', 30_000)
   const { data: newest } = useApi<Page<Item>>('/v1/items?limit=6&kind=fix', 15_000)
   const all = Object.values(nodes.value) as readonly NodeView[]
   if (!status) return <Problem error={error} />
-  const notices = noticesOf(status, all, review?.items.length ?? 0)
+  const notices = noticesOf(status, all, review)
   const pending = joining?.pending ?? []
   return (
     <>

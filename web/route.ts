@@ -4,9 +4,18 @@ import { computed, signal } from '@preact/signals'
 const hash = signal(location.hash)
 addEventListener('hashchange', () => (hash.value = location.hash))
 
+/** A link that was cut off may end in the middle of an escape. */
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return part
+  }
+}
+
 export const route = computed(() => {
   const [path = '/', query = ''] = hash.value.replace(/^#/, '').split('?')
-  const [screen = '', ...rest] = path.split('/').filter(Boolean).map(decodeURIComponent)
+  const [screen = '', ...rest] = path.split('/').filter(Boolean).map(decoded)
   return { screen, rest, query: new URLSearchParams(query) }
 })
 
