@@ -189,13 +189,15 @@ export class Reports {
     return made[name](input)
   }
 
-  /** Answers another node. A guest does not get the log. */
+  /** Answers another node. A guest gets neither the log, nor runs and upgrades. */
   answer(asked: unknown, isGuest: boolean, asker: string): object {
     const { input, report } = z
       .object({ report: z.enum(Object.keys(REPORTS) as ReportName[]), input: z.unknown() })
       .parse(asked)
     if (report === 'log' && isGuest) return { lines: [] }
-    if (isGuest || !this.#parts.isSharing) {
+    // The guest lists this node as one that did not answer. An empty list would tell it that nothing has broken.
+    if (isGuest && (report === 'runs' || report === 'upgrades')) return {}
+    if (!this.#parts.isSharing) {
       if (report === 'runs') return { runs: [] }
       if (report === 'upgrades') return { upgrades: [] }
     }

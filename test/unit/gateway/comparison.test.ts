@@ -60,6 +60,7 @@ test('machines that share their questions compare their runs; others neither ask
 
   const seen = await guest.compare(place('REGION'))
   assert.deepEqual([seen.fails, seen.passes], [0, 0], 'a guest gets nothing')
+  assert.ok(seen.missing.includes('dan'), 'and is told so')
   sent.length = 0
   assert.equal((await local.compare(place('REGION'))).passes, 1)
   assert.deepEqual(sent, [], 'a node that keeps its questions asks nobody')
