@@ -1,12 +1,9 @@
 import {
-  closeSync,
   createReadStream,
   createWriteStream,
   existsSync,
   globSync,
-  openSync,
   readFileSync,
-  readSync,
   renameSync,
   rmSync,
   statSync,
@@ -17,7 +14,7 @@ import { pipeline } from 'node:stream/promises'
 import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
-import { asUtf8, decodeConsole, readJson, SwarmError } from '../common/index.ts'
+import { asUtf8, decodeConsole, isObject, readJson, SwarmError } from '../common/index.ts'
 
 /* JSON lines between a node and a file or pipe. */
 
@@ -200,8 +197,8 @@ export function objectLines(text: string): string | undefined {
 
 /** Greatest length of a title. */
 const TITLE_CHARS = 200
-/** Bytes read to detect the format of a file. */
-const FORMAT_BYTES = 64 * 1024
+/** Fields of the reference memory server and of cq. */
+const FOREIGN = /"(?:entityType|relationType|insight)"\s*:/
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -219,12 +216,18 @@ function note(file: string): string {
   return body.trim() && JSON.stringify({ kind: 'note', title: title.slice(0, TITLE_CHARS), text: body.trim() })
 }
 
-/** An entity of the reference memory server; its relations are useless without it. */
+/** An entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({
   kind: 'note',
   title: text(name).slice(0, TITLE_CHARS),
   text: [text(entityType), ...texts(observations)].filter(Boolean).join('\n'),
 })
+
+/** A relation of the reference memory server, as a sentence. */
+function relation({ from, relationType, to }: Fields): object {
+  const sentence = texts([from, text(relationType).replaceAll('_', ' '), to]).join(' ')
+  return { kind: 'note', title: sentence.slice(0, TITLE_CHARS), text: sentence }
+}
 
 /** A unit of cq. */
 function unit({ domains, insight }: Fields): object {
@@ -238,36 +241,49 @@ function unit({ domains, insight }: Fields): object {
   }
 }
 
-/** Returns lines for `import`, each where it stands in the file; undefined for a file that `mcp-swarm export` wrote. */
-export function foreignItems(file: string): readonly string[] | undefined {
-  const found = statSync(file, { throwIfNoEntry: false })
-  if (found?.isDirectory())
-    return globSync('**/*', { cwd: file, exclude: (path) => basename(path) === 'node_modules' })
-      .filter((name) => MARKDOWN.test(name))
-      .toSorted()
-      .map((name) => note(join(file, name)))
-  if (!found) return undefined
-  if (MARKDOWN.test(file)) return [note(file)]
-  if (!/"(?:entityType|insight)"\s*:/.test(decodeConsole(beginningOf(file)))) return undefined
-  const whole = decodeConsole(readFileSync(file))
-  return (objectLines(whole) ?? whole).split('\n').map(converted)
+/** Returns the lines for `import` of a file, a folder of Markdown notes, or standard input. */
+export function itemsIn(file: string | undefined): Readable {
+  const notes = file === undefined ? undefined : markdownFiles(file)
+  const lines = notes
+    ? [notes.map(note).join('\n')]
+    : withForeignItems(linesIn(file, { from: 'export', to: 'import' }))
+  return Readable.from(lines, { objectMode: false })
 }
 
-function beginningOf(file: string): Uint8Array {
-  const handle = openSync(file, 'r')
-  try {
-    const bytes = Buffer.alloc(FORMAT_BYTES)
-    return bytes.subarray(0, readSync(handle, bytes))
-  } finally {
-    closeSync(handle)
+/** Undefined for a path that is neither a folder nor a Markdown file. */
+function markdownFiles(path: string): readonly string[] | undefined {
+  const found = statSync(path, { throwIfNoEntry: false })
+  if (!found?.isDirectory()) return found && MARKDOWN.test(path) ? [path] : undefined
+  return globSync('**/*', { cwd: path, exclude: (inner) => basename(inner) === 'node_modules' })
+    .filter((name) => MARKDOWN.test(name))
+    .toSorted()
+    .map((name) => join(path, name))
+}
+
+/** Converts the JSON lines of other programs, each in its place. Reads the input once, because it may be a pipe. */
+async function* withForeignItems(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const held: Uint8Array[] = []
+  let isForeign: boolean | undefined
+  for await (const chunk of lines) {
+    held.push(chunk)
+    if (isForeign === undefined) {
+      const begun = Buffer.concat(held).toString('utf8').trimStart()
+      if (FOREIGN.test(begun)) isForeign = true
+      else if (begun.includes('\n') || begun.length > LOOK_BYTES) isForeign = false
+    }
+    if (isForeign === false) yield* held.splice(0)
   }
+  if (isForeign) yield Buffer.from(Buffer.concat(held).toString('utf8').split('\n').map(converted).join('\n'))
+  else yield* held
 }
 
-/** Leaves a line as it is that is no JSON object: the node refuses it and names its number. */
+/** Leaves any other line as it is: the node takes it, or refuses it and names its number. */
 function converted(line: string): string {
-  const one = readJson(line) as Fields | null | undefined
-  if (one === null || typeof one !== 'object') return line
-  return one['insight'] ? JSON.stringify(unit(one)) : one['type'] === 'entity' ? JSON.stringify(entity(one)) : ''
+  const one = readJson(line)
+  if (!isObject(one)) return line
+  const { insight, type } = one
+  const convert = insight ? unit : type === 'entity' ? entity : type === 'relation' ? relation : undefined
+  return convert ? JSON.stringify(convert(one)) : line
 }
 
 /** Interval of updates, and delay before the first one, so that short work shows none. Milliseconds. */

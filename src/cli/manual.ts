@@ -55,7 +55,7 @@ $ mcp-swarm run -- npm test
 ✗ npm test exited 1
 ✓ known fix  Cannot find module 'left-pad'
   npm install left-pad`,
-  compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out.
+  compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines do not answer a guest.
 
 A difference is only shown if it explains the outcomes better than chance. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 
@@ -63,7 +63,7 @@ Exit code 4: no difference explains it.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares the lockfiles of the working tree with the last commit, of two revisions (main...HEAD), or two files. Known are the first results of commands after an upgrade, as "run" and the hooks of agents saw them on the connected machines, and fixes for the new version.
+  forecast: `Compares the lockfiles of the working tree with the last commit, of two revisions (main...HEAD), or two files. Known are the first results of commands after an upgrade, as "run" and the hooks of agents saw them on the connected machines, and fixes for the new version. Other machines do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
@@ -137,7 +137,7 @@ $ mcp-swarm backup /backups/alpha.backup`,
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and units of cq. Importing a file twice changes nothing. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and units of cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 $ mcp-swarm import items.ndjson
 $ mcp-swarm import notes/`,
   purge: `Withdraws the author's items and everything derived from them, and lists who has seen them. Without flags it lists past purges.

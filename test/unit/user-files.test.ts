@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { text as readText } from 'node:stream/consumers'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { CLIENTS, connecting, Connections } from '../../src/agents/connect/index.ts'
-import { foreignItems, jsonLines } from '../../src/cli/line-files.ts'
+import { itemsIn, jsonLines } from '../../src/cli/line-files.ts'
 import { SwarmError } from '../../src/common/index.ts'
 import { checkSettings, SettingsFile } from '../../src/node/config/index.ts'
 
@@ -118,14 +119,15 @@ test('connecting and disconnecting an agent restores its file, or the file is re
   )
 })
 
-test('notes of other programs can be imported, whatever they contain', (t) => {
+test('notes of other programs can be imported, whatever they contain', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'notes-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
-  fc.assert(
-    fc.property(damaged(NOTES), fc.constantFrom('md', 'json'), (text, ending) => {
+  await fc.assert(
+    fc.asyncProperty(damaged(NOTES), fc.constantFrom('md', 'json'), async (text, ending) => {
       const file = join(folder, `notes.${ending}`)
       writeFileSync(file, text)
-      assert.ok(foreignItems(file)?.every((line) => !line.includes('\n')) ?? true)
+      const lines = (await readText(itemsIn(file))).split('\n')
+      assert.ok(lines.length <= (ending === 'md' ? 1 : text.split('\n').length + text.split('{').length))
     }),
     RUNS,
   )

@@ -11,7 +11,7 @@ import {
   requireProject,
   stateOf,
 } from '../client.ts'
-import { countLines, foreignItems, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
+import { countLines, itemsIn, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
 
 type Taken = Reply<'POST /v1/knowledge'>
@@ -47,11 +47,7 @@ export async function importItems(
   const { visibility = flags.project ? 'project' : undefined } = flags
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
-  const foreign = file === undefined || file === '-' ? undefined : foreignItems(file)
-  const lines = foreign
-    ? Readable.from([foreign.join('\n')], { objectMode: false })
-    : linesIn(file, { from: 'export', to: 'import' })
-  const taken = await sendLines('POST /v1/knowledge', query, lines, flags)
+  const taken = await sendLines('POST /v1/knowledge', query, itemsIn(file), flags)
   return showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
 }
 
