@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
+import { isIPv6 } from 'node:net'
 import { homedir, release, userInfo } from 'node:os'
 import { resolve } from 'node:path'
 import { SwarmError } from '../../common/index.ts'
@@ -17,7 +18,7 @@ const PART_MS_MAX = 20_000
 export function anonymous(text: string, home: string = homedir(), user: string = userInfo().username): string {
   const hosts = new Map<string, string>()
   const numbered = (address: string): string => {
-    if (/^(?:127\.|0\.0\.0\.0$)/.test(address)) return address
+    if (/^(?:127\.|0\.0\.0\.0$|::1?$)/.test(address)) return address
     if (!hosts.has(address)) hosts.set(address, `address-${hosts.size + 1}`)
     return hosts.get(address) ?? address
   }
@@ -25,7 +26,7 @@ export function anonymous(text: string, home: string = homedir(), user: string =
     .text.replaceAll(home, '~')
     .replaceAll(user === 'root' ? /$^/g : new RegExp(`\\b${RegExp.escape(user)}\\b`, 'g'), 'user')
     .replaceAll(/\b(?:\d{1,3}\.){3}\d{1,3}\b/g, numbered)
-    .replaceAll(/\b(?:[\da-f]{1,4}:){2,7}(?::?[\da-f]{1,4})+\b/gi, numbered)
+    .replaceAll(/(?<!\w)[\da-f]*:[\da-f:]*[\da-f]\b/gi, (found) => (isIPv6(found) ? numbered(found) : found))
 }
 
 export function bugreport(file: string | undefined, flags: Common): number {
