@@ -9,6 +9,7 @@ import {
   httpCall,
   keepAlive,
   knownNodes,
+  nameFlag,
   pickNode,
   stateOf,
   textOf,
@@ -151,7 +152,11 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<Found> {
     return running
   }
   onStart()
-  const place = ['--state-dir', stateOf(flags).root, ...(flags.name === undefined ? [] : ['--name', flags.name])]
+  const place = [
+    '--state-dir',
+    stateOf(flags).root,
+    ...(flags.name === undefined ? nameFlag(here) : ['--name', flags.name]),
+  ]
   const startingLog = startLog(here)
   await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
   const started = pickNode(flags)

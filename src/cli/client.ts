@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { Readable } from 'node:stream'
@@ -62,20 +63,28 @@ export function validName(name: string): string {
   )
 }
 
-/** Returns the node that a command refers to: the named one, the one with the host's name, or the only running one. */
+/** Returns the node that a command refers to: the named one, the one with the host's name, or the only one. */
 export function pickNode(common: Common): Found {
   const state = stateOf(common)
   if (common.name !== undefined) return find(state, validName(common.name))
   const named = find(state, process.env['MCP_SWARM_NAME'] || defaultName())
   if (named.holder) return named
-  const running = knownNodes(state).filter(({ holder }) => holder)
+  const known = knownNodes(state)
+  const running = known.filter(({ holder }) => holder)
   if (running.length > 1)
     throw wrongUsage(
       `several nodes run on this machine: ${running.map(({ name }) => name).join(', ')}`,
       'Choose one with --name.',
     )
-  return running[0] ?? named
+  // A folder without a key holds only the output of a start.
+  const [only, another] = known.filter(({ paths }) => existsSync(paths.identity))
+  return running[0] ?? (only && !another && !process.env['MCP_SWARM_NAME'] ? only : named)
 }
+
+/** Returns the flags that make `start` run this node instead of creating another one. */
+export const nameFlag = ({ name }: Found): readonly string[] => (name === defaultName() ? [] : ['--name', name])
+
+export const startCommand = (node: Found): string => ['mcp-swarm start', ...nameFlag(node)].join(' ')
 
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
 export function runningNode(common: Common): Found & { readonly holder: Holder } {
@@ -84,7 +93,7 @@ export function runningNode(common: Common): Found & { readonly holder: Holder }
   throw new SwarmError(
     'SWARM_NO_NODE',
     `"${node.name}" is not running in ${stateOf(common).root}`,
-    'Start it with `mcp-swarm start` (or `mcp-swarm start --detach`).',
+    `Start it with \`${startCommand(node)}\`, or with --detach in the background.`,
   )
 }
 

@@ -5,7 +5,7 @@ import { asSwarmError } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { loadConfig, misspelt, readSources } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
-import { call, type Common, type Found, pickNode, type Reply, stateOf } from '../client.ts'
+import { call, type Common, type Found, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { lackingForStart } from './config.ts'
 import { called, recoverText } from './leader.ts'
@@ -163,7 +163,7 @@ function folder(root: string): readonly Check[] {
 }
 
 async function running(node: Found): Promise<readonly Check[]> {
-  if (!node.holder) return [warning('node', `"${node.name}" is not running`, 'mcp-swarm start')]
+  if (!node.holder) return [warning('node', `"${node.name}" is not running`, startCommand(node))]
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })
     const { nodes } = await call(node, 'GET /v1/nodes')

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
-import { call } from '../../../src/cli/client.ts'
+import { call, defaultName, pickNode, runningNode } from '../../../src/cli/client.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { scratch } from '../../support/swarm.ts'
 
@@ -20,4 +20,19 @@ test('a command waits for a node that is starting, and names one that is not run
   t.after(() => server.close())
   await once(server, 'listening')
   assert.deepEqual(await calling, { term: 7 })
+})
+
+test('without a running node, commands mean the only node of this machine, whatever its name', () => {
+  const stateDir = scratch()
+  const create = (name: string): void => {
+    const paths = nodePaths(statePaths({}, stateDir), name)
+    makeDirectory(paths.dir)
+    writeFileSync(paths.identity, '')
+  }
+  assert.equal(pickNode({ stateDir }).name, defaultName())
+  create('atlas')
+  assert.equal(pickNode({ stateDir }).name, 'atlas')
+  assert.throws(() => runningNode({ stateDir }), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
+  create('borealis')
+  assert.equal(pickNode({ stateDir }).name, defaultName())
 })
