@@ -1,7 +1,7 @@
 import { existsSync, watch } from 'node:fs'
 import { dirname } from 'node:path'
 import { readJson, SwarmError } from '../../common/index.ts'
-import { Tail } from '../../common/files/index.ts'
+import { readText, Tail } from '../../common/files/index.ts'
 import { call, type Common, pickNode, type Reply } from '../client.ts'
 import { timeOf } from '../input.ts'
 import { out, paint, plain, say, wrongUsage } from '../print.ts'
@@ -19,6 +19,8 @@ interface LogFlags extends Common {
 const LINES = 50
 /** Lines of all nodes that one request returns. */
 const ALL_LINES_MAX = 2_000
+/** Part of the log file that is searched; a longer text may not fit in memory. Bytes. */
+const READ_BYTES_MAX = 256 * 1024 * 1024
 const LEVELS = ['debug', 'info', 'warn', 'error']
 
 async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<number> {
@@ -32,7 +34,7 @@ async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<nu
   return 0
 }
 
-/** Prints the log file, also while the node is down. */
+/** Prints the log file and the previous one, also while the node is down. */
 export async function logs(flags: LogFlags): Promise<number> {
   if (flags.all) return allLogs(flags)
   const { name, paths } = pickNode(flags)
@@ -52,10 +54,12 @@ export async function logs(flags: LogFlags): Promise<number> {
     const entry = parse(line)
     if (isShown(entry)) out(flags.json || !entry ? line : render(entry))
   }
-  const tail = new Tail(paths.log)
-  const old = tail.read().filter((line) => isShown(parse(line)))
-  const lines = flags.lines ?? (from === undefined ? LINES : old.length)
-  for (const line of old.slice(Math.max(0, old.length - lines))) show(line)
+  const tail = new Tail(paths.log, READ_BYTES_MAX)
+  const lines = flags.lines ?? (from === undefined ? LINES : Infinity)
+  const old: string[] = []
+  for (const line of [...readText(`${paths.log}.1`).split('\n'), ...tail.read()].toReversed())
+    if (old.length < lines && line !== '' && isShown(parse(line))) old.push(line)
+  old.toReversed().forEach(show)
   if (!flags.follow) return 0
   await follow(paths.log, tail, show)
   return 0

@@ -10,10 +10,10 @@ export class Tail {
   #at: number
   #rest = ''
 
-  constructor(file: string) {
+  constructor(file: string, bytesMax: number = TAIL_BYTES_MAX) {
     this.#file = file
     this.#handle = openSync(file, 'r')
-    this.#at = Math.max(0, fstatSync(this.#handle).size - TAIL_BYTES_MAX)
+    this.#at = Math.max(0, fstatSync(this.#handle).size - bytesMax)
   }
 
   read(): readonly string[] {
