@@ -4,7 +4,7 @@ import { homedir, tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { type Common, knownNodes, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { paint, say, show } from '../print.ts'
+import { paint, say, show, wrongUsage } from '../print.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
@@ -22,14 +22,21 @@ function ownFiles(root: string): readonly string[] {
 
 /** Removes everything except the program itself. Only shows it without `--yes`, and then returns 1. */
 export function uninstall(flags: Common & { readonly yes?: boolean }): number {
+  if (flags.name !== undefined)
+    throw wrongUsage(
+      'uninstall removes all nodes of this machine, so it takes no --name',
+      `To take one out of the swarm: mcp-swarm stop --leave --name ${flags.name}`,
+    )
   const { root } = stateOf(flags)
   let files = ownFiles(root)
   const nodes = knownNodes(stateOf(flags)).map(({ name }) => name)
   if (flags.yes) {
     const [program = '', ...before] = ownCommand()
     const place = ['--state-dir', root]
+    const service = ['service', 'uninstall', '--user']
+    const services = [service, ...nodes.map((name) => [...service, '--name', name])]
     // Each fails where there is nothing to undo, such as a service that was never installed.
-    for (const args of [['disconnect'], ['service', 'uninstall', '--user'], ['stop', '--all', '--leave', ...place]])
+    for (const args of [['disconnect', ...place], ...services, ['stop', '--all', '--leave', ...place]])
       spawnSync(program, [...before, ...args])
     const running = knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     if (running.length > 0) {
@@ -47,7 +54,7 @@ export function uninstall(flags: Common & { readonly yes?: boolean }): number {
           `  the program is left: npm uninstall -g mcp-swarm, or remove ${launcherHere() ?? 'its folder'}`,
         ]
       : [
-          `This would disconnect your agents, stop and remove ${nodes.join(', ') || 'no node'}, and delete for good:`,
+          `This would disconnect your agents, remove your service, stop and remove ${nodes.join(', ') || 'no node'}, and delete for good:`,
           ...files.map((file) => `  ${file}`),
           'Knowledge that no other node has is lost; to keep it: mcp-swarm backup FILE',
           'Confirm with: mcp-swarm uninstall --yes',
