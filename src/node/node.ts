@@ -528,6 +528,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       {
         isFresh: () => engine.status().items === 0,
         addresses: async () => (await transport.report()).peers.flatMap(({ addresses }) => addresses.slice(0, 2)),
+        unreached: async () => (transport.peers().length > 0 ? undefined : (await transport.report()).peers),
       },
       entered.resolve,
     ),

@@ -41,6 +41,9 @@ const FIRST_MS = 700
 const EVERY_MS = 2_000
 const FIRST_MS_MAX = 3_000
 
+/** Reasons of a member that this node's certificate is void. */
+const REVOKED = /^it refused this node: (it was revoked|the node that admitted it was revoked)/
+
 export type SendJoinRequest = (
   key: NodeKey,
   address: string,
@@ -71,6 +74,8 @@ interface EntryNode {
   readonly isFresh: () => boolean
   /** Returns addresses of the members it knows. */
   readonly addresses: () => Promise<readonly string[]>
+  /** Returns the peers that it knows; undefined while one of them is connected. */
+  readonly unreached: () => Promise<readonly { readonly id: NodeId; readonly lastError?: string }[] | undefined>
 }
 
 /** Asks other swarms, or its own, for admission, and joins when one accepts. */
@@ -90,6 +95,8 @@ export class SwarmEntry {
   #isSearching = true
   /** True while it asks a swarm that it found by itself. */
   #isSeeking = false
+  /** Why members refuse it. A node that was away during a revocation learns of it in no other way. */
+  #refusal: string | undefined
 
   constructor(parts: SwarmEntryParts) {
     this.#parts = parts
@@ -157,9 +164,10 @@ export class SwarmEntry {
     if (current !== undefined && current !== swarm) return true
     const own = admission.authority.judge(key.self, admission.certificate)
     this.#certified = admission.certificate.roles[0] ?? 'auto'
-    this.#of = own.ok ? swarm : null
-    if (!own.ok) {
-      if (admission.isRevoked(key.self)) {
+    const why = own.ok ? await this.#refusedBy(admission, node) : own.error.why
+    this.#of = why === undefined ? swarm : null
+    if (why !== undefined) {
+      if (admission.isRevoked(key.self) || why === 'it was revoked') {
         const back = 'To ask to join again: mcp-swarm stop, mcp-swarm nodes new-identity, mcp-swarm start'
         this.#wait({
           waits: `this node was revoked and is not a member any more. ${back}`,
@@ -169,7 +177,7 @@ export class SwarmEntry {
         return false
       }
       this.#wait({
-        waits: `asks its own swarm to admit it again: ${own.error.why}`,
+        waits: `asks its own swarm to admit it again: ${why}`,
         words: words(swarm, key.self),
         answer: null,
       })
@@ -198,6 +206,15 @@ export class SwarmEntry {
     const isNamed = token !== null || config.admission === 'open' || config.discovery.bootstrap.length > 0
     this.#isSeeking = !isNamed && plan.targets.length > 0
     return plan.targets.length > 0 && this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
+  }
+
+  /** Only members are believed, and only until one connects: nothing proves a refusal. */
+  async #refusedBy(admission: Admission, node: EntryNode): Promise<string | undefined> {
+    const peers = admission.isAlone ? undefined : await node.unreached()
+    if (peers === undefined) this.#refusal = undefined
+    for (const { id, lastError = '' } of peers ?? [])
+      if (admission.certificateOf(id)) this.#refusal ??= REVOKED.exec(lastError)?.[1]
+    return this.#refusal
   }
 
   /**

@@ -158,3 +158,21 @@ test('a revoked machine is told how to return; after that or after leaving, its 
   const again = await anna.json<{ node?: string }>(['nodes', 'guest', 'bert'])
   assert.equal(again.node, (await status(bert))?.node.id)
 })
+
+test('a machine that was revoked while it was off learns that from the members, and can return', async (t) => {
+  const [anna, bert] = [new Home(t), new Home(t)]
+  await anna.start('anna', '--no-mdns', '--no-beacon')
+  const { token } = await anna.json<{ token: string }>(['token', 'new'])
+  await bert.startWith({ MCP_SWARM_TOKEN: token }, 'bert', '--no-mdns', '--no-beacon')
+  await until('bert is in', async () => (await nodes(bert)) === 2)
+  await bert.cli(['stop'])
+  await anna.json(['nodes', 'remove', 'bert', '--revoke'])
+  await bert.start('bert', '--no-mdns', '--no-beacon')
+  await until('bert knows', async () => /new-identity/.test((await status(bert))?.swarm.waiting?.waits ?? ''))
+  await bert.cli(['stop'])
+  await bert.json(['nodes', 'new-identity'])
+  await bert.start('bert', '--no-mdns', '--no-beacon')
+  await until('bert asks', async () => (await pending(anna)).length === 1)
+  await anna.json(['nodes', 'approve', 'bert'])
+  await until('bert is in again', async () => (await nodes(anna)) === 2)
+})

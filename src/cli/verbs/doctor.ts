@@ -315,11 +315,12 @@ function swarmKey({ swarm: { certificate, key } }: Status): readonly Check[] {
 }
 
 /** Only coordination needs a leader, so this is no problem of the node. */
-function leader({ coordination, copies = [], node, refusals = [] }: Status): Check {
+function leader({ coordination, copies = [], node, refusals = [], swarm }: Status): Check {
   const { leader: named, reason, recover_on: last, seat } = coordination
   if (named) return ok('leader', `${named.id === node.id ? 'this node' : called(named)} leads; this node is: ${seat}`)
   // Voters that refuse this node are not lost.
-  const next = last && copies.length + refusals.length === 0 ? recoverText(last) : 'mcp-swarm leader'
+  const next =
+    last && !swarm.waiting && copies.length + refusals.length === 0 ? recoverText(last) : 'mcp-swarm leader'
   return warning('leader', `no leader: ${reason ?? 'an election is running'}`, next)
 }
 

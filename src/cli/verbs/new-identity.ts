@@ -12,9 +12,8 @@ export function newIdentity(flags: Common): number {
   try {
     const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now })
     return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [
-      isMember
-        ? `It is a member of the swarm. Start it: mcp-swarm start --name ${name}`
-        : `Start it, and approve it on a member: mcp-swarm nodes pending`,
+      `Start it: mcp-swarm start --name ${name}`,
+      `${isMember ? 'If it was revoked,' : 'Then'} approve it on a member: mcp-swarm nodes pending`,
     ])
   } finally {
     release()
