@@ -145,8 +145,8 @@ export function openMembership(who: Who): OpenMembership {
       ? `the certificate of this node allows the role ${mine.roles.join(' or ')}, not ${role}`
       : 'no node of this user on this machine may admit another one',
     mine
-      ? `Start it with --role=${mine.roles[0]}, or approve it again: \`mcp-swarm nodes approve\` with --role.`
-      : 'Create a token for it: `mcp-swarm token new` on a node with the role auto, leader or backup.',
+      ? `Start it with --role=${mine.roles[0]}. For another role, move ${paths.membership} away, and start it with a token for that role.`
+      : 'Start it with a token: `mcp-swarm token new` on a node with the role auto, leader or backup.',
   )
 }
 
@@ -266,7 +266,8 @@ function found(state: StatePaths, clock: Clock): SwarmFile {
   return swarmFile(state) ?? made
 }
 
-const swarmFile = (state: StatePaths): SwarmFile | undefined => readParsed(state.swarm, SwarmFile, 'the swarm file')
+export const swarmFile = (state: StatePaths): SwarmFile | undefined =>
+  readParsed(state.swarm, SwarmFile, 'the swarm file')
 
 /** Membership files grow with the swarm, beyond the size limit of secrets. */
 const MEMBERSHIP_BYTES_MAX = 64 * 1024 * 1024

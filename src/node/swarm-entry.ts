@@ -1,4 +1,5 @@
-import { type NodeId, readJson } from '../common/index.ts'
+import { existsSync } from 'node:fs'
+import { asSwarmError, type NodeId, readJson } from '../common/index.ts'
 import {
   Admission,
   JOIN_REQUEST_VERSION,
@@ -34,6 +35,7 @@ import {
   openMembership,
   readAsked,
   readTokenFile,
+  swarmFile,
 } from './membership.ts'
 
 /** Time between two rounds. Beacons are answered at once, so the first round knows the nodes nearby. Milliseconds. */
@@ -133,6 +135,16 @@ export class SwarmEntry {
     // The first round continues after this; a start does not wait for unreachable hosts.
     const late = new Promise<boolean>((resolve) => setTimeout(resolve, FIRST_MS_MAX, false).unref())
     await Promise.race([this.ask(targets, token?.ticket.swarm ?? null, true), late])
+  }
+
+  /** Asks the user's swarm to certify a node without a certificate. A member that knows its key needs no approval. */
+  async askOwnSwarm(): Promise<boolean> {
+    const { config, paths, state, token } = this.#parts
+    const own = swarmFile(state)
+    if (!own || existsSync(paths.membership)) return false
+    this.#of = null
+    const targets = new Set([...config.discovery.bootstrap, ...(token?.addresses ?? []), ...own.ways])
+    return this.ask([...targets].slice(0, 3), own.swarm, true)
   }
 
   /** Runs until stopped; `entered` is called once, and then the node must restart. */
@@ -381,7 +393,10 @@ export async function admit(
   entering: SwarmEntry,
 ): Promise<{ readonly admission: Admission; readonly membership: OpenMembership }> {
   await entering.first()
-  const membership = openMembership(parts)
+  const membership = await Promise.try(openMembership, parts).catch(async (error: unknown) => {
+    if (asSwarmError(error).code !== 'SWARM_FORBIDDEN' || !(await entering.askOwnSwarm())) throw error
+    return openMembership(parts)
+  })
   const { founded, group, kept, root, swarm } = membership
   const admission = new Admission({
     identity: createIdentity(parts.key),

@@ -176,3 +176,17 @@ test('a machine that was revoked while it was off learns that from the members, 
   await anna.json(['nodes', 'approve', 'bert'])
   await until('bert is in again', async () => (await nodes(anna)) === 2)
 })
+
+test('a node without a certificate, on a machine that may not admit, gets one from a member', async (t) => {
+  const [anna, bert] = [new Home(t), new Home(t)]
+  const quiet = ['--no-mdns', '--no-beacon']
+  await anna.start('anna', ...quiet)
+  const { token } = await anna.json<{ token: string }>(['token', 'new', '--role', 'worker', '--uses', '2'])
+  await bert.startWith({ MCP_SWARM_TOKEN: token }, 'bert', ...quiet)
+  await until('bert is in', async () => (await nodes(anna)) === 2)
+  await bert.cli(['stop'])
+  rmSync(join(bert.dir, 'nodes/bert/membership.json'))
+  await bert.start('bert', '--role', 'worker', ...quiet)
+  await bert.startWith({ MCP_SWARM_TOKEN: token }, 'second', ...quiet)
+  await until('both are in', async () => (await nodes(anna)) === 3)
+})
