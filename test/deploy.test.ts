@@ -110,6 +110,13 @@ test('everything that a kustomization names exists, and its parts name each othe
   }
 })
 
+test('Kubernetes leaves the modes of key files alone when it mounts a volume again', () => {
+  const pods = documents.filter(({ file }) => file.endsWith('/node.yaml'))
+  assert.equal(pods.length, 2)
+  for (const { all, file } of pods)
+    assert.equal(leaves(all).find(({ key }) => key === 'fsGroupChangePolicy')?.value, 'OnRootMismatch', file)
+})
+
 /** Returns the manifests of every folder for `kubectl apply -k`, as Kubernetes receives them. */
 function rendered(t: TestContext): ReadonlyMap<string, readonly Manifest[]> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-deploy-'))
