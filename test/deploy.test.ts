@@ -61,6 +61,7 @@ test('flags and variables of a snippet exist, and an image has a version', () =>
 
 test('no snippet holds a secret: they are files that git does not take, and each that is read is given', () => {
   assert.deepEqual(readFileSync('deploy/.gitignore', 'utf8').trim().split('\n').toSorted(), SECRETS)
+  assert.match(readFileSync('.dockerignore', 'utf8'), /^deploy$/m)
   for (const { all, file } of documents) {
     const values = all.flatMap((one) => leaves(one))
     const literal = values.filter(
