@@ -55,7 +55,8 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
     return [
       `${plain(node.name)}${node.self ? ' (this)' : ''}`,
       node.role,
-      node.standing,
+      // Missing from a node of 0.1.0 that runs on after an update.
+      node.standing ?? '-',
       isGone ? '-' : (node.stage ?? '-'),
       paint(COLOURS[node.health], node.health),
       isGone || node.rtt_ms === null
