@@ -91,7 +91,8 @@ export function* stepDown(node: RequestContext, { to }: { readonly to: string | 
   const next = to === null ? null : memberNamed(to, membersOf(node)).node
   const { outcome } = yield* askLeader(node, 'step-down', { do: 'step-down', to: next })
   if (outcome.ok) return showLeader(node)
-  const why = to === null ? 'no other voter can be reached' : `"${to}" is not a connected voter`
+  const state = next === showLeader(node).leader?.id ? 'leads already' : 'is not a connected voter'
+  const why = to === null ? 'no other voter can be reached' : `"${to}" ${state}`
   throw new SwarmError('SWARM_CONFLICT', why, 'See the voters in `mcp-swarm leader`.')
 }
 

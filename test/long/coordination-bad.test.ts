@@ -63,6 +63,7 @@ test('invalid settings and commands are refused with existing ones and a next st
   assert.deepEqual([unset.code, unset.stdout], [4, 'x.none is not set\n'])
 
   assertRefused(await home.cli(['leader', 'step-down']), 'SWARM_CONFLICT', /no other voter/)
+  assertRefused(await home.cli(['leader', 'step-down', '--to', 'solo']), 'SWARM_CONFLICT', /"solo" leads already/)
   assertRefused(
     await home.cli(['leader', 'step-down', '--to', 'nobody']),
     'SWARM_NOT_FOUND',
@@ -97,6 +98,9 @@ test('without a majority: missing voters are named, knowledge works, and recover
   await group.agree(['alpha'])
   await Promise.all(['beta', 'gamma'].map((name) => group.start(name)))
   await group.sees('alpha', 'three voters', ({ voters }) => voters.length === 3)
+  // A setting that has its default again is not counted by `recover`.
+  await group.set('beta', 'x.gone', 1)
+  await home.json(['config', 'unset', '--swarm', 'x.gone', '--name', 'beta'])
   assert.equal((await group.set('beta', 'x.kept', 1)).status, 200)
   await until('beta has it', async () => {
     return (await group.call<{ value: unknown }>('beta', 'GET', '/v1/settings/x.kept?local=1')).body.value === 1

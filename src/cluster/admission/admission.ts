@@ -562,7 +562,7 @@ export class Admission {
         'warn',
         isOwn ? `this node was revoked by ${by} and is not a member any more` : `${name} was revoked by ${by}`,
       )
-      const detail = `${node}; ${spared.length} nodes that it admitted stay`
+      const detail = `${node}; nodes that it admitted and that stay: ${spared.filter((one) => one !== by).length}`
       this.#audit('member-revoked', actor ?? `node ${by}`, name, detail)
     }
     for (const { to, until } of [...fresh.successions, ...appointments]) {

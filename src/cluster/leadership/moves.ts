@@ -2,6 +2,7 @@ import { type Done, failed, type NodeId, ok, type Random, type Result, SwarmErro
 import { type Peers, placeOf, type Self } from './peers.ts'
 import type { MemberId, RaftFound, RaftState } from '../../raft/index.ts'
 import { PRIORITY } from './autopilot.ts'
+import { isDocumentKey } from './commands.ts'
 import { type HistoryId, newHistory, newMember, nodeOfMember, serialOf } from './cluster-history.ts'
 import type { CoordinationMessage, GroupPosition, Presence } from './messages.ts'
 import { genesis, legacyOf, settingOf, type SwarmState } from './state.ts'
@@ -195,7 +196,8 @@ export function recovery(
   const better = moreComplete(seat, peers)
   if (better) return refuse(`${nameOf(better.member)} has newer data than this node`, 'Run it there.')
   const { index, state } = seat.whole
-  return ok({ applied: index, gone: gone.map(nameOf), settings: Object.keys(state.settings).length })
+  const settings = Object.entries(state.settings).filter(([key, { value }]) => value !== null && !isDocumentKey(key))
+  return ok({ applied: index, gone: gone.map(nameOf), settings: settings.length })
 }
 
 const goneOf = (seat: GroupMember, isHere: (member: MemberId) => boolean): readonly MemberId[] =>

@@ -289,7 +289,8 @@ test('nodes admitted by a revoked one stay, unless they are revoked too', () => 
     const entered = entry.membership.certificate
     const shown = JSON.stringify({ v: 1, certificate: entered, successions: [] })
     assert.ok(office.admission.judge(child.self, shown).ok)
-    const { result } = office.admission.revoke(beta.self, withAdmitted, 'owner')
+    const { effects, result } = office.admission.revoke(beta.self, withAdmitted, 'owner')
+    assert.match(JSON.stringify(effects), withAdmitted ? /that stay: 0/ : /that stay: 1/)
     assert.ok(result.ok && result.value.spared.join() === 'child')
     assert.equal(office.admission.judge(child.self, shown).ok, !withAdmitted)
   }
