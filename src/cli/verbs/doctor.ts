@@ -153,7 +153,7 @@ function folder(root: string): readonly Check[] {
   }
   const { bavail, blocks, bsize } = statfsSync(existing)
   if (blocks === 0) return unusable(existing, 'files cannot be written there')
-  const free = `${((bavail * bsize) / 1e9).toFixed(1)} GB free`
+  const free = `${bavail * bsize < 1e9 ? mebibytes(bavail * bsize) : `${((bavail * bsize) / 1e9).toFixed(1)} GB`} free`
   return [
     ok(name, root),
     bavail * bsize >= FREE_BYTES_MIN
@@ -203,7 +203,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
 const MEMORY_SLOW_MS = 500
 
 /** Empty without the module. */
-function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
+export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
   if (memory === null) return []
   const { embeddings: by, facts, latency_ms: latency, lost, queued, reason, state } = memory
   const waiting = `${queued} waiting on disk, ${lost} lost`
@@ -213,7 +213,9 @@ function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
       : (queued > 0 ? warning : ok)('memory queue', waiting)
   if (state !== 'up' || facts === null) {
     const detail = `${state}: ${reason ?? 'not reached yet'}`
-    const next = 'check that the server of memory.url is running; until then new questions wait on disk'
+    const next = reason?.includes('cannot be read in full')
+      ? 'stop the node, move the file away, start it, and import the last export: mcp-swarm memory import FILE'
+      : 'check that the server of memory.url is running; until then new questions wait on disk'
     const store =
       state === 'down' ? problem('memory', detail, next) : (state === 'up' ? ok : warning)('memory', detail)
     return [store, queue]
@@ -300,7 +302,7 @@ function swarmKey({ swarm: { certificate, key } }: Status): readonly Check[] {
     return [
       warning(
         'swarm key',
-        `${plain(old.join(', '))} is too old to accept a replacement if this key is lost`,
+        `${plain(old.join(', '))} cannot accept a new key if this one is lost`,
         'update mcp-swarm there; until then keep a copy of swarm.key',
       ),
     ]

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { connections } from '../../../src/cli/verbs/doctor.ts'
+import { connections, memoryChecks } from '../../../src/cli/verbs/doctor.ts'
 import { generateNodeKey } from '../../../src/network/index.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
 
@@ -19,4 +19,10 @@ test('doctor advises to compare the clocks when one of them makes a certificate 
     const [check] = connections({ copies: [], node, refusals: [{ id: there.self, name: 'bert', why }] })
     assert.match(JSON.stringify(check), /compare the clocks of both machines/, why)
   }
+})
+
+test('doctor does not advise to check a server when the file of the memory is damaged', () => {
+  const reason = 'memory.db cannot be read in full (file is not a database)'
+  const memory = { state: 'down', reason, facts: null, lost: 0, queued: 0 } as Parameters<typeof memoryChecks>[0]
+  assert.match(JSON.stringify(memoryChecks(memory)), /move the file away/)
 })
