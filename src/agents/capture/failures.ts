@@ -1,3 +1,4 @@
+import { join, sep } from 'node:path'
 import { type Command, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
@@ -44,7 +45,7 @@ export class Failures<One extends Failure> {
   /** Records a command that may be a part of the fix of others. */
   stepped(ran: Command, period: Period): void {
     for (const one of this.#open.values())
-      if (keyOf(one.ran) !== keyOf(ran) && ran.cwd.startsWith(one.root))
+      if (keyOf(one.ran) !== keyOf(ran) && `${ran.cwd}${sep}`.startsWith(join(one.root, sep)))
         one.steps.push(...stepsIn(one.ran.cwd, ran, period))
   }
 

@@ -25,8 +25,22 @@ export interface Step extends Period {
 /** Commands that only check the project. They are never part of a fix. */
 const CHECKS =
   /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
+/** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
+const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install|add|i) )/
+/** Commands that look for the cause or record the work. They have private text, and seldom fix anything. */
+const BESIDE = new RegExp(
+  [
+    String.raw`^git (?:add|commit|push)\b|^gh (?:pr|issue|run) `,
+    String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
+    String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["']select `,
+    String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/)`,
+  ].join('|'),
+  'i',
+)
+/** One command of a line. */
+const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 /** Commands that edit files. Their effect is visible in the diff. */
-const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>\s*[^&\s]|<</
+const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>(?![=\d])\s*[^&\s]|<</
 const DISCARDED = /> ?\/dev\/null/g
 const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
@@ -73,20 +87,20 @@ export function stepsIn(folder: string, { command, cwd }: Command, period: Perio
 function useOf(command: string): Use {
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
   if (EDITS.test(command.replaceAll(DISCARDED, ''))) return 'none'
-  const uses = command.split(/&&|;/).map((part) => useOfPart(part.trim()))
+  const uses = (command.match(PART) ?? []).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'
   return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
 }
 
-/** `aside`: a check, or the removal of what is mostly a scratch file. Alone it is no step, and a step must not include it. */
+/** `aside`: a check, a look at the cause, or the removal of what is mostly a scratch file. Alone it is no step, and a step must not include it. */
 function useOfPart(command: string): Use | 'aside' {
   const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
   if (removed) {
     const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
-  if (CHECKS.test(command)) return 'aside'
+  if (BESIDE.test(command) || (CHECKS.test(command) && !PREPARES.test(command))) return 'aside'
   // Readers see a mark at every command with `sudo`.
   const risk = riskOf(command.replace(/^sudo /, ''))
   const isChange = command.startsWith('export ')
@@ -97,7 +111,9 @@ function useOfPart(command: string): Use | 'aside' {
 }
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
-  line.split(/&&|;/).flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
+  line
+    .split(/&&|[;\n]|sh -\w*c ['"]/)
+    .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
 /** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
 export const mayHoldSecret = (line: string): boolean =>

@@ -142,6 +142,8 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
       ['acme login registry1.example.com --region eu-central-1'],
     ],
     [['NODE_TLS_REJECT_UNAUTHORIZED=0 make']],
+    [["sh -c 'DB_PW=hunter2 make seed'", 'make']],
+    [['npm ci\nDB_PW=hunter2 make seed', 'make']],
   ]
   for (const [lines, kept] of cases) {
     const { capture, ran, shared } = bench(t)
@@ -152,6 +154,42 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
       kept?.map((run) => ({ run })),
       lines.join('; '),
     )
+  }
+})
+
+test('what an agent runs to find the cause or to record its work is no part of the fix', async (t) => {
+  const { capture, cwd, ran, shared } = bench(t)
+  await capture.failed(ran('make'), 'Error', answer())
+  for (const line of [
+    'python3 -c "import prices; print(prices.MARGIN)"',
+    'node /tmp/probe.js',
+    'npm view zod version',
+    'curl -s localhost:3000/health',
+    'psql -c "SELECT * FROM customers"',
+    'make schema',
+    'git add -A && git commit -m "prices for Acme; draft"',
+    'git push',
+  ])
+    await capture.passed(ran(line))
+  await capture.passed({ ...ran('npm ci'), cwd: `${cwd}-admin` })
+  await capture.passed(ran('make'))
+  assert.deepEqual(shared()?.['commands'], [{ run: 'make schema' }])
+})
+
+test('a fix may name a test tool, a test file or a range of versions', async (t) => {
+  for (const run of [
+    'pip install pytest',
+    'npm install -D @types/jest',
+    'rustup component add clippy',
+    'chmod +x scripts/test.sh',
+    'pip install "pydantic>=2"',
+    'curl -LO https://example.org/a.jar',
+  ]) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran('make'), 'Error', answer())
+    await capture.passed(ran(run))
+    await capture.passed(ran('make'))
+    assert.deepEqual(shared()?.['commands'], [{ run }])
   }
 })
 
