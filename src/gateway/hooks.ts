@@ -5,10 +5,13 @@ import {
   bareCommand,
   endByOutput,
   environmentOf,
+  exitCodeIn,
+  exitCodeInSession,
   hookAnswer,
   hookEvent,
   isLooking,
   isTrivial,
+  isUnfinished,
   looksFailed,
   ranUntilTimeout,
   textIn,
@@ -133,11 +136,15 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
       return NOTHING
-    const printed = bare?.tail ? textIn(event.tool_response) : ''
+    if (name !== RUN && isUnfinished(event.error ?? event.tool_response)) {
+      if (ran) capture.stepped(ran)
+      return NOTHING
+    }
+    const printed = textIn(event.tool_response)
     const end = bare?.tail ? endByOutput(bare, printed) : undefined
     const output = end === 'failed' ? withoutWrapping(printed) : outputOfFailure(event)
-    if (output === undefined) {
-      if (ran && event.exit_code) {
+    if (!output) {
+      if (ran && (output === '' || event.exit_code)) {
         // A failure without a word: there is nothing to learn, but it is no success.
         await record(place, { failure: { problem: null, output: '' } })
         return NOTHING
@@ -157,7 +164,10 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       })
       return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
     }
-    const failure = { output, isSure: end === 'failed' || Boolean(event.exit_code || event.error) }
+    const failure = {
+      output,
+      isSure: end === 'failed' || Boolean(event.exit_code || event.error || exitCodeIn(printed)),
+    }
     const [answer, text] = await known(
       event,
       failure,
@@ -192,6 +202,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const { hook_event_name: name, session_id: session } = event
     const isOwner = request.caller === OWNER
     const onDelivered: OnDelivered = (run) => void reply.raw.once('finish', run)
+    if (isOwner && AFTER.test(name)) event.exit_code ??= exitCodeInSession(event)
     const { draft, text } = await answered(event, isOwner, place, onDelivered)
     const notices = (isOwner && AFTER.test(name) && untold.get(session)) || []
     if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))
@@ -214,7 +225,7 @@ function outputOfFailure(event: Event): string | undefined {
   // Claude Code reports failures with a separate event.
   if (typeof response === 'object' && response !== null && 'stdout' in response) return undefined
   const text = textIn(response)
-  return looksFailed(text) ? withoutWrapping(text) : undefined
+  return exit !== undefined || looksFailed(text) ? withoutWrapping(text) : undefined
 }
 
 /**

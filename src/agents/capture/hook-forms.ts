@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { newestLines } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { showsError } from '../../resolve/index.ts'
 import { fields, list } from './json.ts'
@@ -27,13 +30,19 @@ export function hookEvent(payload: unknown): unknown {
     ...given,
     hook_event_name: typeof name === 'string' ? name.charAt(0).toUpperCase() + name.slice(1) : name,
     session_id: given['session_id'] ?? given['sessionId'] ?? given['conversation_id'],
-    cwd: given['cwd'] ?? first(given['workspace_roots']),
+    cwd: folderOf(given['cwd'] ?? first(given['workspace_roots']), fields(input)),
     // Patches are text.
     tool_input: isObject(input) ? input : undefined,
     tool_response: given['tool_response'] ?? given['tool_result'] ?? given['tool_output'],
     error: given['error'] ?? given['error_message'] ?? (output['exitCode'] ? textIn(output) : undefined),
     exit_code: given['exit_code'] ?? output['exitCode'],
   })
+}
+
+/** Returns the folder of a command: that of the session, unless the arguments of the agent's tool name another. */
+export function folderOf(cwd: unknown, args: Fields): unknown {
+  const folder = args['workdir'] ?? args['dir_path'] ?? args['directory']
+  return typeof cwd === 'string' && typeof folder === 'string' ? resolve(cwd, folder) : cwd
 }
 
 /** Cline runs several commands in one call; the event is about the one that failed. */
@@ -90,10 +99,17 @@ export function hookAnswer(client: HookClient | undefined, event: string, text: 
 const EXIT_CODE =
   /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
 const WRAPPING =
-  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:Error: )?Exit code \d+$\n?|^Process exited with code \d+$\n?|^\[Command exited with code \d+\]$\n?|^<shellId: \d+ completed with exit code \d+>$\n?|^<\/?untrusted_context>$\n?|^(?:Output|Error): ?(?=\n|>|$)/gim
+  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\))$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
+/** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
+const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
+/** Answers of clients to a command that runs in the background, or that they have stopped. */
+const UNFINISHED =
+  /^(?:Command (?:running in background|moved to background|did not complete|timed out|was (?:automatically )?cancelled)|Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>)/m
 /** Words of failures, for clients that do not report an exit code. */
 const LOOKS_FAILED =
-  /\b(?:error|exception|failed|failure|fatal|panic|cannot|can't|denied|not found|no such|undefined|refused)\b|\bE[A-Z]{4,}\b/i
+  /(?:error|exception)\b|\b(?:failed|failure|fatal|panic|cannot|can't|denied|not found|no such|undefined|refused)\b/i
+const ERROR_CODE = /\bE[A-Z]{4,}\b/
+export const NONE_FAILED = /\b0 (?:errors?|fail\w*)|\b(?:errors?|fail\w*):? 0\b/gi
 
 export const withoutWrapping = (output: string): string =>
   output
@@ -105,17 +121,32 @@ export const withoutWrapping = (output: string): string =>
 export const TIMED_OUT = 124
 
 /** Returns the exit code that a client wrote around the output. */
-function exitCodeIn(output: string): number | undefined {
+export function exitCodeIn(output: string): number | undefined {
   const exit = EXIT_CODE.exec(output)?.[1]
-  return exit === undefined ? undefined : Number(exit)
+  if (exit !== undefined) return Number(exit)
+  const ended = ENDED.exec(output)
+  return ended ? Number(ended[1] !== undefined) : undefined
+}
+
+/** Returns the exit code of a command of Codex, which has it in the file of the session but not in the event. */
+export function exitCodeInSession({ tool_use_id: id, transcript_path: file }: Fields): number | undefined {
+  if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return undefined
+  const [line = ''] = newestLines(file, 1, (one) => one.includes(`"CommandExecution","id":"${String(id)}"`))
+  const exit = fields(fields(fields(readJson(line))['payload'])['item'])['exit_code']
+  return typeof exit === 'number' ? exit : undefined
 }
 
 /** Returns whether `timeout` ended a command that had printed no error. */
 export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): boolean =>
   exit === TIMED_OUT && !showsError(withoutWrapping(output))
 
+/** Returns whether a command has printed no error, and has not come to its end. */
+export const isUnfinished = (response: unknown): boolean =>
+  'backgroundTaskId' in fields(response) || (UNFINISHED.test(textIn(response)) && !showsError(textIn(response)))
+
 /** Returns true for output of a failed command: by its exit code if it has one, else by its text. */
 export function looksFailed(output: string): boolean {
   const exit = exitCodeIn(output)
-  return exit === undefined ? LOOKS_FAILED.test(output) : exit !== 0
+  if (exit !== undefined) return exit !== 0
+  return LOOKS_FAILED.test(output.replaceAll(NONE_FAILED, '')) || ERROR_CODE.test(output)
 }

@@ -4,10 +4,13 @@ export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX } from './history.ts'
 export { repositoryOf, Workspace } from './workspace.ts'
 export {
+  exitCodeIn,
+  exitCodeInSession,
   HOOK_CLIENTS,
   hookAnswer,
   type HookClient,
   hookEvent,
+  isUnfinished,
   looksFailed,
   ranUntilTimeout,
   textIn,

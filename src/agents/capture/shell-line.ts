@@ -1,7 +1,7 @@
-import { resolve, sep } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { isPassed, showsError } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
-import { TIMED_OUT, withoutWrapping } from './hook-forms.ts'
+import { NONE_FAILED, TIMED_OUT, withoutWrapping } from './hook-forms.ts'
 import type { Command } from './steps.ts'
 
 /* Agents seldom run a command bare: they change into the folder first, limit its time, and cut its output. */
@@ -34,7 +34,7 @@ export function bareCommand({ command: line, cwd }: Command): BareCommand {
       .replace(TIMED, '')
       .trimEnd(),
     // Some agents report the folder that the command has changed to.
-    cwd: cwd.endsWith(`${sep}${folder}`) ? cwd : resolve(cwd, folder),
+    cwd: `${cwd}${sep}`.endsWith(sep + join(folder, sep)) ? cwd : resolve(cwd, folder),
     ...(cut ? { tail: cut[0] } : {}),
   }
 }
@@ -54,7 +54,6 @@ export const isLooking = (command: string): boolean =>
 export const isTrivial = (command: string): boolean =>
   programsOf(command).every((one) => LOOKING.test(one) || SIMPLE.test(one))
 
-const NONE_FAILED = /\b0 (?:errors?|fail\w*)|\b(?:errors?|fail\w*):? 0\b/gi
 const MAY_HAVE_FAILED =
   /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|denied|not found|no such|refused)\b|[✖✗×]/i
 

@@ -132,8 +132,8 @@ export const McpSwarm = async ({ directory }) => ({
     const event = {
       hook_event_name: 'PostToolUse',
       session_id: sessionID,
-      cwd: args.workdir ?? directory,
-      tool_input: { command: args.command },
+      cwd: directory,
+      tool_input: { command: args.command, workdir: args.workdir },
       started: begun,
       exit_code: result.metadata?.exit ?? undefined,
       tool_response: result.output,

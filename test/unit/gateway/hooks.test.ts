@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import type { Captured, Ran } from '../../../src/agents/capture/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
@@ -116,4 +116,73 @@ test('a fix that was saved too late for the hook is named once, after the next c
   assert.equal(await after('b', 'ls'), '{}')
   assert.match(await after('a', 'ls'), /kept what fixed make/)
   assert.equal(await after('a', 'ls'), '{}')
+})
+
+/** Returns what capture learns from the end of `make` in /shop. The forms of the events are recorded from the agents. */
+async function captured(t: TestContext, event: object): Promise<string> {
+  const calls: string[] = []
+  const note = (end: string) => async (ran: Ran, output?: string) =>
+    void calls.push([end, ran.cwd, output].join(' ').trim())
+  const capture = {
+    ...gatewayBench().parts.capture,
+    failed: note('failed'),
+    passed: note('passed'),
+    stepped: note('stepped'),
+  }
+  const ask = async () => ({ ...ANSWER, fixes: [] })
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask: ask as never } }).app
+  t.after(() => app.close())
+  const payload = { hook_event_name: 'PostToolUse', cwd: '/shop', tool_input: { command: 'make' }, ...event }
+  assert.equal((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).statusCode, 200)
+  return calls.join()
+}
+const gemini = (lines: string): object => ({
+  tool_response: { llmContent: `<untrusted_context>\n${lines}\nProcess Group PGID: 7\n</untrusted_context>` },
+})
+
+test('a command that runs in the background or was stopped has not succeeded', async (t) => {
+  for (const response of [
+    { stdout: '', stderr: '', backgroundTaskId: 'b1' },
+    { llmContent: 'Command moved to background (PID: 15839). Output hidden.' },
+    { llmContent: 'Command was cancelled by user before it could complete.' },
+    { llmContent: 'Background shell started.\nid: bg_1\n(status: running|completed|failed|cancelled)' },
+    { text_result_for_llm: '<command started in background with shellId: 14>' },
+    '(no output)\n\n<shell_metadata>\nshell tool terminated command after exceeding timeout 500 ms.\n</shell_metadata>',
+  ])
+    assert.equal(await captured(t, { tool_response: response }), 'stepped /shop', JSON.stringify(response))
+})
+
+test('the exit code decides how a command ended, and its words only where there is none', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'rollout-1.jsonl')
+  const ended = (exit: number): string =>
+    `${JSON.stringify({ payload: { item: { type: 'CommandExecution', id: `call_${exit}`, exit_code: exit } } })}\n`
+  writeFileSync(file, ended(0) + ended(1))
+  const codex = (id: number, output: string): object => ({
+    transcript_path: file,
+    tool_use_id: `call_${id}`,
+    tool_response: output,
+  })
+  for (const [event, end] of [
+    [gemini('Output: ok: shows an error'), 'passed /shop'],
+    [gemini('Output: 3 rows differ\nExit Code: 1'), 'failed /shop 3 rows differ'],
+    [gemini('Output: starting\nSignal: 9'), 'failed /shop starting'],
+    [gemini('Output: (empty)\nExit Code: 1'), ''],
+    [codex(0, 'ok: shows an error'), 'passed /shop'],
+    [codex(1, '3 rows differ'), 'failed /shop 3 rows differ'],
+    [codex(2, "KeyError: 'a'"), "failed /shop KeyError: 'a'"],
+    [codex(2, 'every example: 3 passed, 0 failed'), 'passed /shop'],
+    [{ exit_code: 1, tool_response: '3 rows differ' }, 'failed /shop 3 rows differ'],
+    [{ exit_code: 1, tool_response: '(no output)' }, ''],
+    [{ error: 'Command: make\nOutput: 3 rows differ\nError: (none)\nExit Code: 1' }, 'failed /shop 3 rows differ'],
+  ] as const)
+    assert.equal(await captured(t, event), end, JSON.stringify(event))
+})
+
+test('a command runs in the folder that its arguments name', async (t) => {
+  for (const folder of [{ dir_path: 'web' }, { workdir: 'web' }, { directory: '/shop/web' }])
+    assert.equal(await captured(t, { tool_input: { command: 'make', ...folder } }), 'passed /shop/web')
+  const changed = { cwd: '/shop/web', tool_input: { command: 'cd ./web/ && make' } }
+  assert.equal(await captured(t, changed), 'passed /shop/web')
 })
