@@ -109,4 +109,4 @@ export const joinParagraphs = (...parts: readonly Part[]): string => parts.filte
 
 /** Returns a text as one word of a POSIX shell, in quotes where it needs them. */
 export const shellWord = (text: string): string =>
-  /^[\w./@-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
+  /^[\w./@:=,+%-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`

@@ -52,10 +52,11 @@ test('run saves what made a failed command succeed', async (t) => {
   writeFileSync(join(cwd, 'generate.js'), "require('node:fs').writeFileSync('prices.js', '')")
   const run = (script: string): ReturnType<Home['cli']> => home.cli(['run', '--', 'node', script], { cwd })
   assert.equal((await run('test.js')).code, 1)
-  assert.equal((await run('generate.js')).stderr, '')
+  const step = ['node', 'generate.js', '--as=a:b', 'one; word']
+  assert.equal((await home.cli(['run', '--', ...step], { cwd })).stderr, '')
   assert.match(
     (await run('test.js')).stderr,
-    /kept what fixed `node test\.js`: `node generate\.js`\. Undo: mcp-swarm knowledge/,
+    /kept what fixed `node test\.js`: `node generate\.js --as=a:b 'one; word'`\. Undo: mcp-swarm knowledge/,
   )
   writeFileSync(join(cwd, 'other.js'), "require('./prices')")
   rmSync(join(cwd, 'prices.js'))

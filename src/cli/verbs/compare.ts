@@ -4,13 +4,12 @@ import { counted, missingText, paint, plain, show } from '../print.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 export async function compare(words: readonly string[], flags: Common): Promise<number> {
-  const command = words.join(' ')
+  // A single word is a whole line in quotes.
+  const command = words.length === 1 ? words.join('') : words.map(shellWord).join(' ')
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { differences, fails, missing, passes, recorded } = reply
   const title = paint('bold', plain(command))
-  // A single word is a whole line in quotes.
-  const typed = words.length === 1 ? command : words.map(shellWord).join(' ')
-  const hint = (how: string): string => `${how}: mcp-swarm run -- ${plain(typed)}`
+  const hint = (how: string): string => `${how}: mcp-swarm run -- ${plain(command)}`
   const lines = [
     `${title} fails on ${counted(fails, 'machine')} and passes on ${passes}`,
     ...differences.map(({ text }) => `  ${plain(text)}`),

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { constants } from 'node:fs'
 import { constants as os } from 'node:os'
-import { asSwarmError } from '../../common/index.ts'
+import { asSwarmError, shellWord } from '../../common/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { call, type Common, environmentHeader, type Reply, runningNode } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
@@ -44,7 +44,7 @@ export async function run(words: readonly string[], flags: RunFlags): Promise<nu
     say(crash)
     output += `\n${crash}\n`
   }
-  const ended: Ended = { command: words.join(' '), started, code, output }
+  const ended: Ended = { command: words.map(shellWord).join(' '), started, code, output }
   if (code !== 0) await printFix(ended, flags)
   await learn(ended, flags)
   return code
