@@ -84,9 +84,13 @@ export function stepsIn(folder: string, { command, cwd }: Command, period: Perio
   return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period }]
 }
 
+/** Returns whether a command edits files. */
+export const isEditing = (command: string): boolean =>
+  EDITS.test(command.replaceAll(DISCARDED, '')) && riskOf(command) !== 'none'
+
 function useOf(command: string): Use {
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
-  if (EDITS.test(command.replaceAll(DISCARDED, ''))) return 'none'
+  if (isEditing(command)) return 'none'
   const uses = (command.match(PART) ?? []).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'

@@ -6,11 +6,11 @@ import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Failure, Failures, withLaterSteps } from './failures.ts'
-import { looksFailed, withoutWrapping } from './hook-forms.ts'
+import { folderOf, isUnfinished, looksFailed, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
-import { bareCommand, endByOutput, isLooking } from './shell-line.ts'
-import type { Command } from './steps.ts'
-import type { Changed } from './workspace.ts'
+import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-line.ts'
+import { type Command, isEditing } from './steps.ts'
+import { type Changed, repositoryOf } from './workspace.ts'
 
 /* Sessions that coding agents keep on this machine, as what was run and edited in them. */
 
@@ -38,8 +38,6 @@ const timeOf = (value: unknown): number => (typeof value === 'number' ? value : 
 /** Answers of an agent to a command that it did not start, which are no errors of the command. */
 const NOT_STARTED =
   /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled)/
-/** Answers of an agent to a command that has not ended. */
-const STILL_RUNNING = /^(?:Command running in background with ID|Process running with session ID)/m
 
 const pastCommand = (
   cwd: unknown,
@@ -66,6 +64,21 @@ function edit(file: unknown, before: unknown, after: unknown, at: unknown): read
   return typeof file === 'string' ? [{ file, added, removed, patch, at: timeOf(at) }] : []
 }
 
+/** Returns the added and removed lines of a diff as an edit event. */
+function diffed(file: unknown, lines: readonly string[], at: unknown): readonly Event[] {
+  const those = (sign: string): readonly string[] =>
+    lines.flatMap((one) => (one.startsWith(sign) ? [one.slice(1)] : []))
+  return edit(file, those('-'), those('+'), at)
+}
+
+/** Returns the edits of the tool `apply_patch`. */
+const patched = (patch: unknown, at: unknown): readonly Event[] =>
+  textOf(patch)
+    .split(/^\*\*\* (?:Add|Delete|Update) File: /m)
+    .slice(1)
+    .map((part) => part.split('\n'))
+    .flatMap(([file, ...lines]) => diffed(file, lines, at))
+
 const claude: Reader = (lines) => {
   const calls = new Map<unknown, { readonly call: Fields; readonly line: Fields }>()
   return lines.flatMap((line) =>
@@ -86,7 +99,37 @@ const claude: Reader = (lines) => {
   )
 }
 
-const codex: Reader = (lines) => {
+/** Codex records each command when it ends, which may be long after the answer to its call. */
+const codex: Reader = (lines, folder) => {
+  const events = lines.flatMap(({ payload, timestamp }) => {
+    const {
+      aggregated_output: output,
+      changes,
+      command,
+      cwd,
+      exit_code: exit,
+      status,
+    } = fields(fields(payload)['item'])
+    if (Array.isArray(command) && typeof exit === 'number')
+      return pastCommand(
+        decodeURI(textOf(cwd).replace('file://', '')),
+        command.at(-1),
+        textOf(output),
+        exit !== 0,
+        timestamp,
+      )
+    return Object.entries(status === 'completed' ? fields(changes) : {}).flatMap(([file, change]) => {
+      const { content, unified_diff: diff } = fields(change)
+      return diff === undefined
+        ? edit(file, '', content, timestamp)
+        : diffed(file, textOf(diff).split('\n'), timestamp)
+    })
+  })
+  return events.length > 0 ? events : codexCalls(lines, folder)
+}
+
+/** Older sessions of Codex have only the calls of tools and their answers. */
+const codexCalls: Reader = (lines) => {
   const calls = new Map<unknown, Fields>()
   const cwd = fields(lines[0]?.['payload'])['cwd']
   return lines.flatMap((line) => {
@@ -96,16 +139,7 @@ const codex: Reader = (lines) => {
     const call = textOf(payload['type']).endsWith('_output') ? calls.get(payload['call_id']) : undefined
     if (!call) return []
     const output = textOf(payload['output'])
-    if (call['name'] === 'apply_patch')
-      return textOf(call['input'] ?? call['arguments'])
-        .split(/^\*\*\* (?:Add|Delete|Update) File: /m)
-        .slice(1)
-        .flatMap((part) => {
-          const [file, ...rest] = part.split('\n')
-          const those = (sign: string): string =>
-            rest.flatMap((one) => (one.startsWith(sign) ? [one.slice(1)] : [])).join('\n')
-          return edit(file, those('-'), those('+'), line['timestamp'])
-        })
+    if (call['name'] === 'apply_patch') return patched(call['input'] ?? call['arguments'], line['timestamp'])
     if (!/^(?:exec_command|(?:local_)?shell(?:_command)?)$/.test(textOf(call['name']))) return []
     const args = fields(readJson(textOf(call['arguments'])))
     const command = args['cmd'] ?? args['command']
@@ -114,7 +148,7 @@ const codex: Reader = (lines) => {
     const result = fields(readJson(output))
     const exit = fields(result['metadata'])['exit_code']
     const [text, hasFailed] = typeof exit === 'number' ? [textOf(result), exit !== 0] : [output, looksFailed(output)]
-    return pastCommand(args['workdir'] ?? cwd, words, text, hasFailed, line['timestamp'])
+    return pastCommand(folderOf(cwd, args), words, text, hasFailed, line['timestamp'])
   })
 }
 
@@ -127,33 +161,30 @@ const gemini: Reader = (lines, folder) => {
     const args = fields(call['args'])
     const response = fields(fields(list(call['result'])[0]?.['functionResponse'])['response'])
     const output = textOf(response['output'] ?? response['error'])
-    // Gemini CLI records an exit code for failures only.
-    const hasFailed = /^Exit Code: -?[1-9]/m.test(output)
-    return call['name'] === 'run_shell_command'
-      ? pastCommand(cwd, args['command'], output, hasFailed, call['timestamp'])
-      : edit(args['file_path'], args['old_string'], args['new_string'] ?? args['content'], call['timestamp'])
+    if (call['name'] === 'run_shell_command')
+      return pastCommand(folderOf(cwd, args), args['command'], output, looksFailed(output), call['timestamp'])
+    if (response['error'] !== undefined) return []
+    return edit(args['file_path'], args['old_string'], args['new_string'] ?? args['content'], call['timestamp'])
   })
 }
-
-const FILES: readonly (readonly [agent: string, pattern: string, reader: Reader])[] = [
-  ['Claude Code', '.claude/projects/*/*.jsonl', claude],
-  ['Codex', '.codex/sessions/**/*.jsonl', codex],
-  ['Gemini CLI', '.gemini/tmp/*/chats/*.jsonl', gemini],
-]
 
 export interface Transcript {
   readonly agent: string
   readonly events: readonly Event[]
 }
 
-/** Reads all sessions below a home directory. Unreadable files are skipped. */
-export function* transcripts(home: string): Generator<Transcript> {
-  for (const [agent, pattern, reader] of FILES)
-    for (const file of globSync(join(home, pattern))) {
+/** Reads all sessions of a user. Unreadable files are skipped. */
+export function* transcripts(home: string, env: NodeJS.ProcessEnv = {}): Generator<Transcript> {
+  for (const [agent, pattern, reader] of [
+    ['Claude Code', join(env['CLAUDE_CONFIG_DIR'] || join(home, '.claude'), 'projects/**/*.jsonl'), claude],
+    ['Codex', join(env['CODEX_HOME'] || join(home, '.codex'), 'sessions/**/*.jsonl'), codex],
+    ['Gemini CLI', join(home, '.gemini/tmp/*/chats/*.jsonl'), gemini],
+  ] as const)
+    for (const file of globSync(pattern)) {
       const lines = readText(file).split('\n').map(readJson).filter(isObject)
       yield { agent, events: reader(lines, join(file, '..')) }
     }
-  yield* openCode(join(home, '.local', 'share', 'opencode', 'opencode.db'))
+  yield* openCode(join(env['XDG_DATA_HOME'] || join(home, '.local', 'share'), 'opencode', 'opencode.db'))
 }
 
 function* openCode(file: string): Generator<Transcript> {
@@ -175,10 +206,11 @@ function* openCode(file: string): Generator<Transcript> {
         const state = fields(part['state'])
         const input = fields(state['input'])
         if (part['type'] !== 'tool' || state['status'] !== 'completed') return []
+        if (part['tool'] === 'apply_patch') return patched(input['patchText'], at)
         if (part['tool'] !== 'bash')
           return edit(input['filePath'], input['oldString'], input['newString'] ?? input['content'], at)
         return pastCommand(
-          directory,
+          folderOf(directory, input),
           input['command'],
           textOf(state['output']),
           fields(state['metadata'])['exit'] !== 0,
@@ -200,6 +232,11 @@ interface PastFailure extends Failure {
   readonly editsBefore: number
 }
 
+function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnType<typeof endByOutput> {
+  if (isUnfinished(output)) return 'unclear'
+  return hasFailed ? 'failed' : bare.tail ? endByOutput(bare, output) : 'passed'
+}
+
 /** Finds fixes in the events of one session, by the rules of `capture.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
   const failures = new Failures<PastFailure>()
@@ -214,18 +251,20 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     const bare = bareCommand(given)
     const line = { ...given, command: bare.command, cwd: bare.cwd }
     const period = { from: given.at, to: given.at }
-    const end = given.hasFailed ? 'failed' : bare.tail ? endByOutput(bare, given.output) : 'passed'
+    const end = endOf(given, bare)
     if (end === 'failed') {
       const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
       const ran = failures.afterFix(line, period, problem)
-      if (failures.of(ran)?.problem !== problem) failures.add({ ran, root: '', problem, editsBefore: edits.length })
+      if (failures.of(ran)?.problem !== problem)
+        failures.add({ ran, root: repositoryOf(ran.cwd), problem, editsBefore: edits.length })
       return []
     }
     const ran = failures.afterFix(line, period)
     const failure = failures.of(ran)
-    const isUnclear = end === 'unclear' || STILL_RUNNING.test(given.output)
-    if (!failure || isUnclear || (bare.tail && given.output.includes(failure.problem))) {
+    if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
       failures.stepped(ran, period)
+      // A session does not record what such a command changed, so the cause of a later success is unclear.
+      if (isEditing(ran.command)) for (const one of failures.all()) failures.close(one.ran)
       return []
     }
     failures.close(ran)

@@ -26,7 +26,7 @@ interface Found {
 
 /** Fixes in past sessions of agents, and in the history of this project. */
 async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> {
-  for (const { agent, events } of transcripts(process.env['HOME'] || homedir()))
+  for (const { agent, events } of transcripts(process.env['HOME'] || homedir(), process.env))
     for (const one of pastFixes(events)) yield { ...one, agent }
   for (const one of await gitFixes(process.cwd())) yield { ...one, agent: 'git history' }
 }

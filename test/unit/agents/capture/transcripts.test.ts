@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { test, type TestContext } from 'node:test'
 import { causeInWords, fixOf, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
 
@@ -29,12 +30,12 @@ const codex = (id: number, cmd: string, exit: number, output: string): readonly 
     },
   },
 ]
-const gemini = (id: number, command: string, output: string): object => ({
+const gemini = (id: number, command: string, output: string, more = {}): object => ({
   toolCalls: [
     {
       id,
       name: 'run_shell_command',
-      args: { command },
+      args: { command, ...more },
       timestamp: time(id),
       result: [{ functionResponse: { response: { output } } }],
     },
@@ -89,6 +90,10 @@ test('a command that was refused has not failed, and one that still runs has not
     ['Permission to use Bash with command make has been denied.', 'done'],
     ['<tool_use_error>InputValidationError: Bash failed</tool_use_error>', 'done'],
     ['Exit code 2\nError: no schema', 'Command running in background with ID: b1f2'],
+    [
+      'Exit code 2\nError: no schema',
+      'Command did not complete within its 1s timeout and was moved to the background',
+    ],
     ['Exit code 2\nError: no schema', 'Wall time: 10 seconds\nProcess running with session ID 47\nOutput:\n'],
   ] as const
   for (const [at, [first, last]] of ends.entries())
@@ -99,7 +104,7 @@ test('a command that was refused has not failed, and one that still runs has not
     ])
   assert.deepEqual(
     [...transcripts(home)].map(({ events }) => pastFixes(events).length),
-    [0, 0, 0, 0],
+    [0, 0, 0, 0, 0],
   )
 })
 
@@ -180,5 +185,83 @@ test('a command that is too long for an item is neither a step nor a check', () 
   assert.deepEqual(
     fixes.map(({ cause, failure }) => 'verify' in fixOf(cause, failure)),
     [false],
+  )
+})
+
+const fixesIn = (home: string, env = {}): readonly (readonly string[])[] =>
+  [...transcripts(home, env)]
+    .flatMap(({ events }) => pastFixes(events))
+    .map(({ cause, failure }) => [failure.cwd, failure.output, causeInWords(cause)])
+
+test('commands of Codex that end after their call, and its changes of files, are read in CODEX_HOME', (t) => {
+  const { home, write } = sessions(t)
+  const item = (fields: object): object => ({ payload: { type: 'item_completed', item: fields } })
+  const make = (exit: number, output: string): object =>
+    item({
+      type: 'CommandExecution',
+      command: ['/bin/bash', '-lc', 'make'],
+      cwd: 'file:///the%20shop',
+      aggregated_output: output,
+      exit_code: exit,
+    })
+  const changes = {
+    '/the shop/a.c': { type: 'update', unified_diff: '@@ -1 +1,2 @@\n+#include <stdint.h>\n int a;\n' },
+  }
+  write('elsewhere/sessions/a.jsonl', [
+    make(2, 'error: no type'),
+    item({ type: 'FileChange', changes, status: 'completed' }),
+    make(0, ''),
+  ])
+  assert.deepEqual(fixesIn(home, { CODEX_HOME: join(home, 'elsewhere') }), [
+    ['/the shop', 'error: no type', '`#include <stdint.h>`'],
+  ])
+})
+
+test('commands of Gemini CLI have their folder, and an edit that failed is no fix', (t) => {
+  const { home, write } = sessions(t)
+  const ended = 'Process Group PGID: 7'
+  const refused = { functionResponse: { response: { error: 'Failed to edit, 0 occurrences found' } } }
+  write('.gemini/tmp/shop/chats/c.jsonl', [
+    gemini(1, 'make', `Output: Error: no schema\nExit Code: 2\n${ended}`),
+    { toolCalls: [{ id: 2, name: 'replace', args: { file_path: 'a.c', new_string: 'a' }, result: [refused] }] },
+    gemini(3, 'make schema', `Output: (empty)\n${ended}`, { dir_path: 'db' }),
+    gemini(4, 'make', `Output: shows an error: ok\n${ended}`),
+  ])
+  writeFileSync(join(home, '.gemini/tmp/shop/.project_root'), '/shop')
+  assert.deepEqual(fixesIn(home), [['/shop', 'Error: no schema', '`(cd db && make schema)`']])
+})
+
+test('commands and patches of OpenCode are read from its database in XDG_DATA_HOME', (t) => {
+  const { home } = sessions(t)
+  mkdirSync(join(home, 'opencode'))
+  using database = new DatabaseSync(join(home, 'opencode', 'opencode.db'))
+  database.exec(`CREATE TABLE session (id, directory); INSERT INTO session VALUES ('s', '/shop');
+    CREATE TABLE part (session_id, time_created, data)`)
+  const input = { command: 'make', workdir: 'lib' }
+  const patchText = '*** Begin Patch\n*** Update File: a.c\n@@\n+#include <stdint.h>\n*** End Patch'
+  for (const [at, [tool, state]] of (
+    [
+      ['bash', { input, output: 'error: no type', metadata: { exit: 2 } }],
+      ['apply_patch', { input: { patchText } }],
+      ['bash', { input, output: '', metadata: { exit: 0 } }],
+    ] as const
+  ).entries())
+    database
+      .prepare("INSERT INTO part VALUES ('s', ?, ?)")
+      .run(at, JSON.stringify({ type: 'tool', tool, state: { status: 'completed', ...state } }))
+  assert.deepEqual(fixesIn(home, { XDG_DATA_HOME: home }), [['/shop/lib', 'error: no type', '`#include <stdint.h>`']])
+})
+
+test('a step is not taken for the fix beside an edit by a command, or if it ran in another project', () => {
+  const ran = (command: string, output = '') => ({ cwd: '/shop', command, output, hasFailed: output !== '', at: 0 })
+  const fixesAfter = (...lines: string[]): number =>
+    pastFixes([ran('make', 'Error: no schema'), ...lines.map((line) => ran(line)), ran('make')]).length
+  assert.deepEqual(
+    [
+      fixesAfter('npm ci', 'sed -n 1,9p a.c'),
+      fixesAfter('npm ci', 'sed -i s/a/b/ a.c'),
+      fixesAfter('cd /blog && npm ci'),
+    ],
+    [1, 0, 0],
   )
 })
