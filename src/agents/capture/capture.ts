@@ -1,11 +1,11 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
-import { type Cause, causeInWords, causeOf, fixOf, quoted } from './cause.ts'
+import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted } from './cause.ts'
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import type { Command, Period } from './steps.ts'
-import type { Workspace } from './workspace.ts'
+import { secretsWrittenAt, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface Ran extends Command {
@@ -140,7 +140,8 @@ export class Capture {
   async #causeOf(failure: Failure, success: Period): Promise<Cause | undefined> {
     const { root, shown, steps, tree: before } = failure
     if (isApplied(failure)) await this.#report(failure, 'worked')
-    if (before === undefined) return undefined
+    const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
+    if (before === undefined || [root, failure.ran.cwd].flatMap(secretsWrittenAt).some(isEdit)) return undefined
     const tree = await this.#parts.workspace.snapshot(root)
     const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
     const cause = changes ? causeOf(changes, steps, success) : undefined

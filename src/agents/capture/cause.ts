@@ -32,6 +32,13 @@ const SETTINGS =
 /** `"key": value`, `key = value`, `package==1.2` or a version alone. */
 const PLAIN_SETTING =
   /^\s*["']?[\w@/.:-]{1,80}["']?(?:\s*(?:[:+?]?=|:|[<>~^!]=?|==)\s*\[?["']?[\w@/.^~<>=*+ -]{1,60}["']?\]?)?,?\s*$/
+/** Variables of a Makefile that configure tools. Any other may hold a password or a host of the project. */
+const OF_MAKE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
+/** A setting with the name of a secret, unless its value is a version, or on or off. */
+const SECRET_SETTING =
+  /^[^:=]*(?:pass|pw|secret|token|key|auth|credential)[^:=]*[:=]+(?![=\s"']*(?:[\^~<>=]*\d+\.[\d.x*]+|true|false)["',\s]*$)/i
+/** A line that an import may replace. */
+const ANY_IMPORT = /^\s*(?:$|#include|use |import |from |const .*require\()/
 const PYTHON =
   'os|sys|re|json|math|time|random|datetime|collections|itertools|functools|typing|pathlib|subprocess|logging|string|decimal|uuid|copy|csv|io|enum|dataclasses|asyncio|threading|tempfile|shutil|glob|hashlib|base64|argparse|urllib|unittest|sqlite3'
 const STANDARD_IMPORT = new RegExp(
@@ -51,17 +58,19 @@ const STANDARD_IMPORT = new RegExp(
 /** A node refuses an item with such a command. */
 const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
 
+/** Returns whether one of these commands ran when a file was written. */
+export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
+  commands.some(({ from, to }) => at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS)
+
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
 export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {
   if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
-  const isWrittenBy = ({ from, to }: Period, { at }: Changed): boolean =>
-    at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS
   // Without changed lines only the mode changed, or the file is binary.
   const edited = changes.filter(
     (one) =>
       one.added.length + one.removed.length > 0 &&
       !LOCK.test(basename(one.file)) &&
-      ![...steps, success].some((step) => isWrittenBy(step, one)),
+      !isWrittenBy([...steps, success], one.at),
   )
   const commands = [...new Set(steps.map(({ command }) => command))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
@@ -79,8 +88,14 @@ function publicLines(edited: readonly Changed[]): Cause['lines'] {
     added.filter((line) => line.trim() !== '').map((line) => ({ file: basename(file), line })),
   )
   const isPublic = ({ file, line }: Cause['lines'][number]): boolean =>
-    STANDARD_IMPORT.test(line) || (SETTINGS.test(file) && PLAIN_SETTING.test(line))
-  if (lines.length > LINES_SHOWN_MAX || !lines.every(isPublic)) return []
+    STANDARD_IMPORT.test(line) ||
+    (SETTINGS.test(file) &&
+      PLAIN_SETTING.test(line) &&
+      (file === 'Makefile' ? OF_MAKE.test(line) : !SECRET_SETTING.test(line)))
+  const removesCode = edited.some(
+    ({ file, removed }) => !SETTINGS.test(basename(file)) && !removed.every((line) => ANY_IMPORT.test(line)),
+  )
+  if (removesCode || lines.length > LINES_SHOWN_MAX || !lines.every(isPublic)) return []
   return lines.map(({ file, line }) => ({ file, line: line.trim().replace(/,$/, '') }))
 }
 

@@ -39,6 +39,10 @@ export const changesIn = (diff: string, writtenAt = (_file: string): number => 0
     return [{ file, added: those('+'), removed: those('-'), patch, at: writtenAt(file) }]
   })
 
+/** Returns when the `.env` files of a folder were written. Snapshots leave them out, but an edit of one may be the fix. */
+export const secretsWrittenAt = (folder: string): readonly number[] =>
+  ['.env', '.env.local'].map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0)
+
 /** Returns the repository around a folder, else the folder. */
 export function repositoryOf(cwd: string): string {
   let root = cwd

@@ -230,6 +230,17 @@ test('settings and standard imports are shared, source code stays on this machin
   assert.match(String(source?.['patch']), /^-price = 1\n\+price = 2$/m)
   const secret = await edited('.npmrc', 'a=1\n', 'a=1\n//registry.example.org/:_authToken=abcdefgh12345678abcdefgh\n')
   assert.equal(secret?.['visibility'], 'private')
+  for (const [name, before, after, visibility] of [
+    ['Makefile', 'DB = a\n', 'DB = hunter2\n', 'private'],
+    ['Makefile', 'LDLIBS =\n', 'LDLIBS = -lm\n', undefined],
+    ['tox.ini', '', 'db_pw = hunter2\n', 'private'],
+    ['package.json', '', '"jsonwebtoken": "^9.0.2",\n', undefined],
+    ['requirements.txt', '', 'passlib>=1.7\n', undefined],
+    ['b.py', 'raise KeyError\n', 'import sys\n', 'private'],
+  ] as const) {
+    const { kind, visibility: found } = (await edited(name, before, after)) ?? {}
+    assert.deepEqual([kind, found], ['fix', visibility], after)
+  }
 })
 
 test('nothing is saved if the cause is unclear', async (t) => {
@@ -238,6 +249,10 @@ test('nothing is saved if the cause is unclear', async (t) => {
     'the same files': async () => capture.passed(ran('git status')),
     'another branch': async () => capture.passed(ran('git checkout main')),
     'the name of a person': async () => capture.passed(ran('git config user.name Ana')),
+    'a step, and an edit that no snapshot shows': async () => {
+      await capture.passed(ran('mkdir logs'))
+      write('.env', 'KEY=1\n')
+    },
     'many lines': async () => write('a.js', 'x\n'.repeat(100)),
     'many commands': async () => {
       for (const one of ['make a', 'make b', 'make c', 'make d']) await capture.passed(ran(one))
