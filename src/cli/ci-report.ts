@@ -21,7 +21,7 @@ export type Post = (path: string, body: object) => Promise<unknown>
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: CiFlags): Post | undefined {
   const { node: address } = flags
-  if (address !== undefined && !URL.canParse(address))
+  if (address !== undefined && !(/^https?:/i.test(address) && URL.canParse(address)))
     throw wrongUsage(`"${address}" is not a valid address`, 'Use one such as https://192.0.2.10:7743.')
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined

@@ -114,3 +114,20 @@ test('run works without a node', async (t) => {
   assert.equal(code, 3)
   assert.match(stderr, /^boom\n[\s\S]*No node is running/)
 })
+
+test('ci reads an error behind an unfinished line, and reports it where GitHub and GitLab find it', async (t) => {
+  const home = new Home(t)
+  const cwd = join(home.dir, 'web')
+  mkdirSync(cwd)
+  writeFileSync(join(cwd, 'app.js'), "require('express')")
+  const env = { GITHUB_ACTIONS: 'true', CI_PROJECT_DIR: home.dir }
+  const line = ['sh', '-c', 'printf building; node app.js']
+  const { stdout } = await home.cli(['ci', '--code-quality', 'q.json', '--', ...line], { cwd, env })
+  assert.match(stdout, /^building\n::error /)
+  assert.match(readFileSync(join(cwd, 'q.json'), 'utf8'), /"path": "web\/app\.js"/)
+
+  const mixed = ['sh', '-c', 'printf 3912; sleep 0.5; echo "Error: the index is stale" >&2; exit 1']
+  assert.match((await home.cli(['ci', '--', ...mixed])).stderr, /nothing known about: the index is stale/)
+  const { stderr } = await home.cli(['ci', '--node', 'localhost:7700', '--', 'true'])
+  assert.match(stderr, /"localhost:7700" is not a valid address/)
+})

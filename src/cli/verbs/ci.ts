@@ -5,6 +5,7 @@ import { join, relative, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { asSwarmError, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
+import { understand } from '../../resolve/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { annotate, type CiFlags, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -38,12 +39,16 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       const output = kept.end().bytes.toString('utf8')
       if (output.trim() === '') return code
       const answer = await resolved(output, words.join(' '), code, post)
-      say(`\n${renderAnswer(answer, Date.now(), process.stderr)}`)
+      // Without a node, an answer names the error only beside a fix.
+      const error = answer.problem ?? understand({ text: output, exitCode: code }).primary
+      say(`\n${renderAnswer(answer, Date.now(), process.stderr, error?.message ?? output.trim().split('\n').at(-1))}`)
       const [fix] = answer.fixes
       const known = fix?.band === 'known' ? fix : undefined
       const lines = [known?.solution?.action, ...(known?.solution?.commands ?? []).map(({ run }) => run)]
       const text = lines.filter(Boolean).join('\n')
       if (known) {
+        // GitHub reads an annotation only at the start of a line.
+        if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
         annotate({ level: 'error', title: `Known fix: ${known.title}`, text })
         issues.push(issueOf(known, text, output))
       }
@@ -90,9 +95,10 @@ async function resolved(text: string, command: string, exitCode: number, post: P
 
 /** A report needs a place: the first file of the project that the output names with a line. */
 function issueOf({ id, title }: Fix, text: string, output: string): Issue {
+  const root = process.env['CI_PROJECT_DIR'] || process.cwd()
   const place = [...output.matchAll(PLACE)]
-    .map(([, file = '', line = '1']) => ({ file: relative(process.cwd(), resolve(file)), line: Number(line) }))
-    .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(file))
+    .map(([, file = '', line = '1']) => ({ file: relative(root, resolve(file)), line: Number(line) }))
+    .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(join(root, file)))
   return {
     text: `Known fix: ${title}. ${text}`,
     key: `${id}\n${place?.file}`,

@@ -19,6 +19,7 @@ interface RunFlags extends Common {
 export const HEAD_BYTES = 256 * 1024
 export const TAIL_BYTES = 1024 * 1024
 const ASK_MS_MAX = 5_000
+const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
 /** Messages of a shell for a program that a signal ended, by exit code. */
@@ -107,15 +108,22 @@ export function runBare(
       })
   const { promise, resolve } = Promise.withResolvers<number>()
   let first = true
+  /** The stream whose last line is not complete. An error from the other one must start on a line of its own. */
+  let open: 'stderr' | 'stdout' | undefined
+  const keep = (from: typeof open, bytes: Buffer): void => {
+    if (open !== undefined && open !== from) kept.push(Buffer.from('\n'))
+    kept.push(bytes)
+    open = bytes.at(-1) === NEWLINE ? undefined : from
+  }
   child.stdout?.on('data', (chunk: Buffer) => {
     // `script` begins with a zero byte that no terminal shows.
     const bytes = script && first && chunk[0] === 0 ? chunk.subarray(1) : chunk
     first = false
-    kept.push(bytes)
+    keep('stdout', bytes)
     forward(bytes, process.stdout, child.stdout)
   })
   child.stderr?.on('data', (chunk: Buffer) => {
-    kept.push(chunk)
+    keep('stderr', chunk)
     forward(chunk, process.stderr, child.stderr)
   })
   // The terminal sends Ctrl-C to the command too. This process waits for it to end.
