@@ -199,7 +199,9 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     const answer = await ask('resolve', input)
     if (answer.fixes.some(({ band }) => band !== 'similar')) return answer
     const own = starter()?.answer(understand(input), input.limit ?? LIMIT, input.strict)
-    if (own === undefined || own.fixes.length === 0) return answer
+    if (own === undefined) return answer
+    // `ci` without a node has no other answer that names the error.
+    if (own.fixes.length === 0) return { ...answer, problem: answer.problem ?? own.problem }
     const both = joined(answer, own, input.limit ?? LIMIT)
     if (both.receipt !== null && both.fixes[0]?.starter) firstOf.set(both.receipt, both.fixes[0].id)
     return both

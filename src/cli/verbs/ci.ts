@@ -5,7 +5,6 @@ import { join, relative, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { asSwarmError, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
-import { understand } from '../../resolve/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { annotate, type CiFlags, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -39,9 +38,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       const output = kept.end().bytes.toString('utf8')
       if (output.trim() === '') return code
       const answer = await resolved(output, words.join(' '), code, post)
-      // Without a node, an answer names the error only beside a fix.
-      const error = answer.problem ?? understand({ text: output, exitCode: code }).primary
-      say(`\n${renderAnswer(answer, Date.now(), process.stderr, error?.message ?? output.trim().split('\n').at(-1))}`)
+      say(`\n${renderAnswer(answer, Date.now(), process.stderr, output.trim().split('\n').at(-1))}`)
       const [fix] = answer.fixes
       const known = fix?.band === 'known' ? fix : undefined
       const lines = [known?.solution?.action, ...(known?.solution?.commands ?? []).map(({ run }) => run)]

@@ -130,7 +130,7 @@ async function captured(t: TestContext, event: object): Promise<string> {
     stepped: note('stepped'),
   }
   const ask = async () => ({ ...ANSWER, fixes: [] })
-  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask: ask as never } }).app
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask } }).app
   t.after(() => app.close())
   const payload = { hook_event_name: 'PostToolUse', cwd: '/shop', tool_input: { command: 'make' }, ...event }
   assert.equal((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).statusCode, 200)
