@@ -125,6 +125,7 @@ export async function givenOf(
     ...(questionId === undefined ? {} : { questionId }),
     projects,
     visibility: visible ?? usual,
+    inherits: visibility === undefined,
     source,
   }
 }
@@ -140,7 +141,7 @@ async function visibilityNow(
     const [known] = (await memory.ask({ op: 'history', questionId, projects, limit: 1 })).memories
     return known && !known.forgotten ? known.visibility : undefined
   } catch {
-    // The store cannot be reached: the memory is queued like a new one.
+    // The store cannot be reached: the memory is queued, and inherits when it is stored.
     return undefined
   }
 }

@@ -19,6 +19,7 @@ export {
   MEMORY_VISIBILITIES,
   type MemoryVisibility,
   questionIdOf,
+  reach,
 } from './record.ts'
 export type {
   Audience,

@@ -29,6 +29,8 @@ export const GivenMemory = z.strictObject({
    * sent to another node: released ones refuse unknown fields.
    */
   answered: z.int().min(0).nullable().optional(),
+  /** The caller chose no visibility, so that of an earlier answer holds. Never sent to another node either. */
+  inherits: z.boolean().optional(),
 })
 export type GivenMemory = z.infer<typeof GivenMemory>
 

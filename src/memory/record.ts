@@ -4,6 +4,9 @@ import { sha256 } from '../common/index.ts'
 export const MEMORY_VISIBILITIES = ['private', 'project', 'swarm'] as const
 export type MemoryVisibility = (typeof MEMORY_VISIBILITIES)[number]
 
+/** Orders visibilities: greater for a wider audience. */
+export const reach = (visibility: string): number => MEMORY_VISIBILITIES.indexOf(visibility as MemoryVisibility)
+
 /** Limits of a memory, in characters and entries. */
 export const MEMORY_LIMITS = {
   questionId: 128,

@@ -11,7 +11,7 @@ import type {
   MemoryView,
   SimilarMemoryView,
 } from './operations.ts'
-import { contentOf, type Memory, questionIdOf, questionKey } from './record.ts'
+import { contentOf, type Memory, questionIdOf, questionKey, reach } from './record.ts'
 import type { Audience, Draft, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
 
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
@@ -271,15 +271,21 @@ export class MemoryService {
       at: Math.min(value.answered ?? now, now),
     })
     const redacted = found.map(({ count, kind }) => ({ kind, count }))
-    try {
-      const { duplicateOf, is, memory } = await this.#timed('write', (store) => store.put(draft))
-      if (is === 'created' || is === 'revised') this.#embedSoon(memory)
-      return { question_id: memory.questionId, rev: memory.rev, is, duplicate_of: duplicateOf, redacted }
-    } catch (thrown) {
-      if (asSwarmError(thrown).code !== 'SWARM_MEMORY_DOWN') throw thrown
-      await this.#parts.outbox.add(draft)
-      return { question_id: draft.questionId, rev: null, is: 'queued', duplicate_of: null, redacted }
-    }
+    const { outbox } = this.#parts
+    // It must not overtake an earlier answer, nor be stored while the visibility of that one is unknown.
+    const mustWait =
+      (draft.inherits && this.#reason !== null) ||
+      outbox.oldest(outbox.size).some((one) => one.questionId === draft.questionId)
+    if (!mustWait)
+      try {
+        const { duplicateOf, is, memory } = await this.#timed('write', (store) => store.put(draft))
+        if (is === 'created' || is === 'revised') this.#embedSoon(memory)
+        return { question_id: memory.questionId, rev: memory.rev, is, duplicate_of: duplicateOf, redacted }
+      } catch (thrown) {
+        if (asSwarmError(thrown).code !== 'SWARM_MEMORY_DOWN') throw thrown
+      }
+    await outbox.add(draft)
+    return { question_id: draft.questionId, rev: null, is: 'queued', duplicate_of: null, redacted }
   }
 
   async #search(
@@ -316,7 +322,7 @@ export class MemoryService {
       const drafts = outbox.oldest(FLUSH)
       for (const [at, draft] of drafts.entries())
         try {
-          await this.#with((store) => store.put(draft))
+          await this.#with(async (store) => store.put(await inherited(store, draft)))
         } catch (thrown) {
           const error = asSwarmError(thrown)
           if (error.code === 'SWARM_MEMORY_DOWN') {
@@ -431,6 +437,16 @@ export class MemoryService {
 const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audience =>
   // From another node's memories only those for the whole swarm are visible.
   isOwn ? { projects, seesPrivate: true, node } : { projects: [], seesPrivate: false, node }
+
+/** Gives a queued answer the visibility of the earlier one, if that is narrower. */
+async function inherited(store: MemoryStore, draft: Draft): Promise<Draft> {
+  const { inherits, node, project, questionId, visibility } = draft
+  const audience = { projects: project === null ? [] : [project], seesPrivate: true, node }
+  const known = inherits ? await store.get(questionId, audience) : undefined
+  return known && !known.forgotten && reach(known.visibility) < reach(visibility)
+    ? Object.assign(structuredClone(draft), { visibility: known.visibility })
+    : draft
+}
 
 const memoryReply = (memory: Memory): MemoryView => ({
   question_id: memory.questionId,

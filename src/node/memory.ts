@@ -147,7 +147,7 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
         )
       if (asked.op === 'store' && asked.memory.answered !== undefined)
         return importedThere(this, asked.memory) as never
-      const { found, value } = outbound('peers', visibility, op)
+      const { found, value } = outbound('peers', visibility, forPeers(op))
       // Names are sent unchanged or not at all, because they are looked up.
       if (JSON.stringify(namesIn(value)) !== JSON.stringify(namesIn(op)))
         throw new SwarmError(
@@ -165,6 +165,12 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
       )
     },
   }
+}
+
+function forPeers(op: MemoryOp): MemoryOp {
+  if (op.op !== 'store') return op
+  const { inherits: _inherits, ...memory } = op.memory
+  return { op: 'store', memory }
 }
 
 /** The names by which other nodes look up a memory. */

@@ -2,9 +2,9 @@ import {
   type Draft,
   type Memory,
   MEMORY_LIMITS,
-  MEMORY_VISIBILITIES,
   type MemoryStore,
   type MemoryVisibility,
+  reach,
   type Stored,
 } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
@@ -269,8 +269,6 @@ const finite = (values: Float32Array): Float32Array =>
   values.every((value) => Number.isFinite(value))
     ? values
     : values.map((value) => (Number.isFinite(value) ? value : 0))
-
-const reach = (visibility: string): number => MEMORY_VISIBILITIES.indexOf(visibility as MemoryVisibility)
 
 function widened(
   row: VersionRow,

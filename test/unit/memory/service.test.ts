@@ -243,3 +243,34 @@ test("members change memories of others; a guest's change is kept beside them", 
   assert.ok((await forget('how@somebody')).done)
   assert.equal(await present(), 'better')
 })
+
+test('a private memory stays private when it is answered again while the store is down', async (t) => {
+  const made = await bench(t)
+  const store = (memory: GivenMemory) => made.service.answer({ op: 'store', memory }, OWN)
+  const get = { op: 'get' as const, questionId: questionIdOf('my plan'), projects: [] }
+  await store(given('my plan', 'one', { visibility: 'private' }))
+  made.isAway = true
+  await store(given('my plan', 'two', { inherits: true }))
+  made.isAway = false
+  made.now += 60_000
+  await made.service.tick()
+  assert.equal((await made.service.answer(get, OWN)).memory?.response, 'two')
+  assert.equal((await made.service.answer(get, OTHER)).memory, null)
+})
+
+test('a waiting answer does not replace one that was given after the store came back', async (t) => {
+  const made = await bench(t)
+  const store = (memory: GivenMemory) => made.service.answer({ op: 'store', memory }, OWN)
+  made.isAway = true
+  await store(given('which port', 'the old one'))
+  made.isAway = false
+  made.now += 60_000
+  const { question_id: questionId } = await store(given('which port', 'the new one'))
+  assert.equal((await store(given('which host', 'any'))).is, 'created', 'other questions do not wait')
+  await made.service.tick()
+  const { memories } = await made.service.answer({ op: 'history', questionId, projects: [], limit: 5 }, OWN)
+  assert.deepEqual(
+    memories.map(({ response }) => response),
+    ['the new one', 'the old one'],
+  )
+})
