@@ -301,7 +301,12 @@ export class Router {
     const tried = new Set<NodeId>()
     const since = this.#now
     const next = (error?: SwarmError): void => {
-      const node = this.#leastBusy(this.#able(question, tried), this.#topics[topic] ?? [])
+      const able = this.#able(question, tried)
+      // Nodes with a module may hold different data, so everyone asks them in the same order.
+      const node =
+        needs === undefined
+          ? this.#leastBusy(able, this.#topics[topic] ?? [])
+          : able.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]
       // The caller can search its own copy, unless it needs a module.
       const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
       if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error ?? noNode(needs)))
@@ -373,7 +378,13 @@ export class Router {
       return this.#end(id, attempt, failed(new SwarmError(failure.code, failure.why, ASK_MEMBER)))
     if (failure) {
       if (!WORKING.has(failure.code)) this.#fail(attempt, failure.why)
-      return this.#end(id, attempt, failed(new SwarmError('SWARM_NO_NODE', failure.why, AGAIN)))
+      const isDown = failure.code === 'SWARM_MEMORY_DOWN'
+      const next = isDown ? `See \`mcp-swarm memory status\` on ${this.#views.get(from)?.name ?? from}.` : AGAIN
+      return this.#end(
+        id,
+        attempt,
+        failed(new SwarmError(isDown ? 'SWARM_MEMORY_DOWN' : 'SWARM_NO_NODE', failure.why, next)),
+      )
     }
     const ms = Math.max(0, this.#now - attempt.since)
     this.#workerOf(from).ms = ms

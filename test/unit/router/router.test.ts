@@ -116,6 +116,22 @@ test('what a module forbids is reported as forbidden, and no other node is asked
   assert.deepEqual([world.open, result?.ok === false && result.error.code], [[], 'SWARM_FORBIDDEN'])
 })
 
+test('of two nodes with a module the same one is asked, however busy or far it is', () => {
+  const world = new RouterWorld({ nodes: [{ rttMs: 40 }, {}] })
+  for (const at of [0, 1]) world.reportLoad(node(at), { modules: ['memory'] })
+  for (let n = 0; n < 3; n++) world.ask({ needs: 'memory' })
+  assert.deepEqual(world.open, [node(0), node(0), node(0)])
+})
+
+test('a memory that is down on another node is reported as that', () => {
+  const world = new RouterWorld({ nodes: workers(1) })
+  world.reportLoad(node(0), { modules: ['memory'] })
+  const request = world.ask({ needs: 'memory' })
+  world.refuse(node(0), 'SWARM_MEMORY_DOWN')
+  const result = world.done.get(request)?.result
+  assert.equal(result?.ok === false && result.error.code, 'SWARM_MEMORY_DOWN')
+})
+
 test('a question goes to three nodes at the most', () => {
   const world = new RouterWorld({ nodes: workers(5) })
   const request = world.ask()
