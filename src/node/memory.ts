@@ -4,6 +4,7 @@ import {
   asSwarmError,
   decodeConsole,
   failed,
+  FRAME_BYTES_MAX,
   isItemId,
   isNodeId,
   type NodeId,
@@ -34,6 +35,8 @@ import type { Embedder } from '../resolve/index.ts'
 /** Memories that may wait on disk while the store cannot be reached: a day of a busy machine. */
 const WAITING_MAX = 20_000
 const WAITING_BYTES_MAX = 64 * 1024 * 1024
+/** Leaves room in a frame for the message around a reply. */
+const REPLY_BYTES_MAX = FRAME_BYTES_MAX - 1024
 const TICK_MS = 1_000
 const DAY_MS = 24 * 3_600_000
 
@@ -87,8 +90,16 @@ export function serveMemory(
       return done(
         failed(new SwarmError('SWARM_BAD_INPUT', op.error?.issues[0]?.message ?? 'there is no memory on this node')),
       )
-    void answered(service.answer(op.data, { node: from, isOwn: false, isGuest: isGuest(from) }), done)
+    void answered(fitting(service, op.data, { node: from, isOwn: false, isGuest: isGuest(from) }), done)
   }
+}
+
+/** Answers with fewer memories until they fit into one frame; a list continues on its next page. */
+async function fitting(service: MemoryService, op: MemoryOp, asker: Asker): Promise<object> {
+  const reply = await service.answer(op, asker)
+  const excess = Buffer.byteLength(JSON.stringify(reply)) / REPLY_BYTES_MAX
+  if (excess <= 1 || !('limit' in op) || op.limit === 1) return reply
+  return fitting(service, { ...op, limit: Math.max(1, Math.floor(op.limit / excess)) }, asker)
 }
 
 /** Hands over the result of a promise, or its error. */

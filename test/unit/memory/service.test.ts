@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { SwarmError } from '../../../src/common/index.ts'
+import { FRAME_BYTES_MAX, nodeId, type Result, SwarmError } from '../../../src/common/index.ts'
 import { OutboxFile } from '../../../src/common/files/index.ts'
 import {
   type Asker,
@@ -14,6 +14,7 @@ import {
   type MemoryStore,
   questionIdOf,
 } from '../../../src/memory/index.ts'
+import { serveMemory } from '../../../src/node/memory.ts'
 import { openMemoryStore } from '../../../src/storage/memory/index.ts'
 
 const OWN = { node: 'me', isOwn: true }
@@ -273,4 +274,22 @@ test('a waiting answer does not replace one that was given after the store came 
     memories.map(({ response }) => response),
     ['the new one', 'the old one'],
   )
+})
+
+test('another node gets long answers in pages that fit into a frame', async (t) => {
+  const { service } = await bench(t)
+  for (let n = 0; n < 7; n++) await service.answer({ op: 'store', memory: given(`q${n}`, '漢 '.repeat(70_000)) }, OWN)
+  const serve = serveMemory(service, () => false)
+  let count = 0
+  for (let after: string | null | undefined; after !== null;) {
+    const input = { op: 'list', projects: [], limit: 100, after }
+    const said = await new Promise<Result<unknown>>((done) =>
+      serve({ from: nodeId('b'), module: 'memory', input, done }),
+    )
+    assert.ok(said.ok && Buffer.byteLength(JSON.stringify(said.value)) < FRAME_BYTES_MAX)
+    const page = said.value as { memories: object[]; next: string | null }
+    count += page.memories.length
+    after = page.next
+  }
+  assert.equal(count, 7)
 })
