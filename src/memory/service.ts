@@ -346,7 +346,7 @@ export class MemoryService {
     const { embedder } = this.#parts
     if (!embedder) return
     if (this.#space === undefined) {
-      const [probe] = await embedder.embed([outbound('endpoint', 'swarm', 'ready?').value], 'background')
+      const [probe] = await embedder.embed(PROBE, 'background')
       if (!probe) return
       this.#space = probe.space
     }
@@ -358,7 +358,7 @@ export class MemoryService {
     )
     if (waiting.length > 0) {
       const texts = waiting.map(({ text }) => text)
-      const made = await embedder.embed(texts, 'background')
+      const made = await embedded(embedder, texts)
       // A model that was replaced under the same name creates another space, which the next call starts with.
       if (made[0] && made[0].space !== space) this.#space = made[0].space
       const kept = made.flatMap(({ values }, at) => {
@@ -437,6 +437,26 @@ export class MemoryService {
 const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audience =>
   // From another node's memories only those for the whole swarm are visible.
   isOwn ? { projects, seesPrivate: true, node } : { projects: [], seesPrivate: false, node }
+
+/** A text that every working model accepts. */
+const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]
+
+/** A text that the model refuses gets a vector of zeros, so that it does not hold up the others forever. */
+async function embedded(embedder: MemoryEmbedder, texts: EmbeddedTexts): Promise<readonly MemoryVector[]> {
+  try {
+    return await embedder.embed(texts, 'background')
+  } catch (thrown) {
+    if (asSwarmError(thrown).code !== 'SWARM_BAD_INPUT') throw thrown
+  }
+  if (texts.length === 1)
+    return (await embedder.embed(PROBE, 'background')).map(({ space, values }) => ({
+      space,
+      values: values.map(() => 0),
+    }))
+  const made: MemoryVector[] = []
+  for (const text of texts) made.push(...(await embedded(embedder, [text])))
+  return made
+}
 
 /** Gives a queued answer the visibility of the earlier one, if that is narrower. */
 async function inherited(store: MemoryStore, draft: Draft): Promise<Draft> {

@@ -51,6 +51,12 @@ test('vectors are returned in the order of the texts', async (t) => {
   assert.equal(server.asked[0]?.model, 'words')
 })
 
+test('at most 2,000 characters of a text leave the machine', async (t) => {
+  const { made, server } = await opened(t)
+  await made(['a long answer '.repeat(500)])
+  assert.equal(server.texts[0]?.length, 2_000)
+})
+
 test('secrets do not leave the machine', async (t) => {
   const { made, server } = await opened(t)
   const token = `ghp_${'a1B2c3D4e5'.repeat(4).slice(0, 36)}`

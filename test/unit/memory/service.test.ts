@@ -293,3 +293,21 @@ test('another node gets long answers in pages that fit into a frame', async (t) 
   }
   assert.equal(count, 7)
 })
+
+test('a text that the model refuses does not keep later ones from being embedded', async (t) => {
+  const model: MemoryEmbedder = {
+    embed: (texts) =>
+      texts.some((text) => text.includes('too long'))
+        ? Promise.reject(new SwarmError('SWARM_BAD_INPUT', 'it answered 400'))
+        : Promise.resolve(texts.map(() => ({ space: 'm:2', values: Float32Array.from([1, 0]) }))),
+  }
+  const { service } = await bench(t, model)
+  for (const question of ['too long', 'later'])
+    await service.answer({ op: 'store', memory: given(question, 'r') }, OWN)
+  await service.tick()
+  const { hits } = await service.answer({ op: 'search', text: 'xyz', mode: 'semantic', projects: [], limit: 5 }, OWN)
+  assert.deepEqual(
+    hits.filter(({ score }) => score > 0.9).map(({ question }) => question),
+    ['later'],
+  )
+})
