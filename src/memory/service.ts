@@ -24,6 +24,8 @@ const PRUNE_MS = 60_000
 /** Similar questions named when one is unknown. */
 const SIMILAR_MAX = 5
 const SIMILAR_MIN = 0.3
+/** Minimum similarity of a search result without a common word; below it letter groups agree by chance. */
+const FOUND_MIN = 0.2
 /** Minimum similarity, and greatest number, of past questions shown with an answer. */
 const RECALL_MIN = 0.6
 const RECALL_MAX = 3
@@ -296,16 +298,19 @@ export class MemoryService {
     filter: { readonly project?: string | undefined; readonly tag?: string | undefined },
   ): Promise<readonly Scored[]> {
     const text = outbound('database', 'private', asked).value
-    if (mode === 'exact') {
+    const key = questionKey(text)
+    if (mode === 'exact' && filter.project === undefined && filter.tag === undefined) {
       const memory = await this.#with((store) => store.get(questionIdOf(text), audience))
-      return memory && !memory.forgotten ? [{ memory, text: 1, cosine: 1, score: 1 }] : []
+      if (memory && !memory.forgotten) return [{ memory, text: 1, cosine: 1, score: 1 }]
     }
-    const vectors = [lettersOf(questionKey(text)), ...(await this.#vectorsOf(text))]
-    const words = mode === 'hybrid' ? outbound('database', 'private', wordsOf(text, 32)).value : undefined
+    const vectors = [lettersOf(key), ...(mode === 'exact' ? [] : await this.#vectorsOf(text))]
+    const words = mode !== 'semantic' ? outbound('database', 'private', wordsOf(text, 32)).value : undefined
     const hits = await this.#timed('read', (store) =>
       store.search({ ...audience, ...filter, vectors, ...(words ? { words } : {}), limit: Math.max(limit, 20) }),
     )
-    return ranked(text, hits).slice(0, limit)
+    const matches = (hit: Scored): boolean =>
+      mode === 'exact' ? questionKey(hit.memory.question) === key : hit.text > 0 || hit.score >= FOUND_MIN
+    return ranked(text, hits).filter(matches).slice(0, limit)
   }
 
   async #vectorsOf(text: string): Promise<readonly MemoryVector[]> {
@@ -353,8 +358,10 @@ export class MemoryService {
     const space = this.#space
     // Private texts are not sent to an endpoint; letter vectors find them.
     const waiting = (await this.#with((store) => store.without(space, EMBEDDED_AT_ONCE, false))).flatMap(
-      ({ text, visibility, ...one }) =>
-        visibility === 'private' ? [] : [{ ...one, text: outbound('endpoint', visibility, text).value }],
+      ({ question, response, visibility, ...one }) =>
+        visibility === 'private'
+          ? []
+          : [{ ...one, text: outbound('endpoint', visibility, `${question}\n\n${response}`).value }],
     )
     if (waiting.length > 0) {
       const texts = waiting.map(({ text }) => text)
@@ -376,7 +383,7 @@ export class MemoryService {
   #embedSoon(memory: Memory): void {
     if (this.#fresh.push(memory) > 1) return
     queueMicrotask(() => {
-      const vectors = this.#fresh.splice(0).map((memory) => letterVector({ ...memory, text: memory.question }))
+      const vectors = this.#fresh.splice(0).map(letterVector)
       this.#with((store) => store.keepVectors(LETTERS, vectors)).catch(() => {})
     })
   }
@@ -488,13 +495,13 @@ const memoryReply = (memory: Memory): MemoryView => ({
 })
 
 const letterVector = ({
+  question,
   questionId,
   rev,
-  text,
-}: Pick<Memory, 'questionId' | 'rev'> & { text: string }): VersionVector => ({
+}: Pick<Memory, 'question' | 'questionId' | 'rev'>): VersionVector => ({
   questionId,
   rev,
-  values: lettersOf(questionKey(text)).values,
+  values: lettersOf(questionKey(question)).values,
 })
 
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({

@@ -122,7 +122,7 @@ export interface MemoryStore {
     space: string,
     limit: number,
     withPrivate?: boolean,
-  ): Promise<readonly (Pick<Memory, 'questionId' | 'rev' | 'visibility'> & { readonly text: string })[]>
+  ): Promise<readonly Pick<Memory, 'questionId' | 'rev' | 'visibility' | 'question' | 'response'>[]>
   /** Stores vectors of versions that are still the newest; ignores others. */
   keepVectors(space: string, vectors: readonly VersionVector[]): Promise<void>
   /** Deletes all vectors of an unused space. */

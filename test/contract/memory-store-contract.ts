@@ -284,7 +284,8 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
         'm2/1',
         'm3/1',
       ])
-      assert.match((await store.without('two', 1))[0]?.text ?? '', /what is m\d[^]*another port/)
+      const [first] = await store.without('two', 1)
+      assert.match(`${first?.question} ${first?.response}`, /what is m\d[^]*another port/)
       await store.keepVectors('two', [{ questionId: 'm1', rev: 1, values: new Float32Array([1, 2, 3]) }])
       assert.deepEqual(await near('two', new Float32Array([1, 2, 3])), ['m1'])
       assert.deepEqual((await store.facts()).spaces, [

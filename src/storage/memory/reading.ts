@@ -101,7 +101,8 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
         questionId: question_id,
         rev,
         visibility: visibility as Memory['visibility'],
-        text: `${question}\n\n${response}`,
+        question,
+        response,
       }))
     },
 

@@ -311,3 +311,31 @@ test('a text that the model refuses does not keep later ones from being embedded
     ['later'],
   )
 })
+
+test('a search finds no unrelated question, and an exact one also under an id of its own', async (t) => {
+  const { service } = await bench(t)
+  const memory = given('How do I free disk space?', 'prune', { questionId: 'disk', tags: ['docker'] })
+  await service.answer({ op: 'store', memory }, OWN)
+  await service.answer({ op: 'store', memory: given('Who owns the builder?', 'Ana') }, OWN)
+  await service.tick()
+  const found = async (mode: 'exact' | 'hybrid', text: string, tag?: string) =>
+    (await service.answer({ op: 'search', text, mode, tag, projects: [], limit: 5 }, OWN)).hits.map(
+      ({ response }) => response,
+    )
+  assert.deepEqual(await found('hybrid', 'kubernetes ingress'), [])
+  assert.deepEqual(await found('hybrid', 'diskspace'), ['prune'])
+  assert.deepEqual(await found('exact', 'how do I free disk space'), ['prune'])
+  assert.deepEqual(await found('exact', 'how do I free disk'), [])
+  assert.deepEqual(await found('exact', 'who owns the builder', 'docker'), [])
+})
+
+test('a vector that is computed later is that of the question, not of the answer', async (t) => {
+  const made = await bench(t)
+  made.isAway = true
+  await made.service.answer({ op: 'store', memory: given('Who owns it?', 'kubernetes ingress') }, OWN)
+  made.isAway = false
+  made.now += 60_000
+  await made.service.tick()
+  const search = { op: 'search', text: 'kubernetes ingress', mode: 'semantic', limit: 5 } as const
+  assert.deepEqual((await made.service.answer({ ...search, projects: [] }, OWN)).hits, [])
+})
