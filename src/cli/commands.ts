@@ -534,7 +534,7 @@ export const COMMANDS: readonly CommandRow[] = [
   sub('memory pin <question_id>', 'exempt a question from expiry', memory('memoryPin'), {
     '--off': 'let it expire again',
   }),
-  sub('memory export', 'export all memories as JSON lines', bulk('memoryExport'), {
+  sub('memory export', 'export memories as JSON lines', bulk('memoryExport'), {
     '[file]': 'file to write (default: standard output)',
     '--force': 'replace an existing file',
   }),

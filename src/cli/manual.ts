@@ -287,14 +287,15 @@ $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md 
   'memory status': `"waiting": questions to store when the server is back. Exit code 10: the store cannot be reached.`,
   'memory search': `$ mcp-swarm memory search free disk space on the builder`,
   'memory show': `$ mcp-swarm memory show disk-space --history`,
-  'memory store': `Another answer to the same question is a new version. Secrets are removed. Other nodes see a --project memory only if they use the same PostgreSQL database.
+  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Other nodes see a --project memory only if they use the same PostgreSQL database.
 $ mcp-swarm memory store --question "How do I free disk space?" --response "docker system prune" --tag docker`,
   'memory forget': `All versions are deleted and cannot be restored.
 $ mcp-swarm memory forget disk-space npm-cache`,
   'memory pin': `Other questions expire by memory.keepDays and memory.countMax.
 $ mcp-swarm memory pin disk-space`,
-  'memory export': `$ mcp-swarm memory export memories.ndjson`,
-  'memory import': `Each line needs question and response. Importing a file twice changes nothing. Exit code 2: some lines were refused; they are named, and the others were imported.
+  'memory export': `Writes the newest versions. Memories of a project are included only in a folder of that project.
+$ mcp-swarm memory export memories.ndjson`,
+  'memory import': `Each line needs question and response. Memories of a project go to the project of this folder. Importing a file twice changes nothing. Exit code 2: some lines were refused; they are named, and the others were imported.
 $ mcp-swarm memory import memories.ndjson`,
   'memory migrate': `Copies all versions and compares them. The old store is not changed. Then change the setting that the command names, and start the node. Other users of the machine can see a password in --to.
 $ mcp-swarm stop

@@ -1,7 +1,14 @@
 import { Readable } from 'node:stream'
 import type { z } from 'zod'
-import { iso, isObject } from '../common/index.ts'
-import { type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
+import { iso, isObject, SwarmError } from '../common/index.ts'
+import {
+  contentOf,
+  type GivenMemory,
+  type MemoryReplies,
+  type MemoryView,
+  questionIdOf,
+  reach,
+} from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import { type Line, type Taken, takeLines } from './ndjson.ts'
 import { type GatewayParts, type MemoryPort, NotKnown } from './parts.ts'
@@ -63,6 +70,15 @@ export function mountMemories(mount: Mount, { memory }: GatewayParts): void {
     const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
     if (!known) throw unknownTo([], questionId)
     const { agent, context, model, question, response, tags, tokens, visibility } = known
+    if (
+      reach(changes.visibility ?? visibility) < reach(visibility) &&
+      contentOf({ ...known, ...present(changes) }) === contentOf(known)
+    )
+      throw new SwarmError(
+        'SWARM_CONFLICT',
+        `${questionId} has the visibility ${visibility}, which cannot be narrowed`,
+        'Forget it, and store it again.',
+      )
     const given: GivenMemory = {
       questionId,
       question,
@@ -206,10 +222,16 @@ const imported = (
   takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.
     const said = isObject(value) ? present(value) : value
-    const { updated, ...line } = readBody(MemoryLine, said)
+    const { pinned, updated, ...line } = readBody(MemoryLine, said)
     const given = await givenOf(memory, { ...line, project }, 'import')
     const answered = updated === undefined ? null : Date.parse(updated)
-    const { is } = await memory.ask({ op: 'store', memory: restore ? given : { ...given, answered } })
+    const { is, question_id: questionId } = await memory.ask({
+      op: 'store',
+      memory: restore ? given : { ...given, answered },
+    })
+    // It keeps its age, so without its pin it might expire at once.
+    if (pinned && (is === 'created' || is === 'revised'))
+      await memory.ask({ op: 'pin', questionId, projects: given.projects, pinned })
     return BECAME[is]
   })
 

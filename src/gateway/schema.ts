@@ -491,7 +491,9 @@ export const MemoryLine = z.object({
     visibility: true,
     model: true,
     tokens: true,
+    agent: true,
   }).shape,
+  pinned: z.boolean().optional(),
   updated: z.iso.datetime({ offset: true }).optional(),
 })
 

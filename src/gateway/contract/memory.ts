@@ -51,7 +51,11 @@ export const memoryContracts = {
     { memories: z.array(Memory) },
     { ...one },
   ),
-  'PATCH /v1/memories/:question_id': returns('Store a new version.', Stored, { ...one, takes: ['Idempotency-Key'] }),
+  'PATCH /v1/memories/:question_id': returns('Store a new version.', Stored, {
+    ...one,
+    errors: [...one.errors, 'SWARM_CONFLICT'],
+    takes: ['Idempotency-Key'],
+  }),
   'PUT /v1/memories/:question_id/pin': returns(
     'Exempt a memory from expiry, or let it expire again.',
     { question_id: text, pinned: z.boolean() },
@@ -66,7 +70,7 @@ export const memoryContracts = {
     memory: MemoryStatus.nullable(),
   }),
   'GET /v1/memory/export': {
-    summary: 'Export all memories as JSON lines, or those of one project.',
+    summary: 'Export memories as JSON lines; those of a project only with `project`.',
     content: { type: NDJSON, what: 'One memory per line.' },
     errors: [...AWAY],
   },

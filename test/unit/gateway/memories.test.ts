@@ -69,3 +69,22 @@ test('an old export does not undo corrections or deletions, unless it is restore
   assert.deepEqual(await take(old, '?restore=1'), { ...none, added: 2, updated: 1 })
   assert.deepEqual(await responses(), { disk: 'remove old logs', cafe: 'Zoë runs it' })
 })
+
+test('an import keeps the pin and the agent', async (t) => {
+  const { send, app, local } = realGateway({ behind: { memory: await realMemory(t) } })
+  const headers = { host: 'localhost', 'x-api-key': local, 'content-type': 'application/x-ndjson' }
+  const payload = JSON.stringify({ question_id: 'disk', question: 'q', response: 'r', pinned: true, agent: 'codex' })
+  await app.app.inject({ method: 'POST', url: '/v1/memory/import', headers, payload })
+  const { agent, pinned } = (await send('GET', '/v1/memories/disk')).json<Record<string, unknown>>()
+  assert.deepEqual([agent, pinned], ['codex', true])
+})
+
+test('making a shared memory private is refused, since others would still see it', async (t) => {
+  const { send } = realGateway({ behind: { memory: await realMemory(t) } })
+  await send('POST', '/store_response', { question_id: 'disk', question: 'q', response: 'r' })
+  assert.equal((await send('PATCH', '/v1/memories/disk', { visibility: 'private' })).statusCode, 409)
+  assert.equal(
+    (await send('PATCH', '/v1/memories/disk', { visibility: 'private', response: 'mine' })).statusCode,
+    200,
+  )
+})
