@@ -78,7 +78,7 @@ async function moved(
   throw new SwarmError(
     'SWARM_CONFLICT',
     `${missing} of ${result.versions} versions in ${target} differ from those in ${source}: ${result.differ.join(', ')}`,
-    'Use an empty database, stop other nodes that write to either, or forget these questions in one of them. Do not change memory.url until then.',
+    'Use an empty database (for `--to file`, move the old memory.db away), stop other nodes that write to either, or forget these questions in one of them. Do not change memory.url until then.',
   )
 }
 

@@ -205,7 +205,12 @@ test('one node stores questions and answers for others, moves them to a server, 
       assert.deepEqual([moved.versions, moved.added, moved.verified], [8, 8, 8])
       const rows = await server.query(url.slice(url.lastIndexOf('/') + 1), 'SELECT count(*) FROM memory_versions')
       assert.equal(Number(rows[0]?.['count']), 8)
-      const repeated = await home.json<typeof moved>(on('a', 'memory', 'migrate', '--to', url))
+      writeFileSync(join(home.dir, 'memory.url'), url)
+      const repeated = await home.json<typeof moved & { readonly setting: object }>(
+        on('a', 'memory', 'migrate', '--to-file', 'memory.url'),
+        { cwd: home.dir },
+      )
+      assert.deepEqual(repeated.setting, { key: 'memory.urlFile', value: join(home.dir, 'memory.url') })
       assert.deepEqual([repeated.added, repeated.verified], [0, 8])
       const same = await home.cli(on('a', 'memory', 'migrate', '--to', url), { env })
       assert.match(same.stderr, /is already in postgres:/)
@@ -242,4 +247,13 @@ test('one node stores questions and answers for others, moves them to a server, 
       assert.equal(written?.['response'], 'Yes.')
     },
   )
+})
+
+test('the only node is found by logs, audit and migrate while it is stopped', async (t) => {
+  const home = new Home(t)
+  await home.start('a', '--no-mdns', '--no-beacon', '--with', 'memory')
+  await home.cli(['memory', 'status'])
+  await home.cli(['stop'])
+  for (const verb of ['logs', 'audit']) assert.equal((await home.cli([verb])).code, 0, verb)
+  assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stderr, /the memory is already in/)
 })

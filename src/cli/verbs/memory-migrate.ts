@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { decodeConsole, SwarmError } from '../../common/index.ts'
 import { loadConfig, readSources } from '../../node/config/index.ts'
 import { readReason } from '../../common/files/index.ts'
@@ -40,7 +41,7 @@ export async function memoryMigrate(
 const printedSetting = ({ toFile }: { readonly toFile?: string }): { key: string; value: string } =>
   toFile === undefined
     ? { key: 'memory.url', value: 'the address given with --to' }
-    : { key: 'memory.urlFile', value: toFile }
+    : { key: 'memory.urlFile', value: resolve(toFile) }
 
 function addressIn({ to, toFile }: { readonly to?: string; readonly toFile?: string }): string {
   if ((to === undefined) === (toFile === undefined))
@@ -55,7 +56,7 @@ function addressIn({ to, toFile }: { readonly to?: string; readonly toFile?: str
     toFile === undefined
       ? 'the value of --to is not an address of a PostgreSQL server'
       : `${toFile} does not contain an address`,
-    "Use postgres://user@host:5432/database (with a password only in --to-file), or `file` for the node's own file.",
+    "Use postgres://user@host:5432/database (a password only in --to-file, with # / ? percent-encoded), or `file` for the node's own file.",
   )
 }
 
