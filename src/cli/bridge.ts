@@ -42,6 +42,7 @@ interface Call {
 
 export class Bridge {
   readonly #flags: Common
+  readonly #client: () => unknown
   readonly #connection: Promise<Connection>
   /** Resolves when no node runs and one is being started. */
   readonly #starting: Promise<void>
@@ -52,8 +53,10 @@ export class Bridge {
   #watching: Promise<void> | undefined
   #exit = 0
 
-  constructor(flags: Common) {
+  /** `client` returns the `clientInfo` that the agent sent. */
+  constructor(flags: Common, client: () => unknown) {
     this.#flags = flags
+    this.#client = client
     const starting = Promise.withResolvers<void>()
     this.#starting = starting.promise
     this.#connection = connect(flags, starting.resolve)
@@ -101,6 +104,7 @@ export class Bridge {
 
   readonly #post: Post = async (body, headers, signal) => {
     const { agent, node, project } = await this.#connection
+    const { name } = (this.#client() ?? {}) as { readonly name?: unknown }
     const call = httpCall({
       socketPath: node.paths.socket,
       method: 'POST',
@@ -109,6 +113,7 @@ export class Bridge {
         ...headers,
         'mcp-swarm-session': this.#session,
         'mcp-swarm-folder': encodeURIComponent(process.cwd()),
+        ...(typeof name === 'string' && /^[ -~]{1,100}$/.test(name) ? { 'mcp-swarm-agent': name } : {}),
         ...environmentHeader(),
         ...(project === undefined ? {} : { 'mcp-swarm-project': project }),
       },

@@ -266,7 +266,8 @@ $ mcp-swarm uninstall --yes`,
   recover: `Shows what may be lost; --yes does it. Refused while there is a leader or enough voters.`,
   'personality list': `The first that was chosen is used: for the agent, the project, the swarm, the node. Nodes started with --with personality add a sentence to their answers.`,
   'personality show': `$ mcp-swarm personality show mentor --prompt`,
-  'personality use': `$ mcp-swarm personality use mentor --agent claude-code`,
+  'personality use': `An agent has the name that it gives as an MCP client, or that a request gives as "agent".
+$ mcp-swarm personality use mentor --agent claude-code`,
   'personality edit': `A refused text stays in a file that the error names.
 $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.

@@ -10,6 +10,7 @@ export interface RpcMessage extends Asked {
   readonly params?: Asked['params'] & {
     readonly name?: string
     readonly uri?: string
+    readonly clientInfo?: unknown
     readonly requestId?: string | number
   }
 }

@@ -285,6 +285,10 @@ export const requestIdIn = (headers: IncomingHttpHeaders): string | undefined =>
 export const agentSessionIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, 'mcp-swarm-session', /^[\w-]{8,64}$/)
 
+/** Returns the name that an MCP client gave itself, as the bridge passes it on. */
+export const agentIn = (headers: IncomingHttpHeaders): string | undefined =>
+  headerIn(headers, 'mcp-swarm-agent', /^[ -~]{1,100}$/)
+
 /** Returns the folder that the caller works in; only of the node's owner, who could read it as well. */
 export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'headers'>): string | undefined {
   const folder = caller === OWNER ? headers['mcp-swarm-folder'] : undefined

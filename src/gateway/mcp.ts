@@ -20,7 +20,7 @@ import { type Answer, ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudg
 import { occasionOf } from '../personality/index.ts'
 import { covers } from './access/index.ts'
 import type { AuthHookParts } from './auth-hooks.ts'
-import { agentSessionIn, badInput, folderOf, placeOf, projectIn, SESSION_HEADER } from './http.ts'
+import { agentIn, agentSessionIn, badInput, folderOf, placeOf, projectIn, SESSION_HEADER } from './http.ts'
 import { outcomeInput } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
 import {
@@ -157,6 +157,8 @@ const callOf = (request: FastifyRequest, limits: Limits) => ({
   /** Project of the folder in which the bridge was started; the tool's own input has priority. */
   project: projectIn(request.headers),
   session: agentSessionIn(request.headers),
+  /** Chooses the personality; models do not send the argument `agent`, which is not declared. */
+  agent: agentIn(request.headers),
   folder: folderOf(request),
   /** Returns the folder and environment of a command of the agent. */
   place: (command: string | undefined) => placeOf(request, command),
@@ -190,7 +192,7 @@ interface ToolReply {
 function createServer(
   parts: GatewayParts,
   { seen, speech }: Shared,
-  { caller, folder, place, project, session, take, trace }: Call,
+  { agent, caller, folder, place, project, session, take, trace }: Call,
 ): McpServer {
   const { ask, audit, memory, version } = parts
   const server = new McpServer(
@@ -235,7 +237,7 @@ function createServer(
       : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
     return {
       structuredContent: budgetedView(answer, tokensMax),
-      text: await speech.before(text, asked, occasionOf(answer.fixes[0]), tokensMax),
+      text: await speech.before(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
     }
   })
   offer('guide_feature', async (given, context) => {
@@ -245,19 +247,19 @@ function createServer(
     const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideText(one)))
     return {
       structuredContent: budgetedGuide(answer, tokensMax),
-      text: await speech.before(guideText(shown), asked, occasionOf(answer.guide), tokensMax),
+      text: await speech.before(guideText(shown), { agent, ...asked }, occasionOf(answer.guide), tokensMax),
     }
   })
   offer('report_outcome', async (given) => {
     const reported = await ask('outcome', outcomeInput(given, caller))
-    const text = await speech.before(reportedText(reported), { agent: given.agent, project }, 'done')
+    const text = await speech.before(reportedText(reported), { agent: given.agent ?? agent, project }, 'done')
     return { structuredContent: reported, text }
   })
   offer('share_knowledge', async (input) => {
     const given = { project, ...input, source: 'agent' as const }
     const installed = folder === undefined ? undefined : await installedIn(folder)
     const shared = await ask('share', { ...shareInput(given), installed })
-    return { structuredContent: shared, text: await speech.before(sharedText(shared), given, 'done') }
+    return { structuredContent: shared, text: await speech.before(sharedText(shared), { agent, ...given }, 'done') }
   })
   // These exist only where a node with the module can be reached.
   if (memory.isThere()) {
@@ -301,9 +303,9 @@ function createServer(
         description: 'How to word your answers: the personality chosen for this project or agent, or one by name.',
         argsSchema: SpeakAs,
       },
-      async ({ agent, name }) => {
+      async ({ name, ...given }) => {
         take('read')
-        const prompt = await speech.prompt({ agent, project }, name).catch((error: unknown) => {
+        const prompt = await speech.prompt({ agent, ...given, project }, name).catch((error: unknown) => {
           const { code, message: why } = asSwarmError(error)
           throw code === 'SWARM_NOT_FOUND' ? new ProtocolError(ProtocolErrorCode.InvalidParams, why) : error
         })

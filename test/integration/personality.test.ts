@@ -49,3 +49,23 @@ test('a personality created on one node is used on all, also after a restart', a
   const list = await home.json<{ voices: Json; personalities: Json[] }>(at('alpha', 'list'))
   assert.deepEqual([list.personalities.length, list.voices['swarm'], list.voices['speaks']], [6, 'gardener', false])
 })
+
+test('an agent gets its personality by the name that it gives as an MCP client', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-mdns', '--no-beacon', '--with', 'personality')
+  await until(
+    'it is chosen',
+    async () => (await home.cli(['personality', 'use', 'terse', '--agent', 'claude-code'])).code === 0,
+  )
+  const clientInfo = { name: 'claude-code', version: '1' }
+  const input = [
+    { method: 'initialize', params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo } },
+    { method: 'tools/call', params: { name: 'resolve_error', arguments: { error: UNKNOWN } } },
+    { method: 'prompts/get', params: { name: 'speak_as' } },
+  ]
+    .map((message, id) => `${JSON.stringify({ jsonrpc: '2.0', id, ...message })}\n`)
+    .join('')
+  const { stdout } = await home.cli(['mcp'], { input })
+  assert.match(stdout, /"text":"Unknown\.\\n/)
+  assert.match(stdout, /Speak as terse/)
+})

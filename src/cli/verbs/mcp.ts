@@ -11,7 +11,9 @@ import { VERSION } from '../version.ts'
  */
 export async function mcp(flags: Common): Promise<number> {
   let bridge: Promise<Bridge> | undefined
-  const load = (): Promise<Bridge> => (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags)))
+  let client: unknown
+  const load = (): Promise<Bridge> =>
+    (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, () => client)))
   for await (const line of linesOf(process.stdin)) {
     if (line.trim() === '') continue
     const message = parsed(line)
@@ -19,7 +21,8 @@ export async function mcp(flags: Common): Promise<number> {
       printFailure(null, -32700, 'the line is not JSON: send one JSON-RPC message per line')
       continue
     }
-    const { id, method } = message
+    const { id, method, params } = message
+    client = params?.clientInfo ?? params?._meta?.['io.modelcontextprotocol/clientInfo'] ?? client
     const result = id === undefined ? undefined : resultWithoutNode(message, VERSION)
     const answer = result && JSON.stringify({ jsonrpc: '2.0', id, result })
     if (answer === undefined || method?.endsWith('/list')) (await load()).take(line, message, answer)
