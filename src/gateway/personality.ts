@@ -334,10 +334,12 @@ function existing({ record, version }: Held, name: string): Existing {
 function asExpected({ headers }: FastifyRequest, name: string, found: Held): Existing {
   const held = existing(found, name)
   const allowed = versionsIn(headers)
-  if (allowed.length === 0 || allowed.includes(held.version)) return held
+  // Users see the number of the version, programs its `etag`.
+  const { version } = held.record.now
+  if (allowed.length === 0 || allowed.includes(held.version) || allowed.includes(String(version))) return held
   throw new SwarmError(
     'SWARM_CONFLICT',
-    `${name} has version ${held.version}, not ${allowed.join(', ').slice(0, 80)}`,
+    `${name} has version ${version} (${held.version}), not ${allowed.join(', ').slice(0, 80)}`,
     'Read the current version, and try again.',
   )
 }

@@ -69,3 +69,19 @@ test('an agent gets its personality by the name that it gives as an MCP client',
   assert.match(stdout, /"text":"Unknown\.\\n/)
   assert.match(stdout, /Speak as terse/)
 })
+
+test('what `show` prints is accepted by `edit`, with the version that it names', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-mdns', '--no-beacon')
+  await until('it leads', async () => (await home.cli(['personality', 'use', 'neutral'])).code === 0)
+  const { stdout: input } = await home.cli(['personality', 'show', 'neutral'])
+  const edit = () => home.cli(['personality', 'edit', 'neutral', '--from', '-', '--if-version', '1'], { input })
+  assert.match((await edit()).stdout, /saved neutral, version 2/)
+  assert.equal((await edit()).code, 6)
+  assert.match((await home.cli(['personality', 'show', '--lang', 'de', '--prompt'])).stdout, /Write in de/)
+
+  await home.cli(['personality', 'new', 'gardener', '--from', '-'], { input: JSON.stringify(gardener) })
+  await home.cli(['personality', 'use', 'gardener'])
+  await home.cli(['personality', 'delete', 'gardener'])
+  assert.match((await home.cli(['personality'])).stderr, /the swarm: gardener \(deleted\)/)
+})

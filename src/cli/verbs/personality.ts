@@ -38,14 +38,16 @@ export async function personalityList(flags: Common): Promise<number> {
     ageText(at),
     plain(description),
   ])
+  const marked = (name: string): string =>
+    personalities.some((one) => one.name === name) ? name : `${name} (deleted)`
   const heads = ['NAME', 'VERSION', 'LANGUAGES', 'FROM', 'WRITTEN', 'DESCRIPTION']
   return show(flags, { schema: 1, personalities, voices }, () => columns(heads, rows), [
     `* used in this folder: ${WHY[counts.by] ?? counts.by}`,
-    swarm !== null && `  the swarm: ${swarm}`,
+    swarm !== null && `  the swarm: ${marked(swarm)}`,
     ...Object.entries(projects).map(
-      ([tag, name]) => `  project ${tag === voices.project ? 'of this folder' : tag}: ${name}`,
+      ([tag, name]) => `  project ${tag === voices.project ? 'of this folder' : tag}: ${marked(name)}`,
     ),
-    ...Object.entries(agents).map(([agent, name]) => `  agent ${plain(agent)}: ${name}`),
+    ...Object.entries(agents).map(([agent, name]) => `  agent ${plain(agent)}: ${marked(name)}`),
     !speaks && SILENT,
   ])
 }
@@ -67,7 +69,17 @@ export async function personalityShow(
     )
   }
   if (flags.prompt) return show(flags, said, ({ prompt }) => plain(prompt))
-  const { chosen_by: by, prompt, schema: _schema, version, ...fields } = said as typeof said & Fields
+  const {
+    boundaries: _fixed,
+    chosen_by: by,
+    prompt,
+    schema: _schema,
+    version,
+    ...spoken
+  } = said as typeof said & Fields
+  // With all its languages, so that the output can be changed and given to `edit --from`.
+  const params = { name: said.name }
+  const fields = flags.lang ? spoken : (await call(node, 'GET /v1/personalities/:name', { params })).personality
   return show(flags, said, () => stringify(fields).trimEnd().split('\n').map(plain).join('\n'), [
     `version ${version}; ${WHY[by] ?? by}`,
     `prompt: ${plain(prompt)}`,
@@ -99,7 +111,7 @@ export async function personalityUse(
     flags,
     reply,
     () => (name === undefined ? `${whose} has no personality of its own any more` : `${whose} uses ${name}`),
-    [speaks ? `  seen ${where}` : SILENT],
+    [name !== undefined && (speaks ? `  seen ${where}` : SILENT)],
   )
 }
 
