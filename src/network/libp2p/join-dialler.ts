@@ -80,7 +80,7 @@ export function explainDial(thrown: unknown): string {
   const remote = errors.filter(({ message }) => /connect E[A-Z]+ (?!127\.|::1:)|timeout|aborted/i.test(message))
   const telling = remote.length > 0 ? remote : errors
   const texts = telling.map((error) => `${error.name} ${codeOf(error)} ${error.message}`)
-  // The most specific first: an answer, then a network error, then silence.
+  // The most specific first.
   for (const [pattern, sentence] of SENTENCES) if (texts.some((text) => pattern.test(text))) return sentence
   return errors[0]?.message.slice(0, 200) ?? 'it failed without a reason'
 }
@@ -115,14 +115,20 @@ const SENTENCES: readonly (readonly [RegExp, string])[] = [
     /UnexpectedPeer|PeerIdMismatch|mismatch.*peer|does not match expected remote identity/i,
     'another node answered there',
   ],
-  [/InvalidCrypto|pnet|private network|PSK|nonce/i, 'it answered, but belongs to another swarm'],
-  [/EncryptionFailed|decryption|handshake/i, 'it answered, but belongs to another swarm'],
   [/closed connection during opening/, CLOSED],
   [/ECONNREFUSED/, 'no program listens there (connection refused)'],
-  [/ECONNRESET|EPIPE|unexpected end|UnexpectedEOF/i, 'it closed the connection; it may belong to another swarm'],
+  [
+    /ECONNRESET|EPIPE|unexpected end|UnexpectedEOF/i,
+    'it closed the connection; check that this is the port for nodes',
+  ],
   [/ENOTFOUND|EAI_AGAIN|ENODATA/, 'the name cannot be resolved'],
   [/ENETUNREACH|EHOSTUNREACH|EADDRNOTAVAIL/, 'there is no route to it'],
   [/Timeout|aborted|ETIMEDOUT/i, 'no answer in time'],
+  // Last: libp2p also gives this name to a time-out during the handshake.
+  [
+    /InvalidCrypto|EncryptionFailed|decryption|handshake/i,
+    'it does not answer like a node; check that this is the port for nodes',
+  ],
   [/NoValidAddresses/, 'its address is unknown'],
 ]
 

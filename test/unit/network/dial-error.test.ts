@@ -56,3 +56,10 @@ test('a refusal in the handshake is reported in its own words', () => {
   const refused = Object.assign(new Error(why), { name: 'EncryptionFailedError' })
   assert.equal(explainDial(new AggregateError([stranger, refused])), why)
 })
+
+test('a handshake that fails does not blame another swarm', () => {
+  const inHandshake = (why: string): string =>
+    explainDial(Object.assign(new Error(why), { name: 'EncryptionFailedError' }))
+  assert.equal(inHandshake('The operation was aborted due to timeout'), 'no answer in time')
+  assert.match(inHandshake('message length too long'), /does not answer like a node/)
+})
