@@ -128,7 +128,8 @@ export class SwarmEntry {
   async first(): Promise<void> {
     const { config, paths, state, token } = this.#parts
     const join = config.discovery.bootstrap.slice(0, 3)
-    const targets = [...(token?.addresses.slice(0, 3) ?? []), ...join]
+    // The user's addresses first: those in a token may be private to the server's network.
+    const targets = [...join, ...(token?.addresses.slice(0, 3) ?? [])]
     const current = currentSwarm(state)
     if (targets.length === 0 || current === token?.ticket.swarm || !isFree({ paths, state })) return
     this.#of = current ?? null
@@ -318,7 +319,7 @@ export class SwarmEntry {
 
   /** Verifies the received membership by itself, because anyone may have answered. */
   #enter(membership: Membership, target: string, swarm: NodeId | null, isNamed: boolean): boolean {
-    const { key, paths, role, state } = this.#parts
+    const { config, key, paths, role, state, token } = this.#parts
     const authority = authorityOf(membership.swarm, this.#parts, membership)
     const judged = authority.judge(key.self, membership.certificate)
     const why =
@@ -336,7 +337,9 @@ export class SwarmEntry {
       this.#answer(why)
       return false
     }
-    enterSwarm({ paths, state }, membership, [...new Set([target, ...(this.#parts.token?.addresses ?? [])])])
+    enterSwarm({ paths, state }, membership, [
+      ...new Set([target, ...config.discovery.bootstrap, ...(token?.addresses ?? [])]),
+    ])
     keepAsked(paths, null)
     this.#parts.remark('info', `joined swarm ${swarmTag(membership.swarm)}, admitted by ${target}`)
     return true

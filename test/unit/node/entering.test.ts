@@ -71,7 +71,15 @@ function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] 
     })
   const entering = begin()
   const founded = openMembership({ state, paths, key, name: 'bert', role: 'auto', clock })
-  return { begin, entering, key, remarks, founded: founded.swarm, swarm: () => currentSwarm(state) }
+  return {
+    begin,
+    entering,
+    key,
+    remarks,
+    founded: founded.swarm,
+    swarm: () => currentSwarm(state),
+    ways: () => openMembership({ state, paths, key, name: 'bert', role: 'auto', clock }).ways,
+  }
 }
 
 /** Asks these addresses as if the swarms there had been discovered. Each round is one run of the timer. */
@@ -168,4 +176,13 @@ test('if the named node may not admit, the others of its swarm are asked', async
   const alone = joining({ worker })
   assert.equal(await alone.entering.ask(['worker'], null, true), false)
   assert.match(alone.remarks.join(), /another one of its swarm may/)
+})
+
+test('the addresses of --join are kept for later starts, also when another one led to the admission', async () => {
+  const door = new Door()
+  const { entering, ways } = joining({ '10.0.0.1:7801': door }, ['wss://swarm.example.org'])
+  await ask(entering, ['10.0.0.1:7801'])
+  door.approve()
+  assert.ok(await ask(entering, ['10.0.0.1:7801']))
+  assert.deepEqual(ways(), ['10.0.0.1:7801', 'wss://swarm.example.org'])
 })
