@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
-import { shortHash, SwarmError } from '../common/index.ts'
+import { readJson, shortHash, SwarmError } from '../common/index.ts'
 import { type Common, fromProblem, httpCall, pickNode, type Problem, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
@@ -21,7 +21,7 @@ export type Post = (path: string, body: object) => Promise<unknown>
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: CiFlags): Post | undefined {
   const { node: address } = flags
-  if (address !== undefined && !(/^https?:/i.test(address) && URL.canParse(address)))
+  if (address !== undefined && !(/^https?:\/\//i.test(address) && URL.canParse(address)))
     throw wrongUsage(`"${address}" is not a valid address`, 'Use one such as https://192.0.2.10:7743.')
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
@@ -44,7 +44,12 @@ export function postTo(flags: CiFlags): Post | undefined {
         )
       throw new SwarmError('SWARM_NO_NODE', `${address ?? 'the node of this machine'} does not answer: ${why}`)
     })
-    const answer: unknown = JSON.parse(await textOf(reply))
+    const answer = readJson(await textOf(reply))
+    if (answer === undefined)
+      throw new SwarmError(
+        'SWARM_NO_NODE',
+        `${address} answered with status ${reply.statusCode}, but not like a node`,
+      )
     if (reply.statusCode === 401)
       throw new SwarmError(
         'SWARM_UNAUTHORIZED',

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
@@ -106,6 +108,21 @@ test('ci names the variable of a missing key', async (t) => {
   const { code, stderr } = await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom >&2; exit 3'])
   assert.equal(code, 3)
   assert.match(stderr, /does not accept requests without a key\n {2}next: .*SWARM_API_KEY/)
+})
+
+test('ci explains an address without https://, and the error page of a proxy', async (t) => {
+  const home = new Home(t)
+  const proxy = createServer((_request, reply) => reply.writeHead(502).end('<html>Bad Gateway</html>')).listen(
+    0,
+    '127.0.0.1',
+  )
+  t.after(() => proxy.close())
+  await once(proxy, 'listening')
+  const { port } = proxy.address() as { port: number }
+  const said = async (url: string) =>
+    (await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom; exit 3'])).stderr
+  assert.match(await said(`localhost:${port}`), /is not a valid address/)
+  assert.match(await said(`http://127.0.0.1:${port}`), /answered with status 502, but not like a node/)
 })
 
 test('run works without a node', async (t) => {
