@@ -72,6 +72,9 @@ async function ipsOf(name: string, port: number): Promise<readonly { readonly ip
 
 /** Describes a failed dial in one sentence for users. */
 export function explainDial(thrown: unknown): string {
+  // The WebSocket of Node.js fails with an event that has no reason.
+  if (thrown instanceof Event)
+    return 'no WebSocket was opened; check the address, the web server and its certificate (NODE_EXTRA_CA_CERTS)'
   const errors = flatten(thrown)
   // libp2p wraps the handshake's own message in its own error.
   const refusal = errors.find(({ message }) => /^(?:it refused this node|this node refused it): /.test(message))

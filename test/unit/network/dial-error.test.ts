@@ -63,3 +63,7 @@ test('a handshake that fails does not blame another swarm', () => {
   assert.equal(inHandshake('The operation was aborted due to timeout'), 'no answer in time')
   assert.match(inHandshake('message length too long'), /does not answer like a node/)
 })
+
+test('a WebSocket that fails says what to check', () => {
+  assert.match(explainDial(new Event('error')), /web server and its certificate/)
+})
