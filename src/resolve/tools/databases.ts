@@ -31,7 +31,7 @@ export const databases: readonly Tool[] = [
     // Where, not what.
     aside: /^(?:in prepare, |stepping, )| \(\d{1,4}\)$/g,
     errors: [
-      /^(?:(?:Parse|Runtime) error(?: near line (?<line>\d{1,7}))?: |Error: (?:near line \d{1,7}: )?)(?<message>(?:in prepare, |stepping, )?(?:no such (?:table|column|function|module|index|savepoint|collation|trigger|view|window|vfs)|near "|UNIQUE|NOT NULL|FOREIGN KEY|CHECK|table |unable to open|database |file is |attempt to write|incomplete input|datatype|disk I\/O|too many|unrecognized token|wrong number|ambiguous column|duplicate column|row value|sub-select|malformed|index |misuse|cannot |view |\d+ values for|foreign key|UPSERT|no tables|syntax|sqlite).{0,400})/,
+      /^(?:(?:Parse|Runtime) error(?: near line (?<line>\d{1,7}))?: |Error: (?:near line \d{1,7}: )?)(?<message>(?:in prepare, |stepping, )?(?:no such (?:table|column|function|module|index|savepoint|collation|trigger|view|window|vfs)|near "|UNIQUE|NOT NULL|FOREIGN KEY|CHECK|table |unable to open|database (?:is locked|disk image|or disk|table is|schema )|file is |attempt to write|incomplete input|datatype|disk I\/O|too many|unrecognized token|wrong number|ambiguous column|duplicate column|row value|sub-select|malformed|index |misuse|cannot |view |\d+ values for|foreign key|UPSERT|no tables|syntax|sqlite).{0,400})/,
     ],
   },
   {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from '../../../src/resolve/parse.ts'
+import { isPassed } from '../../../src/resolve/text/document-like.ts'
 import { fixtures, quietFixtures } from '../../support/resolve-fixtures.ts'
 
 for (const { name, expect, text } of fixtures()) {
@@ -173,4 +174,20 @@ test('the failed test comes before errors that other tests printed', () => {
     [panic('a', 'the tax is wrong', 'FAILED') + panic('b', 'index out of bounds', 'ok'), 'the tax is wrong'],
   ] as const)
     assert.equal(parse(log).occurrences[0]?.message, message, log)
+})
+
+test('a run has not passed if only some of its tests have', () => {
+  for (const [passed, failed] of [
+    ['Ran 2 tests in 0.001s', 'FAILED (errors=1)'],
+    ['  2 passing (8ms)', '  1 failing'],
+    ['ok  \tshop/cart\t0.002s', 'FAIL\tshop/tax\t0.003s'],
+    ['test result: ok. 2 passed; 0 failed', 'test result: FAILED. 0 passed; 1 failed'],
+    ['Tests:       2 passed, 2 total', 'Test Suites: 1 failed, 1 passed, 2 total'],
+  ] as const)
+    assert.deepEqual([isPassed([passed]), isPassed([passed, failed])], [true, false], failed)
+})
+
+test('only the messages of SQLite about a database are taken for its own', () => {
+  assert.equal(parse('Error: database is locked').occurrences[0]?.tool, 'sqlite')
+  assert.notEqual(parse('Error: database login rejected for shop').occurrences[0]?.tool, 'sqlite')
 })
