@@ -35,6 +35,7 @@ const installed = ['zsh', 'fish'].filter((shell) => spawnSync(shell, ['--version
 for (const shell of installed)
   test(`${shell} accepts its script`, () => {
     const input = spawnSync(LAUNCHER, ['completion', shell], { encoding: 'utf8' }).stdout
-    const { status, stderr } = spawnSync(shell, ['-n'], { input, encoding: 'utf8' })
+    // Node.js gives a child a socket as its input, which fish cannot read.
+    const { status, stderr } = spawnSync('sh', ['-c', `cat | ${shell} -n`], { input, encoding: 'utf8' })
     assert.deepEqual({ status, stderr }, { status: 0, stderr: '' })
   })
