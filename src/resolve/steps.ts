@@ -1,4 +1,4 @@
-/** A failed step of a CI service: its first line, and the line that reports the failure. */
+/** A step of a CI service or a test: its first line, and the line that reports its end. */
 export interface Step {
   readonly start: number
   readonly exit: number
