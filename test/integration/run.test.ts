@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { Home, until } from '../support/cli.ts'
 import { ACTION } from '../support/errors.ts'
 
 test('run passes output, exit code and signals through, and shows the known fix after a failure', async (t) => {
@@ -43,6 +43,22 @@ test('run passes output, exit code and signals through, and shows the known fix 
     '--json --name\n',
     "flags behind -- are the command's",
   )
+})
+
+test('run ends with its command, and a process in the background goes on writing', async (t) => {
+  const home = new Home(t)
+  const running = join(home.dir, 'running')
+  writeFileSync(running, '')
+  const server = 'while [ -e running ]; do sleep 0.05; done; echo late >&2'
+  const child = home.spawn(['run', '--', 'sh', '-c', `(${server}) & echo started`])
+  await until('run has ended', () => child.exitCode === 0)
+  rmSync(running)
+  await until('the later line has arrived', () => child.output() === 'started\nlate\n')
+})
+
+test('run looks up no fix when it is told to stop', async (t) => {
+  const stopped = await new Home(t).cli(['run', '--', 'sh', '-c', 'echo Error: half done; kill $PPID; exec sleep 60'])
+  assert.deepEqual(stopped, { code: 143, stdout: 'Error: half done\n', stderr: '' })
 })
 
 test('run saves what made a failed command succeed', async (t) => {

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:fs'
 import { constants as os } from 'node:os'
 import { asSwarmError, shellWord } from '../../common/index.ts'
@@ -22,6 +22,8 @@ const ASK_MS_MAX = 5_000
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
+/** Time for output that follows the end of a command. Milliseconds. */
+const LATE_OUTPUT_MS = 500
 /** Messages of a shell for a program that a signal ended, by exit code. */
 const CRASHES: Readonly<Record<number, string>> = {
   132: 'Illegal instruction',
@@ -37,8 +39,10 @@ export async function run(words: readonly string[], flags: RunFlags): Promise<nu
   const [command = '', ...rest] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const started = Date.now()
+  let isStopped = false
+  for (const signal of ['SIGHUP', 'SIGTERM']) process.once(signal, () => (isStopped = true))
   const code = await runBare(command, rest, flags, kept)
-  if (code === 128 + os.signals.SIGINT) return code
+  if (isStopped || code === 128 + os.signals.SIGINT) return code
   let output = code === 0 ? '' : kept.end().bytes.toString('utf8')
   const crash = CRASHES[code]
   if (crash !== undefined && !output.includes(crash)) {
@@ -140,8 +144,28 @@ export function runBare(
     else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
     resolve(missing ? NOT_FOUND : NOT_EXECUTABLE)
   })
-  child.once('close', (code, signal) => resolve(signal ? 128 + os.signals[signal] : (code ?? 1)))
+  child.once('exit', (code, signal) => {
+    const timer = setInterval(() => leaveOutputToCat(child), LATE_OUTPUT_MS)
+    child.once('close', () => {
+      clearInterval(timer)
+      resolve(signal ? 128 + os.signals[signal] : (code ?? 1))
+    })
+  })
   return promise
+}
+
+/**
+ * Stops waiting for a process that the command left in the background, which keeps the pipes open. `cat` passes its
+ * output on: without a reader, the process would be ended by its next line.
+ */
+function leaveOutputToCat({ stderr, stdout }: ChildProcess): void {
+  const cat = which('cat')
+  for (const [at, pipe] of [stdout, stderr].entries()) {
+    // Output that waits for a slow reader comes first.
+    if (cat === undefined || !pipe?.readable || pipe.isPaused()) continue
+    spawn(cat, { stdio: [pipe, at + 1, 'ignore'] }).on('error', () => {})
+    pipe.destroy()
+  }
 }
 
 /** Waits for a slow reader instead of filling memory. */
