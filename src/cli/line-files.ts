@@ -119,8 +119,10 @@ export function linesIn(file: string | undefined, verbs: { readonly from: string
 const DOCUMENT_BYTES_MAX = 64 * 1024 * 1024
 /** Bytes examined for the end of the first line; a longer line counts as one object. Bytes. */
 const LOOK_BYTES = 1024 * 1024
+/** First bytes of gzip and zip. */
+const PACKED = /^(?:1f8b|504b0304)/
 
-/** Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE. */
+/** Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE, SWARM_BAD_INPUT. */
 export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const stream = asUtf8(chunks)
   const begun: Uint8Array[] = []
@@ -128,6 +130,8 @@ export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenera
   let bytes = 0
   // Not `for await`, which would end the stream after reading its beginning.
   for (let next = await stream.next(); next.done !== true; next = await stream.next()) {
+    if (bytes === 0 && PACKED.test(Buffer.from(next.value.subarray(0, 4)).toString('hex')))
+      throw new SwarmError('SWARM_BAD_INPUT', 'the file is compressed', 'Unpack it first, with gunzip or unzip.')
     begun.push(next.value)
     bytes += next.value.length
     isDocument ??= bytes > LOOK_BYTES ? false : looksIndented(begun)

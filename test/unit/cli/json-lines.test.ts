@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { gzipSync } from 'node:zlib'
 import { jsonLines, objectLines } from '../../../src/cli/line-files.ts'
 
 async function through(bytes: Buffer): Promise<string> {
@@ -15,6 +16,10 @@ const valuesIn = (lines: string): readonly unknown[] =>
   lines.split('\n').flatMap((line) => (line.trim() === '' ? [] : [JSON.parse(line)]))
 
 const ITEMS = [{ text: 'a "b" }] {' }, { tags: ['x', 'ü'], deep: { n: [1, 2] } }]
+
+test('a compressed file is refused as one', async () => {
+  await assert.rejects(through(gzipSync(JSON.stringify(ITEMS))), /the file is compressed/)
+})
 
 test('one object per line, an array, and indented objects are the same input, in every encoding', async () => {
   const forms = [
