@@ -178,10 +178,14 @@ export function* transcripts(home: string, env: NodeJS.ProcessEnv = {}): Generat
   for (const [agent, pattern, reader] of [
     ['Claude Code', join(env['CLAUDE_CONFIG_DIR'] || join(home, '.claude'), 'projects/**/*.jsonl'), claude],
     ['Codex', join(env['CODEX_HOME'] || join(home, '.codex'), 'sessions/**/*.jsonl'), codex],
-    ['Gemini CLI', join(home, '.gemini/tmp/*/chats/*.jsonl'), gemini],
+    ['Gemini CLI', join(home, '.gemini/tmp/*/chats/*.{json,jsonl}'), gemini],
   ] as const)
     for (const file of globSync(pattern)) {
-      const lines = readText(file).split('\n').map(readJson).filter(isObject)
+      const text = readText(file)
+      // Older versions of Gemini CLI write one document.
+      const lines = file.endsWith('.json')
+        ? list(fields(readJson(text))['messages'])
+        : text.split('\n').map(readJson).filter(isObject)
       yield { agent, events: reader(lines, join(file, '..')) }
     }
   yield* openCode(join(env['XDG_DATA_HOME'] || join(home, '.local', 'share'), 'opencode', 'opencode.db'))

@@ -231,6 +231,17 @@ test('commands of Gemini CLI have their folder, and an edit that failed is no fi
   assert.deepEqual(fixesIn(home), [['/shop', 'Error: no schema', '`(cd db && make schema)`']])
 })
 
+test('a session of Gemini CLI that is one document is read', (t) => {
+  const { home, write } = sessions(t)
+  const messages = [
+    gemini(1, 'make', 'Output: Error: no schema\nExit Code: 2'),
+    gemini(2, 'make schema', 'Output: ok'),
+  ]
+  write('.gemini/tmp/shop/chats/c.json', [{ messages: [...messages, gemini(3, 'make', 'Output: ok')] }])
+  writeFileSync(join(home, '.gemini/tmp/shop/.project_root'), '/shop')
+  assert.deepEqual(fixesIn(home), [['/shop', 'Error: no schema', '`make schema`']])
+})
+
 test('commands and patches of OpenCode are read from its database in XDG_DATA_HOME', (t) => {
   const { home } = sessions(t)
   mkdirSync(join(home, 'opencode'))
