@@ -207,11 +207,11 @@ function Tiles({ all, status }: { readonly status: Status; readonly all: readonl
       </a>
       <a href="#/knowledge">
         <b>{number(status.knowledge.items)}</b>
-        items known
+        {status.knowledge.items === 1 ? 'item' : 'items'} known
       </a>
       <a href="#/metrics">
         <b>{number(count)}</b>
-        {isNew ? 'questions since the start' : 'questions in 24 hours'}
+        {count === 1 ? 'question' : 'questions'} {isNew ? 'since the start' : 'in 24 hours'}
       </a>
       <a href="#/metrics">
         <b>{count === 0 ? '–' : `${Math.round((100 * known) / count)} %`}</b>
