@@ -6,10 +6,11 @@ const ESCAPES =
 // oxlint-disable-next-line no-control-regex -- as above
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g
 /** Persian, Hindi and other scripts use joiners inside words, and emoji are composed with them. Latin does not. */
-const JOINERS =
-  /(?<=(?!\p{Script=Latin})[\p{L}\p{M}])[\u200c\u200d](?=(?!\p{Script=Latin})[\p{L}\p{M}])|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})|(?<=\p{Extended_Pictographic})\ufe0f/u
+const JOINERS = String.raw`(?<=(?!\p{Script=Latin})[\p{L}\p{M}])[\u200c\u200d](?=(?!\p{Script=Latin})[\p{L}\p{M}])|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})|(?<=\p{Extended_Pictographic})\ufe0f`
 /** Direction marks, joiners elsewhere, zero-width spaces, fillers, tags, variation selectors. Group 1: what stays. */
-const UNSEEN = new RegExp(`(${JOINERS.source})|\\p{Default_Ignorable_Code_Point}|[\\ufff9-\\ufffb]`, 'gu')
+const UNSEEN = String.raw`(${JOINERS})|\p{Default_Ignorable_Code_Point}|[\ufff9-\ufffb]`
+/** Compiled at first use, which takes 3 ms. */
+let unseen: RegExp | undefined
 
 /** Makes foreign text safe to show: it cannot control the terminal, turn the reading direction or hide. Idempotent. */
 export const plain = (text: string): string =>
@@ -21,7 +22,7 @@ export const plain = (text: string): string =>
         .replaceAll(/[\u2028\u2029\u0085]/g, '\n')
         .replaceAll(ESCAPES, '')
         .replaceAll(CONTROLS, '')
-        .replaceAll(UNSEEN, (_found, joiner: string | undefined) => joiner ?? '')
+        .replaceAll((unseen ??= new RegExp(UNSEEN, 'gu')), (_found, joiner: string | undefined) => joiner ?? '')
 /** Most texts: nothing in them is removed. */
 const PRINTABLE = /^[\n\t\x20-\x7e]*$/
 
