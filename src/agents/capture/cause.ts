@@ -1,6 +1,7 @@
 import { basename } from 'node:path/posix'
 import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
+import { type PublicLine, publicLines } from './public-lines.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
@@ -11,8 +12,7 @@ import type { Changed } from './workspace.ts'
 export interface Cause {
   /** Commands, in order. */
   readonly steps: readonly string[]
-  /** Added lines without project-specific content: plain settings and imports of a standard library. */
-  readonly lines: readonly { readonly file: string; readonly line: string }[]
+  readonly lines: readonly PublicLine[]
   /** Edits by hand; empty when there were none. */
   readonly patch: string
   readonly files: readonly string[]
@@ -22,38 +22,10 @@ const STEPS_MAX = 3
 const FILES_MAX = 5
 const LINES_MAX = 30
 const PATCH_CHARS_MAX = 8_000
-const LINES_SHOWN_MAX = 4
 /** Tolerance for the time stamps of file systems. Milliseconds. */
 const CLOCK_SLACK_MS = 50
 
 const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
-const SETTINGS =
-  /^(?:package\.json|[jt]sconfig.*\.json|\.(?:babel|eslint|mocha|nyc|prettier|swc)rc(?:\.json)?|pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini|requirements.*\.txt|Cargo\.toml|go\.mod|composer\.json|Gemfile|Makefile|CMakeLists\.txt|\.nvmrc|\.(?:node|python|tool)-versions?|rust-toolchain.*)$/
-/** `"key": value`, `key = value`, `package==1.2` or a version alone. */
-const PLAIN_SETTING =
-  /^\s*["']?[\w@/.:-]{1,80}["']?(?:\s*(?:[:+?]?=|:|[<>~^!]=?|==)\s*\[?["']?[\w@/.^~<>=*+ -]{1,60}["']?\]?)?,?\s*$/
-/** Variables of a Makefile that configure tools. Any other may hold a password or a host of the project. */
-const OF_MAKE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
-/** A setting with the name of a secret, unless its value is a version, or on or off. */
-const SECRET_SETTING =
-  /^[^:=]*(?:pass|pw|secret|token|key|auth|credential)[^:=]*[:=]+(?![=\s"']*(?:[\^~<>=]*\d+\.[\d.x*]+|true|false)["',\s]*$)/i
-/** A line that an import may replace. */
-const ANY_IMPORT = /^\s*(?:$|#include|use |import |from |const .*require\()/
-const PYTHON =
-  'os|sys|re|json|math|time|random|datetime|collections|itertools|functools|typing|pathlib|subprocess|logging|string|decimal|uuid|copy|csv|io|enum|dataclasses|asyncio|threading|tempfile|shutil|glob|hashlib|base64|argparse|urllib|unittest|sqlite3'
-const STANDARD_IMPORT = new RegExp(
-  [
-    String.raw`#include\s*<[\w./+]+>`,
-    String.raw`use\s+std::[\w:{}, *]+;`,
-    String.raw`import\s+(?:static\s+)?java\.[\w.*]+;`,
-    String.raw`import\s+(?:${PYTHON})(?:\.\w+)*`,
-    String.raw`from\s+(?:${PYTHON})(?:\.\w+)*\s+import\s+[\w, ]+`,
-    String.raw`import\s+[\w*{}, ]+\s+from\s+["']node:[\w/]+["'];?`,
-    String.raw`const\s+[\w{}, ]+\s*=\s*require\(["']node:[\w/]+["']\);?`,
-  ]
-    .map((one) => String.raw`^\s*${one}\s*$`)
-    .join('|'),
-)
 
 /** A node refuses an item with such a command. */
 const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
@@ -82,23 +54,6 @@ export function causeOf(changes: readonly Changed[], steps: readonly Step[], suc
   return { steps: commands, lines: publicLines(edited), patch, files: edited.map(({ file }) => file) }
 }
 
-/** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */
-function publicLines(edited: readonly Changed[]): Cause['lines'] {
-  const lines = edited.flatMap(({ added, file }) =>
-    added.filter((line) => line.trim() !== '').map((line) => ({ file: basename(file), line })),
-  )
-  const isPublic = ({ file, line }: Cause['lines'][number]): boolean =>
-    STANDARD_IMPORT.test(line) ||
-    (SETTINGS.test(file) &&
-      PLAIN_SETTING.test(line) &&
-      (file === 'Makefile' ? OF_MAKE.test(line) : !SECRET_SETTING.test(line)))
-  const removesCode = edited.some(
-    ({ file, removed }) => !SETTINGS.test(basename(file)) && !removed.every((line) => ANY_IMPORT.test(line)),
-  )
-  if (removesCode || lines.length > LINES_SHOWN_MAX || !lines.every(isPublic)) return []
-  return lines.map(({ file, line }) => ({ file, line: line.trim().replace(/,$/, '') }))
-}
-
 /** Builds the item to keep for a failure and its cause. */
 export function fixOf(cause: Cause, { command, output }: { readonly command: string; readonly output: string }) {
   const isPrivate = cause.files.length > 0 && cause.lines.length === 0
@@ -119,9 +74,10 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
 export const quoted = (command: string): string => `\`${withoutKeys(command)}\``
 
 const inLines = ({ lines }: Cause): readonly string[] =>
-  lines.map(({ file, line }) =>
-    /^(?:#include|use|import|from|const)\b/.test(line) ? quoted(line) : `${quoted(line)} in ${file}`,
-  )
+  lines.map(({ file, line, replaced }) => {
+    const place = /^(?:#include|use|import|from|const)\b/.test(line) ? '' : ` in ${file}`
+    return `${quoted(line)}${place}${replaced === undefined ? '' : ` instead of ${quoted(replaced)}`}`
+  })
 
 const actionOf = (cause: Cause): string =>
   [

@@ -32,6 +32,7 @@ const BESIDE = new RegExp(
   [
     String.raw`^git (?:add|commit|push)\b|^gh (?:pr|issue|run) `,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
+    String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["']select `,
     String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/)`,
   ].join('|'),

@@ -58,7 +58,7 @@ function bench(t: TestContext, mode: CaptureMode = 'on') {
 test('commands between a failure and its success are kept as a verified fix', async (t) => {
   const { calls, capture, cwd, open, ran, shared } = bench(t)
   await capture.failed(ran('npm test'), 'Error: it is broken', answer())
-  for (const one of ['ls', 'npm run lint', 'npm run generate'])
+  for (const one of ['ls', 'npm run lint', './gradlew -q :app:dependencies', 'npm run generate'])
     assert.equal(await capture.passed(ran(one)), undefined)
   const kept = await capture.passed(ran('npm test'))
   assert.equal(
@@ -237,10 +237,37 @@ test('settings and standard imports are shared, source code stays on this machin
     ['package.json', '', '"jsonwebtoken": "^9.0.2",\n', undefined],
     ['requirements.txt', '', 'passlib>=1.7\n', undefined],
     ['b.py', 'raise KeyError\n', 'import sys\n', 'private'],
+    ['c.py', 'run()\n', 'import sys\n  run()\n', 'private'],
+    ['build.gradle', '', "password 'hunter2'\n", 'private'],
+    ['build.gradle', 'signAll()\n', 'mavenCentral()\n', 'private'],
+    ['gradle.properties', '', 'android.storePassword=hunter2\n', 'private'],
+    ['Gemfile', '', "gem 'shop', git: 'https://git.example.org/shop'\n", 'private'],
+    ['pom.xml', '<version>1</version>\n', '<version>2</version>\n', 'private'],
+    ['pom.xml', '', '<db.password>1234</db.password>\n', 'private'],
   ] as const) {
     const { kind, visibility: found } = (await edited(name, before, after)) ?? {}
     assert.deepEqual([kind, found], ['fix', visibility], after)
   }
+  const dependency = (name: string): string =>
+    `<dependency>\n  <groupId>org.a</groupId>\n  <artifactId>${name}</artifactId>\n  <version>1.2</version>\n</dependency>\n`
+  for (const [name, before, after, action] of [
+    ['package.json', '"a": "1"\n', '"a": "1",\n"b": "2"\n', 'Add `"b": "2"` in package.json.'],
+    [
+      'build.gradle',
+      "  compile 'a:b:1'\n",
+      "  api 'a:b:1'\n",
+      "Add `api 'a:b:1'` in build.gradle instead of `compile 'a:b:1'`.",
+    ],
+    ['CMakeLists.txt', '', 'target_link_libraries(a m)\n', 'Add `target_link_libraries(a m)` in CMakeLists.txt.'],
+    ['Gemfile', '', "gem 'csv', '~> 3.3'\n", "Add `gem 'csv', '~> 3.3'` in Gemfile."],
+    [
+      'pom.xml',
+      dependency('c'),
+      dependency('b') + dependency('c'),
+      `Add \`${dependency('b').replaceAll(/\s/g, '')}\` in pom.xml.`,
+    ],
+  ] as const)
+    assert.equal((await edited(name, before, after))?.['action'], action)
 })
 
 test('nothing is saved if the cause is unclear', async (t) => {

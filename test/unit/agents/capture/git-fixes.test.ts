@@ -30,7 +30,10 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   commit('Upgrade\n\nTypeError: y is not a function', { 'tsconfig.json': '{}\n' })
   const found = (await gitFixes(folder)).map(({ cause, failure }) => [failure.output, causeInWords(cause)])
   assert.deepEqual(found, [
-    ["src/a.ts(1,5): error TS2583: Cannot find name 'Map'.", '`"target": "es2022"` in tsconfig.json'],
+    [
+      "src/a.ts(1,5): error TS2583: Cannot find name 'Map'.",
+      '`"target": "es2022"` in tsconfig.json instead of `"target": "es5"`',
+    ],
   ])
   commit('Fix the tests', { 'tsconfig.json': '{\n  "strict": true\n}\n' })
   git('notes', 'add', '-m', 'error TS7006: Parameter implicitly has an any type')

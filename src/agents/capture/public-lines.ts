@@ -1,0 +1,109 @@
+import { basename } from 'node:path/posix'
+import type { Changed } from './workspace.ts'
+
+/* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
+
+export interface PublicLine {
+  readonly file: string
+  readonly line: string
+  /** The line that stood in its place. */
+  readonly replaced?: string | undefined
+}
+
+const LINES_MAX = 4
+
+const SETTINGS =
+  /^(?:package\.json|[jt]sconfig.*\.json|\.(?:babel|eslint|mocha|nyc|prettier|swc)rc(?:\.json)?|pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini|requirements.*\.txt|Cargo\.toml|go\.mod|composer\.json|Gemfile|Makefile|CMakeLists\.txt|\.nvmrc|\.(?:node|python|tool)-versions?|rust-toolchain.*)$/
+/** `"key": value`, `key = value`, `package==1.2` or a version alone. */
+const PLAIN_SETTING =
+  /^\s*["']?[\w@/.:-]{1,80}["']?(?:\s*(?:[:+?]?=|:|[<>~^!]=?|==)\s*\[?["']?[\w@/.^~<>=*+ -]{1,60}["']?\]?)?,?\s*$/
+/** Variables of a Makefile that configure tools. Any other may hold a password or a host of the project. */
+const OF_MAKE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
+/** A setting with the name of a secret, unless its value is a version, or on or off. */
+const SECRET_SETTING =
+  /^[^:=]*(?:pass|pw|secret|token|key|auth|credential)[^:=]*[:=]+(?![=\s"']*(?:[\^~<>=]*\d+\.[\d.x*]+|true|false)["',\s]*$)/i
+/** A line that an import may replace. */
+const ANY_IMPORT = /^\s*(?:#include|use |import |from |const .*require\()/
+const PYTHON =
+  'os|sys|re|json|math|time|random|datetime|collections|itertools|functools|typing|pathlib|subprocess|logging|string|decimal|uuid|copy|csv|io|enum|dataclasses|asyncio|threading|tempfile|shutil|glob|hashlib|base64|argparse|urllib|unittest|sqlite3'
+const STANDARD_IMPORT = new RegExp(
+  [
+    String.raw`#include\s*<[\w./+]+>`,
+    String.raw`use\s+std::[\w:{}, *]+;`,
+    String.raw`import\s+(?:static\s+)?java\.[\w.*]+;`,
+    String.raw`import\s+(?:${PYTHON})(?:\.\w+)*`,
+    String.raw`from\s+(?:${PYTHON})(?:\.\w+)*\s+import\s+[\w, ]+`,
+    String.raw`import\s+[\w*{}, ]+\s+from\s+["']node:[\w/]+["'];?`,
+    String.raw`const\s+[\w{}, ]+\s*=\s*require\(["']node:[\w/]+["']\);?`,
+  ]
+    .map((one) => String.raw`^\s*${one}\s*$`)
+    .join('|'),
+)
+
+/** Lines of build files that name only packages and versions, by file. None has room for an address or a password. */
+const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
+  [
+    /^build\.gradle(?:\.kts)?$/,
+    /^(?:api|classpath|kapt|ksp|annotationProcessor|(?:test)?(?:implementation|compile(?:Only)?|runtime(?:Only)?))[ (]+(?:platform\()?["'][\w.-]+:[\w.-]+(?::[\w.+-]+)?["']\)*$/i,
+    /^(?:mavenCentral|google|useJUnitPlatform)\(\)$/,
+    /^(?:(?:source|target)Compatibility|(?:compile|min|target)Sdk(?:Version)?|jvmTarget)[ =]+(?:JavaVersion\.VERSION_[\d_]+|["']?[\d.]+["']?)$/,
+  ],
+  [/^gradle\.properties$/, /^(?:android|kotlin|org\.gradle)\.[\w.]+=(?:true|false|-Xmx\d+[gm])$/i],
+  [
+    /^pom\.xml$/,
+    /^<dependency>(?:<(groupId|artifactId|version|scope)>[\w.-]+<\/\1>)+<\/dependency>$/,
+    /^<(maven\.compiler\.\w+|[\w.-]+[.-]version)>\d[\w.-]*<\/\1>$/,
+  ],
+  [
+    /^CMakeLists\.txt$/,
+    /^(?:target_link_libraries|find_package|cmake_minimum_required|enable_language)\([\w:.+ -]+\)$/,
+    /^set\(CMAKE_\w+ (?:ON|OFF|\d+)\)$/,
+  ],
+  [/^Gemfile$/, /^gem ["'][\w-]+["'](?:, ["'][~<>= \d.]+["'])*$/],
+  [/^Cargo\.toml$/, /^[\w-]+ = \{ version = "[\d.]+"(?:, default-features = false|, features = \[[\w", /-]*\])* \}$/],
+  [
+    /\.[cf]sproj$/,
+    /^<PackageReference Include="[\w.]+" Version="\d[\w.*-]*" ?\/>$/,
+    /^<(TargetFramework|LangVersion)>[\w.]+<\/\1>$/,
+  ],
+]
+
+const isPublic = (file: string, line: string): boolean =>
+  STANDARD_IMPORT.test(line) ||
+  DECLARATIONS.some(([name, ...forms]) => name.test(file) && forms.some((form) => form.test(line))) ||
+  (SETTINGS.test(file) &&
+    PLAIN_SETTING.test(line) &&
+    (file === 'Makefile' ? OF_MAKE.test(line) : !SECRET_SETTING.test(line)))
+
+/** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */
+export function publicLines(edited: readonly Changed[]): readonly PublicLine[] {
+  const found = edited.map(linesOf)
+  const lines = found.flatMap((some) => some ?? [])
+  return found.includes(undefined) || lines.length > LINES_MAX ? [] : lines
+}
+
+/** Returns undefined for an edit that is not public. */
+function linesOf(changed: Changed): readonly PublicLine[] | undefined {
+  const file = basename(changed.file)
+  const [before, after] = [statementsIn(file, changed.removed), statementsIn(file, changed.added)]
+  // In JSON, the line above a new last one gets a comma.
+  const isKept = (line: string): boolean => file.endsWith('.json') && before.includes(line) && after.includes(line)
+  const [added, removed] = [after.filter((line) => !isKept(line)), before.filter((line) => !isKept(line))]
+  const isReplaced = removed.length === added.length && removed.every((line) => isPublic(file, line))
+  const removesCode = !isReplaced && !SETTINGS.test(file) && !removed.every((line) => ANY_IMPORT.test(line))
+  if (removesCode || !added.every((line) => isPublic(file, line))) return undefined
+  return added.map((line) => ({ file, line, replaced: isReplaced && added.length === 1 ? removed[0] : undefined }))
+}
+
+const COORDINATES = ['groupId', 'artifactId', 'version', 'scope']
+
+/** Returns lines without indentation and last comma. One whole dependency of Maven becomes one line. */
+function statementsIn(file: string, lines: readonly string[]): readonly string[] {
+  const bare = lines.map((line) => line.trim().replace(/,$/, '')).filter((line) => line !== '')
+  if (file !== 'pom.xml') return bare
+  // A diff may begin in the middle of a dependency, and end in the next one.
+  const parts = COORDINATES.flatMap((name) => bare.find((line) => line.startsWith(`<${name}>`)) ?? [])
+  const others = bare.filter((line) => !parts.includes(line) && !/^<\/?dependenc(?:y|ies)>$/.test(line))
+  const isWhole = bare.includes('<dependency>') && parts[1]?.startsWith('<artifactId>') === true
+  return isWhole ? [`<dependency>${parts.join('')}</dependency>`, ...others] : bare
+}
