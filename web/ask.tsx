@@ -1,7 +1,8 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Copy, Empty, Problem, Time } from './parts.tsx'
+import { Commands, SolutionText } from './item-text.tsx'
+import { Action, Badge, Empty, Problem, Time } from './parts.tsx'
 import { route } from './route.ts'
 import type { Command, Fix } from './types.ts'
 
@@ -138,10 +139,8 @@ function FixCard({
           Suspicious: {reason}
         </p>
       ))}
-      {solution?.cause && <p>{solution.cause}</p>}
-      {solution?.action && <p class="lead">{solution.action}</p>}
+      {solution && <SolutionText solution={solution} />}
       {fix.text && <p class="text">{fix.text}</p>}
-      <Commands commands={solution?.commands ?? []} />
       <ol>
         {steps.map((step) => (
           <li key={step.n}>
@@ -182,16 +181,3 @@ function Feedback({ item, receipt }: { readonly item: string; readonly receipt: 
     </>
   )
 }
-
-export const Commands = ({ commands }: { readonly commands: readonly Command[] }): JSX.Element => (
-  <>
-    {commands.map(({ risk, run, why }) => (
-      <div key={run} class="command">
-        <code>{run}</code>
-        {risk && risk !== 'none' && <Badge kind={risk}>{risk}</Badge>}
-        <Copy text={run} />
-        {why && <small>{why}</small>}
-      </div>
-    ))}
-  </>
-)

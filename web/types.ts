@@ -90,8 +90,10 @@ export interface Command {
 export interface Solution {
   readonly cause?: string
   readonly action?: string
+  readonly patch?: string
   readonly commands?: readonly Command[]
-  readonly verify?: { readonly run: string }
+  readonly verify?: Command
+  readonly avoid?: readonly { readonly tried: string; readonly why?: string }[]
 }
 
 export interface Fix {

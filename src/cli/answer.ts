@@ -1,5 +1,12 @@
 import type { Answer, Fix } from '../engine/index.ts'
-import { brief, fixTokensWithin, possibleTokens, safeMarkdown } from '../safety/shown/index.ts'
+import {
+  type Advice,
+  adviceText,
+  brief,
+  fixTokensWithin,
+  possibleTokens,
+  safeMarkdown,
+} from '../safety/shown/index.ts'
 import { ago, counted, joinLines, joinParagraphs, paint, type Part, plain } from './print.ts'
 
 /** Renders an answer for a terminal. `words`: the question, when it was typed and not printed by a program. */
@@ -71,23 +78,27 @@ const MARKS = {
 } as const
 
 function renderFix(fix: Fix, now: number, stream: NodeJS.WriteStream): string {
-  const { solution } = fix
   const [colour, label] = MARKS[fix.band === 'known' ? 'known' : 'unconfirmed']
   const mark = paint(colour, label, stream)
   return joinLines(
     `${mark}  ${paint('bold', plain(fix.title).replaceAll(/\s+/g, ' '), stream)}`,
-    indented([
-      safeMarkdown(solution?.action ?? fix.text ?? ''),
-      solution?.cause && `cause: ${safeMarkdown(solution.cause)}`,
-      ...(solution?.commands ?? []).map(
-        ({ risk, run, why }) => `$ ${run}${why ? `   # ${why}` : ''}${riskMark(risk)}`,
-      ),
-      solution?.verify && `check: ${solution.verify.run}${riskMark(solution.verify.risk)}`,
-      ...(solution?.avoid ?? []).map(({ tried, why }) => `does not help: ${tried}${why ? ` (${why})` : ''}`),
-    ]),
+    renderAdvice(fix),
     aboutText(fix, stream, originText(fix, now), fix.copies > 0 && copiesText(fix.id, fix.copies)),
   )
 }
+
+/** Renders what a fix or an item says to do, indented. */
+export const renderAdvice = (advice: Advice): string =>
+  indented([
+    adviceText(advice, {
+      cause: 'cause: ',
+      check: 'check: ',
+      expect: 'expect: ',
+      avoid: 'does not help: ',
+      prose: safeMarkdown,
+      risk: riskMark,
+    }),
+  ])
 
 type Found = Omit<Fix, 'copies' | 'solution'>
 

@@ -94,7 +94,7 @@ $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/comm
 $ mcp-swarm knowledge list --tool npm --since 7d`,
   'knowledge search': `Items must contain all words. For the output of a failed command use "resolve". A cursor is valid for the last 32 searches of a node; after that exit code 4.
 $ mcp-swarm knowledge search left-pad --kind fix`,
-  'knowledge get': `Prints JSON. Exit code 4: no such item.
+  'knowledge get': `Prints text on a terminal, and JSON to a pipe or file. Exit code 4: no such item.
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   'knowledge publish': `This cannot be undone.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,

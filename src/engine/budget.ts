@@ -31,6 +31,8 @@ const shorter =
     const end = cut.search(/\s\S*$/)
     return `${end > max * 0.7 ? cut.slice(0, end) : cut}…`
   }
+/** Keeps the names of the files, and the added and removed lines of a patch. */
+const onlyChanges = (patch: string): string => patch.match(/^(?!--- a\/)[-+].*/gm)?.join('\n') ?? patch
 const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
   const { evidence, from } = shown
   if (evidence.tried === undefined && from.id === undefined) return shown
@@ -61,10 +63,11 @@ const CUTS: readonly Cut[] = [
   ['cause', 'fixes.0.solution.cause', gone],
   ['why it matched', 'fixes.0.why', firstOnly],
   ['what does not help', '', withoutAvoided],
-  ['patch', 'fixes.0.solution.patch', gone],
   ['evidence', 'fixes.0.evidence.text', () => null],
   ...[120, 60].map((max): Cut => ['message', 'problem.message', shorter(max)]),
   ['title', 'fixes.0.title', shorter(60)],
+  ['lines around the changes', 'fixes.0.solution.patch', onlyChanges],
+  ['patch', 'fixes.0.solution.patch', gone],
   ...[400, 160, 80].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, true)]),
   ['differences', 'fixes.0.differs', firstOnly],
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),

@@ -247,11 +247,12 @@ function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
       ...(commands.length > 0 ? [`For example: ${commands.join(', ')}.`] : more),
     ]
   if (!isSafe) return ['mcp-swarm knows a fix for this failure.', ...more]
+  const { action = '', patch } = fix.solution ?? {}
+  const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
   return [
     head,
-    commands.length > 0
-      ? `Commands of it: ${commands.join(', then ')}.`
-      : 'Call resolve_error with the output to read it.',
+    ...(commands.length > 0 ? [`Commands of it: ${commands.join(', then ')}.`] : []),
+    ...(commands.length === 0 || hasEdit ? ['Call resolve_error with the output to read it.'] : []),
     ...reportText(fix, receipt),
   ]
 }

@@ -2,7 +2,15 @@ import { ago, joinLines, joinParagraphs } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, Reported, Shared } from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
-import { type Brief, brief, fixTokensWithin, framed, possibleTokens } from '../safety/shown/index.ts'
+import {
+  adviceText,
+  type Brief,
+  brief,
+  fixTokensWithin,
+  framed,
+  possibleTokens,
+  type Wording,
+} from '../safety/shown/index.ts'
 
 /**
  * Renders an answer for an agent: known fixes completely, possible matches in two lines each. `tokensMax`: possible
@@ -31,6 +39,7 @@ export function answerText(answer: Answer, tokensMax = Infinity): string {
   const ends = [
     more > 0 && `(${more} more)`,
     omitted && `(Left out to fit: ${omitted.join(', ')}.)`,
+    omitted?.includes('patch') && `Read the patch with: mcp-swarm knowledge get ${fixes[0]?.id}.`,
     late,
     nodes && `(Looked up on ${nodes.map(({ name }) => name).join(', ')}.)`,
     // Fixes that come with the program collect no outcomes.
@@ -123,17 +132,21 @@ const NO_ERROR = 'No error found in this text. Send all output of the command.'
 
 const BANDS = { known: 'Known fix', unconfirmed: 'Unconfirmed fix', similar: 'Similar problem' } as const
 
+/** Commands have no mark, which would be copied with them: destructive ones are named below. */
+const FOR_AGENTS: Wording = {
+  cause: 'Cause: ',
+  check: 'Then check:\n$ ',
+  expect: 'Expect: ',
+  avoid: 'Does not help: ',
+  prose: (text) => text,
+  risk: () => '',
+}
+
 /** Our own text stands outside the frame, text of others inside. */
 function fixText(fix: Fix): string {
-  const { solution } = fix
   const body = [
     fix.title,
-    solution?.action ?? fix.text ?? '',
-    solution?.cause && `Cause: ${solution.cause}`,
-    // On lines of their own, so that they can be copied; destructive ones are named below.
-    ...(solution?.commands ?? []).map(({ run, why }) => `$ ${run}${why ? `  # ${why}` : ''}`),
-    solution?.verify && `Then check:\n$ ${solution.verify.run}`,
-    ...(solution?.avoid ?? []).map(({ tried, why }) => `Does not help: ${tried}${why ? ` (${why})` : ''}`),
+    adviceText(fix, FOR_AGENTS),
     ...destructiveText(fix.destructive),
     fix.adapted && `Adapted from: ${fix.adapted.action}`,
     `Why: ${fix.why.join('; ')}${fix.differs.length > 0 ? `. Different here: ${fix.differs.join('; ')}` : ''}`,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
-import { asSwarmError, shortHash } from '../../common/index.ts'
+import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { renderAnswer } from '../answer.ts'
@@ -41,8 +41,8 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       say(`\n${renderAnswer(answer, Date.now(), process.stderr, output.trim().split('\n').at(-1))}`)
       const [fix] = answer.fixes
       const known = fix?.band === 'known' ? fix : undefined
-      const lines = [known?.solution?.action, ...(known?.solution?.commands ?? []).map(({ run }) => run)]
-      const text = lines.filter(Boolean).join('\n')
+      const { action, commands = [], patch } = known?.solution ?? {}
+      const text = joinLines(action, patch, ...commands.map(({ run }) => run))
       if (known) {
         // GitHub reads an annotation only at the start of a line.
         if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')

@@ -1,11 +1,24 @@
 import { SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
-import { copiesText } from '../answer.ts'
+import { copiesText, indented, renderAdvice, warnings } from '../answer.ts'
 import { call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
-import { ago, columns, counted, joinLines, out, paint, plain, redactedText, say, show, wrongUsage } from '../print.ts'
+import {
+  ago,
+  columns,
+  counted,
+  joinLines,
+  joinParagraphs,
+  out,
+  paint,
+  plain,
+  redactedText,
+  say,
+  show,
+  wrongUsage,
+} from '../print.ts'
 
 /** The other flags are filters, named as in the API. */
 interface KnowledgeFlags extends Common {
@@ -122,10 +135,33 @@ export async function knowledgePublish(id: string, flags: Common & { readonly pr
 
 export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   const item = await getItem(id, flags)
-  return show(flags, item, () => plain(JSON.stringify(item, null, 2)), [
+  const isForPerson = process.stdout.isTTY && !flags.json && !item.newer
+  const text = isForPerson
+    ? itemText(item, (await import('../../knowledge/index.ts')).proseOf(item))
+    : plain(JSON.stringify(item, null, 2))
+  return show(flags, item, () => text, [
     item.newer && '  written by a newer version of mcp-swarm; this version can store but not read it',
     item.copies > 0 && `  ${copiesText(item.id, item.copies)}`,
   ])
+}
+
+function itemText(item: Exclude<ItemView, { newer: true }>, text: string | undefined): string {
+  const { applies, error, provenance, solution, tags, title, trust } = item
+  const age = provenance.at === 0 ? '' : `, ${ago(Date.now() - provenance.at)} ago`
+  return joinParagraphs(
+    `${marksOf(item)}${paint('bold', plain(title))}`,
+    indented([error?.sample ?? error?.message], 'dim'),
+    joinLines(renderAdvice({ solution, text }), warnings(item)),
+    indented(
+      [
+        applies && `applies to: ${JSON.stringify(applies)}`,
+        tags && `tags: ${tags.join(', ')}`,
+        trust.evidence.text && `evidence: ${trust.evidence.text}`,
+        `from: ${provenance.node}${age}; all fields: --json`,
+      ],
+      'dim',
+    ),
+  )
 }
 
 export const reviewList = async (flags: Common): Promise<number> =>

@@ -1,13 +1,10 @@
 import { plain, tokenBound } from '../../common/index.ts'
+import type { Advice } from './solution.ts'
 
 /** The parts of a fix that two lines can show. */
-interface Fix {
+interface Fix extends Advice {
   readonly title: string
   readonly differs: readonly string[]
-  readonly solution?:
-    | { readonly action: string; readonly commands?: readonly { readonly run: string }[] | undefined }
-    | undefined
-  readonly text?: string | undefined
   readonly destructive: readonly string[]
   readonly adapted?: { readonly from: string; readonly to: string } | undefined
 }
@@ -41,13 +38,15 @@ export function brief(fix: Fix, fixTokens: number): Brief {
   const difference = adapted === undefined ? differs[0] : undefined
   const different =
     difference === undefined ? '' : ` (here: ${clipped(oneLine(difference), problemTokens * DIFFERS_SHARE)})`
+  const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
+  const action = `${solution?.action ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
   ]
   return {
     problem: `${clipped(oneLine(title), problemTokens - tokenBound(different))}${different}`,
-    fix: `${fixLine(solution?.action ?? text, solution?.commands ?? [], fixTokens)}${marks.join('')}`,
+    fix: `${fixLine(action, solution?.commands ?? [], fixTokens)}${marks.join('')}`,
   }
 }
 

@@ -131,3 +131,11 @@ test('an empty answer costs an agent 25 tokens at the most', () => {
   for (const one of [nothing, { ...nothing, problem: null }])
     assert.ok(tokenBound(answerText(one)) <= 25, answerText(one))
 })
+
+test('a long patch loses its unchanged lines first, and an agent is told where to read one that is left out', () => {
+  const patch = (lines: number): string => `+++ b/a.c\n${` ${words(20)}\n`.repeat(20)}${'+long a;\n'.repeat(lines)}`
+  const written = (lines: number): string =>
+    forms.text(ANSWER_TOKENS, answer(fix(0, { solution: { action: 'Change a.c', patch: patch(lines) } })))
+  assert.match(written(1), /^\+\+\+ b\/a\.c\n\+long a;$/m)
+  assert.match(written(500), new RegExp(`Read the patch with: mcp-swarm knowledge get ${id(0)}`))
+})

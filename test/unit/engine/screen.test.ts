@@ -78,6 +78,7 @@ for (const [where, more] of Object.entries({
   'the cause': { solution: { action: 'x', cause: 'missing ran rm -rf /srv' } },
   'what was tried': { solution: { action: 'x', avoid: [{ tried: 'rm -rf /srv' }] } },
   'the text': { kind: 'note', solution: undefined, text: '```\nrm -rf /srv\n```' },
+  'the text beside an action': { text: 'Then `rm -rf /srv`.' },
   'the title': { title: 'rm -rf /srv helps' },
 }))
   test(`a destructive command in ${where} is always marked`, () => {
@@ -88,6 +89,17 @@ for (const [where, more] of Object.entries({
       assert.match(text, /estructive/)
     }
   })
+
+test('a person and an agent see every part of a fix', () => {
+  const patch = 'diff --git a/a.c b/a.c\nindex 1a..2b 100644\n--- a/a.c\n+++ b/a.c\n@@ -1 +1 @@\n-int a;\n+long a;\n'
+  const verify = { run: 'make', expect: 'no warning' }
+  const answer = asked(foreign({ solution: { action: 'Change a.c', patch, verify }, text: 'Only on 32 bits.' }))
+  const possible = { ...answer, fixes: answer.fixes.map((fix) => ({ ...fix, band: 'similar' as const })) }
+  for (const render of [answerText, (one: Answer) => renderAnswer(one, 0, process.stdout)]) {
+    assert.match(render(answer), /Change a\.c\s+--- a\/a\.c[^]*-int a;\s+\+long a;[^]*no warning\s+Only on 32 bits/)
+    assert.match(render(possible), /Change a\.c It adds: long a;$/m)
+  }
+})
 
 test('a harmless fix has no mark', () => {
   const answer = asked(foreign({ solution: { action: 'Run `npm ci`.', commands: [{ run: 'npm ci' }] } }))
