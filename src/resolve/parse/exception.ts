@@ -145,7 +145,7 @@ function propertiesFrom(
 
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const ASIDE =
-  /^$|^[✖✘✗×❌⨯] |^Require stack:|^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
 function paragraph(said: readonly string[]): string {
   // Prisma names the call, shows the source, and then says why.
   const call = said.findIndex((line) => /^Invalid `\S{1,200}` invocation/.test(line))

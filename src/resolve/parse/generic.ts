@@ -20,7 +20,7 @@ const TYPED_WITHIN =
 /** A label alone: the message is the next line. */
 const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
 const LABELLED =
-  /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
+  /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /** An error of R, which names the call first. */
 const CALLED = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
 /** Marks that only errors have, of electron-builder and CocoaPods. */

@@ -39,6 +39,19 @@ const linked: More = (draft, lines, at) => {
   }
 }
 
+/** Reads `error: what`, `  cause: because`, `  cause: because of this`, as uv prints it. */
+const caused: More = (draft, lines, at) => {
+  if (!lines[at + 1]?.startsWith('  cause: ')) return undefined
+  const end = endOf(lines, at + 1, /^ {2}cause: |^ {3,}\S/, 60)
+  const block = lines.slice(at + 1, end)
+  const root = block.slice(block.findLastIndex((line) => line.startsWith('  cause: ')))
+  // A parser quotes the source, and says below it what is wrong.
+  const said = root.filter((line) => !/^[\s\d]+\|/.test(line)).map((line) => line.replace(/^ {2}cause:/, '').trim())
+  const message = said.join(' ').slice(0, 600)
+  // The reason of the operating system does not say what was tried.
+  return /\(os error \d+\)$/.test(message) ? undefined : { ...draft, message, end }
+}
+
 /** Reads an error of Terraform: a title, a place, the source, and an explanation. */
 const titled: More = (draft, lines, at) => {
   const view = (line: string): string => line.replace(/^[│╷╵] ?/, '')
@@ -153,6 +166,7 @@ export const boxes: readonly Tool[] = [
         /^\s{0,6}(?:× | {2}x )(?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
         linked,
       ],
+      [/^error: \S/, caused],
     ],
   },
   {

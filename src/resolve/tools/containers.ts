@@ -1,4 +1,4 @@
-import { findBelow, type Tool } from '../parse/tool.ts'
+import { continued, findBelow, type Tool } from '../parse/tool.ts'
 
 /** States of a failed container. */
 const STATES =
@@ -59,8 +59,18 @@ export const containers: readonly Tool[] = [
     family: 'kubernetes',
     errors: [
       /^(?:Error: )?(?:(?:INSTALLATION|UPGRADE) FAILED: )?(?:template|parse error at|execution error at)(?:: | \()(?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,7})?\)?:? (?:executing "[^"]{1,300}" at <.{1,200}?>: )?(?<message>.{3,600})/,
+      [
+        // Since version 4 the place, the expression and the reason have a line each.
+        /^(?:Error: (?:\w+ FAILED: )?|\[ERROR\] templates\/: )(?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,7}$/,
+        (draft, lines, at) => {
+          const reason =
+            lines.slice(at + 1, draft.end).findLastIndex((line) => line.startsWith('  executing "')) + at + 2
+          const message = lines[reason]?.trim()
+          return message && reason > at + 1 ? continued({ ...draft, message }, lines, reason) : undefined
+        },
+      ],
       /^Error: (?:(?:INSTALLATION|UPGRADE|ROLLBACK|UNINSTALL(?:ATION)?) FAILED: )(?<message>.{3,800})/,
-      /^Error: (?<message>(?:chart |Chart\.yaml|template: |YAML parse error|parse error at|execution error at|failed to (?:parse|download|fetch|load|create|render|install)|repo(?:sitory)? |no repositories|release: |release "|query: |values don't meet|cannot re-use|unable to build kubernetes objects|Kubernetes cluster unreachable|rendered manifests contain|path "|non-absolute URLs|looks like "|found in Chart|could not find|plugin "|An error occurred while checking for chart dependencies|"helm \w+" requires|context deadline exceeded|timed out waiting|another operation|UPGRADE).{0,800})/,
+      /^Error: (?<message>(?:chart |Chart\.yaml|template: |YAML parse error|parse error at|execution error at|failed to (?:parse|download|fetch|load|create|render|install)|repo(?:sitory)? |no repositories|release: |release "|query: |values don't meet|cannot re-use|unable to build kubernetes objects|Kubernetes cluster unreachable|rendered manifests contain|path "|non-absolute URLs|looks like "|found in Chart|could not find|plugin "|[Aa]n error occurred while checking for chart dependencies|"helm \w+" requires|context deadline exceeded|timed out waiting|another operation|UPGRADE).{0,800})/,
     ],
   },
   {

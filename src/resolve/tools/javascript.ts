@@ -210,7 +210,7 @@ export const javascript: readonly Tool[] = [
     ...js,
     names: 'bun',
     errors: [
-      /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) "|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected |expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
+      /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) (?:"|'\S{1,300}' from ')|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected |expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
     ],
   },
   {

@@ -65,13 +65,14 @@ export const python: readonly Tool[] = [
     ...py,
     names: 'uv',
     errors: [
-      /^error: (?<message>(?:No virtual environment found|No interpreter found|Failed to (?:spawn|download|fetch|extract|inspect|build|parse|read|initialize|prepare|install|query|resolve|lock|discover)|Project virtual environment|The lockfile at|No `?(?:pyproject\.toml|project)`? |Package `|Querying Python|The requested interpreter|Distribution `|Extra `|Group `|Workspace member|Request failed|Could not connect|Unable to find lockfile|The wheel|Build backend|Requirements contain|Found conflicting|Missing version).{0,400})/,
+      /^error: (?<message>(?:No virtual environment found|No interpreter found|Failed to (?:spawn|download|fetch|extract|inspect|build|parse|read|initialize|prepare|install|query|resolve|lock|discover)|Project virtual environment|The lockfile at|No `?(?:pyproject\.toml|project)`? |Package `|Querying Python|The requested interpreter|The interpreter at|Distribution `|Extra `|Group `|Workspace member|Request failed|Could not connect|Unable to find lockfile|The wheel|Build backend|Requirements contain|Found conflicting|Missing version).{0,400})/,
     ],
   },
   {
     ...py,
     names: 'poetry',
     errors: [
+      [/^(?<message>The Poetry configuration is invalid:)$/, continued],
       /^\s{0,40}(?<message>Because .{1,200} depends on \S{1,80} \(.{1,300}version solving failed\.?|pyproject\.toml changed significantly.*|Poetry could not find a pyproject\.toml.*|Current Python version \(.{1,60}\) is not (?:allowed|supported).*|The (?:command|"[^"]{1,60}" option|currently activated Python version) .{0,200}(?:not exist|not supported).*|\[tool\.poetry\] section not found.*|Could not find a matching version of package .*|The "[^"]{1,60}" option does not exist|Error: The current project could not be installed.*|poetry\.lock is not up to date.*)$/,
       [
         /^ {0,2}(?<type>[A-Z]\w{2,60}(?:Error|Exception|NotFound|Failure))$/,
@@ -153,7 +154,8 @@ export const python: readonly Tool[] = [
     errors: [
       [/^E {2,}\S/, marked],
       /^\s{0,40}(?<message>import file mismatch):?$/,
-      /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|usage|Error|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing|Invalid).{0,300})/,
+      /^(?:(?:python\S{0,8} -m )?pytest|__main__\.py): error: (?<message>.{3,300})/,
+      /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|Error|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing|Invalid).{0,300})/,
       /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
     ],
     weak: [

@@ -1,5 +1,5 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { continued, endOf, type More, shortType, type Tool } from '../parse/tool.ts'
+import { continued, endOf, findBelow, type More, shortType, type Tool } from '../parse/tool.ts'
 
 const TYPED =
   /^\s*(?<type>(?:[A-Z]\w*(?:::|\\))*\w*(?:Error|Exception|NotFound|Invalid|Missing|NotEstablished)|(?:[A-Z]\w*::){1,6}[A-Z]\w*): ?(?<message>.*)$/
@@ -17,6 +17,10 @@ const raised: More = (draft, lines, at) => {
   if (type === undefined && below === at + 1) return undefined
   const found = {
     ...draft,
+    // Since 3.4 the reason stands below the quoted source.
+    message: /^syntax errors? found$/.test(draft.message)
+      ? (findBelow(lines, at + 1, /^\s+\| +\^~* (\S.*)/, 12)?.[1] ?? draft.message)
+      : draft.message,
     type: type && shortType(type),
     code: /^Errno::(E[A-Z0-9]+)$/.exec(type ?? '')?.[1],
     weight: 94,
@@ -206,6 +210,7 @@ export const scripts: readonly Tool[] = [
     wording: [
       [/ for (?:nil:NilClass|nil)$/, " for 'nil'"],
       [/ for (?:main:Object|main)$/, ' for main'],
+      [/^(uninitialized constant )([\w:]{1,200})$/, "$1'$2'"],
     ],
   },
   {

@@ -77,7 +77,7 @@ export const shells: readonly Tool[] = [
     language: 'shell',
     errors: [
       [
-        /^\s*(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
+        /^\s*(?!node: \S*\.env)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
         "command not found: '$<name>'",
       ],
       [
