@@ -37,6 +37,12 @@ const env: NodeJS.ProcessEnv = {
   GIT_CONFIG_COUNT: '1',
   GIT_CONFIG_KEY_0: 'init.defaultBranch',
   GIT_CONFIG_VALUE_0: 'main',
+  GOCACHE: process.env['GOCACHE'] ?? join(home, '.cache/go-build'),
+  GOPROXY: 'off',
+  GOTOOLCHAIN: 'local',
+  UV_OFFLINE: '1',
+  CHECKPOINT_DISABLE: '1',
+  DENO_NO_UPDATE_CHECK: '1',
   PYTHONDONTWRITEBYTECODE: '1',
   PGHOST: join(base, 'pg'),
   PGUSER: 'postgres',
@@ -56,7 +62,8 @@ function run(command: string, cwd: string): Ran {
   return { isDone: status === 0, output: `${stdout}${stderr}` }
 }
 
-const TOOLS = /\b(?:cmake|cargo|gcc|g\+\+|git|javac?|make|mvn|node|npm|perl|psql|python3|rustc|tsc)(?![\w.])/g
+const TOOLS =
+  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|ruby|ruff|rustc|terraform|tsc|uv|vite|vitest)(?![\w.])/g
 const toolsOf = ({ before, fails }: Trial): readonly string[] =>
   [fails, ...before.flatMap((step) => ('command' in step ? step.command : []))].flatMap(
     (command) => command.match(TOOLS) ?? [],
