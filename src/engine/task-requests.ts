@@ -39,6 +39,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
       now: () => clock.now() + members.clockCorrectionMs,
       random,
       salt: sharing?.projectSalt ?? '',
+      founder: admission?.authority.swarm ?? ownerOf({ admission }),
       peers: {
         fit: () => transport.peers().filter((peer) => members.healthOf(peer) === 'healthy' && !isLeaving(peer)),
         here: () => transport.peers(),

@@ -83,7 +83,11 @@ export class TaskService extends Tasks {
     this.#posted += 1
     const now = parts.now()
     const seed = name ?? [now, this.#posted, parts.random.next(), parts.random.next(), parts.self]
-    const id = `q_${shortHash(JSON.stringify([parts.salt, ownerText(asker), name !== null, seed]), 20)}`
+    const idAt = (owner: string): string =>
+      `q_${shortHash(JSON.stringify([parts.salt, ownerText({ ...asker, owner }), name !== null, seed]), 20)}`
+    // A key is one caller on all machines. Earlier versions made its ids per owner, and their tasks may still be here.
+    const own = idAt(asker.owner)
+    const id = asker.key === WITHOUT_KEY || this.index.get(own) ? own : idAt(parts.founder)
     const digest = shortHash(JSON.stringify([kind, task.sameAs, tokens]), 32)
 
     const peers = name === null ? [] : parts.peers.here()

@@ -60,6 +60,8 @@ export interface TaskParts {
   readonly random: Random
   /** A secret of the members, so that others cannot guess ids that are made of names. */
   readonly salt: string
+  /** The owner that founded the swarm: the same on every node. */
+  readonly founder: string
   readonly peers: TaskPeers
   readonly store: Pick<TaskStore, 'put' | 'remove' | 'texts'>
   readonly send: (to: NodeId, message: TaskMessage) => void

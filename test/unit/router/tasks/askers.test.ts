@@ -6,12 +6,13 @@ import { type TaskOwner, TaskService } from '../../../../src/router/tasks/index.
 import { finish } from '../../../support/node-context.ts'
 
 /** The tasks of a single node, whose disk answers at once. */
-function alone(): TaskService {
+function alone(founder = 'anna'): TaskService {
   const parts = {
     self: nodeId('a'),
     now: () => 1_000_000,
     random: seededRandom(1),
     salt: 's',
+    founder,
     peers: { fit: () => [], here: () => [], isGone: () => false, isAnyGone: () => false },
     store: {
       put: (_rows: unknown, done: (result: { ok: true; value: undefined }) => void) =>
@@ -52,4 +53,21 @@ test('a key is the same caller at nodes of several owners, and a caller without 
   )
   const own = post(by('anna', 'owner', true))
   assert.deepEqual([sees(by('anna', 'owner', true), own), sees(by('bert', 'owner', true), own)], [true, false])
+})
+
+test('an Idempotency-Key of an API key names one task on all machines', () => {
+  const post = (node: TaskService, owner: string, key: string): string => {
+    const input = outbound('peers', 'swarm', '{}').value
+    const asker = { owner, key, all: false }
+    return finish(node.post({ kind: 'resolve', input, sameAs: '{}', tokens: null, asker, withinMs: 1, name: 'x' })).id
+  }
+  assert.equal(post(alone(), 'bert', '0a1b2c3d'), post(alone(), 'anna', '0a1b2c3d'))
+  assert.notEqual(post(alone(), 'bert', 'ffffffff'), post(alone(), 'bert', '0a1b2c3d'))
+  assert.notEqual(post(alone(), 'bert', 'owner'), post(alone(), 'anna', 'owner'))
+
+  // Earlier versions made the id of the node's own owner.
+  const [before, updated] = [alone('bert'), alone()]
+  const id = post(before, 'bert', '0a1b2c3d')
+  updated.index.put(before.index.get(id)!)
+  assert.equal(post(updated, 'bert', '0a1b2c3d'), id)
 })
