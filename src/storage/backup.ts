@@ -88,7 +88,7 @@ const workerFor = (): WorkerClient<BackupOptions, BackupRequest> =>
 
 /**
  * Makes a backup of the store: copies it while it is in use, verifies and syncs the copy, and then renames it. An
- * existing file is kept unless `force`. Throws SWARM_BAD_INPUT, SWARM_CONFLICT, SWARM_STATE_DIR, SWARM_DISK_FULL,
+ * existing file is kept unless `force`. Throws SWARM_BAD_INPUT, SWARM_CONFLICT, SWARM_OUTPUT_FILE, SWARM_DISK_FULL,
  * SWARM_STORE_CORRUPT.
  */
 export async function makeBackup(
@@ -145,14 +145,14 @@ async function sealed(file: string, seal: About): Promise<Manifest> {
 function refuseBadPlace(file: string, force: boolean): void {
   if (!force && existsSync(file)) throw taken(file)
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory())
-    throw new SwarmError('SWARM_STATE_DIR', `${file} is a directory`, 'Name a file.')
+    throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file.')
   const directory = dirname(file)
   try {
     accessSync(directory, constants.W_OK | constants.X_OK)
   } catch (thrown) {
     const missing = codeOf(thrown) === 'ENOENT'
     throw new SwarmError(
-      'SWARM_STATE_DIR',
+      'SWARM_OUTPUT_FILE',
       missing ? `the directory ${directory} does not exist` : `the directory ${directory} is not writable`,
       missing
         ? `Create it first: mkdir -p ${directory}`

@@ -65,3 +65,10 @@ test('version and help work without a node', async (t) => {
     assert.match(stdout, /^Usage: mcp-swarm/, args.join(' '))
   }
 })
+
+test('backup and bugreport blame the file, not the state directory, when its folder is missing', async (t) => {
+  const home = new Home(t)
+  await home.start('anna')
+  for (const command of ['backup', 'bugreport'])
+    assert.match((await home.cli([command, join(home.dir, 'no/file')])).stderr, /does not exist[^]*SWARM_OUTPUT_FILE/)
+})

@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { homedir, release, userInfo } from 'node:os'
 import { resolve } from 'node:path'
-import { SwarmError } from '../../common/index.ts'
+import { codeOf, SwarmError } from '../../common/index.ts'
+import { outputError } from '../../common/files/index.ts'
 import { redact } from '../../safety/index.ts'
 import type { Common } from '../client.ts'
 import { ownCommand } from '../launcher.ts'
@@ -47,10 +48,10 @@ export function bugreport(file: string | undefined, flags: Common): number {
       flag: 'wx',
     })
   } catch (error) {
-    const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST'
+    if (codeOf(error) !== 'EEXIST') throw outputError(target, error)
     throw new SwarmError(
-      isThere ? 'SWARM_CONFLICT' : 'SWARM_STATE_DIR',
-      isThere ? `${target} exists already` : (error as Error).message,
+      'SWARM_CONFLICT',
+      `${target} exists already`,
       'Choose another file: mcp-swarm bugreport FILE',
     )
   }
