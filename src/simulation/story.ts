@@ -80,7 +80,7 @@ export function story({ forgetful = false, nodes, seed }: StoryOptions): Verdict
   for (const name of world.names) checkAll(world, name, acknowledged)
   const { digest, items } = world.status('a')
   world.say(
-    `all ${nodes} nodes hold the same ${items} items, digest ${digest.slice(0, 12)}; ${acknowledged.size} writes acknowledged, none lost`,
+    `all ${nodes} nodes hold the same ${items} items, digest ${digest.slice(-12)}; ${acknowledged.size} writes acknowledged, none lost`,
   )
   return { transcript: world.transcript, acknowledged: acknowledged.size, refused, ticksToAgree, digest }
 }

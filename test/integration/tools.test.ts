@@ -66,6 +66,13 @@ test('version and help work without a node', async (t) => {
   }
 })
 
+test('simulate: the digest tells runs apart, and no run is no success', async (t) => {
+  const home = new Home(t)
+  const { stdout } = await home.cli(['simulate', '--nodes', '2', '--runs', '2'])
+  assert.match(stdout, /^seed 1: .* digest (?!AAAA)[\w-]{12}\nseed 2: /)
+  assert.equal((await home.cli(['simulate', '--runs', '0'])).code, 2)
+})
+
 test('backup and bugreport blame the file, not the state directory, when its folder is missing', async (t) => {
   const home = new Home(t)
   await home.start('anna')

@@ -20,7 +20,7 @@ const lives: Readonly<Record<SimulateFlags['life'], (seed: number, nodes: number
   knowledge: (seed, nodes) => {
     const verdict = story({ seed, nodes })
     const { acknowledged, digest, ticksToAgree } = verdict
-    const summary = `${acknowledged} writes, agreed after ${ticksToAgree / 10} s, digest ${digest.slice(0, 12)}`
+    const summary = `${acknowledged} writes, agreed after ${ticksToAgree / 10} s, digest ${digest.slice(-12)}`
     return { verdict, summary }
   },
   coordination: (seed, nodes) => {
@@ -32,9 +32,9 @@ const lives: Readonly<Record<SimulateFlags['life'], (seed: number, nodes: number
 
 /** Runs deterministic cluster simulations. The same seed and number of nodes print the same lines. */
 export function simulate({ json, life, nodes, runs, seed }: SimulateFlags): number {
-  if (nodes < 1 || nodes > 26) throw wrongUsage('--nodes takes 1 to 26', 'Try 5.')
   const most = life === 'coordination' ? 12 : 26
-  if (nodes > most) throw wrongUsage(`--nodes takes 1 to ${most} with --life ${life}`, 'Try 5.')
+  if (nodes < 1 || nodes > most) throw wrongUsage(`--nodes takes 1 to ${most} with --life ${life}`, 'Try 5.')
+  if (runs < 1) throw wrongUsage('--runs takes 1 or more', 'Try 10.')
   for (let next = seed; next < seed + runs; next++) {
     try {
       const { summary, verdict } = lives[life](next, nodes)
