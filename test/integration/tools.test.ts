@@ -73,6 +73,16 @@ test('simulate: the digest tells runs apart, and no run is no success', async (t
   assert.equal((await home.cli(['simulate', '--runs', '0'])).code, 2)
 })
 
+test('bench measures answers on a worker too, which may not change settings', async (t) => {
+  const [anna, bert] = [new Home(t), new Home(t)]
+  await anna.start('anna', '--no-mdns', '--no-beacon')
+  const { token } = await anna.json<{ token: string }>(['token', 'new', '--role', 'worker'])
+  await bert.startWith({ MCP_SWARM_TOKEN: token }, 'bert', '--no-mdns', '--no-beacon')
+  const bench = async (home: Home): Promise<string> => (await home.cli(['bench', '--seconds', '1'])).stdout
+  assert.match(await bench(anna), /answers a second.*\nA setting is confirmed by the swarm in/)
+  assert.match(await bench(bert), /answers a second.*\nSettings are not measured/)
+})
+
 test('backup and bugreport blame the file, not the state directory, when its folder is missing', async (t) => {
   const home = new Home(t)
   await home.start('anna')

@@ -1,3 +1,4 @@
+import { asSwarmError } from '../../common/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { plain, say, show } from '../print.ts'
 
@@ -18,6 +19,18 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
   const { items } = await call(node, 'GET /v1/items', { query: { kind: 'fix', limit: FIXES_MAX } })
   const known = items.flatMap((item) => ('error' in item ? (item.error?.sample ?? []) : []))
   const errors = known.length > 0 ? known : ['Error: nothing like this is known']
+  // First, so that a swarm without a leader is reported at once.
+  const writes: number[] = []
+  try {
+    for (let value = 0; value < WRITES; value++) {
+      const begun = performance.now()
+      await call(node, 'PUT /v1/settings/:key', { params, body: { value } })
+      writes.push(performance.now() - begun)
+    }
+    await call(node, 'DELETE /v1/settings/:key', { params })
+  } catch (error) {
+    if (asSwarmError(error).code !== 'SWARM_FORBIDDEN') throw error
+  }
   if (!flags.json) say(`asking for ${seconds} s ...`)
   const ask = async (until: number): Promise<readonly number[]> => {
     const times: number[] = []
@@ -33,22 +46,15 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
   const end = performance.now() + phaseMs
   const together = (await Promise.all(Array.from({ length: CALLERS }, () => ask(end)))).flat()
 
-  const writes: number[] = []
-  for (let value = 0; value < WRITES; value++) {
-    const begun = performance.now()
-    await call(node, 'PUT /v1/settings/:key', { params, body: { value } })
-    writes.push(performance.now() - begun)
-  }
-  await call(node, 'DELETE /v1/settings/:key', { params })
   const { nodes } = await call(node, 'GET /v1/nodes')
 
   const report = {
     schema: 1,
     known_errors: known.length,
-    answer_ms: { median: quantile(alone, 0.5), p99: quantile(alone, 0.99) },
+    answer_ms: spread(alone),
     answers_per_second: Math.round((together.length * 1000) / phaseMs),
-    busy_answer_ms: { median: quantile(together, 0.5), p99: quantile(together, 0.99) },
-    setting_ms: { median: quantile(writes, 0.5), p99: quantile(writes, 0.99) },
+    busy_answer_ms: spread(together),
+    setting_ms: writes.length > 0 ? spread(writes) : null,
     nodes: nodes.filter(({ self }) => !self).map(({ name, rtt_ms: rtt }) => ({ name, rtt_ms: rtt })),
   }
   const { answer_ms: one, busy_answer_ms: busy } = report
@@ -56,7 +62,9 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
     [
       `${known.length > 0 ? 'A known' : 'An unknown'} error is answered in ${one.median} ms, 99 of 100 in ${one.p99} ms.`,
       `${CALLERS} callers get ${report.answers_per_second} answers a second, each in ${busy.median} ms.`,
-      `A setting is confirmed by the swarm in ${report.setting_ms.median} ms.`,
+      report.setting_ms
+        ? `A setting is confirmed by the swarm in ${report.setting_ms.median} ms.`
+        : 'Settings are not measured: a guest, worker or gateway may not change them.',
       ...report.nodes.map(({ name, rtt_ms: rtt }) =>
         rtt === null ? `${plain(name)} does not answer.` : `${plain(name)} is ${round(rtt)} ms away.`,
       ),
@@ -66,7 +74,8 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
 
 const round = (ms: number): number => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms))
 
-const quantile = (times: readonly number[], share: number): number => {
+function spread(times: readonly number[]): { readonly median: number; readonly p99: number } {
   const sorted = times.toSorted((a, b) => a - b)
-  return round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0)
+  const at = (share: number): number => round(sorted[Math.floor(sorted.length * share)] ?? 0)
+  return { median: at(0.5), p99: at(0.99) }
 }
