@@ -13,7 +13,8 @@ import { TestSwarm } from '../support/test-swarm.ts'
 test('a node with another key is refused with a reason', async (t) => {
   const registryDir = scratch()
   const inside = await member(t, quiet({ registryDir }))
-  const outside = await member(t, quiet({ registryDir, join: [await addressOf(inside)] }))
+  const looks = () => ({ founded: 1, alone: false })
+  const outside = await member(t, quiet({ registryDir, looks, join: [await addressOf(inside)] }))
   const outcome = async (): Promise<string> => {
     const { discovery } = await outside.transport.report()
     return discovery.find(({ source }) => source === 'join')?.tried?.[0]?.outcome ?? ''
@@ -222,3 +223,51 @@ async function freePort(): Promise<number> {
   await new Promise((resolve) => server.close(resolve))
   return port
 }
+
+const joinNotes = ({ notes }: Witness): readonly string[] => notes.filter((note) => /^\w+ join /.test(note))
+
+test('a new machine that names a swarm is not warned about its certificate', async (t) => {
+  const inside = await member(t, quiet({}))
+  const looks = () => ({ founded: 1, alone: true })
+  const { saw } = await member(t, quiet({ looks, join: [await addressOf(inside)] }))
+  await saw.until('a dial has ended', () => joinNotes(saw).length > 0)
+  assert.match(joinNotes(saw).join('\n'), /^info join \S+ its swarm has not admitted this node$/)
+})
+
+test('an outdated address at which a node was admitted is no warning', async (t) => {
+  const gone = await member(t, quiet({}))
+  const address = await addressOf(gone)
+  await gone.transport.stop()
+  const { saw, transport } = await member(t, quiet({ remembered: [address] }))
+  await saw.until('a dial has ended', () => joinNotes(saw).length > 0)
+  assert.match(joinNotes(saw).join('\n'), /^info join \S+ no program listens there/)
+  assert.equal((await transport.report()).discovery.find(({ source }) => source === 'join')?.ok, true)
+})
+
+test("a peer's reason for a refusal stays when it resets later connections", async (t) => {
+  const home = new TestSwarm()
+  const key = generateNodeKey()
+  const { gate } = home.of(key)
+  let why: string | null = null
+  const peer = await member(t, quiet({ home, key, gate: { ...gate, judge: () => why } }))
+  const address = await addressOf(peer)
+  const { saw, transport } = await member(t, quiet({ home, join: [address] }))
+  await saw.until('they are connected', () => saw.ups.length > 0)
+  why = 'its certificate expired'
+  peer.transport.disconnect(transport.self, why)
+  const reasons = async (): Promise<string> => {
+    const { discovery, peers } = await transport.report()
+    return [peers[0]?.lastError, discovery.find(({ source }) => source === 'join')?.tried?.[0]?.outcome].join()
+  }
+  const refused = `it refused this node: ${why},it refused this node: ${why}`
+  await until('it is refused', async () => (await reasons()) === refused)
+  await peer.transport.stop()
+  let resets = 0
+  const server = createServer((socket) => {
+    resets += 1
+    socket.once('data', () => socket.resetAndDestroy())
+  }).listen(Number(address.split(':')[1]), '127.0.0.1')
+  t.after(() => server.close())
+  await until('both dials were reset', () => resets >= 3, 30_000)
+  assert.equal(await reasons(), refused)
+})

@@ -7,7 +7,7 @@ import { createRedial, isJoinKey, type JoinKey, joinKey, type TargetKey } from '
 import { discovery, type DiscoveryReport, peersText, type Timers } from '../transport.ts'
 import { directOnes, relayIn, type Relays, withoutPeer } from './relay.ts'
 import type { Sources } from './sources.ts'
-import { dialJoin, explainDial, hostOf, isRefusal, joinLevel } from './join-dialler.ts'
+import { dialJoin, explainDial, hostOf, isRefusal, joinLevel, latestReason, NOT_ADMITTED } from './join-dialler.ts'
 import { DIAL_ADDRESSES_MAX, DIAL_MS_MAX, type Node } from './node.ts'
 
 /** Shortest interval of the timer for due dials. */
@@ -22,6 +22,8 @@ const RESTART_MS = 3_000
 const LEAVE_RELAY_MS = 30_000
 /** Errors remembered, one per peer. */
 const ERRORS_MAX = 4096
+/** Logged reasons that are remembered per join address. */
+const REASONS_MAX = 16
 
 export interface DiallerParts {
   readonly self: NodeId
@@ -31,6 +33,10 @@ export interface DiallerParts {
   readonly random: Random
   readonly timers: Timers
   readonly join: readonly JoinAddress[]
+  /** Those of `join` that the user did not give: no warning when they are outdated. */
+  readonly remembered: readonly string[]
+  /** True while this node's swarm has no other machine. */
+  readonly isAlone: () => boolean
   /** True when the peer's link is up. */
   readonly isUp: (peer: NodeId) => boolean
   /** True while a connection is a link, or may become one. */
@@ -52,7 +58,7 @@ export function createDialler(parts: DiallerParts) {
   const errors = new BoundedMap<NodeId, string>(ERRORS_MAX)
   /** Hosts from which peers were last connected. */
   const hosts = new BoundedMap<NodeId, string>(ERRORS_MAX)
-  const joins = new Map<JoinKey, { readonly address: JoinAddress; outcome: string }>()
+  const joins = new Map<JoinKey, { readonly address: JoinAddress; readonly logged: Set<string>; outcome: string }>()
   /** Since when dials of a peer fail: it may be behind a NAT or a firewall, and need a relay. */
   const failingSince = new BoundedMap<NodeId, number>(ERRORS_MAX)
   /** Peers that were last connected through a relay: it is tried first. */
@@ -66,7 +72,7 @@ export function createDialler(parts: DiallerParts) {
   let cancel = (): void => {}
 
   for (const address of parts.join) {
-    joins.set(joinKey(address.text), { address, outcome: 'not tried yet' })
+    joins.set(joinKey(address.text), { address, logged: new Set(), outcome: 'not tried yet' })
     redial.joinAt(timers.monotonic(), address.text)
   }
 
@@ -148,8 +154,22 @@ export function createDialler(parts: DiallerParts) {
       }
     })
     if (stopping.signal.aborted) return
-    const { peers, sentence } = outcome
-    if (join.outcome !== sentence) parts.note(joinLevel(outcome), `join ${join.address.text}: ${sentence}`)
+    const { peers } = outcome
+    const {
+      address: { text },
+      logged,
+    } = join
+    // Until it is admitted, a new machine has the certificate of a swarm of its own.
+    const isNew = parts.isAlone() && outcome.sentence.endsWith('is of another swarm')
+    const sentence = latestReason(join.outcome, isNew ? NOT_ADMITTED : outcome.sentence)
+    if (logged.size >= REASONS_MAX || (peers.length > 0 && sentence !== join.outcome)) logged.clear()
+    // Each reason once: a machine that is away alternates between two of them.
+    if (!logged.has(sentence))
+      parts.note(
+        parts.remembered.includes(text) ? 'info' : joinLevel({ peers, sentence }),
+        `join ${text}: ${sentence}`,
+      )
+    logged.add(sentence)
     join.outcome = sentence
     for (const peer of peers) if (peer !== self) sources.found('join', peer)
     if (peers.length > 0) redial.led(timers.monotonic(), key, peers)
@@ -172,7 +192,7 @@ export function createDialler(parts: DiallerParts) {
     if (stopping.signal.aborted || (!isJoinKey(key) && parts.isUp(key))) return
     if (!isJoinKey(key)) {
       if (errors.get(key) !== why) parts.note('debug', `${key} could not be reached: ${why}`)
-      errors.set(key, why)
+      errors.set(key, latestReason(errors.get(key), why))
     }
     redial.failed(timers.monotonic(), key)
     turn()
@@ -221,7 +241,8 @@ export function createDialler(parts: DiallerParts) {
       const found = sources.count('join')
       const results = tried.map(({ address, outcome }) => `${address}: ${outcome}`).join('; ')
       const text = tried.length === 0 ? 'no address was given' : `${peersText(found)}; ${results}`
-      return { ...discovery('join', found, text, tried.length === 0 || found > 0), tried }
+      const isOk = found > 0 || tried.every(({ address }) => parts.remembered.includes(address))
+      return { ...discovery('join', found, text, isOk), tried }
     },
     stop(): void {
       stopping.abort()

@@ -22,10 +22,19 @@ interface JoinOutcome {
 }
 
 const CLOSED = 'it closed this connection, as one of two at the same time'
+const RESET = 'it closed the connection; check that this is the port for nodes'
+export const NOT_ADMITTED = 'its swarm has not admitted this node'
+const REFUSAL = /^(?:it refused this node|this node refused it): /
+
+/** Returns the reason to show after another dial. A peer resets connections of a node that it has refused many times. */
+export const latestReason = (before: string | undefined, now: string): string =>
+  before !== undefined && (REFUSAL.test(before) || before === NOT_ADMITTED) && (now === RESET || now === CLOSED)
+    ? before
+    : now
 
 /** The level of an outcome in the log. After a closed one of two connections the other one stays. */
 export const joinLevel = ({ peers, sentence }: JoinOutcome): 'info' | 'warn' =>
-  peers.length > 0 || sentence === CLOSED ? 'info' : 'warn'
+  peers.length > 0 || sentence === CLOSED || sentence === NOT_ADMITTED ? 'info' : 'warn'
 
 /** Resolves a join address and dials all its addresses. Never throws. */
 export async function dialJoin(
@@ -77,7 +86,7 @@ export function explainDial(thrown: unknown): string {
     return 'no WebSocket was opened; check the address, the web server and its certificate (NODE_EXTRA_CA_CERTS)'
   const errors = flatten(thrown)
   // libp2p wraps the handshake's own message in its own error.
-  const refusal = errors.find(({ message }) => /^(?:it refused this node|this node refused it): /.test(message))
+  const refusal = errors.find(({ message }) => REFUSAL.test(message))
   if (refusal) return refusal.message.slice(0, 300)
   // A peer's loopback addresses are this machine: what answers there says nothing about the peer.
   const remote = errors.filter(({ message }) => /connect E[A-Z]+ (?!127\.|::1:)|timeout|aborted/i.test(message))
@@ -120,10 +129,7 @@ const SENTENCES: readonly (readonly [RegExp, string])[] = [
   ],
   [/closed connection during opening/, CLOSED],
   [/ECONNREFUSED/, 'no program listens there (connection refused)'],
-  [
-    /ECONNRESET|EPIPE|unexpected end|UnexpectedEOF/i,
-    'it closed the connection; check that this is the port for nodes',
-  ],
+  [/ECONNRESET|EPIPE|unexpected end|UnexpectedEOF/i, RESET],
   [/ENOTFOUND|EAI_AGAIN|ENODATA/, 'the name cannot be resolved'],
   [/ENETUNREACH|EHOSTUNREACH|EADDRNOTAVAIL/, 'there is no route to it'],
   [/Timeout|aborted|ETIMEDOUT/i, 'no answer in time'],

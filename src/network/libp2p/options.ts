@@ -28,6 +28,8 @@ export interface Libp2pTransportOptions {
   readonly peerStoreDir?: string
   /** Addresses to join: see `parseJoin`. */
   readonly join?: readonly string[]
+  /** Addresses where this node was admitted; dialled like `join`. */
+  readonly remembered?: readonly string[]
   /** Directory in which the nodes of this user on this machine find each other; none disables that. */
   readonly registryDir?: string
   /** Default true. */

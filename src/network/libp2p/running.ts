@@ -41,7 +41,8 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   const timers = options.timers ?? systemTimers
   const note: TransportEvents['note'] = (level, text) => events.note(level, text)
   const secrets = deriveSecrets(options.swarm, options.group)
-  const joins = parseJoins(options.join ?? [])
+  const { join = [], remembered = [] } = options
+  const joins = parseJoins([...join, ...remembered])
   const topic = `mcp-swarm/1/${secrets.tag}`
   const wanted = options.port ?? DEFAULT_PORT
   const listening = await pickPort(options.hosts ?? HOSTS, wanted, options.portFixed === true)
@@ -70,7 +71,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     timers,
     listening,
     store,
-    websockets: options.websocketPort !== undefined || joins.some((join) => join.websocket),
+    websockets: options.websocketPort !== undefined || joins.some(({ websocket }) => websocket),
     found: (source, peer, addresses) => dialler.seen(source, nodeId(peer), addresses),
     refused(peer, from, why) {
       // A refused peer tries again and again.
@@ -134,6 +135,8 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     random,
     timers,
     join: joins,
+    remembered: remembered.filter((address) => !join.includes(address)),
+    isAlone: () => options.looks?.().alone ?? false,
     isUp: (peer) => links.isUp(peer),
     isLink: (connection) => links.has(connection),
     relays,
