@@ -244,6 +244,8 @@ export class Engine {
       indexLag: this.#indexer.isBusy,
       vectors: this.#embeddings.standing(this.#replica.items),
       members: this.#listed,
+      /** Members by the swarm's log, also those that this node has not met since its start. */
+      roster: this.#roster.map(({ name, node: id }) => ({ id, name })),
       /** Guests among the members, this node included. */
       guests: this.#guests,
       clockOffsetMs: this.#members.clockOffsetMs,
@@ -317,9 +319,10 @@ export class Engine {
     return this.#trust.helped
   }
 
-  /** True for a node that was revoked, or removed from the swarm while it was gone. */
+  /** True for a node that was revoked, or removed from the swarm while it was gone and has not joined again. */
   isRemoved(node: NodeId): boolean {
-    return this.#members.isRemoved(node) || this.#parts.admission?.isRevoked(node) === true
+    if (this.#parts.admission?.isRevoked(node)) return true
+    return this.#members.isRemoved(node) && !this.#roster.some((one) => one.node === node)
   }
 
   /** Whether items of a node are hidden: it was revoked, withdrawn or blocked. */
@@ -782,6 +785,10 @@ export class Engine {
   /** Nodes that this one has met, without removed ones. */
   get #listed(): readonly Member[] {
     return this.#members.list().filter(({ id }) => !this.isRemoved(id))
+  }
+
+  get #roster() {
+    return Object.values(this.#coordinator.state?.roster ?? {})
   }
 
   #nameOf(peer: NodeId): string {

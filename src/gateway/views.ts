@@ -37,7 +37,10 @@ export interface StatusFacts extends NodeStatus {
   /** The node's latest certificate; undefined when this node has not met it. */
   readonly certificateOf: (
     id: string,
-  ) => (Omit<ShownCertificate, 'admitted' | 'expires'> & Record<'admitted' | 'expires', number>) | undefined
+  ) =>
+    | (Omit<ShownCertificate, 'admitted' | 'expires'> &
+        Record<'admitted' | 'expires', number> & { readonly name: string })
+    | undefined
   /** Other people whom this owner's items helped in the last seven days. */
   readonly peopleHelped: () => { readonly people: number; readonly item: string } | undefined
   /** Status of the module; null when it is disabled. */
@@ -158,9 +161,9 @@ const REFUSAL = /refused this node|this node refused it|shut out|blocked for|sam
 /** Intended refusals: a revoked node, or one that moved to another swarm. */
 const INTENDED = /^this node refused it: it was revoked|is of another swarm$/
 
-/** A node that was not connected since this one started is known only from the swarm's log. */
-const nameOf = ({ coordination: { standbys, voters }, members, node }: StatusFacts, id: string): string =>
-  id === node.id ? node.name : ([...members, ...voters, ...standbys].find((one) => one.id === id)?.name ?? id)
+/** A node that was not connected since this one started is known from the swarm's log, or by its certificate. */
+const nameOf = ({ certificateOf, members, node, roster }: StatusFacts, id: string): string =>
+  ([node, ...members, ...roster].find((one) => one.id === id) ?? certificateOf(id))?.name ?? id
 
 /** `stages`: those of other nodes, as far as they said. */
 export function nodesView(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
@@ -189,4 +189,29 @@ test('a node without a certificate, on a machine that may not admit, gets one fr
   await bert.start('bert', '--role', 'worker', ...quiet)
   await bert.startWith({ MCP_SWARM_TOKEN: token }, 'second', ...quiet)
   await until('both are in', async () => (await nodes(anna)) === 3)
+})
+
+const QUIET = ['--no-mdns', '--no-beacon']
+
+/** Starts a node that a token of `member` admits. */
+async function admitted(member: Home, home: Home, name: string): Promise<void> {
+  const { token } = await member.json<{ token: string }>(['token', 'new'])
+  await home.startWith({ MCP_SWARM_TOKEN: token }, name, ...QUIET)
+}
+
+const members = async (home: Home): Promise<number> => (await home.json<{ members: number }>(['leader'])).members
+
+test('after a restart a node that left is not listed, and one that is off has its name', async (t) => {
+  const [anna, bert, carl] = [new Home(t), new Home(t), new Home(t)]
+  await anna.start('anna', ...QUIET)
+  await admitted(anna, bert, 'bert')
+  const { token } = await anna.json<{ token: string }>(['token', 'new', '--role', 'worker'])
+  await carl.startWith({ MCP_SWARM_TOKEN: token }, 'carl', ...QUIET)
+  await until('all are members', async () => (await members(anna)) === 3 && (await members(bert)) === 3)
+  await bert.cli(['stop', '--leave'])
+  await carl.cli(['stop'])
+  await anna.cli(['stop'])
+  await anna.start('anna', ...QUIET)
+  const unreached = async () => (await anna.json<{ unreached: { name: string }[] }>(['nodes'])).unreached
+  await until('carl alone is missed', async () => (await unreached()).map(({ name }) => name).join() === 'carl')
 })

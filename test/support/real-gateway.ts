@@ -49,7 +49,7 @@ function factsOf(world: World, name: string): StatusFacts {
       waiting: null,
       searching: false,
     },
-    certificateOf: () => ({ owner: name, issuer: name, roles: ['auto'], admitted: now, expires: now }),
+    certificateOf: () => ({ name, owner: name, issuer: name, roles: ['auto'], admitted: now, expires: now }),
     peopleHelped: () => undefined,
     memory: null,
     memoryBytes: 1,

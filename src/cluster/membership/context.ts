@@ -85,8 +85,6 @@ export interface Peer extends Mutable {
   greeted: boolean
   /** Its hello arrived at some time: it stays in the list when the connection closes. */
   known: boolean
-  /** True when it was removed from the swarm while it was gone. */
-  removed: boolean
   upTick: number
   /** Tick of its last message on this connection. */
   heardTick: number
@@ -115,7 +113,6 @@ export function createPeer(id: NodeId, now: number): Peer {
     connected: false,
     greeted: false,
     known: false,
-    removed: false,
     upTick: 0,
     heardTick: 0,
     suspicion: undefined,

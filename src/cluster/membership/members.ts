@@ -128,6 +128,8 @@ export class Members {
   readonly #clocks: ClockWatch
   readonly #prober: Prober
   readonly #verdicts: HealthVerdicts
+  /** Nodes that were removed from the swarm while they were gone; after a start, those that its log names. */
+  readonly #removed = new Set<NodeId>()
 
   constructor({ clock, random, self }: MembersParts) {
     this.#self = self
@@ -189,7 +191,8 @@ export class Members {
     const now = this.#here.clock.now()
     const peer = this.#here.peers.get(id) ?? createPeer(id, now)
     this.#here.peers.set(id, peer)
-    Object.assign(peer, { connected: true, greeted: false, removed: false, upTick: this.#here.tick })
+    Object.assign(peer, { connected: true, greeted: false, upTick: this.#here.tick })
+    this.#removed.delete(id)
     this.#hello(peer, false)
     return this.#here.takeEffects()
   }
@@ -213,11 +216,11 @@ export class Members {
   /** The node was removed from the swarm: it is listed again only when it returns. */
   forget(id: NodeId): void {
     const peer = this.#here.peers.get(id)
-    if (peer && isGone(peer) && !peer.connected) peer.removed = true
+    if (!peer || (isGone(peer) && !peer.connected)) this.#removed.add(id)
   }
 
   isRemoved(id: NodeId): boolean {
-    return this.#here.peers.get(id)?.removed === true
+    return this.#removed.has(id)
   }
 
   /** `state` is sent with probes; `lateMs` is the delay of this tick in the event loop. */
