@@ -5,6 +5,7 @@ import type { GatewayParts } from './parts.ts'
 import type { NodeReport } from './reports.ts'
 import type { Mount } from './routes.ts'
 import { add, KINDS, type RecentRequest, type Step, tallies, type Tally, withinMs } from './traffic.ts'
+import type { StatusFacts } from './views.ts'
 
 /** Most steps in an answer: enough points for a chart. */
 const STEPS_MAX = 288
@@ -26,12 +27,13 @@ export function mountActivity(mount: Mount, { clock, facts, reports, traffic }: 
   })
   mount('GET /v1/report', async ({ query: { days } }) => {
     const all = await reports.all('week', { days })
+    const known = await facts()
     return {
       days,
-      ...nodesOf(all),
+      ...nodesOf(all, known),
       errors: errorsOf(all, dayOf(clock.now()) - days + 1),
       ...repairsOf(all),
-      helped: (await facts()).peopleHelped() ?? null,
+      helped: known.peopleHelped() ?? null,
     }
   })
   mount('GET /v1/logs', async ({ query: { level, lines } }) => {
@@ -40,7 +42,7 @@ export function mountActivity(mount: Mount, { clock, facts, reports, traffic }: 
       .flatMap(({ reply }) => reply?.lines ?? [])
       .flatMap((line) => parsed(line))
       .toSorted((a, b) => (a.time < b.time ? -1 : 1))
-    return { ...nodesOf(all), entries: entries.slice(-lines) }
+    return { ...nodesOf(all, await facts()), entries: entries.slice(-lines) }
   })
 }
 
@@ -92,11 +94,14 @@ const RISING_MIN = 3
 /** Fewer repairs have no meaningful median. */
 const REPAIRS_MIN = 3
 
-/** Names the nodes that answered, and those that did not. */
-const nodesOf = (all: readonly NodeReport<'log' | 'week'>[]): object => ({
-  nodes: all.flatMap(({ name, reply }) => (reply ? [name] : [])),
-  missing: all.flatMap(({ name, reply }) => (reply ? [] : [name])),
-})
+/** Names the nodes that answered, and all other members: those that are away or too old are not even asked. */
+function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, roster }: StatusFacts): object {
+  const answered = all.filter(({ reply }) => reply)
+  const staying = members.filter(({ health }) => health !== 'left')
+  const others = new Map<string, string>([...roster, ...staying].map(({ id, name }) => [id, name]))
+  for (const { node } of answered) others.delete(node)
+  return { nodes: answered.map(({ name }) => name), missing: [...others.values()] }
+}
 
 /** `since`: the first day that counts; as many days before it are compared. */
 export function errorsOf(all: readonly NodeReport<'week'>[], since: number): readonly object[] {

@@ -194,9 +194,8 @@ export class Reports {
     const { input, report } = z
       .object({ report: z.enum(Object.keys(REPORTS) as ReportName[]), input: z.unknown() })
       .parse(asked)
-    if (report === 'log' && isGuest) return { lines: [] }
     // The guest lists this node as one that did not answer. An empty list would tell it that nothing has broken.
-    if (isGuest && (report === 'runs' || report === 'upgrades')) return {}
+    if (isGuest && (report === 'log' || report === 'runs' || report === 'upgrades')) return {}
     if (!this.#parts.isSharing) {
       if (report === 'runs') return { runs: [] }
       if (report === 'upgrades') return { upgrades: [] }

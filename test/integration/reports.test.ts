@@ -70,3 +70,13 @@ test('one node shows requests, recurring errors, logs and stages of all', async 
   const { stdout } = await home.cli(['logs', '--all', '--name', 'beta', '-n', '200'])
   for (const name of ['alpha', 'beta']) assert.match(stdout, new RegExp(`${name} +started: version`))
 })
+
+test('logs and reports name the members that did not answer', async (t) => {
+  const group = new Group(t)
+  const { home } = group
+  await Promise.all(['alpha', 'beta', 'gamma'].map((name) => group.start(name)))
+  await group.agree(['alpha', 'beta', 'gamma'])
+  await home.cli(['stop', '--name', 'gamma'])
+  for (const command of [['logs', '--all'], ['report']])
+    assert.match((await home.cli([...command, '--name', 'alpha'])).stderr, /^no answer from gamma$/m)
+})
