@@ -201,6 +201,14 @@ async function admitted(member: Home, home: Home, name: string): Promise<void> {
 
 const members = async (home: Home): Promise<number> => (await home.json<{ members: number }>(['leader'])).members
 
+test('the log shows the id of the token that admitted a node', async (t) => {
+  const [anna, bert] = [new Home(t), new Home(t)]
+  await anna.start('anna', ...QUIET)
+  await admitted(anna, bert, 'bert')
+  await until('bert is in', async () => (await nodes(anna)) === 2)
+  assert.match((await anna.cli(['logs'])).stdout, /was admitted: by the token with id [a-z2-7]{16}\n/)
+})
+
 test('after a restart a node that left is not listed, and one that is off has its name', async (t) => {
   const [anna, bert, carl] = [new Home(t), new Home(t), new Home(t)]
   await anna.start('anna', ...QUIET)

@@ -493,7 +493,8 @@ export class Admission {
     this.#know(certificate)
     if (decision) this.#effects.push({ do: 'decide', decision: { about: node, ...decision } })
     if (how !== AGAIN) {
-      this.#note('info', `${name} (${node}) was admitted: ${how}`)
+      // The log hides a word that follows "token" as a secret.
+      this.#note('info', `${name} (${node}) was admitted: ${how.replace('token', 'by the token with id')}`)
       const detail = `${node} from ${from}: ${how}; ${allowed.join(', ')}`
       this.#audit('member-admitted', `node ${this.#parts.identity.self}`, name, detail)
     }
