@@ -12,6 +12,8 @@ export interface RestoreInput {
   readonly revisions: readonly Revision[]
   /** The first part: from here on this node writes under a new origin. */
   readonly first: boolean
+  /** This node made the backup, under any of its identities: all private items in it are its own. */
+  readonly isOwn: boolean
 }
 /** Numbers of revisions. */
 export interface Restored {

@@ -508,10 +508,10 @@ export class Engine {
   }
 
   /** Stores a part of a backup, like revisions of a peer. */
-  *#restore({ first, revisions }: RestoreInput): Steps<Restored> {
+  *#restore({ first, isOwn, revisions }: RestoreInput): Steps<Restored> {
     // A backup may hold numbers of this node that it would use again.
     if (first) this.#perform([{ do: 'renew-origin' }])
-    const { effects, good } = this.#replica.restore(revisions)
+    const { effects, good } = this.#replica.restore(revisions, isOwn)
     const refused = revisions.length - good
     const commit = effects
       .filter((effect) => effect.do === 'commit')

@@ -33,6 +33,8 @@ export interface SetWatch {
  */
 export class Holdings {
   readonly #self: NodeId
+  /** This node's identities: a private origin of another id is from a former one. */
+  readonly #selves: Set<NodeId>
   readonly #mayLeave: (body: string) => boolean
   /** Items whose newest version by this node is private. */
   readonly #private = new Set<ItemId>()
@@ -54,9 +56,8 @@ export class Holdings {
     this.#self = self
     this.#mayLeave = mayLeave
     const { claims = [] } = state
-    // A private origin of another id is from a former identity of this node.
-    const selves = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
-    const own = claims.filter(({ origin }) => selves.has(nodeOf(origin)))
+    this.#selves = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
+    const own = claims.filter(({ origin }) => this.#selves.has(nodeOf(origin)))
     for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#wrote(claim)
   }
 
@@ -91,14 +92,15 @@ export class Holdings {
 
   hold(revision: Revision, hash: string): void {
     const { origin, seq } = revision
-    if (nodeOf(origin) === this.#self) this.#wrote(revision)
+    if (isPrivateOrigin(origin)) this.#selves.add(nodeOf(origin))
+    if (this.#selves.has(nodeOf(origin))) this.#wrote(revision)
     this.#have.set(origin, withRange(this.held(origin), seq, seq))
     if (!isPrivateOrigin(origin)) this.#add(hash)
   }
 
   /** The revision replaces one that was `displaced`. */
   replace(revision: Revision, hash: string): void {
-    if (nodeOf(revision.origin) === this.#self) this.#wrote(revision)
+    if (this.#selves.has(nodeOf(revision.origin))) this.#wrote(revision)
     if (!isPrivateOrigin(revision.origin)) this.#add(hash)
   }
 

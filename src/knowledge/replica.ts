@@ -351,9 +351,12 @@ export class Replica {
   }
 
   /** Takes revisions from a backup of this swarm as if a peer had sent them, this node's private ones included. */
-  restore(revisions: readonly Revision[]): { readonly good: number; readonly effects: readonly ReplicaEffect[] } {
+  restore(
+    revisions: readonly Revision[],
+    isOwn: boolean,
+  ): { readonly good: number; readonly effects: readonly ReplicaEffect[] } {
     const self = nodeOf(this.#origin)
-    const mayCome = revisions.filter(({ origin }) => !isPrivateOrigin(origin) || nodeOf(origin) === self)
+    const mayCome = revisions.filter(({ origin }) => isOwn || !isPrivateOrigin(origin) || nodeOf(origin) === self)
     const good = this.#arrive(self, mayCome, { secrets: true })
     return { good, effects: this.#evaluate() }
   }

@@ -1,8 +1,9 @@
-import { readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join } from 'node:path'
 import { asSwarmError, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
+import { formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
 import { makeDirectory } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreView } from '../gateway/index.ts'
@@ -132,18 +133,21 @@ export function createBackups(parts: BackupsParts): Backups {
 
 /** Takes in the whole backup, part by part, as if peers had sent it. */
 async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
-  const { engine, isFresh, swarm } = parts
+  const { engine, isFresh, paths, self, swarm } = parts
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
     if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
+    const isOwn = manifest.node.id === self || existsSync(formerKeyFile(paths, manifest.node.id))
     const sum = { added: 0, known: 0, refused: 0 }
     let first = true
     for (let row = 0; ;) {
       const page = await backup.page(row, PART)
       if (page.end) break
       row = page.row
-      const { added, known, refused } = await taken(() => engine.ask('restore', { revisions: page.revisions, first }))
+      const { added, known, refused } = await taken(() =>
+        engine.ask('restore', { revisions: page.revisions, first, isOwn }),
+      )
       first = false
       sum.added += added
       sum.known += known

@@ -1,5 +1,5 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { z } from 'zod'
 import {
   Appointment,
@@ -195,14 +195,18 @@ export function renewIdentity(
   const authority = kept && swarm ? authorityOf(swarm, { key, clock }, kept) : undefined
   const issuer =
     authority && issuerOf(authority, rootOf(state, authority), { identity, mandates: kept?.mandates ?? null })
-  const { name, roles } = kept?.certificate ?? { name: '', roles: [] }
-  const admitted = { node: next.self, name, roles, owner: next.self, admitted: clock.now() }
+  const roles = kept?.certificate.roles ?? []
+  // The name of the folder, so that a copy can be renamed.
+  const admitted = { node: next.self, name: basename(paths.dir), roles, owner: next.self, admitted: clock.now() }
   const issued = issuer && swarm && issue(swarm, issuer, admitted, clock)
-  replaceSecret(`${paths.identity}.before-${key.self.slice(-8)}`, encodeNodeKey(key), 'the old key')
+  replaceSecret(formerKeyFile(paths, key.self), encodeNodeKey(key), 'the old key')
   replaceSecret(paths.identity, encodeNodeKey(next), 'the identity file')
   if (kept && issued) keepMembership(paths, { ...kept, ...issued, known: [...kept.known, kept.certificate] })
   return { id: next.self, isMember: Boolean(issued) }
 }
+
+/** Returns the file in which `renewIdentity` keeps the key of an earlier identity. */
+export const formerKeyFile = ({ identity }: NodePaths, id: string): string => `${identity}.before-${id.slice(-8)}`
 
 /** True when this node may look for another swarm: it is in none, or alone in one. */
 export function isFree({ paths, state }: MembershipPaths): boolean {

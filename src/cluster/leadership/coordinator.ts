@@ -28,11 +28,11 @@ import {
   recovery,
 } from './moves.ts'
 import { counts, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
-import { nodeOfMember, shortOf } from './cluster-history.ts'
+import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { GroupMember, LogFollower } from './group-member.ts'
 import { giveAway, patienceOf, rankAfter } from './autopilot.ts'
-import { changeBy, legacyFrom, mayAsk, type Rights, Server } from './server.ts'
+import { changeBy, ID_CHARS, legacyFrom, mayAsk, type Rights, Server } from './server.ts'
 import type { Outcome, SwarmState } from './state.ts'
 
 /*
@@ -55,6 +55,8 @@ const BIRTH_LATEST = 300
 const SOLE_PROBE = 100
 const REOPEN_AFTER = 500
 const GIVE_AWAY_EVERY = 10
+/** Wait for this node's earlier identity, which still runs if this node is a copy of it. */
+const FORMER_WAIT = 500
 
 /** A machine that slept so long is likely to do it again, together with others. Milliseconds. */
 const SLEEP_MS_MIN = 3_600_000
@@ -114,6 +116,8 @@ export class Coordinator {
   #sleptAt: number | undefined
   /** The uptime of the machine when this node last ran. */
   #ranAt: number
+  /** This node's member under its earlier identity, until it is removed or seen running. */
+  #former: { readonly member: MemberId; waited: number } | null = null
 
   constructor(parts: CoordinatorParts) {
     const { random, self } = parts
@@ -123,6 +127,8 @@ export class Coordinator {
     this.#sleptAt = parts.sleptAt
     this.#ranAt = parts.uptime()
     this.#birth = BIRTH_WAIT + random.below(BIRTH_JITTER)
+    if (parts.found.kind === 'state' && found.kind !== 'state')
+      this.#former = { member: parts.found.state.self, waited: 0 }
     if (found.kind === 'damaged') {
       this.#trouble = found.why
       this.#note('warn', `${found.why}; this node joins as a new member and does not vote with it`)
@@ -176,6 +182,7 @@ export class Coordinator {
     // A node outside the group asks all others who leads.
     if (this.#member?.kind !== 'observer' || this.#tick % 10 === 0) this.#watch(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
+    this.#dropFormer()
     this.#asks.tick(
       () => this.reason,
       () => this.recoverer && this.#nameOf(this.recoverer),
@@ -188,6 +195,18 @@ export class Coordinator {
     }
     for (const to of this.#presenceSender.now(this.#tick, this.#member, this.#peers, this.#parts.random))
       this.#send(to, this.#presence())
+  }
+
+  /** Removes the earlier identity from the roster, where it would keep this node's name and delay deletions for days. */
+  #dropFormer(): void {
+    const former = this.#former
+    if (!former) return
+    const { member } = former
+    if (this.#peers.isUp(nodeOfMember(member))) this.#former = null
+    else if (this.#member && this.leader !== null && ++former.waited === FORMER_WAIT) {
+      const key = `drop ${this.#parts.self.slice(-ID_CHARS)} ${serialOf(member)}`
+      this.#asks.start(key, { do: 'command', command: { do: 'drop', member } }, () => (this.#former = null))
+    }
   }
 
   /** Called after the process or the machine was suspended. */

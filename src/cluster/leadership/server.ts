@@ -16,7 +16,7 @@ export interface Rights {
 }
 
 /** Characters of the node id in the key of its request; for a drain the log has no other record of the requester. */
-const ID_CHARS = 8
+export const ID_CHARS = 8
 /** Characters of a value in the audit log. */
 const VALUE_CHARS = 200
 
