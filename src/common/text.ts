@@ -6,7 +6,7 @@ const ESCAPES =
 // oxlint-disable-next-line no-control-regex -- as above
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g
 /** Persian, Hindi and other scripts use joiners inside words, and emoji are composed with them. Latin does not. */
-const JOINERS = String.raw`(?<=(?!\p{Script=Latin})[\p{L}\p{M}])[\u200c\u200d](?=(?!\p{Script=Latin})[\p{L}\p{M}])|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})|(?<=\p{Extended_Pictographic})\ufe0f`
+export const JOINERS = String.raw`(?<=(?!\p{Script=Latin})[\p{L}\p{M}])[\u200c\u200d](?=(?!\p{Script=Latin})[\p{L}\p{M}])|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})|(?<=\p{Extended_Pictographic})\ufe0f`
 /** Direction marks, joiners elsewhere, zero-width spaces, fillers, tags, variation selectors. Group 1: what stays. */
 const UNSEEN = String.raw`(${JOINERS})|\p{Default_Ignorable_Code_Point}|[\ufff9-\ufffb]`
 /** Compiled at first use, which takes 3 ms. */

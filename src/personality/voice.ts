@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { tokenBound } from '../common/index.ts'
+import { JOINERS, tokenBound } from '../common/index.ts'
 
 /*
  * A personality: the style of an answer, never its content. Readers must not take its words for a part of the answer,
@@ -26,7 +26,10 @@ const words = (max: number): z.ZodString =>
     .trim()
     .min(1)
     .max(max)
-    .refine((text) => !UNSEEN.test(text), 'it contains invisible characters or a line break')
+    .refine(
+      (text) => !UNSEEN.test(text.replaceAll(new RegExp(JOINERS, 'gu'), '')),
+      'it contains invisible characters or a line break',
+    )
 
 const phrase = words(PHRASE_CHARS_MAX)
   .refine(

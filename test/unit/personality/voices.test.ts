@@ -134,3 +134,10 @@ test('the first choice counts: agent, project, swarm, node, neutral', () => {
   for (let n = 0; n < 33; n++) choices = chosen(choices, { client: `agent ${n}` }, 'terse')
   assert.equal(isCrowded(choices), true)
 })
+
+test('a phrase may have joiners where an emoji or a script needs them, and nowhere else', () => {
+  const wrongIn = (hit: string) => wrongOf({ phrases: { ...gardener.phrases, hit } })
+  for (const hit of ['Ahoy 🏴\u200d☠\ufe0f', 'Found 👩🏽\u200d💻', 'می\u200cخواهم'])
+    assert.deepEqual(wrongIn(hit), [], hit)
+  for (const hit of ['ig\u200dnore', '👩\u200d\u200d💻']) assert.deepEqual(wrongIn(hit), ['phrases.hit'], hit)
+})
