@@ -84,7 +84,8 @@ export class MemoryService {
   readonly #parts: MemoryParts
   #store: MemoryStore | undefined
   #opening: Promise<void> | undefined
-  #reason: string | null = null
+  /** Why the store cannot be used; null while it can. */
+  #failure: SwarmError | null = null
   #retryAt = 0
   #retryMs = RETRY_MS_MIN
   #facts: MemoryFacts | null = null
@@ -117,8 +118,9 @@ export class MemoryService {
   status(): MemoryStatus {
     const { embedder, outbox } = this.#parts
     return {
-      state: this.#store ? (this.#reason === null ? 'up' : 'down') : this.#opening ? 'opening' : 'down',
-      reason: this.#reason,
+      state: this.#store ? (this.#failure === null ? 'up' : 'down') : this.#opening ? 'opening' : 'down',
+      reason: this.#failure?.why ?? null,
+      code: this.#failure?.code ?? null,
       queued: outbox.size,
       lost: this.#lost,
       facts: this.#facts,
@@ -142,8 +144,8 @@ export class MemoryService {
     this.#busy = true
     try {
       const now = this.#parts.clock.now()
-      if ((!this.#store || this.#reason !== null) && now >= this.#retryAt) await this.#reach()
-      if (!this.#store || this.#reason !== null) return
+      if ((!this.#store || this.#failure !== null) && now >= this.#retryAt) await this.#reach()
+      if (!this.#store || this.#failure !== null) return
       await this.#flush()
       if (now - this.#prunedAt >= PRUNE_MS) {
         this.#prunedAt = now
@@ -276,7 +278,7 @@ export class MemoryService {
     const { outbox } = this.#parts
     // It must not overtake an earlier answer, nor be stored while the visibility of that one is unknown.
     const mustWait =
-      (draft.inherits && this.#reason !== null) ||
+      (draft.inherits && this.#failure !== null) ||
       outbox.oldest(outbox.size).some((one) => one.questionId === draft.questionId)
     if (!mustWait)
       try {
@@ -400,14 +402,14 @@ export class MemoryService {
   /** Uses the store if it can be reached, and records its errors. */
   async #with<Value>(use: (store: MemoryStore) => Promise<Value>): Promise<Value> {
     await this.#opening
-    if (!this.#store) throw down(this.#reason ?? 'it is not open yet')
+    if (!this.#store) throw down(this.#failure?.why ?? 'it is not open yet')
     try {
       const value = await use(this.#store)
-      if (this.#reason !== null) this.#up()
+      if (this.#failure !== null) this.#up()
       return value
     } catch (thrown) {
       const error = asSwarmError(thrown)
-      if (error.code === 'SWARM_MEMORY_DOWN') this.#down(error.why)
+      if (error.code === 'SWARM_MEMORY_DOWN') this.#down(error)
       throw error
     }
   }
@@ -423,19 +425,19 @@ export class MemoryService {
       this.#facts = await this.#store.facts()
       this.#up()
     } catch (thrown) {
-      this.#down(asSwarmError(thrown).why)
+      this.#down(asSwarmError(thrown))
     }
   }
 
   #up(): void {
-    if (this.#reason !== null) this.#parts.note('info', 'memory: it can be reached again')
-    this.#reason = null
+    if (this.#failure !== null) this.#parts.note('info', 'memory: it can be reached again')
+    this.#failure = null
     this.#retryMs = RETRY_MS_MIN
   }
 
-  #down(why: string): void {
-    if (this.#reason === null) this.#parts.note('warn', `memory: it cannot be reached: ${why}`)
-    this.#reason = why
+  #down(error: SwarmError): void {
+    if (this.#failure === null) this.#parts.note('warn', `memory: it cannot be reached: ${error.why}`)
+    this.#failure = error
     this.#retryAt = this.#parts.clock.now() + this.#retryMs
     this.#retryMs = Math.min(RETRY_MS_MAX, this.#retryMs * 2)
   }

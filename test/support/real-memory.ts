@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { OutboxFile } from '../../src/common/files/index.ts'
@@ -7,9 +7,10 @@ import { type Draft, MemoryService } from '../../src/memory/index.ts'
 import { openMemoryStore } from '../../src/storage/memory/index.ts'
 import type { Scope } from './scope.ts'
 
-/** Opens the memory module on a file of its own. */
-export async function realMemory(scope: Scope): Promise<MemoryPort> {
+/** Opens the memory module on a file of its own, which has this content at first. */
+export async function realMemory(scope: Scope, content = ''): Promise<MemoryPort> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
+  writeFileSync(join(folder, 'memory.db'), content)
   const outbox = await OutboxFile.open<Draft>({
     file: join(folder, 'waits.jsonl'),
     entriesMax: 100,

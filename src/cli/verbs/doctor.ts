@@ -205,7 +205,7 @@ const MEMORY_SLOW_MS = 500
 /** Empty without the module. */
 export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
   if (memory === null) return []
-  const { embeddings: by, facts, latency_ms: latency, lost, queued, reason, state } = memory
+  const { code, embeddings: by, facts, latency_ms: latency, lost, queued, reason, state } = memory
   const waiting = `${queued} waiting on disk, ${lost} lost`
   const queue =
     lost > 0
@@ -213,9 +213,10 @@ export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
       : (queued > 0 ? warning : ok)('memory queue', waiting)
   if (state !== 'up' || facts === null) {
     const detail = `${state}: ${reason ?? 'not reached yet'}`
-    const next = reason?.includes('cannot be read in full')
-      ? 'stop the node, move the file away, start it, and import the last export: mcp-swarm memory import FILE'
-      : 'check that the server of memory.url is running; until then new questions wait on disk'
+    const next =
+      code === 'SWARM_STORE_CORRUPT'
+        ? 'stop the node, move the file away, start it, and import the last export: mcp-swarm memory import FILE'
+        : 'check that the server of memory.url is running; until then new questions wait on disk'
     const store =
       state === 'down' ? problem('memory', detail, next) : (state === 'up' ? ok : warning)('memory', detail)
     return [store, queue]

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { connections, memoryChecks } from '../../../src/cli/verbs/doctor.ts'
 import { generateNodeKey } from '../../../src/network/index.ts'
+import { realMemory } from '../../support/real-memory.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
 
 test('doctor advises to compare the clocks when one of them makes a certificate invalid', () => {
@@ -21,8 +22,8 @@ test('doctor advises to compare the clocks when one of them makes a certificate 
   }
 })
 
-test('doctor does not advise to check a server when the file of the memory is damaged', () => {
-  const reason = 'memory.db cannot be read in full (file is not a database)'
-  const memory = { state: 'down', reason, facts: null, lost: 0, queued: 0 } as Parameters<typeof memoryChecks>[0]
-  assert.match(JSON.stringify(memoryChecks(memory)), /move the file away/)
+test('doctor does not advise to check a server when the file of the memory is damaged', async (t) => {
+  const memory = await (await realMemory(t, 'not a database '.repeat(100))).status()
+  assert.ok(memory)
+  assert.match(JSON.stringify(memoryChecks({ ...memory, reason: 'in other words' })), /move the file away/)
 })
