@@ -284,7 +284,8 @@ function createServer(
       const stored = await memory.ask({ op: 'store', memory: kept })
       const how =
         stored.is === 'same' ? 'Known already as' : stored.is === 'queued' ? 'Waits to be kept as' : 'Kept as'
-      return { structuredContent: stored, text: `${how} ${stored.question_id}.` }
+      const stays = stored.stays ? ` It stays shared with the ${stored.stays} until it is forgotten.` : ''
+      return { structuredContent: stored, text: `${how} ${stored.question_id}.${stays}` }
     })
     offer('forget', async ({ question_id: questionId, ...given }) => {
       const projects = memory.projects(given.project ?? project)

@@ -103,6 +103,7 @@ export const MemoryReply = {
     rev: z.int().nullable(),
     is: z.enum(['created', 'revised', 'same', 'kept', 'queued']),
     duplicate_of: z.string().nullable(),
+    stays: z.enum(MEMORY_VISIBILITIES).optional(),
     redacted: z.array(z.object({ kind: z.string(), count: z.int() })),
   }),
   get: z.object({ memory: MemoryShape.nullable(), similar: z.array(Similar) }),

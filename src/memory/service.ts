@@ -284,7 +284,9 @@ export class MemoryService {
       try {
         const { duplicateOf, is, memory } = await this.#timed('write', (store) => store.put(draft))
         if (is === 'created' || is === 'revised') this.#embedSoon(memory)
-        return { question_id: memory.questionId, rev: memory.rev, is, duplicate_of: duplicateOf, redacted }
+        const isWider = is === 'same' && !memory.forgotten && reach(memory.visibility) > reach(draft.visibility)
+        const stays = isWider ? { stays: memory.visibility } : {}
+        return { question_id: memory.questionId, rev: memory.rev, is, duplicate_of: duplicateOf, redacted, ...stays }
       } catch (thrown) {
         if (asSwarmError(thrown).code !== 'SWARM_MEMORY_DOWN') throw thrown
       }

@@ -90,9 +90,11 @@ export async function memoryStore(flags: StoreFlags): Promise<number> {
   const response = flags.response ?? (await piped())
   const body = { question, response, question_id: id, context, model, tokens, agent, tags: tag, project, visibility }
   const stored = await call(flags, 'POST /store_response', { body })
-  const { duplicate_of: same, is, question_id: kept, rev } = stored
+  const { duplicate_of: same, is, question_id: kept, rev, stays } = stored
   return show(flags, stored, () => `${DONE[is]} ${kept}${rev === null ? '' : `, version ${rev}`}`, [
     is === 'queued' && '  the memory cannot be reached, so the question waits on disk; see mcp-swarm memory status',
+    stays !== undefined &&
+      `  it stays shared with the ${stays}; to change that: mcp-swarm memory forget ${kept}, then store it again`,
     same !== null && `  the same text is stored as ${plain(same)}`,
     ...redactedText(stored),
   ])

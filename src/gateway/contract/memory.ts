@@ -18,6 +18,9 @@ const Stored = replyShape({
   rev: z.int().nullable().describe('Null while it waits to be stored.'),
   is: z.enum(['created', 'revised', 'same', 'queued']),
   duplicate_of: text.nullable().describe('Another question with the same content.'),
+  stays: MemoryShape.shape.visibility
+    .optional()
+    .describe('Visibility that the same text has already, if that is wider than the requested one.'),
   redacted: list({ kind: text, count }),
 })
 const AWAY = ['SWARM_MEMORY_DOWN', 'SWARM_NO_NODE'] as const

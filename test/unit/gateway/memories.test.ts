@@ -88,3 +88,14 @@ test('making a shared memory private is refused, since others would still see it
     200,
   )
 })
+
+test('storing a shared text as private says that it stays shared', async (t) => {
+  const { send } = realGateway({ behind: { memory: await realMemory(t) } })
+  const stays = async (visibility: string) =>
+    (await send('POST', '/store_response', { question: 'q', response: 'r', visibility })).json<{ stays?: string }>()
+      .stays
+  assert.deepEqual(
+    [await stays('private'), await stays('swarm'), await stays('private')],
+    [undefined, undefined, 'swarm'],
+  )
+})
