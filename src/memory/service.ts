@@ -290,7 +290,7 @@ export class MemoryService {
       } catch (thrown) {
         if (asSwarmError(thrown).code !== 'SWARM_MEMORY_DOWN') throw thrown
       }
-    await outbox.add(draft)
+    await outbox.add(Object.assign(draft, { waited: true }))
     return { question_id: draft.questionId, rev: null, is: 'queued', duplicate_of: null, redacted }
   }
 

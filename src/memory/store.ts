@@ -22,6 +22,8 @@ export type Draft = GivenTexts & {
   readonly node: string
   /** Milliseconds since 1970. */
   readonly at: number
+  /** It waited in the queue, so versions that were stored after `at` stay the newest. */
+  readonly waited?: boolean
 }
 
 /**

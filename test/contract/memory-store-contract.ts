@@ -79,6 +79,25 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.equal((await store.facts()).memories, 1)
     })
 
+    it('keeps an answer that waited in the history, behind later ones', async (store) => {
+      const late = draft({ question: 'q', response: 'waited', at: AT + 1, waited: true })
+      const other = { question: 'q', node: 'node-b' }
+      await store.put(draft({ ...other, response: 'later', at: AT + 2 }))
+      await store.put(draft({ ...other, response: 'only mine', visibility: 'private', at: AT + 3 }))
+      await store.put(late)
+      assert.equal((await store.put(late)).is, 'same')
+      const history = await store.history(late.questionId, STRANGER, 10)
+      assert.deepEqual(
+        history.map(({ response }) => response),
+        ['later', 'waited', 'later'],
+      )
+      assert.equal((await store.get(late.questionId, asks({ node: 'node-b' })))?.response, 'only mine')
+      assert.deepEqual(await store.search({ ...STRANGER, words: ['waited'], limit: 5 }), [])
+      // A node whose clock is behind can still correct an answer.
+      await store.put(draft({ question: 'q', response: 'corrected', at: AT }))
+      assert.equal((await store.get(late.questionId, STRANGER))?.response, 'corrected')
+    })
+
     it('names another question with the same content, if the writer can see it', async (store) => {
       const open = draft({ questionId: 'one', question: 'How?' })
       await store.put(open)

@@ -106,6 +106,12 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
       created: lives ? head.created : draft.at,
     }
     const inserted = await own.insert(within, version, realms, false)
+    // The greatest number is the newest version, so later answers are repeated after one that waited.
+    const later = all.filter(
+      (one) => draft.waited && one.newest === 1 && one.forgotten === 0 && one.updated > draft.at,
+    )
+    for (const [at, { id }] of later.toReversed().entries())
+      await own.insert(within, { ...(await rowWith(within, id)), rev: version.rev + 1 + at, newest: 0 }, [], false)
     await settle(within, [row.question_id])
     return { memory: memoryOf(version), is: lives ? 'revised' : 'created', duplicateOf: inserted?.twin ?? null }
   }

@@ -16,6 +16,7 @@ import {
 } from '../../../src/memory/index.ts'
 import { serveMemory } from '../../../src/node/memory.ts'
 import { openMemoryStore } from '../../../src/storage/memory/index.ts'
+import { draft } from '../../support/memories.ts'
 
 const OWN = { node: 'me', isOwn: true }
 const OTHER = { node: 'other', isOwn: false }
@@ -30,6 +31,8 @@ const given = (question: string, response: string, more: Partial<GivenMemory> = 
 
 interface Bench {
   readonly service: MemoryService
+  /** As other nodes reach it. */
+  readonly store: MemoryStore
   readonly outbox: OutboxFile<Draft>
   readonly notes: string[]
   /** True while its server cannot be reached. */
@@ -71,7 +74,7 @@ async function bench(t: TestContext, embedder?: MemoryEmbedder): Promise<Bench> 
     note: (_level, text) => void notes.push(text),
     ...(embedder ? { embedder } : {}),
   })
-  const made: Bench = Object.assign(world, { service, outbox, notes })
+  const made: Bench = Object.assign(world, { service, store, outbox, notes })
   t.after(async () => {
     await service.close()
     rmSync(folder, { recursive: true })
@@ -274,6 +277,19 @@ test('a waiting answer does not replace one that was given after the store came 
     memories.map(({ response }) => response),
     ['the new one', 'the old one'],
   )
+})
+
+test('a waiting answer does not replace one that another node stored meanwhile', async (t) => {
+  const made = await bench(t)
+  made.isAway = true
+  await made.service.answer({ op: 'store', memory: given('which port', 'the old one') }, OWN)
+  const newer = draft({ question: 'which port', response: 'the new one', at: made.now + 1 })
+  await made.store.put(newer as Draft)
+  made.isAway = false
+  made.now += 60_000
+  await made.service.tick()
+  const { memory } = await made.service.answer({ op: 'get', questionId: newer.questionId, projects: [] }, OWN)
+  assert.deepEqual([memory?.response, made.outbox.size], ['the new one', 0])
 })
 
 test('another node gets long answers in pages that fit into a frame', async (t) => {
