@@ -294,9 +294,9 @@ $ mcp-swarm memory store --question "How do I free disk space?" --response "dock
 $ mcp-swarm memory forget disk-space npm-cache`,
   'memory pin': `Other questions expire by memory.keepDays and memory.countMax.
 $ mcp-swarm memory pin disk-space`,
-  'memory export': `Writes the newest versions. Memories of a project are included only in a folder of that project.
+  'memory export': `Writes the newest versions, with the names of their projects, also private ones.
 $ mcp-swarm memory export memories.ndjson`,
-  'memory import': `Each line needs question and response. Memories of a project go to the project of this folder. Importing a file twice changes nothing. Exit code 2: some lines were refused; they are named, and the others were imported.
+  'memory import': `Each line needs question and response. Memories keep their project and visibility; a line without project_name gets the project of this folder. Importing a file twice changes nothing. Exit code 2: some lines were refused; they are named, and the others were imported.
 $ mcp-swarm memory import memories.ndjson`,
   'memory migrate': `Copies all versions and compares them. The old store is not changed. Then change the setting that the command names, and start the node. Other users of the machine can see a password in --to.
 $ mcp-swarm stop

@@ -23,7 +23,7 @@ const EXPORT_PAGE = 100
 const AT_ONCE = 64
 
 /** Mounts the memory routes: `/store_response`, `/get_response` and `/v1/memories`. */
-export function mountMemories(mount: Mount, { memory }: GatewayParts): void {
+export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): void {
   const store = async ({ body, reply }: Pick<Call<'POST /v1/memories'>, 'body' | 'reply'>): Promise<object> => {
     const stored = await memory.ask({ op: 'store', memory: await givenOf(memory, body, 'api') })
     void reply.header('location', `/v1/memories/${encodeURIComponent(stored.question_id)}`)
@@ -107,15 +107,16 @@ export function mountMemories(mount: Mount, { memory }: GatewayParts): void {
   })
 
   mount('GET /v1/memory', async () => ({ memory: await memory.status() }))
-  mount('GET /v1/memory/export', ({ query, reply }) =>
-    reply
-      .type(`${NDJSON}; charset=utf-8`)
-      .send(Readable.from(exported(memory, memory.projects(query.project)), { objectMode: false })),
-  )
+  mount('GET /v1/memory/export', async ({ query, reply }) => {
+    // Makes the name of this project known.
+    memory.projects(query.project)
+    const lines = exported(memory, (await facts()).swarm.fingerprint)
+    return reply.type(`${NDJSON}; charset=utf-8`).send(Readable.from(lines, { objectMode: false }))
+  })
   mount('POST /v1/memory/import', ({ audited, lines, query }) =>
     audited(
       { action: 'memories-imported', subject: 'the memory' },
-      () => imported(memory, query, lines()),
+      async () => imported(memory, (await facts()).swarm.fingerprint, query, lines()),
       ({ added, lines: all }) => `${added} new of ${all} lines`,
     ),
   )
@@ -131,8 +132,8 @@ export async function givenOf(
   memory: MemoryPort,
   { project, question_id: questionId, visibility, ...said }: z.output<typeof StoreBody>,
   source: GivenMemory['source'],
+  projects = memory.projects(project),
 ): Promise<GivenMemory> {
-  const projects = memory.projects(project)
   const visible = visibility ?? (await visibilityNow(memory, questionId ?? questionIdOf(said.question), projects))
   // A memory for the project, from a caller without one, stays on its node.
   const usual = memory.visibility === 'project' && projects.length === 0 ? 'private' : memory.visibility
@@ -198,41 +199,59 @@ const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullabl
     [Key in keyof Of]: NonNullable<Of[Key]>
   }
 
-async function* exported(memory: MemoryPort, projects: string[]): AsyncGenerator<Buffer> {
+/** Oldest first, so that an import gives the versions of a question the same order. */
+async function* exported(memory: MemoryPort, swarm: string): AsyncGenerator<Buffer> {
+  const names = new Map(memory.projectNames().flatMap((name) => memory.projects(name).map((key) => [key, name])))
+  const lineOf = ({ project: key, ...one }: MemoryReplies['list']['memories'][number]): string => {
+    const name = key && names.get(key)
+    const unnamed = key && !name ? { project_key: key, swarm } : {}
+    return `${JSON.stringify({ ...body(one), project_name: name ?? null, ...unnamed })}\n`
+  }
+  const asked = { op: 'list' as const, projects: [...names.keys()], limit: EXPORT_PAGE, forExport: true }
   let after: string | null | undefined
   do {
-    const page: MemoryReplies['list'] = await memory.ask({
-      op: 'list',
-      projects,
-      limit: EXPORT_PAGE,
-      ...(after ? { after } : {}),
-    })
-    const visible = page.memories.filter(({ forgotten }) => !forgotten)
-    if (visible.length > 0) yield Buffer.from(visible.map((one) => `${JSON.stringify(body(one))}\n`).join(''))
+    const page: MemoryReplies['list'] = await memory.ask({ ...asked, ...(after ? { after } : {}) })
+    if (page.memories.length > 0) yield Buffer.from(page.memories.map(lineOf).join(''))
     after = page.next
   } while (after !== null)
 }
 
-/** Stores several lines at a time, which share a sync. */
-const imported = (
+/** Stores several lines at a time, which share a sync; those of one question in their order. */
+function imported(
   memory: MemoryPort,
+  swarm: string,
   { project, restore }: z.output<typeof MemoryImportQuery>,
   lines: AsyncGenerator<Line>,
-): Promise<Taken> =>
-  takeLines(lines, AT_ONCE, async (value) => {
+): Promise<Taken> {
+  const running = new Map<string, Promise<unknown>>()
+  return takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.
-    const said = isObject(value) ? present(value) : value
-    const { pinned, updated, ...line } = readBody(MemoryLine, said)
-    const given = await givenOf(memory, { ...line, project }, 'import')
-    const answered = updated === undefined ? null : Date.parse(updated)
-    const { is, question_id: questionId } = await memory.ask({
-      op: 'store',
-      memory: restore ? given : { ...given, answered },
-    })
-    // It keeps its age, so without its pin it might expire at once.
-    if (pinned && (is === 'created' || is === 'revised'))
-      await memory.ask({ op: 'pin', questionId, projects: given.projects, pinned })
-    return BECAME[is]
+    const said = readBody(MemoryLine, isObject(value) ? present(value) : value)
+    const { pinned, project_key: key, project_name: name, swarm: from, updated, ...line } = said
+    const unnamed = name === undefined && key !== undefined
+    if (unnamed && from !== swarm && line.visibility === 'project')
+      throw badInput(
+        'its project is known only in another swarm: join that one, or set project_name to the git remote',
+      )
+    const url = isObject(value) && 'project_name' in value ? name : project
+    const projects = unnamed && from === swarm ? [key] : memory.projects(url)
+    const id = line.question_id ?? questionIdOf(line.question)
+    const store = async (): Promise<MemoryReplies['store']['is']> => {
+      const given = await givenOf(memory, line, 'import', projects)
+      const answered = updated === undefined ? null : Date.parse(updated)
+      const { is, question_id: questionId } = await memory.ask({
+        op: 'store',
+        memory: restore ? given : { ...given, answered },
+      })
+      // It keeps its age, so without its pin it might expire at once.
+      if (pinned && (is === 'created' || is === 'revised'))
+        await memory.ask({ op: 'pin', questionId, projects, pinned })
+      return is
+    }
+    const stored = running.get(id)?.then(store, store) ?? store()
+    running.set(id, stored)
+    return BECAME[await stored.finally(() => running.get(id) === stored && running.delete(id))]
   })
+}
 
 const BECAME = { created: 'added', queued: 'added', revised: 'updated', same: 'known', kept: 'kept' } as const

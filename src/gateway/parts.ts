@@ -60,6 +60,8 @@ export interface MemoryPort {
   ask<Op extends MemoryOp['op']>(op: Extract<MemoryOp, { op: Op }>): Promise<MemoryReplies[Op]>
   /** Returns the keys of a project by the URL of its Git remote; empty without one. */
   projects(url: string | undefined): string[]
+  /** Returns the names of the projects that callers have named; empty on a node without the module. */
+  projectNames(): readonly string[]
   /** Default visibility of stored memories. */
   readonly visibility: 'private' | 'project' | 'swarm'
   /** True when a node with the module can be reached. */

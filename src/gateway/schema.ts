@@ -493,6 +493,10 @@ export const MemoryLine = z.object({
     tokens: true,
     agent: true,
   }).shape,
+  project_name: project,
+  /** For a project whose name is unknown. The key is valid in this `swarm` only. */
+  project_key: line(MEMORY_LIMITS.project).optional(),
+  swarm: z.unknown().optional(),
   pinned: z.boolean().optional(),
   updated: z.iso.datetime({ offset: true }).optional(),
 })

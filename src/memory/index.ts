@@ -1,4 +1,4 @@
-export { type Asker, MemoryService, type MemoryEmbedder, type Outbox, type Recalled } from './service.ts'
+export { type Asker, MemoryService, type MemoryEmbedder, type Recalled } from './service.ts'
 export { type Moved, moveMemories } from './move.ts'
 export {
   GivenMemory,

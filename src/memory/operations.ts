@@ -59,6 +59,8 @@ export const MemoryOp = z.discriminatedUnion('op', [
     tag: tag.optional(),
     limit,
     after: z.string().max(400).optional(),
+    /** Never sent to another node. */
+    forExport: z.boolean().optional(),
   }),
   z.strictObject({ op: z.literal('pin'), questionId, projects, pinned: z.boolean() }),
   z.strictObject({ op: z.literal('forget'), questionId, projects }),
@@ -109,7 +111,11 @@ export const MemoryReply = {
   get: z.object({ memory: MemoryShape.nullable(), similar: z.array(Similar) }),
   history: z.object({ memories: z.array(MemoryShape) }),
   search: z.object({ hits: z.array(MemoryShape.extend({ score: z.number() })) }),
-  list: z.object({ memories: z.array(MemoryShape), next: z.string().nullable() }),
+  /** `project`: its key, in a list for an export. */
+  list: z.object({
+    memories: z.array(MemoryShape.extend({ project: z.string().nullish() })),
+    next: z.string().nullable(),
+  }),
   pin: z.object({ done: z.boolean() }),
   forget: z.object({ done: z.boolean() }),
 } as const

@@ -1,4 +1,4 @@
-import { asSwarmError, type Clock, SwarmError, wordsOf } from '../common/index.ts'
+import { asSwarmError, type Clock, projectName, SwarmError, wordsOf } from '../common/index.ts'
 import { outbound, plainDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { LETTERS, lettersOf, ranked, type Scored } from './alike.ts'
@@ -33,14 +33,16 @@ const RECALLED_CHARS = 160
 /** A guest's proposal is named after the memory it would change, and the end of the guest's id. */
 const PROPOSED_CHARS = 100
 const NODE_CHARS = 8
+/** Recorded names of projects; the keys of all must fit into one SQL statement. */
+const PROJECTS_MAX = 1_000
 
-/** A queue on disk for memories while the store cannot be reached. */
-export interface Outbox {
+/** A list on disk. */
+export interface Outbox<Entry> {
   readonly size: number
   /** Resolves when it is on disk. SWARM_OVERLOADED when the queue is full. */
-  add(draft: Draft): Promise<void>
+  add(entry: Entry): Promise<void>
   /** Returns the oldest entries, which stay until they are dropped. */
-  oldest(count: number): readonly Draft[]
+  oldest(count: number): readonly Entry[]
   drop(count: number): Promise<void>
 }
 
@@ -51,7 +53,10 @@ export interface MemoryEmbedder {
 
 export interface MemoryParts {
   readonly open: () => Promise<MemoryStore>
-  readonly outbox: Outbox
+  /** Memories that wait while the store cannot be reached. */
+  readonly outbox: Outbox<Draft>
+  /** Names of the projects that callers of this node named. */
+  readonly projects?: Outbox<string>
   readonly clock: Clock
   /** Id of this node. */
   readonly node: string
@@ -81,6 +86,7 @@ export interface Recalled extends Pick<Memory, 'node' | 'source'> {
 
 /** The memory of a node: questions and answers. Without its store it finds nothing, and queues new ones. */
 export class MemoryService {
+  readonly projects: Set<string>
   readonly #parts: MemoryParts
   #store: MemoryStore | undefined
   #opening: Promise<void> | undefined
@@ -102,6 +108,15 @@ export class MemoryService {
   constructor(parts: MemoryParts) {
     this.#parts = parts
     this.#prunedAt = parts.clock.now()
+    this.projects = new Set(parts.projects?.oldest(PROJECTS_MAX))
+  }
+
+  /** Records the name of a project for exports: the store has only its key, which is of no use in another swarm. */
+  noteProject(url: string): void {
+    const name = projectName(url)
+    if (name === undefined || this.projects.has(name) || this.projects.size >= PROJECTS_MAX) return
+    this.projects.add(name)
+    this.#parts.projects?.add(name).catch(() => this.projects.delete(name))
   }
 
   /** Resolves when the store is open, or cannot be reached for now. */
@@ -218,8 +233,10 @@ export class MemoryService {
       }
       case 'list': {
         const { after, limit, only: project, tag } = op
-        const page = await this.#with((store) => store.list({ ...audience, limit, project, tag, after }))
-        return { memories: page.memories.map(memoryReply), next: page.next }
+        const forExport = op.forExport && asker.isOwn
+        const page = await this.#with((store) => store.list({ ...audience, limit, project, tag, after, forExport }))
+        const reply = forExport ? (one: Memory) => ({ ...memoryReply(one), project: one.project }) : memoryReply
+        return { memories: page.memories.map(reply), next: page.next }
       }
       case 'pin':
         await this.#refuseGuest(op.questionId, audience, asker)

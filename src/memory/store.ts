@@ -56,6 +56,13 @@ export interface MemoryFilter extends Audience {
   readonly limit: number
 }
 
+export interface Listing {
+  /** `next` of the previous page. */
+  readonly after?: string | undefined
+  /** Oldest first, the newest version of each audience, and what the asking node wrote for any project. */
+  readonly forExport?: boolean | undefined
+}
+
 export interface MemoryQuery extends MemoryFilter {
   /** Words of the question, the response or the tags. */
   readonly words?: Outbound<'database', readonly string[]> | undefined
@@ -111,8 +118,8 @@ export interface MemoryStore {
   history(questionId: string, audience: Audience, limit: number): Promise<readonly Memory[]>
   /** Returns the best by text, and the best by each vector, at most `limit` of either, without duplicates. */
   search(query: MemoryQuery): Promise<readonly MemoryHit[]>
-  /** Newest change first. `after`: `next` of the previous page. */
-  list(filter: MemoryFilter & { readonly after?: string | undefined }): Promise<MemoryPage>
+  /** Newest change first. */
+  list(filter: MemoryFilter & Listing): Promise<MemoryPage>
   /** Returns false when there is none. */
   pin(questionId: string, audience: Audience, pinned: boolean): Promise<boolean>
   /** Replaces the memory by a tombstone, without texts and vectors of any version. Returns false when there is none. */

@@ -55,10 +55,17 @@ export async function openMemory(
     bytesMax: WAITING_BYTES_MAX,
     read: readDraft,
   })
+  const projects = await OutboxFile.open({
+    file: paths.memoryProjects,
+    entriesMax: Infinity,
+    bytesMax: Infinity,
+    read: (name) => (typeof name === 'string' ? name : undefined),
+  })
   const { countMax, keepDays } = config.memory
   const service = new MemoryService({
     open: () => openMemoryStore({ url, file: paths.memory }),
     outbox,
+    projects,
     clock,
     node,
     retention: { ageMsMax: keepDays === 0 ? null : keepDays * DAY_MS, countMax },
@@ -126,7 +133,7 @@ export function memoryFor(
   sharing: ConstructorParameters<typeof Scopes>[0],
   parts: Pick<Access, 'config' | 'engine' | 'service'>,
 ): { readonly memory: MemoryPort; readonly remembered: Remembering | undefined } {
-  const { engine } = parts
+  const { engine, service } = parts
   const scopes = new Scopes(sharing)
   const own = {
     node,
@@ -135,7 +142,11 @@ export function memoryFor(
       return engine.guestSince(node) !== undefined
     },
   }
-  const access = { ...parts, own, projects: (url: string | undefined) => [...scopes.keys(url)] }
+  const projects = (url: string | undefined): string[] => {
+    if (url !== undefined) service?.noteProject(url)
+    return [...scopes.keys(url)]
+  }
+  const access = { ...parts, own, projects }
   return { memory: trustedMemories(memoryPort(access), engine), remembered: rememberingBy(access) }
 }
 
@@ -144,6 +155,7 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
   return {
     visibility: share.visibility,
     projects,
+    projectNames: () => [...(service?.projects ?? [])],
     isThere: () => service !== undefined || engine.knowsModule('memory'),
     status: async () => (await service?.refreshed()) ?? null,
     async ask(op) {
@@ -179,6 +191,10 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
 }
 
 function forPeers(op: MemoryOp): MemoryOp {
+  if (op.op === 'list') {
+    const { forExport: _forExport, ...list } = op
+    return list
+  }
   if (op.op !== 'store') return op
   const { inherits: _inherits, ...memory } = op.memory
   return { op: 'store', memory }

@@ -217,6 +217,25 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       await assert.rejects(store.list({ ...asks(), limit: 5, after: 'nonsense' }), { code: 'SWARM_BAD_INPUT' })
     })
 
+    it("lists for an export the caller's newest version of each audience, oldest first", async (store) => {
+      const versions = [
+        { response: 'hidden from all', visibility: 'private' },
+        { response: 'for all' },
+        { response: 'named project', visibility: 'project', project: 'p1', node: 'node-b' },
+        { response: 'written here', visibility: 'project', project: 'p2' },
+        { response: 'foreign project', visibility: 'project', project: 'p3', node: 'node-b' },
+        { response: 'not mine', visibility: 'private', node: 'node-b' },
+      ] as const
+      for (const [at, one] of versions.entries()) await store.put(draft({ question: 'q', at: AT + at, ...one }))
+      const filter = { ...asks({ projects: ['p1'] }), limit: 2, forExport: true }
+      const first = await store.list(filter)
+      const rest = await store.list({ ...filter, after: first.next ?? '' })
+      assert.deepEqual(
+        [...first.memories, ...rest.memories].map(({ response }) => response),
+        ['for all', 'named project', 'written here'],
+      )
+    })
+
     it('finds by words, best match first', async (store) => {
       await store.put(draft({ questionId: 'a', question: 'Why does vite fail with EADDRINUSE?', tags: ['vite'] }))
       await store.put(

@@ -14,6 +14,7 @@ import type { GatewayParts } from '../../src/gateway/parts.ts'
 export const NO_MEMORY: MemoryPort = {
   visibility: 'swarm',
   projects: () => [],
+  projectNames: () => [],
   isThere: () => true,
   status: async () => null,
   ask: async () => {

@@ -35,6 +35,7 @@ export async function realMemory(scope: Scope, content = ''): Promise<MemoryPort
   return {
     visibility: 'swarm',
     projects: (url) => (url === undefined ? [] : ['p_1']),
+    projectNames: () => [],
     isThere: () => true,
     status: () => service.refreshed(),
     ask: (op) => service.answer(op, { node: 'a', isOwn: true }),

@@ -50,9 +50,10 @@ export function nodePaths(state: StatePaths, name: string) {
     search: join(dir, 'search.db'),
     /** Durable tasks and their results. */
     requests: join(dir, 'requests.db'),
-    /** The memory module's own file, and entries that wait to be stored. */
+    /** The memory module's own file, entries that wait to be stored, and the names of its projects. */
     memory: join(dir, 'memory.db'),
     memoryOutbox: join(dir, 'memory-waits.jsonl'),
+    memoryProjects: join(dir, 'memory-projects.jsonl'),
     peers: join(dir, 'peers'),
     /** One folder per swarm that this node belonged to. */
     raft: join(dir, 'raft'),

@@ -1,4 +1,4 @@
-import { sql } from 'kysely'
+import { type RawBuilder, sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
@@ -78,12 +78,14 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
 
     async list(filter) {
       const limit = bounded(filter.limit, LIMIT_MAX)
-      const { after } = filter
-      const before = after === undefined ? sql`` : sql`AND (v.updated, v.id) < (${sql.join(placeOf(after, 2))})`
+      const { after, forExport } = filter
+      const those = forExport ? exported(filter) : seen(own.backend, realmsOf(filter), filter)
+      const [beyond, order] = forExport ? [sql`>`, sql`ASC`] : [sql`<`, sql`DESC`]
+      const rest = after === undefined ? sql`` : sql`AND (v.updated, v.id) ${beyond} (${sql.join(placeOf(after, 2))})`
       const found = await rowsOf(
         db,
-        sql<VersionRow>`SELECT * FROM memory_versions v WHERE ${seen(own.backend, realmsOf(filter), filter)} ${before}
-          ORDER BY v.updated DESC, v.id DESC LIMIT ${limit + 1}`,
+        sql<VersionRow>`SELECT * FROM memory_versions v WHERE ${those} ${rest}
+          ORDER BY v.updated ${order}, v.id ${order} LIMIT ${limit + 1}`,
       )
       const last = found.length > limit ? found[limit - 1] : undefined
       return { memories: found.slice(0, limit).map(memoryOf), next: last ? `${last.updated}.${last.id}` : null }
@@ -136,6 +138,11 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
   )
   return { memories, spaces: [...spaces], migration: await versionOf(db) }
 }
+
+/** A version behind a newer one for the whole swarm is visible to no one, and is left out. */
+const exported = (audience: Audience): RawBuilder<boolean> =>
+  sql`${LIVING} AND (v.realm IN (${sql.join(realmsOf(audience))}) OR v.node = ${audience.node})
+    AND NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev AND o.realm = '')`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))
 
