@@ -1,5 +1,6 @@
+import { statfsSync } from 'node:fs'
 import { BOUNDS_MS, KINDS } from './traffic.ts'
-import type { StatusFacts } from './views.ts'
+import { degradedBy, type StatusFacts } from './views.ts'
 
 /** A value with its labels, `{kind="guide"}`; none for the only one of a family. */
 type Sample = readonly [labels: string, value: number]
@@ -139,6 +140,11 @@ function knowledgeFamilies({ backups, items, logs, members, missing, sync }: Sta
       backups.last === null ? [] : backups.last / 1000,
     ),
     family(
+      'backup_interval_seconds',
+      'Time between automatic backups; missing when they are off.',
+      backups.every_ms === null ? [] : backups.every_ms / 1000,
+    ),
+    family(
       'wal_bytes',
       'Size of the write-ahead log of each database.',
       by('file', { knowledge: logs.knowledge, search: logs.search }),
@@ -170,6 +176,15 @@ const lookupFamilies = ({ lasting, routing }: StatusFacts): readonly Family[] =>
   ),
 ]
 
+function freeBytes(folder: string): number | readonly Sample[] {
+  try {
+    const { bavail, bsize } = statfsSync(folder)
+    return bavail * bsize
+  } catch {
+    return []
+  }
+}
+
 /** Without families that have no sample now; that there are no peers is one. */
 function familiesOf(facts: StatusFacts): readonly Family[] {
   const { live, load, memory, memoryBytes, node, traffic } = facts
@@ -199,6 +214,12 @@ function familiesOf(facts: StatusFacts): readonly Family[] {
           family('memory_queued', 'Memories waiting to be stored.', memory.queued),
           family('memory_lost_total', 'Memories lost because the queue was full.', memory.lost),
         ]),
+    family(
+      'degraded',
+      '1 while the node cannot save or index items, or reach its memory.',
+      Number(degradedBy(facts).length > 0),
+    ),
+    family('disk_free_bytes', 'Free space on the disk of the state directory.', freeBytes(facts.stateDir)),
     family('resident_memory_bytes', 'Resident memory.', memoryBytes),
     family('start_time_seconds', 'Start of the process, Unix time.', node.since / 1000),
   ]

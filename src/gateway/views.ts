@@ -75,7 +75,7 @@ export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object
   within(answer, tokensMax, guideWithinBudget)
 
 /** Limitations in words; the node answers nevertheless. */
-const degradedBy = ({
+export const degradedBy = ({
   memory,
   reason,
   stage,

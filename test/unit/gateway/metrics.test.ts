@@ -49,6 +49,7 @@ const facts = (changed: object = {}): StatusFacts =>
     backups: { every_ms: null, kept: 0, last: null, next: null, trouble: null },
     members: [{ health: 'healthy' }, { health: 'dead' }, { health: 'healthy' }],
     node: { since: 1_500 },
+    stateDir: '.',
   }) as unknown as StatusFacts
 
 test('the metrics show leader, term, state, votes, elections and members', () => {
@@ -82,6 +83,22 @@ test('unknown values have no sample, and every family has its type', () => {
   const sampled = [...text.matchAll(/^([a-z_]+?)(?:_bucket|_sum|_count)?[{ ]/gm)].map(([, name]) => name)
   assert.deepEqual(new Set(sampled), new Set(families))
   assert.ok(text.endsWith('\n'))
+})
+
+test('a degraded node, the free disk space and a backup that never succeeded can be alerted on', () => {
+  assert.match(metricsText(facts()), /^mcp_swarm_degraded 0$/m)
+  assert.doesNotMatch(metricsText({ ...facts(), stateDir: 'no-such-folder' }), /disk_free|backup_/)
+  const backups = { every_ms: 60_000, kept: 0, last: null, next: null, trouble: 'the disk is full' }
+  const text = metricsText({ ...facts(), backups, stage: 'degraded', reason: 'the disk is full' })
+  const alerts = readFileSync(new URL('../../../deploy/monitoring/alerts.yaml', import.meta.url), 'utf8')
+  for (const [name, value] of Object.entries({
+    degraded: '1',
+    disk_free_bytes: '\\d+',
+    backup_interval_seconds: '60',
+  })) {
+    assert.match(text, new RegExp(`^mcp_swarm_${name} ${value}$`, 'm'))
+    assert.ok(alerts.includes(`mcp_swarm_${name}`), name)
+  }
 })
 
 test('the included alerts and charts use existing metrics', () => {
