@@ -99,6 +99,8 @@ export class MemoryService {
   #busy = false
   #lost = 0
   #space: string | undefined
+  /** The space for which the vectors of other models were deleted. */
+  #finished: string | undefined
   /** Recently stored, without a vector yet. */
   readonly #fresh: Memory[] = []
   /** Error of the last tick. */
@@ -395,9 +397,12 @@ export class MemoryService {
       })
       return this.#with((store) => store.keepVectors(this.#space ?? space, kept))
     }
+    // Only once, because another node on the same server may use another model and compute its vectors again.
+    if (this.#finished === space) return
     const facts = await this.#with((store) => store.facts())
     for (const { space: old } of facts.spaces)
       if (old !== LETTERS && old !== space) await this.#with((store) => store.dropSpace(old))
+    this.#finished = space
   }
 
   /** Computes letter vectors of memories stored together; `tick` repeats failed ones. */

@@ -212,6 +212,18 @@ test('after a change of the model all questions are embedded again, and old vect
   assert.deepEqual(await spaces(), ['letters-512', 'm2:3'])
 })
 
+test('a node does not keep deleting the vectors of a node with another model', async (t) => {
+  const values = Float32Array.from([1, 0])
+  const { service, store } = await bench(t, {
+    embed: async (texts) => texts.map(() => ({ space: 'mine:2', values })),
+  })
+  const { question_id: questionId } = await service.answer({ op: 'store', memory: given('q', 'r') }, OWN)
+  for (let n = 0; n < 2; n++) await service.tick()
+  await store.keepVectors('theirs:2', [{ questionId, rev: 1, values }])
+  await service.tick()
+  assert.deepEqual(await store.without('theirs:2', 1), [])
+})
+
 test('a model gets no private memory and no secret', async (t) => {
   const sent: string[] = []
   const model: MemoryEmbedder = {
