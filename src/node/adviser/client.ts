@@ -51,6 +51,10 @@ export class Adviser {
   /** Returns drafted steps. Throws SWARM_ADVISER with the reason. */
   async draft(goal: Outbound<'endpoint', string>): Promise<DraftedGuide> {
     const { key, model, timeoutMs, url } = this.#options
+    const failed = (error: Error): never => {
+      if (error instanceof SwarmError) throw error
+      throw unusable(error.name === 'TimeoutError' ? `no answer within ${timeoutMs} ms` : 'it cannot be reached')
+    }
     const response = await fetch(`${url.replace(/\/+$/, '')}/chat/completions`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...(key ? { authorization: `Bearer ${key}` } : {}) },
@@ -66,11 +70,9 @@ export class Adviser {
       // The key belongs to this endpoint, not to a server that it redirects to.
       redirect: 'manual',
       signal: AbortSignal.any([this.#ended.signal, AbortSignal.timeout(timeoutMs)]),
-    }).catch((error: Error) => {
-      throw unusable(error.name === 'TimeoutError' ? `no answer within ${timeoutMs} ms` : 'it cannot be reached')
-    })
+    }).catch(failed)
     if (!response.ok) throw unusable(`it answered with status ${response.status}`)
-    return { model, steps: stepsIn(await textOf(response)) }
+    return { model, steps: stepsIn(await textOf(response).catch(failed)) }
   }
 }
 
@@ -85,10 +87,10 @@ async function textOf(response: Response): Promise<string> {
   return Buffer.concat(parts).toString('utf8')
 }
 
-/** Reads the steps from the model's text, which may have a code fence around the JSON. */
+/** Reads the steps from the model's text, which may have its reasoning before the JSON, and a code fence around it. */
 function stepsIn(text: string): DraftedGuide['steps'] {
   try {
-    const content = Reply.parse(JSON.parse(text)).choices[0]?.message.content ?? ''
+    const content = Reply.parse(JSON.parse(text)).choices[0]?.message.content.replace(/^.*<\/think>/s, '') ?? ''
     const json = content.slice(content.indexOf('{'), content.lastIndexOf('}') + 1)
     return plainDeep(Steps.parse(JSON.parse(json)).steps).map(({ do: what, run, why }) => ({
       do: what,

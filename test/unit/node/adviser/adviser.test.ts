@@ -74,6 +74,20 @@ test('a failing endpoint costs no answer, and is logged', async (t) => {
   }
 })
 
+test('the reasoning of a model is skipped', async (t) => {
+  const { adviser } = await endpoint(t, `<think>\nThey want {"steps": …}.\n</think>\n${STEPS}`)
+  assert.equal((await drafted(adviser, 'x')).answer.draft?.steps.length, 2)
+})
+
+test('an answer that stops halfway is logged as a time-out of the adviser', async (t) => {
+  const server = createServer((_request, response) => response.write('{')).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  t.after(() => server.close().closeAllConnections())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`
+  const { notes } = await drafted(new Adviser({ url, model: 'small', key: undefined, timeoutMs: 500 }), 'x')
+  assert.match(notes[0] ?? '', /adviser drafted no guide: no answer within 500 ms/)
+})
+
 test('no draft is made if a guide is known', async (t) => {
   const { adviser, asked } = await endpoint(t, STEPS)
   const known = { ...NONE, guide: { id: 'k' } }
