@@ -63,7 +63,7 @@ export async function openMemory(
   })
   const { countMax, keepDays } = config.memory
   const service = new MemoryService({
-    open: () => openMemoryStore({ url, file: paths.memory }),
+    open: () => openMemoryStore({ url, file: paths.memory, onNote: (text) => note('warn', text) }),
     outbox,
     projects,
     clock,

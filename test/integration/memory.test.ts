@@ -250,6 +250,11 @@ test('one node stores questions and answers for others, moves them to a server, 
       assert.equal((await home.json<Known>(on('a', 'memory', 'show', 'away'))).response, 'Yes.')
       const [written] = await server.query('d1', "SELECT response FROM memory_versions WHERE question_id = 'away'")
       assert.equal(written?.['response'], 'Yes.')
+
+      await server.query('d1', 'ALTER TABLE memory_vectors RENAME COLUMN vals TO lost')
+      assert.equal((await home.json<Page>(on('a', 'memory', 'search', 'away'))).memories[0]?.question_id, 'away')
+      const isLogged = async () => (await home.cli(on('a', 'logs'))).stdout.includes('searching by words only')
+      await until('the log says that vectors fail', isLogged)
     },
   )
 })

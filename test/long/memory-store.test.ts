@@ -57,14 +57,8 @@ async function untilBack<T>(call: () => Promise<T>): Promise<T> {
 
 withServer(
   'a server killed while it writes: confirmed memories are there, and the store reconnects',
-  async (t, its) => {
-    const notes: string[] = []
-    const store = await openRawStore({
-      url: its.server.url(its.database),
-      file: '',
-      onNote: (text) => notes.push(text),
-    })
-    t.after(() => store.close())
+  async (_t, its) => {
+    const store = await its.open()
     const acknowledged: number[] = []
     let next = 0
     let down = 0
@@ -93,10 +87,6 @@ withServer(
     for (const mine of acknowledged)
       assert.ok(await store.get(`m${mine}`, asks()), `m${mine} of ${acknowledged.length}`)
     assert.ok(acknowledged.length >= 200)
-    // Reported when the state changes, not for each failing call.
-    assert.ok(notes.length <= 4, notes.join('\n'))
-    assert.match(notes[0] ?? '', /^memory: postgres:.*: /)
-    assert.match(notes.at(-1) ?? '', /can be reached again/)
   },
 )
 

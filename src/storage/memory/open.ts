@@ -50,10 +50,8 @@ export interface MemoryStoreOptions {
   /** The SQLite file; created when missing, unused when there is a `url`. */
   readonly file: string
   readonly clock?: Clock | undefined
-  /** Called when a server is lost and when it is back, with a sentence for the log, without the password. */
+  /** Called when a server cannot search by vectors, with a sentence for the log, without the password. */
   readonly onNote?: ((text: string) => void) | undefined
-  /** Connections to the server, 1 to 20; 4 by default. */
-  readonly connections?: number | undefined
 }
 
 /**
@@ -63,11 +61,10 @@ export interface MemoryStoreOptions {
  */
 export async function openMemoryStore({
   clock = Date,
-  connections,
   file,
   onNote = () => {},
   url,
 }: MemoryStoreOptions): Promise<MemoryStore> {
-  const store = url === '' ? await openLiteStore(file, clock) : await openPgStore({ url, clock, onNote, connections })
+  const store = url === '' ? await openLiteStore(file, clock) : await openPgStore({ url, clock, onNote })
   return withDeadline(store)
 }

@@ -4,7 +4,7 @@ import pg from 'pg'
 import { codeOf, SwarmError } from '../../common/index.ts'
 import type { MemoryDb } from './particulars.ts'
 
-/** Default: a server usually allows 100 connections, and a swarm has several nodes. */
+/** A server usually allows 100 connections, and a swarm has several nodes. */
 const CONNECTIONS_MAX = 4
 const CONNECT_MS_MAX = 3000
 /** Time-out on the server, shorter than ours, so that the connection stays usable. Milliseconds. */
@@ -69,11 +69,11 @@ function addressOf(url: string): Address {
 const NO_TLS = /not support SSL|, SSL encryption$/
 
 /** Connects at first use. `onLost` is called when an idle connection breaks. */
-export function openPool(url: string, onLost: (error: Error) => void, connections = CONNECTIONS_MAX): OpenedPool {
+export function openPool(url: string, onLost: (error: Error) => void): OpenedPool {
   const { plain, ...address } = addressOf(url)
   const pool = new pg.Pool({
     ...address,
-    max: connections,
+    max: CONNECTIONS_MAX,
     connectionTimeoutMillis: CONNECT_MS_MAX,
     idleTimeoutMillis: IDLE_MS_MAX,
     query_timeout: REPLY_MS_MAX,

@@ -86,7 +86,6 @@ interface PgStoreOptions {
   readonly url: string
   readonly clock: Clock
   readonly onNote: (text: string) => void
-  readonly connections?: number | undefined
 }
 
 /**
@@ -119,12 +118,12 @@ class PgServer {
   /** The last error, the end of the back-off, and its length. */
   #down: { readonly why: SwarmError; readonly until: number; readonly ms: number } | undefined
 
-  constructor({ clock, connections, onNote, url }: PgStoreOptions) {
+  constructor({ clock, onNote, url }: PgStoreOptions) {
     this.#place = placeOfUrl(url)
     this.#clock = clock
     this.#note = onNote
     // An idle connection broke: usually the server stopped, and it may be another one afterwards.
-    this.#pool = openPool(url, () => (this.#ready = undefined), connections)
+    this.#pool = openPool(url, () => (this.#ready = undefined))
   }
 
   async #facts({ readOnly, vectors, version }: PgGround): Promise<MemoryFacts> {
@@ -147,10 +146,7 @@ class PgServer {
     try {
       const value = await run(await (this.#ready ??= this.#prepare()))
       // An older failure says nothing about the present connection.
-      if (before && this.#down === before) {
-        this.#down = undefined
-        this.#note(`memory: ${this.#place} can be reached again`)
-      }
+      if (this.#down === before) this.#down = undefined
       return value
     } catch (thrown) {
       const error = explainPg(thrown, this.#place)
@@ -179,7 +175,6 @@ class PgServer {
   }
 
   #lost(why: SwarmError): void {
-    if (this.#down === undefined) this.#note(`memory: ${why.why}`)
     // Concurrent calls fail together, which counts once.
     if (this.#down && performance.now() < this.#down.until) return
     const ms = Math.min(BACK_OFF_MS_MAX, this.#down ? this.#down.ms * 2 : BACK_OFF_MS_MIN)
