@@ -108,9 +108,11 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
 
   mount('GET /v1/memory', async () => ({ memory: await memory.status() }))
   mount('GET /v1/memory/export', async ({ query, reply }) => {
-    // Makes the name of this project known.
-    memory.projects(query.project)
-    const lines = exported(memory, (await facts()).swarm.fingerprint)
+    // Also records the name of this project.
+    const projects = memory.projects(query.project)
+    const lines = query.all
+      ? exportedWhole(memory, (await facts()).swarm.fingerprint)
+      : exported(memory, { projects }, body)
     return reply.type(`${NDJSON}; charset=utf-8`).send(Readable.from(lines, { objectMode: false }))
   })
   mount('POST /v1/memory/import', ({ audited, lines, query }) =>
@@ -199,19 +201,32 @@ const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullabl
     [Key in keyof Of]: NonNullable<Of[Key]>
   }
 
-/** Oldest first, so that an import gives the versions of a question the same order. */
-async function* exported(memory: MemoryPort, swarm: string): AsyncGenerator<Buffer> {
+type Listed = MemoryReplies['list']['memories'][number]
+
+/** Exports all projects, oldest first, so that an import gives the versions of a question the same order. */
+function exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<Buffer> {
   const names = new Map(memory.projectNames().flatMap((name) => memory.projects(name).map((key) => [key, name])))
-  const lineOf = ({ project: key, ...one }: MemoryReplies['list']['memories'][number]): string => {
+  return exported(memory, { projects: [...names.keys()], forExport: true }, ({ project: key, ...one }) => {
     const name = key && names.get(key)
-    const unnamed = key && !name ? { project_key: key, swarm } : {}
-    return `${JSON.stringify({ ...body(one), project_name: name ?? null, ...unnamed })}\n`
-  }
-  const asked = { op: 'list' as const, projects: [...names.keys()], limit: EXPORT_PAGE, forExport: true }
+    return { ...body(one), project_name: name ?? null, ...(key && !name ? { project_key: key, swarm } : {}) }
+  })
+}
+
+async function* exported(
+  memory: MemoryPort,
+  those: { readonly projects: string[]; readonly forExport?: boolean },
+  lineOf: (one: Listed) => object,
+): AsyncGenerator<Buffer> {
   let after: string | null | undefined
   do {
-    const page: MemoryReplies['list'] = await memory.ask({ ...asked, ...(after ? { after } : {}) })
-    if (page.memories.length > 0) yield Buffer.from(page.memories.map(lineOf).join(''))
+    const page: MemoryReplies['list'] = await memory.ask({
+      op: 'list',
+      ...those,
+      limit: EXPORT_PAGE,
+      ...(after ? { after } : {}),
+    })
+    if (page.memories.length > 0)
+      yield Buffer.from(page.memories.map((one) => `${JSON.stringify(lineOf(one))}\n`).join(''))
     after = page.next
   } while (after !== null)
 }

@@ -165,7 +165,7 @@ export const routes = {
   'PUT /v1/memories/:question_id/pin': { scope: 'contribute', query: input.MemoryQuery, body: input.PinBody },
   'DELETE /v1/memories/:question_id': { scope: 'contribute', query: input.MemoryQuery },
   'GET /v1/memory': { scope: 'read' },
-  'GET /v1/memory/export': { scope: 'admin', query: input.MemoryQuery, waits: true, lines: true },
+  'GET /v1/memory/export': { scope: 'admin', query: input.MemoryExportQuery, waits: true, lines: true },
   'POST /v1/memory/import': { scope: 'admin', query: input.MemoryImportQuery, waits: true, lines: true },
   'POST /v1/backups': { scope: 'admin', body: input.BackupBody, optional: true },
   'POST /v1/restore': { scope: 'admin', body: input.RestoreBody },

@@ -475,6 +475,11 @@ export const MemoriesQuery = z.strictObject({
 
 export const MemoryQuery = z.strictObject({ project })
 
+export const MemoryExportQuery = z.strictObject({
+  project,
+  all: yes.describe('Those of all projects, each with the name of its project.'),
+})
+
 export const MemoryImportQuery = z.strictObject({
   project,
   restore: yes.describe('Replace newer and deleted memories too.'),

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, projectHere } from '../../common/files/index.ts'
+import { asSwarmError } from '../../common/index.ts'
 import {
   call,
   type Common,
@@ -57,8 +58,15 @@ export async function memoryExport(
   named: string | undefined,
   flags: Common & { readonly force?: boolean },
 ): Promise<number> {
-  const query = { project: await projectHere() }
-  const { file, lines } = await writeLines('GET /v1/memory/export', query, named, flags)
+  const project = await projectHere()
+  const write = (all?: true) => writeLines('GET /v1/memory/export', { project, all }, named, flags)
+  const { file, lines } = await write(true).catch(async (error: unknown) => {
+    // A running node of 0.1.0 refuses `all`.
+    if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
+    const written = await write()
+    say('  memories of other projects are missing, because the node is older: stop it, start it, and export again')
+    return written
+  })
   if (file === undefined) return 0
   return show(flags, { schema: 1, file, memories: lines }, () => `wrote ${memories(lines)} to ${plain(file)}`)
 }

@@ -73,7 +73,7 @@ export const memoryContracts = {
     memory: MemoryStatus.nullable(),
   }),
   'GET /v1/memory/export': {
-    summary: 'Export memories as JSON lines, each with its project and visibility.',
+    summary: 'Export memories as JSON lines; those of a project only with `project` or `all`.',
     content: { type: NDJSON, what: 'One memory per line.' },
     errors: [...AWAY],
   },
