@@ -188,12 +188,3 @@ test('the Dockerfile has no errors, and Compose files fit their schema', () => {
     assert.ok(check(project), `${file}: ${JSON.stringify(check.errors)}`)
   }
 })
-
-test('the nodes of Compose start one after the other, so that they form one swarm', () => {
-  const compose = documents.find(({ file }) => file.endsWith('compose/swarm.yaml'))?.all[0]
-  const { services } = compose as {
-    readonly services: Record<string, { readonly depends_on?: object }>
-  }
-  assert.deepEqual(services['node2']?.depends_on, { node1: { condition: 'service_healthy' } })
-  assert.deepEqual(services['node3']?.depends_on, { node2: { condition: 'service_healthy' } })
-})

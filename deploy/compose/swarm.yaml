@@ -32,13 +32,10 @@ services:
     <<: *node
     environment: { <<: *settings, MCP_SWARM_NAME: node2 }
     volumes: ['node2:/state']
-    # One after the other: three new nodes that start at once can end up in two swarms.
-    depends_on: { node1: { condition: service_healthy } }
   node3:
     <<: *node
     environment: { <<: *settings, MCP_SWARM_NAME: node3 }
     volumes: ['node3:/state']
-    depends_on: { node2: { condition: service_healthy } }
 
   postgres:
     image: pgvector/pgvector:0.8.1-pg17

@@ -229,8 +229,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
         return judged.ok ? engine.shut(peer) : judged.error.why
       },
       async knock(peer, from, request) {
-        const reply = await engine.ask('knock', { peer, from, request: readJson(request) })
-        return JSON.stringify(entering.answerTo(reply))
+        const asked = { peer, from, request: readJson(request) }
+        return JSON.stringify(await entering.answerTo(asked.request, admission, () => engine.ask('knock', asked)))
       },
     },
     looks: () => ({ founded: admission.founded, alone: admission.isAlone }),

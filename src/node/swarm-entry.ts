@@ -42,6 +42,11 @@ import {
 const FIRST_MS = 700
 const EVERY_MS = 2_000
 const FIRST_MS_MAX = 3_000
+/** Two nodes that ask each other at the same moment must not do so again. Milliseconds. */
+const JITTER_MS = 500
+
+/** Reply of a lone node that may be about to give up its swarm. */
+const BUSY = 'it is asking to join another swarm itself; it is asked again in a moment'
 
 /** Reasons of a member that this node's certificate is void. */
 const REVOKED = /^it refused this node: (it was revoked|the node that admitted it was revoked)/
@@ -97,6 +102,8 @@ export class SwarmEntry {
   #isSearching = true
   /** True while it asks a swarm that it found by itself. */
   #isSeeking = false
+  /** Own requests that wait for an answer, and those of others that this node is answering. */
+  readonly #open = { asked: 0, answering: 0 }
   /** Why members refuse it. A node that was away during a revocation learns of it in no other way. */
   #refusal: string | undefined
 
@@ -115,9 +122,27 @@ export class SwarmEntry {
     return this.#isSearching
   }
 
-  /** Adds to the reply to another machine that this node is not a member of the swarm it should ask. */
-  answerTo(reply: JoinReply): JoinReply {
+  /**
+   * Answers another machine by `decide`. A lone node either asks or admits: if it did both at once, it would leave the
+   * machine that it admitted behind in a swarm of its own.
+   */
+  async answerTo(request: unknown, admission: Admission, decide: () => Promise<JoinReply>): Promise<JoinReply> {
+    const { config, state } = this.#parts
+    const isLeaving = this.#open.asked > 0 || currentSwarm(state) !== admission.authority.swarm
+    const isForAny = config.admission === 'open' && JoinRequest.safeParse(request).data?.swarm === null
+    if (isLeaving && isForAny && admission.isAlone) return { is: 'refused', why: BUSY }
+    this.#open.answering += 1
+    const reply = await decide().finally(() => (this.#open.answering -= 1))
+    // This node is not a member of the swarm that the other one should ask.
     return reply.is === 'pending' && this.#isSeeking ? { ...reply, why: PENDING_ITSELF } : reply
+  }
+
+  /** True when it was admitted with the present settings, even if it has met no member yet. */
+  get #hasJoined(): boolean {
+    const { config, state, token } = this.#parts
+    const { ways = [] } = swarmFile(state) ?? {}
+    const [given] = config.discovery.bootstrap
+    return token === null && (given === undefined ? ways.length > 0 : ways.includes(given))
   }
 
   heard(stranger: UnknownSwarm): void {
@@ -131,7 +156,8 @@ export class SwarmEntry {
     // The user's addresses first: those in a token may be private to the server's network.
     const targets = [...join, ...(token?.addresses.slice(0, 3) ?? [])]
     const current = currentSwarm(state)
-    if (targets.length === 0 || current === token?.ticket.swarm || !isFree({ paths, state })) return
+    if (targets.length === 0 || current === token?.ticket.swarm || !isFree({ paths, state }) || this.#hasJoined)
+      return
     this.#of = current ?? null
     // The first round continues after this; a start does not wait for unreachable hosts.
     const late = new Promise<boolean>((resolve) => setTimeout(resolve, FIRST_MS_MAX, false).unref())
@@ -160,7 +186,7 @@ export class SwarmEntry {
       this.#isSearching = false
       if (stopped) return
       if (done) return entered()
-      timer = setTimeout(() => void round(), EVERY_MS)
+      timer = setTimeout(() => void round(), EVERY_MS + Math.random() * JITTER_MS)
     }
     timer = setTimeout(() => void round(), FIRST_MS)
     return () => {
@@ -200,7 +226,7 @@ export class SwarmEntry {
       {
         tag: swarmTag(swarm),
         founded: admission.founded,
-        alone: admission.isAlone,
+        alone: admission.isAlone && !this.#hasJoined,
         fresh: node.isFresh(),
         open: config.admission === 'open',
         join: config.discovery.bootstrap,
@@ -218,7 +244,8 @@ export class SwarmEntry {
       )
     const isNamed = token !== null || config.admission === 'open' || config.discovery.bootstrap.length > 0
     this.#isSeeking = !isNamed && plan.targets.length > 0
-    return plan.targets.length > 0 && this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
+    if (plan.targets.length === 0 || this.#open.answering > 0) return false
+    return this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
   }
 
   /** Only members are believed, and only until one connects: nothing proves a refusal. */
@@ -245,8 +272,9 @@ export class SwarmEntry {
     const workers: string[] = []
     // One after the other: two addresses may belong to one node, and a token may allow a single use.
     for (const target of targets) {
+      this.#open.asked += 1
       // oxlint-disable-next-line no-await-in-loop -- see above
-      const knocked = await knock(key, target, request)
+      const knocked = await knock(key, target, request).finally(() => (this.#open.asked -= 1))
       if (!knocked.ok) {
         this.#tell('info', `${placeOf(target)} could not be asked to admit this node: ${knocked.why}`)
         continue
@@ -257,6 +285,8 @@ export class SwarmEntry {
         if (this.#enter(reply.membership, target, swarm, isNamed)) return true
       } else if (reply.is === 'refused') {
         if (reply.why === SAME_SWARM) continue
+        // Waits for it instead of asking the next, so that all end up with the first one of a list.
+        if (reply.why === BUSY) return false
         if (reply.why === MAY_NOT_ADMIT) {
           workers.push(target)
           continue

@@ -124,6 +124,32 @@ test('a machine that joins keeps its knowledge, also of projects, and its old sw
   assert.ok(readdirSync(bert.dir).some((file) => /^swarm\.key\.[0-9a-f]{12}$/.test(file)))
 })
 
+test('new open nodes that list each other and start at once form one swarm', { skip }, async (t) => {
+  const { homes, network } = hosts(t, 4)
+  const joins = homes.flatMap((_, at) => ['--join', `${network.address(at)}:7801`])
+  await Promise.all(
+    homes.map((home, at) =>
+      home.start(`n${at}`, '--open', '--swarm-port', '7801', '--no-mdns', '--no-beacon', ...joins),
+    ),
+  )
+  await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 4))
+})
+
+test('a node that was just admitted does not go on to the next address of its list', { skip }, async (t) => {
+  const { homes, network } = hosts(t, 3)
+  const [anna, bert, carl] = homes as [Home, Home, Home]
+  const flags = ['--open', '--swarm-port', '7801', '--no-mdns', '--no-beacon']
+  const joins = [0, 2].flatMap((at) => ['--join', `${network.address(at)}:7801`])
+  const { pid } = (await bert.start('bert', ...flags, ...joins)).node
+  process.kill(pid, 'SIGSTOP')
+  await Promise.all([anna.start('anna', ...flags), carl.start('carl', ...flags)]).finally(() =>
+    process.kill(pid, 'SIGCONT'),
+  )
+  await until('bert is in a swarm', async () => (await nodes(bert)) === 2)
+  const logs = await Promise.all([anna, carl].map((home) => home.cli(['logs', '-n', '100'])))
+  assert.equal(logs.filter(({ stdout }) => stdout.includes('was admitted')).length, 1)
+})
+
 test('a revoked machine is told how to return; after that or after leaving, its name means its new identity', async (t) => {
   const [anna, bert] = [new Home(t), new Home(t)]
   await anna.start('anna', '--no-mdns', '--no-beacon')
