@@ -117,6 +117,8 @@ const block: More = (draft, lines, at) => {
   const messages = lines
     .slice(at, end)
     .flatMap((line) => /^\s*npm (?:error|ERR!)(?: (.*)|$)/.exec(line)?.[1]?.trim() ?? [])
+    // Pasted as one line, the message stands beside its code.
+    .flatMap((line) => /^(code E[A-Z\d]+) (\S.*)/.exec(line)?.slice(1) ?? line)
   const codes = messages.flatMap((line, row) => (/^code\s+\S+$/.test(line) ? [row] : []))
   // The next failure begins with its code.
   const own = messages.slice(
