@@ -137,7 +137,7 @@ export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   const item = await getItem(id, flags)
   const isForPerson = process.stdout.isTTY && !flags.json && !item.newer
   const text = isForPerson
-    ? itemText(item, (await import('../../knowledge/index.ts')).proseOf(item))
+    ? itemText(item, (await import('../../engine/index.ts')).proseOf(item))
     : plain(JSON.stringify(item, null, 2))
   return show(flags, item, () => text, [
     item.newer && '  written by a newer version of mcp-swarm; this version can store but not read it',
