@@ -132,6 +132,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       ...watched,
       startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
+      session: event.session_id,
       project: event.project,
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))

@@ -11,6 +11,7 @@ import { secretsWrittenAt, type Workspace } from './workspace.ts'
 export interface Ran extends Command {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
+  readonly session?: string | undefined
   readonly agent: string
   readonly project?: string | undefined
 }
@@ -231,9 +232,9 @@ export class Capture {
     this.#remember(failure, { instead })
   }
 
-  #periodOf({ startedAt }: Ran): Period {
+  #periodOf({ session, startedAt }: Ran): Period {
     const now = this.#parts.clock.now()
-    return { from: startedAt ?? now, to: now }
+    return { from: startedAt ?? now, to: now, session }
   }
 
   #remember(

@@ -37,6 +37,8 @@ export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
 export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {
   if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
+  // Two agents work in one folder: it is unclear whose commands and edits helped.
+  if (new Set([...steps, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
   // Without changed lines only the mode changed, or the file is binary.
   const edited = changes.filter(
     (one) =>

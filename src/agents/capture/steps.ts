@@ -13,6 +13,8 @@ export interface Command {
 export interface Period {
   readonly from: number
   readonly to: number
+  /** The agent's session in which it ran; none for a person's command. */
+  readonly session?: string | undefined
 }
 
 /** A command that succeeded between the failure and the success. */

@@ -294,6 +294,18 @@ test('nothing is saved if the cause is unclear', async (t) => {
   assert.equal(shared(), undefined)
 })
 
+test('nothing is saved if a session of another agent ran a command in between', async (t) => {
+  const { capture, ran } = bench(t)
+  const keptAfter = async (other: string | undefined): Promise<string | undefined> => {
+    await capture.failed({ ...ran('make'), session: 'a' }, 'Error', answer())
+    await capture.passed({ ...ran('make site'), session: other })
+    await capture.passed({ ...ran('make keys'), session: 'a' })
+    return (await capture.passed({ ...ran('make'), session: 'a' }))?.text
+  }
+  assert.equal(await keptAfter('b'), undefined)
+  assert.match((await keptAfter(undefined)) ?? '', /`make site`, `make keys`/, 'a person may help')
+})
+
 test('a fix that was shown and applied gets its outcome', async (t) => {
   const { calls, capture, ran } = bench(t)
   const results = (): readonly unknown[] => calls.map(({ input, kind }) => [kind, input['result']])
