@@ -63,7 +63,7 @@ function run(command: string, cwd: string): Ran {
 }
 
 const TOOLS =
-  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|ruby|ruff|rustc|terraform|tsc|uv|vite|vitest)(?![\w.])/g
+  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|uv|vite|vitest)(?![\w.])/g
 const toolsOf = ({ before, fails }: Trial): readonly string[] =>
   [fails, ...before.flatMap((step) => ('command' in step ? step.command : []))].flatMap(
     (command) => command.match(TOOLS) ?? [],
