@@ -127,7 +127,8 @@ function saysAll({ cause, message }: Draft): boolean {
 function weigh(chosen: Chosen & { readonly root: boolean }, position: number, { exitCode }: Run): number {
   const { draft } = chosen
   let score = draft.weight
-  if (chosen.root) score += ROOT_BONUS
+  // A cause without a message is a signal inside a library: the error around it says what is wrong.
+  if (chosen.root) score += draft.message === '' ? -ROOT_BONUS : ROOT_BONUS
   score += draft.firstWins === true ? -LAST_BONUS * position : LAST_BONUS * position
   if (draft.message === '' && draft.type === undefined) score -= 20
   if (CASCADE.test(draft.message)) score -= CASCADE_MALUS
