@@ -175,11 +175,19 @@ test('an agent sees the known fix after a failed command, and a warning after th
     /KNOWN FIX for this failure, .*"left-pad is missing"[\s\S]*`npm install left-pad`[\s\S]*report_outcome with r_/,
   )
   assert.doesNotMatch(known, /everybody/, 'free text of others does not stand where it reads as an order')
+  assert.doesNotMatch(known, /Call resolve_error/)
   assert.equal(fail(), '', 'it stands in the context of the session')
   assert.equal(said(event('all 12 tests passed')), '')
   assert.equal(said(event('', { error: THERE, is_interrupt: true })), '')
   await until('the verb says it too', async () =>
     (await home.cli(['hook'], { input: event(THERE, { session_id: `s${++sessions}` }) })).stdout.includes('left-pad'),
+  )
+  const [{ id = '' } = {}] = (await home.json<{ items: { id?: string }[] }>(['knowledge'])).items
+  await home.cli(['knowledge', 'edit', id, '--from', '-'], { input: '{"solution":{"patch":"+import pad"}}' })
+  assert.match(
+    await inNewSession(fail),
+    /`npm install left-pad`.*Call resolve_error/s,
+    'its commands are only a part',
   )
   await home.cli(['stop'])
   assert.deepEqual(

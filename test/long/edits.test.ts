@@ -81,6 +81,10 @@ test('an item is changed by flags, a file and an editor, but not from an outdate
     atTerminal(home, `${LAUNCHER} knowledge edit ${id}`, { VISUAL: '', EDITOR: editor, TMPDIR: home.dir })
   assert.match(await inEditor(`sh ${script}`), /updated k_/)
   assert.equal((await get(home, 'alpha', id)).title, 'fourth')
+  assert.match(
+    await atTerminal(home, `${LAUNCHER} knowledge get ${id}`, { NO_COLOR: '1' }),
+    /^fourth\s[^]*from: alpha/,
+  )
   assert.match(await inEditor('true'), /nothing was changed/)
   writeFileSync(script, 'echo "{" > "$1"\n')
   assert.match(await inEditor(`sh ${script}`), /your text is saved in \/.*\.json[\s\S]*SWARM_BAD_JSON/)
