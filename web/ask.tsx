@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
 import { Commands, SolutionText } from './item-text.tsx'
-import { Action, Badge, Empty, Problem, Time } from './parts.tsx'
+import { Action, Badge, Copy, Empty, Problem, Time } from './parts.tsx'
 import { route } from './route.ts'
 import type { Command, Fix } from './types.ts'
 
