@@ -24,3 +24,14 @@ test('machines that start together ask one of them, and are admitted with one co
   assert.equal((await first.cli(['nodes', 'approve', '--all'])).code, 0)
   await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 3))
 })
+
+test('new open nodes that list each other and start at once form one swarm', { skip }, async (t) => {
+  const { homes, network } = hosts(t, 4)
+  const joins = homes.flatMap((_, at) => ['--join', `${network.address(at)}:7801`])
+  await Promise.all(
+    homes.map((home, at) =>
+      home.start(`n${at}`, '--open', '--swarm-port', '7801', '--no-mdns', '--no-beacon', ...joins),
+    ),
+  )
+  await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 4))
+})
