@@ -243,6 +243,8 @@ test('settings and standard imports are shared, source code stays on this machin
     ['gradle.properties', '', 'android.storePassword=hunter2\n', 'private'],
     ['Gemfile', '', "gem 'shop', git: 'https://git.example.org/shop'\n", 'private'],
     ['pom.xml', '<version>1</version>\n', '<version>2</version>\n', 'private'],
+    ['Cargo.toml', '', 'a = { git = "https://git.example.org/a" }\n', 'private'],
+    ['a.csproj', '', '<Password>hunter2</Password>\n', 'private'],
     ['pom.xml', '', '<db.password>1234</db.password>\n', 'private'],
   ] as const) {
     const { kind, visibility: found } = (await edited(name, before, after)) ?? {}
@@ -259,6 +261,13 @@ test('settings and standard imports are shared, source code stays on this machin
       "Add `api 'a:b:1'` in build.gradle instead of `compile 'a:b:1'`.",
     ],
     ['CMakeLists.txt', '', 'target_link_libraries(a m)\n', 'Add `target_link_libraries(a m)` in CMakeLists.txt.'],
+    [
+      'Cargo.toml',
+      '',
+      'a = { version = "1", features = ["b"] }\n',
+      'Add `a = { version = "1", features = ["b"] }` in Cargo.toml.',
+    ],
+    ['a.csproj', '', '<LangVersion>12</LangVersion>\n', 'Add `<LangVersion>12</LangVersion>` in a.csproj.'],
     ['Gemfile', '', "gem 'csv', '~> 3.3'\n", "Add `gem 'csv', '~> 3.3'` in Gemfile."],
     [
       'pom.xml',
