@@ -22,7 +22,7 @@ export type Draft = GivenTexts & {
   readonly node: string
   /** Milliseconds since 1970. */
   readonly at: number
-  /** It waited in the queue, so versions that were stored after `at` stay the newest. */
+  /** True for a draft that waited in the queue: versions that were stored after `at` stay the newest. */
   readonly waited?: boolean
 }
 

@@ -21,7 +21,7 @@ export interface Advice {
     | undefined
 }
 
-/** What differs between the text for a terminal and that for an agent. */
+/** Labels and marks, which differ between the text for a terminal and that for an agent. */
 export interface Wording {
   readonly cause: string
   readonly check: string
