@@ -194,8 +194,9 @@ export class PeerRateLimiter {
 
   /** Forgets the oldest peer that is neither connected nor shut out, else the oldest that is not connected. */
   #forgetOne(): void {
-    const all = [...this.#peers].filter(([, { isUp }]) => !isUp)
-    const [id] = all.find(([, { outUntil }]) => outUntil <= this.#tick) ?? all[0] ?? []
+    const oldest = (fits: (peer: Peer) => boolean): NodeId | undefined =>
+      this.#peers.entries().find(([, peer]) => !peer.isUp && fits(peer))?.[0]
+    const id = oldest(({ outUntil }) => outUntil <= this.#tick) ?? oldest(() => true)
     if (id !== undefined) this.#peers.delete(id)
   }
 }

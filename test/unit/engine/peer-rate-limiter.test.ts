@@ -156,11 +156,13 @@ test('requested pages have room of their own, which more requests do not raise w
   assert.ok(bytes <= 5 * 1024 * 1024, `${bytes}`)
 })
 
-test('a bounded number of peers is remembered', () => {
-  const limiter = new PeerRateLimiter()
+test('of too many peers the oldest are forgotten, unless they are connected', () => {
+  const limiter = newLimiter()
+  limiter.up(B)
+  for (const peer of [A, B]) limiter.take(peer, LIMITS.bytesMax)
   for (let at = 0; at < 20_000; at++) limiter.take(nodeId(`n${at}`), 10)
-  // The first peers are forgotten, and count as new.
-  assert.equal(limiter.take(nodeId('n0'), 10).is, 'in')
+  assert.equal(limiter.take(A, 10).is, 'in')
+  assert.equal(limiter.take(B, 10).is, 'refused')
 })
 
 test('no order of events lets a peer exceed its limit', () => {
