@@ -3,19 +3,19 @@
  *   check        types, lint, format, unused code
  *   fast         unit, contract, golden, simulation and architecture
  *   integration  real processes, sockets and namespaces
- *   long         crashes, full disks, damaged files, hostile peers and load
+ *   long         crashes, full disks, damaged files, hostile peers and load, and the fast tests with more seeds
  * Words after the part select test files: `integration health routing` runs these two alone. Prints one line per
  * passing process, and the whole output of a failing one. With CI=true a skip is a failure.
  */
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process'
-import { globSync, statSync } from 'node:fs'
+import { globSync, readFileSync, statSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { basename, dirname, join, relative } from 'node:path'
 import { check } from './check.ts'
 import type { Counted } from './run-files.ts'
 
 /** Integration tests that measure how soon nodes notice something; two of them never run at once. */
-const ALONE = ['coordination', 'health', 'requests', 'routing']
+const ALONE = ['coordination', 'requests', 'routing']
 /** Integration tests mostly wait. */
 const WAITING_AT_ONCE = availableParallelism() + 2
 
@@ -34,17 +34,29 @@ interface Batch {
   readonly files: readonly string[]
   /** True when it starts nodes, which search for others. */
   readonly hasNodes?: boolean
+  /** True when its tests try all their seeds: see `test/support/effort.ts`. */
+  readonly isThorough?: boolean
 }
 
 const counts: Counted[] = []
 const trouble: string[] = []
+/** Names of the test files that ran. */
+const started = new Set<string>()
+
+const fastFiles = (): readonly string[] =>
+  ['test/sim/*.test.ts', 'test/{unit,contract,golden}/**/*.test.ts', 'test/*.test.ts'].flatMap((one) =>
+    globSync(one).filter(isAsked).sort(),
+  )
+
+/** Returns the fast tests that can try more seeds. */
+const thorough = (): readonly Batch[] =>
+  fastFiles()
+    .filter((file) => readFileSync(file, 'utf8').includes('support/effort.ts'))
+    .map((file) => ({ name: file, files: [file], isThorough: true }))
 
 /** Returns a batch for each simulation file, since these take longest, and one for each folder of other tests. */
 function fast(): readonly Batch[] {
-  const files = ['test/sim/*.test.ts', 'test/{unit,contract,golden}/**/*.test.ts', 'test/*.test.ts'].flatMap((one) =>
-    globSync(one).filter(isAsked).sort(),
-  )
-  const folders = Map.groupBy(files, (file) => (dirname(file) === 'test/sim' ? file : folderOf(file)))
+  const folders = Map.groupBy(fastFiles(), (file) => (dirname(file) === 'test/sim' ? file : folderOf(file)))
   return [...folders].map(([name, batch]) => ({ name, files: batch }))
 }
 
@@ -63,15 +75,17 @@ async function all(batches: readonly Batch[], atOnce: number, alone: readonly Ba
 /** Hundreds of commands and nodes are started. All use the code that the first one compiled. */
 process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'mcp-swarm-compiled')
 
-function launch({ files, hasNodes = false }: Batch): ChildProcess {
+function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
   const stdio: ['ignore', 'pipe', 'pipe', 'ipc'] = ['ignore', 'pipe', 'pipe', 'ipc']
-  if (!hasNodes || !canHaveNetwork) return fork('scripts/run-files.ts', [...files], { stdio })
+  const env = isThorough ? { ...process.env, THOROUGH: 'true' } : process.env
+  if (!hasNodes || !canHaveNetwork) return fork('scripts/run-files.ts', [...files], { env, stdio })
   const command = ['sh', '-c', OWN_NETWORK, 'sh', process.execPath, 'scripts/run-files.ts', ...files]
   return spawn('unshare', ['--net', ...command], { stdio })
 }
 
 async function runBatch(batch: Batch): Promise<void> {
   const { name } = batch
+  for (const file of batch.files) started.add(nameOf(file))
   const begun = performance.now()
   const child = launch(batch)
   const output: Buffer[] = []
@@ -113,8 +127,11 @@ await all(
   integration.filter((batch) => !isAlone(batch)),
   WAITING_AT_ONCE,
 )
+await all(parts.includes('long') ? thorough() : [], availableParallelism())
 await all(withNodes('long'), 1)
 
+for (const name of names)
+  if (!started.has(name)) trouble.push(`${parts.join(', ')}: there is no file ${name}.test.ts`)
 const failed = counts.flatMap((one) => one.failed)
 const skipped = counts.flatMap((one) => one.skipped)
 const passed = counts.reduce((sum, one) => sum + one.passed, 0)

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { Answer } from '../../src/engine/index.ts'
@@ -8,6 +7,7 @@ import type { MemoryStatus } from '../../src/memory/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { HERE } from '../support/errors.ts'
 import { Api } from '../support/http-api.ts'
+import { cloneOf } from '../support/projects.ts'
 import { Postgres, whyNoPostgres } from '../support/postgres.ts'
 
 const QUESTION = 'How do I free disk space on the build machine?'
@@ -32,13 +32,6 @@ interface Doctor {
   readonly checks: readonly { readonly name: string; readonly result: string; readonly detail: string }[]
 }
 type Recalling = Answer & { readonly recalled?: readonly { readonly question_id: string }[] }
-
-function cloneOf(project: string, home: Home): string {
-  const folder = join(home.dir, project)
-  execFileSync('git', ['init', '-q', folder])
-  execFileSync('git', ['-C', folder, 'remote', 'add', 'origin', `https://git.example/team/${project}.git`])
-  return folder
-}
 
 test('one node stores questions and answers for others, moves them to a server, and queues them while it is down', async (t) => {
   const home = new Home(t)
@@ -266,55 +259,4 @@ test('the only node is found by logs, audit and migrate while it is stopped', as
   await home.cli(['stop'])
   for (const verb of ['logs', 'audit']) assert.equal((await home.cli([verb])).code, 0, verb)
   assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stderr, /the memory is already in/)
-})
-
-test('memories keep their project and visibility on a new machine', async (t) => {
-  const [old, fresh] = [new Home(t), new Home(t)]
-  const start = (home: Home) => home.start('a', '--no-mdns', '--no-beacon', '--with', 'memory')
-  const [app, lib] = [cloneOf('app', old), cloneOf('lib', old)]
-  const store = (cwd: string, id: string, response: string, ...flags: string[]) =>
-    old.json(['memory', 'store', '--id', id, '--question', id, '--response', response, ...flags], { cwd })
-  const seen = async (home: Home, cwd: string, ...flags: string[]) => {
-    const args = ['memory', 'search', 'logs', 'plan', ...flags]
-    const { memories } = await home.json<{ memories: (Known & { visibility: string })[] }>(args, { cwd })
-    return memories.map(({ response, visibility }) => `${visibility}: ${response}`).toSorted()
-  }
-  const take = (home: Home, input: string) => home.cli(['memory', 'import'], { cwd: lib, input })
-  await Promise.all([start(old), start(fresh)])
-  await store(old.dir, 'logs', 'in the journal')
-  await store(app, 'logs', 'in ./logs', '--project')
-  await store(lib, 'logs', 'in ./out', '--project')
-  await store(app, 'plan', 'rewrite it', '--private')
-  await old.cli(['stop'])
-  await start(old)
-  const { stdout: lines } = await old.cli(['memory', 'export'], { cwd: old.dir })
-  const api = new Api({ socketPath: (await old.status('a')).api.socket })
-  t.after(() => api.close())
-  const withoutAll = JSON.stringify(await api.call({ method: 'GET', path: '/v1/memory/export' }))
-  assert.deepEqual([withoutAll.includes('in the journal'), withoutAll.includes('in ./logs')], [true, false])
-  assert.equal((await take(fresh, lines)).code, 0)
-  assert.deepEqual(await seen(fresh, old.dir), ['private: rewrite it', 'swarm: in the journal'])
-  assert.deepEqual(await seen(fresh, app, '--project'), ['private: rewrite it', 'project: in ./logs'])
-  assert.deepEqual(await seen(fresh, lib, '--project'), ['project: in ./out'])
-  assert.match((await take(fresh, lines)).stdout, /imported 0 memories from 4 lines/)
-
-  await t.test('a line of 0.1.0 gets the project of the folder', async () => {
-    await take(fresh, '{"question":"plan","response":"release it","visibility":"project"}')
-    assert.deepEqual(await seen(fresh, lib, '--project'), ['project: in ./out', 'project: release it'])
-  })
-
-  await t.test('a project without a recorded name is found in the same swarm, and refused in another', async () => {
-    await old.cli(['stop'])
-    rmSync(join(old.dir, 'nodes', 'a', 'memory-projects.jsonl'))
-    await start(old)
-    const { stdout: unnamed } = await old.cli(['memory', 'export'], { cwd: lib })
-    const { code, stderr } = await take(fresh, unnamed)
-    assert.equal(code, 2)
-    assert.match(stderr, /^ {2}line 2: its project is known only in another swarm[^\n]*\n$/)
-    await old.cli(['stop'])
-    rmSync(join(old.dir, 'nodes', 'a', 'memory.db'))
-    await start(old)
-    assert.equal((await take(old, unnamed)).code, 0)
-    assert.deepEqual(await seen(old, app, '--project'), ['private: rewrite it', 'project: in ./logs'])
-  })
 })

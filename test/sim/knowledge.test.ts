@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simulateKnowledge } from './knowledge.ts'
+import { effort } from '../support/effort.ts'
 
 const nodesOf = (seed: number): number => 2 + (seed % 4)
 
 test('replication loses no acknowledged write, brings no deleted item back, and shows every conflict', () => {
   let forgotten = 0
   let conflicts = 0
-  for (let seed = 15; seed <= 22; seed++) {
+  for (let seed = 15; seed <= effort(18, 22); seed++) {
     const verdict = simulateKnowledge({ seed, nodes: nodesOf(seed) })
     assert.ok((verdict.writes['edit'] ?? 0) > 0, `seed ${seed} changed nothing`)
     forgotten += verdict.forgotten
     conflicts += verdict.conflicts
   }
-  assert.ok(forgotten > 0 && conflicts > 0, 'lives in which nothing is forgotten and nothing collides prove nothing')
+  assert.ok(forgotten > 0 && conflicts > 0, 'no run had a forgotten deletion and a conflict')
 })

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
 import { simulate } from '../../src/simulation/index.ts'
 import { MembershipWorld } from '../support/membership-world.ts'
+import { effort } from '../support/effort.ts'
 
 const HOUR = 3_600_000
 /** A fifth of all messages is lost, and every event loop stalls for 150 ms about once a second. */
@@ -27,8 +28,8 @@ function detection(nodes: number, seeds: number, how: 'kill' | 'unplug' | 'freez
 }
 
 for (const nodes of [2, 3, 5, 10]) {
-  test(`${nodes} nodes that lose a fifth of the messages and stall never call each other dead in hours`, () => {
-    for (let seed = 1; seed <= 4; seed++) {
+  test(`${nodes} nodes that lose a fifth of the messages and stall never call each other dead in an hour`, () => {
+    for (let seed = 1; seed <= effort(1, 4); seed++) {
       const world = new MembershipWorld({ seed, nodes, faults: rough })
       world.run(HOUR)
       const losses = world.reported.filter(({ effect }) => effect.do === 'left')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { calm, simulate, story, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
 
 const ENOSPC =
   "Error: ENOSPC: no space left on device, write\n    at writeSync (/home/ana/app/src/log.js:12:3) {\n  errno: -28,\n  code: 'ENOSPC',\n  syscall: 'write'\n}\n"
@@ -115,13 +116,15 @@ test('secrets and home directories do not leave the node', () => {
 })
 
 test('the same seed gives the same run, another seed another', () => {
-  const first = story({ seed: 7, nodes: 5 })
-  assert.deepEqual(story({ seed: 7, nodes: 5 }).transcript, first.transcript)
-  assert.notDeepEqual(story({ seed: 8, nodes: 5 }).transcript, first.transcript)
+  const nodes = effort(2, 5)
+  const first = story({ seed: 7, nodes })
+  assert.deepEqual(story({ seed: 7, nodes }).transcript, first.transcript)
+  assert.notDeepEqual(story({ seed: 8, nodes }).transcript, first.transcript)
 })
 
 test('a disk that forgets acknowledged writes is detected within some seeds', () => {
-  const caught = Array.from({ length: 40 }, (_, index) => index + 1).some((seed) => {
+  // The first seed is one that detects it today; the others allow for changes of the simulation.
+  const caught = Array.from({ length: 40 }, (_, index) => index + 17).some((seed) => {
     try {
       story({ seed, nodes: 3, forgetful: true })
       return false
@@ -132,8 +135,8 @@ test('a disk that forgets acknowledged writes is detected within some seeds', ()
   assert.ok(caught, 'the checks see nothing: they prove nothing')
 })
 
-test('twenty-four runs with crashes, cuts, losses and wrong clocks: no acknowledged write is lost, and all nodes agree', () => {
-  for (let seed = 1000; seed < 1008; seed++) {
+test('runs with crashes, cuts, losses and wrong clocks: no acknowledged write is lost, and all nodes agree', () => {
+  for (let seed = 1000; seed < effort(1003, 1024); seed++) {
     const { acknowledged } = story({ seed, nodes: 3 + (seed % 4) })
     assert.ok(acknowledged > 0, `seed ${seed} wrote nothing`)
   }

@@ -165,7 +165,7 @@ export class MembershipWorld {
   until(what: string, holds: () => boolean, msMax: number): number {
     const from = this.timeline.now
     while (!holds()) {
-      assert(this.timeline.now - from <= msMax, `not in ${msMax} ms: ${what}\n${this.story()}`)
+      if (this.timeline.now - from > msMax) throw new Error(`not in ${msMax} ms: ${what}\n${this.story()}`)
       this.run(1)
     }
     return this.timeline.now - from

@@ -9,6 +9,7 @@ import { CLIENTS, connecting, Connections } from '../../src/agents/connect/index
 import { itemsIn, jsonLines } from '../../src/cli/line-files.ts'
 import { SwarmError } from '../../src/common/index.ts'
 import { checkSettings, SettingsFile } from '../../src/node/config/index.ts'
+import { effort } from '../support/effort.ts'
 
 /* Files that users write: damaged ones are read or refused with a reason, and never end the program. */
 
@@ -56,7 +57,7 @@ const damaged = (texts: readonly string[]): fc.Arbitrary<string> =>
       }, text),
     )
 
-const RUNS = { numRuns: 500, seed: 20_261_222 }
+const RUNS = { numRuns: effort(150, 500), seed: 20_261_222 }
 
 const isRefusal = (error: unknown): boolean =>
   error instanceof SwarmError && error.message !== '' && !error.message.includes('undefined')

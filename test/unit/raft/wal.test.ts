@@ -17,6 +17,7 @@ import {
 } from '../../../src/raft/index.ts'
 import { after, bornState, dataEntry, drawLog, member, SWARM } from '../../support/raft-log.ts'
 import { groupOf } from '../../support/raft-script.ts'
+import { effort } from '../../support/effort.ts'
 
 /** A log as bytes. `ends[n]` is the length of the file with `n` batches, one record each. */
 function written(state: RaftState, batches: readonly RaftBatch[]): { bytes: Buffer; ends: readonly number[] } {
@@ -57,7 +58,7 @@ test('the checksum is that of RFC 3720, B.4', () => {
 })
 
 suite('recovery of a log that was cut anywhere', () => {
-  for (const seed of [1, 2, 3])
+  for (const seed of effort([1], [1, 2, 3]))
     test(`returns the state after a whole number of records, seed ${seed}`, () => {
       const { bytes, ends, states } = drawn(seed, 40)
       for (let length = 0; length <= bytes.length; length++) {
@@ -90,7 +91,7 @@ suite('damage', () => {
     const { bytes, ends, states } = drawn(5, 40)
     const last = ends.at(-2) as number
     const before = { kind: 'state', state: states.at(-2), torn: bytes.length - last }
-    for (const mask of [0x01, 0x80, 0xff])
+    for (const mask of effort([0x01], [0x01, 0x80, 0xff]))
       for (let at = 0; at < bytes.length; at++) {
         const hurt = Buffer.from(bytes)
         hurt[at] = (hurt[at] as number) ^ mask

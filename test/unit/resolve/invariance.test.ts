@@ -7,6 +7,7 @@ import { redact } from '../../../src/safety/index.ts'
 import { understand } from '../../../src/resolve/understand.ts'
 import { fixtures, sharedSet, skipWithout } from '../../support/resolve-fixtures.ts'
 import { SCREEN, WRAPPINGS } from '../../support/wrappings.ts'
+import { effort } from '../../support/effort.ts'
 
 const templateOf = (text: string): string | undefined => {
   const primary = parse(text).occurrences[0]
@@ -14,9 +15,13 @@ const templateOf = (text: string): string | undefined => {
 }
 
 const all = fixtures().map(({ name, text }) => ({ name, text, template: templateOf(text) }))
-for (const [name, wrap] of Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })) {
+const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
+/** Of this many texts each wrapping gets one, and the next wrapping the next. */
+const EVERY = effort(5, 1)
+for (const [nth, [name, wrap]] of wrappings.entries()) {
   test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
-    const changed = all.filter(({ template, text }) => templateOf(wrap(text)) !== template).map((one) => one.name)
+    const tried = all.filter((_, at) => at % EVERY === nth % EVERY)
+    const changed = tried.filter(({ template, text }) => templateOf(wrap(text)) !== template).map((one) => one.name)
     assert.ok(changed.length <= all.length * (name.endsWith('screen') ? 0.01 : 0.005), changed.join(' '))
   })
 }
@@ -36,7 +41,6 @@ test('99.5 % of real errors keep their template fingerprint in all wrappings', s
     { id, text: raw },
     { id: `${id}, variant`, text: variant },
   ])
-  const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
   let checks = 0
   const changed = texts.flatMap(({ id, text }, at) => {
     const template = templateOf(text)

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { parse } from '../../../src/resolve/parse.ts'
 import { understand } from '../../../src/resolve/understand.ts'
 import { seededRandom } from '../../../src/common/index.ts'
+import { effort } from '../../support/effort.ts'
 
 /** Service logs in the format of each logger. */
 const writers: Readonly<Record<string, (at: number) => string>> = {
@@ -52,8 +53,9 @@ function log(write: (at: number) => string, share: number): string {
   return lines.join('\n')
 }
 
-for (const [name, write] of Object.entries(writers)) {
-  for (const share of [0.02, 0.5, 1]) {
+const SHARES = [0.02, 0.5, 1]
+for (const [nth, [name, write]] of Object.entries(writers).entries()) {
+  for (const share of SHARES.filter((_, at) => effort(at === nth % SHARES.length, true))) {
     test(`the one error in 5 MB of ${name} is the primary, at ${share * 100} %`, () => {
       const [primary] = parse(log(write, share)).occurrences
       assert.equal(primary?.type, 'TypeError', primary?.message)

@@ -90,12 +90,12 @@ test('a command for one of several errors is shown for that one alone', () => {
 
 test('a fix with names is first for each of them, and is not offered for another name', () => {
   for (const { errors, names = [], title } of entries) {
+    if (names.length === 0) continue
     const starts = names.map((name) => name.replace('*', ''))
     const [own, sample] = errors.flatMap((text) => {
       const value = understand({ text }).detail.primary?.params[0]?.value ?? ''
       return starts.some((start) => value.startsWith(start)) ? [value, text] : []
     })
-    if (names.length === 0) continue
     assert.ok(own && sample, `${title}: no error has one of its names`)
     const titles = (name: string): readonly string[] =>
       starter.answer(understand({ text: sample.replaceAll(own, name) }), 3).fixes.map((fix) => fix.title)

@@ -25,6 +25,7 @@ import {
   someItem,
   value,
 } from '../../support/storage.ts'
+import { effort } from '../../support/effort.ts'
 
 const arbitraryRevision: fc.Arbitrary<Revision> = fc
   .record({
@@ -132,6 +133,6 @@ test('the store matches a plain array after any writes, and after reopening', as
       await check(again, dumb)
       await again.close()
     }),
-    { numRuns: Number(process.env['STORAGE_RUNS'] ?? 10), seed: 20_261_122 },
+    { numRuns: effort(4, 20), seed: 20_261_122 },
   )
 })
