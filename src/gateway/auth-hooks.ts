@@ -54,6 +54,11 @@ export function guard(app: FastifyInstance, kind: ListenerKind, parts: AuthHookP
     if (!takesTurn(request)) return done()
     reply.raw.once('close', parts.load.turn(sharerOf(request), done))
   })
+  // Live events check their keys themselves, and tell the client why they end.
+  app.addHook('preHandler', (request, reply, done) => {
+    if (lasts(request) && urlOf(request) !== LIVE) cutWhenKeyEnds(request.caller, reply, parts.keys)
+    done()
+  })
   // A closing node asks clients to reconnect, which then go elsewhere instead of being cut off.
   app.addHook('onSend', (_request, reply, payload, done) => {
     if (parts.load.isEnding) reply.header('connection', 'close')
@@ -231,6 +236,16 @@ const sharerOf = ({ caller: { allowance, keyId, scopes }, ip }: FastifyRequest):
 const lasts = (request: FastifyRequest): boolean =>
   declared(request).waits === true ||
   (urlOf(request) === MCP && request.headers['mcp-method'] === 'subscriptions/listen')
+
+/** Interval for checking the key of a long-lived request, the same as for live events. Milliseconds. */
+const KEY_CHECK_MS = 20_000
+
+/** Closes the connection when the caller's key is revoked, expires or loses this secret. */
+function cutWhenKeyEnds({ keyHash, keyId }: Caller, { raw }: FastifyReply, keys: Keyring): void {
+  if (keyId === null || raw.destroyed) return
+  const timer = setInterval(() => keys.isValid(keyId, keyHash) || raw.destroy(), KEY_CHECK_MS).unref()
+  raw.once('close', () => clearInterval(timer))
+}
 
 /** A write waits for the disk, and many share one sync, so it takes no turn. */
 const takesTurn = (request: FastifyRequest): boolean =>

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import type { LightMyRequestResponse } from 'fastify'
 import { SwarmError } from '../../../src/common/index.ts'
 import { Load } from '../../../src/gateway/limits.ts'
-import { type Bench, gatewayBench } from '../../support/gateway.ts'
+import { type Bench, gatewayBench, keyId } from '../../support/gateway.ts'
 
 const host = 'localhost'
 const JSON_TYPE = { 'content-type': 'application/json' }
@@ -124,13 +124,21 @@ test('a closing gateway tells connected clients, and refuses new requests', asyn
   assert.deepEqual([statusCode, headers['connection']], [503, 'close'])
 })
 
-test('MCP subscriptions do not block requests', async () => {
-  const bench = gatewayBench()
-  const { app } = bench.app
-  const { load } = bench.parts
-  const headers = { host, 'x-api-key': bench.local, ...JSON_TYPE }
-  const listen = {
+/** Returns the request that opens an MCP subscription. */
+const subscription = (key: string, id: number) => ({
+  method: 'POST' as const,
+  url: '/mcp',
+  headers: {
+    host,
+    'x-api-key': key,
+    ...JSON_TYPE,
+    accept: 'application/json, text/event-stream',
+    'mcp-protocol-version': '2026-07-28',
+    'mcp-method': 'subscriptions/listen',
+  },
+  body: JSON.stringify({
     jsonrpc: '2.0',
+    id,
     method: 'subscriptions/listen',
     params: {
       notifications: { toolsListChanged: true },
@@ -140,21 +148,32 @@ test('MCP subscriptions do not block requests', async () => {
         'io.modelcontextprotocol/clientCapabilities': {},
       },
     },
-  }
-  // More than may be processed at once.
-  const open = Array.from({ length: 12 }, (_, id) =>
-    app.inject({
-      method: 'POST',
-      url: '/mcp',
-      headers: {
-        ...headers,
-        accept: 'application/json, text/event-stream',
-        'mcp-protocol-version': '2026-07-28',
-        'mcp-method': listen.method,
-      },
-      payload: JSON.stringify({ ...listen, id }),
-    }),
+  }),
+})
+
+test('an MCP subscription ends when its key is revoked', { timeout: 10_000 }, async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] })
+  const bench = gatewayBench()
+  const address = await bench.app.app.listen({ host: '127.0.0.1', port: 0 })
+  t.after(() => bench.app.closeMcp().then(() => bench.app.app.close()))
+  const [valid, revoked] = [bench.key('read'), bench.key('read')]
+  const [stays, ends] = await Promise.all(
+    [valid, revoked].map((key) => fetch(`${address}/mcp`, subscription(key, 1))),
   )
+  bench.keys.revoke(keyId(revoked))
+  t.mock.timers.tick(20_000)
+  await assert.rejects(async () => ends?.text(), /terminated/)
+  await bench.app.closeMcp()
+  assert.match((await stays?.text()) ?? '', /subscriptions\/acknowledged/)
+})
+
+test('MCP subscriptions do not block requests', async () => {
+  const bench = gatewayBench()
+  const { app } = bench.app
+  const { load } = bench.parts
+  const headers = { host, 'x-api-key': bench.local, ...JSON_TYPE }
+  // More than may be processed at once.
+  const open = Array.from({ length: 12 }, (_, id) => app.inject(subscription(bench.local, id)))
   while (load.numbers.waiting < open.length) await new Promise((resolve) => setImmediate(resolve))
   const list = { jsonrpc: '2.0', id: 1, method: 'tools/list' }
   const asked = await app.inject({
