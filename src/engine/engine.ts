@@ -322,7 +322,9 @@ export class Engine {
   /** True for a node that was revoked, or removed from the swarm while it was gone and has not joined again. */
   isRemoved(node: NodeId): boolean {
     if (this.#parts.admission?.isRevoked(node)) return true
-    return this.#members.isRemoved(node) && !this.#roster.some((one) => one.node === node)
+    // The entry that removed it may be compacted, so the state decides for a node that was not met since the start.
+    const isDropped = this.#members.healthOf(node) === undefined && this.#coordinator.state?.dropped?.includes(node)
+    return (isDropped || this.#members.isRemoved(node)) && !this.#roster.some((one) => one.node === node)
   }
 
   /** Whether items of a node are hidden: it was revoked, withdrawn or blocked. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { seededRandom } from '../../src/common/index.ts'
+import { nodeId, seededRandom } from '../../src/common/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { write } from '../../src/simulation/trouble.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination
 
@@ -50,4 +51,23 @@ test('a worker without a leader follows the next node that founds a swarm', () =
   world.runUntil(() => view(world, 'b').leader?.id === 'a', { ticksMax: 100 })
   world.crash('a').run(50).restart('c')
   world.runUntil(() => view(world, 'b').leader?.id === 'c', { ticksMax: 600 })
+})
+
+test('a node that left counts as removed after the log was compacted, and after a fork', () => {
+  const world = formed(1, 3)
+  world.ask('c', { kind: 'leave', input: null }, () => {})
+  world.runUntil(() => view(world, 'a').members === 2 && view(world, 'a').voters.length === 1, { ticksMax: 100 })
+  const [voter, standby] = view(world, 'a').voters[0]?.id === 'a' ? ['a', 'b'] : ['b', 'a']
+  const removed = () => [voter, 'c'].filter((name) => world.node(standby).engine?.isRemoved(nodeId(name)))
+  world.retire('c')
+  for (let value = 0; value < 1_000; value++) {
+    write(world, voter, 'x.n', value)
+    if (value % 50 === 49) world.run(2)
+  }
+  const { lineage } = view(world, voter)
+  world.run(10).crash(voter).crash(standby).restart(standby).run(10)
+  assert.deepEqual(removed(), ['c'])
+  world.runUntil(() => view(world, standby).lineage !== lineage, { ticksMax: 600 })
+  world.run(10).crash(standby).restart(standby).run(10)
+  assert.deepEqual(removed(), ['c'])
 })

@@ -24,6 +24,7 @@ export function foundingState(
   const member = newMember(self, random)
   const state = genesis(lineage, (from?.state.gen ?? 0) + 1, from && legacyOf(from.state, from.index))
   state.roster[member] = { member, node: self, name, role, topics: [...topics], draining: false }
+  if (from?.state.dropped) state.dropped = from.state.dropped
   const config = { voters: [member], outgoing: [], learners: [], learnersNext: [] }
   return {
     group: lineage.id,

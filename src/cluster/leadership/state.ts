@@ -17,7 +17,14 @@ import {
 import { type NodeId, unreachable } from '../../common/index.ts'
 import type { MemberId } from '../../raft/index.ts'
 import type { Reply } from './messages.ts'
-import { type ClusterHistory, compareRanks, type HistoryId, type Rank, type Token } from './cluster-history.ts'
+import {
+  type ClusterHistory,
+  compareRanks,
+  type HistoryId,
+  nodeOfMember,
+  type Rank,
+  type Token,
+} from './cluster-history.ts'
 
 type Settings = Record<string, Setting>
 
@@ -69,6 +76,8 @@ export const TICKETS_MAX = 64
 export const ENTERED_MAX = 512
 /** Like the settings' limits: the whole state must fit a frame. */
 export const ROSTER_MAX = 1_000
+/** Former members that are remembered, as many as the membership lists. */
+export const DROPPED_MAX = 100
 
 export type Outcome = Readonly<Reply['outcome']>
 
@@ -90,6 +99,8 @@ export interface SwarmState {
   topics: Readonly<Record<string, readonly NodeId[]>>
   readonly jobs: Record<string, { readonly node: NodeId; readonly token: Token }>
   bans: readonly NodeId[]
+  /** Nodes that left or were removed, the newest last. Only `nodes` and `status` depend on it: older versions do not update it. */
+  dropped?: readonly NodeId[]
   /** Uses of join tokens. Missing in states of older versions. */
   tickets?: Tickets
   /** Missing before the first garbage collection. */
@@ -173,14 +184,18 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
         if (node === enrolled.node) delete state.roster[member]
       if (Object.keys(state.roster).length >= ROSTER_MAX) return no('full')
       state.roster[enrolled.member] = { ...enrolled, draining }
+      if (state.dropped) state.dropped = state.dropped.filter((node) => node !== enrolled.node)
       state.gen = Math.max(state.gen, floor + 1)
       if (Object.keys(state.roster).length >= MATURE_MEMBERS) state.mature = true
       return done
     }
-    case 'drop':
+    case 'drop': {
+      const node = nodeOfMember(command.member)
+      state.dropped = [...(state.dropped ?? []).filter((one) => one !== node), node].slice(-DROPPED_MAX)
       if (!(command.member in state.roster)) return no('unknown')
       delete state.roster[command.member]
       return done
+    }
     case 'set': {
       const { at, by, expect, key, value } = command
       const held = state.settings[key]

@@ -14,6 +14,7 @@ import {
 import {
   apply,
   BANS_MAX,
+  DROPPED_MAX,
   ENTERED_MAX,
   genesis,
   ROSTER_MAX,
@@ -63,6 +64,7 @@ function fullest(): SwarmState {
       by: id(document),
     })
   for (let ban = 0; ban < BANS_MAX; ban++) run({ do: 'ban', node: id(100_000 + ban) })
+  for (let left = 0; left <= DROPPED_MAX; left++) run({ do: 'drop', member: newMember(id(200_000 + left), random) })
   for (let entry = 0; entry < ENTERED_MAX; entry++) {
     const ticket = `t${'i'.repeat(14)}${entry % TICKETS_MAX}`
     run({ do: 'redeem', ticket, node: id(entry), uses: 256, until: 1_900_000_000_000, at: 1_800_000_000_000 })
@@ -73,6 +75,7 @@ function fullest(): SwarmState {
 test('the largest state fits one frame, and is read unchanged', () => {
   const full = fullest()
   assert.equal(Object.keys(full.settings).length, SETTINGS_MAX + DOCUMENTS_MAX)
+  assert.equal(full.dropped?.length, DROPPED_MAX)
   const state = JSON.stringify(full)
   const config = { voters: [], outgoing: [], learners: [], learnersNext: [] }
   const member = newMember(nodeId('12D3KooWx'), seededRandom(2))
