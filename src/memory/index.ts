@@ -24,6 +24,7 @@ export {
 export type {
   Audience,
   Draft,
+  MemoryFilter,
   MemoryHit,
   MemoryPage,
   MemoryQuery,

@@ -12,7 +12,7 @@ import type {
   SimilarMemoryView,
 } from './operations.ts'
 import { contentOf, type Memory, questionIdOf, questionKey, reach } from './record.ts'
-import type { Audience, Draft, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
+import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
 
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
 const RETRY_MS_MIN = 1_000
@@ -230,13 +230,15 @@ export class MemoryService {
         return { memories: memories.map(memoryReply) }
       }
       case 'search': {
-        const hits = await this.#search(op.text, op.mode, op.limit, audience, { project: op.only, tag: op.tag })
+        const hits = await this.#search(op.text, op.mode, op.limit, audience, filterOf(op))
         return { hits: hits.map((hit) => ({ ...memoryReply(hit.memory), score: rounded(hit.score) })) }
       }
       case 'list': {
-        const { after, limit, only: project, tag } = op
+        const { after, limit } = op
         const forExport = op.forExport && asker.isOwn
-        const page = await this.#with((store) => store.list({ ...audience, limit, project, tag, after, forExport }))
+        const page = await this.#with((store) =>
+          store.list({ ...audience, ...filterOf(op), limit, after, forExport }),
+        )
         const reply = forExport ? (one: Memory) => ({ ...memoryReply(one), project: one.project }) : memoryReply
         return { memories: page.memories.map(reply), next: page.next }
       }
@@ -318,11 +320,11 @@ export class MemoryService {
     mode: 'exact' | 'semantic' | 'hybrid',
     limit: number,
     audience: Audience,
-    filter: { readonly project?: string | undefined; readonly tag?: string | undefined },
+    filter: Filter,
   ): Promise<readonly Scored[]> {
     const text = outbound('database', 'private', asked).value
     const key = questionKey(text)
-    if (mode === 'exact' && filter.project === undefined && filter.tag === undefined) {
+    if (mode === 'exact' && filter.only === undefined && filter.tag === undefined) {
       const memory = await this.#with((store) => store.get(questionIdOf(text), audience))
       if (memory && !memory.forgotten) return [{ memory, text: 1, cosine: 1, score: 1 }]
     }
@@ -470,6 +472,14 @@ export class MemoryService {
 const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audience =>
   // From another node's memories only those for the whole swarm are visible.
   isOwn ? { projects, seesPrivate: true, node } : { projects: [], seesPrivate: false, node }
+
+type Filter = Pick<MemoryFilter, 'only' | 'tag'>
+
+/** A project has one key for each swarm that the node was in. `only` names just the present one. */
+const filterOf = ({ only, projects, tag }: Extract<MemoryOp, { op: 'list' | 'search' }>): Filter => ({
+  only: only === undefined ? undefined : [only, ...projects],
+  tag,
+})
 
 /** A text that every working model accepts. */
 const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]

@@ -50,7 +50,8 @@ export interface Audience {
 }
 
 export interface MemoryFilter extends Audience {
-  readonly project?: string | undefined
+  /** Only memories that were stored under one of these keys of a project. */
+  readonly only?: readonly string[] | undefined
   readonly tag?: string | undefined
   /** 1 to 100. */
   readonly limit: number

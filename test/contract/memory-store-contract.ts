@@ -211,7 +211,7 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
         met,
         Array.from({ length: 25 }, (_, at) => `m${24 - at}`),
       )
-      assert.equal((await store.list({ ...asks(), project: 'p1', limit: 100 })).memories.length, 12)
+      assert.equal((await store.list({ ...asks(), only: ['p1'], limit: 100 })).memories.length, 12)
       assert.equal((await store.list({ ...asks(), tag: 'five', limit: 100 })).memories.length, 5)
       assert.equal((await store.list({ ...asks(), tag: 'fiv', limit: 100 })).memories.length, 0)
       await assert.rejects(store.list({ ...asks(), limit: 5, after: 'nonsense' }), { code: 'SWARM_BAD_INPUT' })
@@ -249,7 +249,7 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.equal((await find(['vite', 'EADDRINUSE', 'fail']))[0], 'a')
       assert.deepEqual((await find(['eaddrinuse'])).sort(), ['a', 'c'])
       assert.deepEqual(await find(['logrotate']), ['b'])
-      assert.deepEqual(await find(['port'], { project: 'p1' }), [])
+      assert.deepEqual(await find(['port'], { only: ['p1'] }), [])
       assert.deepEqual(await find(['vite'], { tag: 'vite' }), ['a'])
       assert.deepEqual(await find(['nothing', 'of', 'it']), [])
       assert.deepEqual(

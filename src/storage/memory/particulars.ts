@@ -1,6 +1,6 @@
 import { terms } from '../../common/index.ts'
 import { type Kysely, type RawBuilder, sql } from 'kysely'
-import type { MemoryVector } from '../../memory/index.ts'
+import type { MemoryFilter, MemoryVector } from '../../memory/index.ts'
 import { type Backend, COLUMNS, type NewVersion, type VersionRow } from './tables.ts'
 
 export type MemoryDb = Kysely<unknown>
@@ -83,7 +83,7 @@ export const askedTerms = (words: readonly string[]): readonly string[] =>
 export function seen(
   backend: Backend,
   realms: readonly string[],
-  narrow: { readonly project?: string | undefined; readonly tag?: string | undefined } = {},
+  narrow: Pick<MemoryFilter, 'only' | 'tag'> = {},
 ): RawBuilder<boolean> {
   const those = sql.join(realms)
   const parts = [
@@ -91,7 +91,7 @@ export function seen(
     sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
       AND o.newest = 1 AND o.rev > v.rev AND o.realm IN (${those}))`,
   ]
-  if (narrow.project !== undefined) parts.push(sql`v.project = ${narrow.project}`)
+  if (narrow.only) parts.push(sql`v.project IN (${sql.join(narrow.only)})`)
   // Matches the JSON string with its quotes, not a part of another tag.
   if (narrow.tag !== undefined)
     parts.push(sql`${sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')}(v.tags, ${JSON.stringify(narrow.tag)}) > 0`)

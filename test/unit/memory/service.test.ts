@@ -242,6 +242,17 @@ test('a model gets no private memory and no secret', async (t) => {
   assert.ok(!sent.some((one) => /quiet words|sesame/.test(one)), sent.join('\n'))
 })
 
+test('a search in one project finds what was stored under its key in an earlier swarm', async (t) => {
+  const { service } = await bench(t)
+  for (const key of ['p_former', 'p_present', 'p_other'])
+    await service.answer({ op: 'store', memory: given(`logs of ${key}`, 'a', { projects: [key] }) }, OWN)
+  const here = { projects: ['p_present', 'p_former'], only: 'p_present', limit: 10 }
+  const { hits } = await service.answer({ op: 'search', text: 'logs', mode: 'hybrid', ...here }, OWN)
+  const { memories } = await service.answer({ op: 'list', ...here }, OWN)
+  for (const found of [hits, memories])
+    assert.deepEqual(found.map(({ question }) => question).toSorted(), ['logs of p_former', 'logs of p_present'])
+})
+
 test("members change memories of others; a guest's change is kept beside them", async (t) => {
   const { service } = await bench(t)
   const guest = { node: 'a-guest-of-somebody', isOwn: false, isGuest: true }
