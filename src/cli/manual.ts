@@ -288,7 +288,7 @@ $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md 
   'memory status': `"waiting": questions to store when the server is back. Exit code 10: the store cannot be reached.`,
   'memory search': `$ mcp-swarm memory search free disk space on the builder`,
   'memory show': `$ mcp-swarm memory show disk-space --history`,
-  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Other nodes see a --project memory only if they use the same PostgreSQL database.
+  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
 $ mcp-swarm memory store --question "How do I free disk space?" --response "docker system prune" --tag docker`,
   'memory forget': `All versions are deleted and cannot be restored.
 $ mcp-swarm memory forget disk-space npm-cache`,

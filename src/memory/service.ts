@@ -286,8 +286,10 @@ export class MemoryService {
       )
     const now = this.#parts.clock.now()
     const id = questionId ?? questionIdOf(value.question)
+    // A new version also replaces project memories that the asker cannot read.
+    const replaced = { ...audienceOf(projects, asker), onlyOwn: false }
     // While the store cannot be reached, the author is unknown.
-    const isProposal = await this.#isOfOthers(id, audienceOf(projects, asker), asker).catch(() => true)
+    const isProposal = await this.#isOfOthers(id, replaced, asker).catch(() => true)
     const draft: Draft = Object.assign(value, {
       questionId: isProposal ? `${id.slice(0, PROPOSED_CHARS)}@${node.slice(-NODE_CHARS)}` : id,
       project,
@@ -469,9 +471,13 @@ export class MemoryService {
   }
 }
 
-const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audience =>
-  // From another node's memories only those for the whole swarm are visible.
-  isOwn ? { projects, seesPrivate: true, node } : { projects: [], seesPrivate: false, node }
+/** Another node sees the memories for the whole swarm, and those that it stored for these projects. */
+const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audience => ({
+  projects,
+  seesPrivate: isOwn,
+  onlyOwn: !isOwn,
+  node,
+})
 
 type Filter = Pick<MemoryFilter, 'only' | 'tag'>
 

@@ -45,6 +45,8 @@ export interface Audience {
   readonly projects: readonly string[]
   /** False for callers other than this node's owner. */
   readonly seesPrivate: boolean
+  /** True: of the project memories only the versions that `node` wrote are visible. */
+  readonly onlyOwn?: boolean
   /** The asking node: in a shared store `private` belongs to the node that wrote it. */
   readonly node: string
 }

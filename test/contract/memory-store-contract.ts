@@ -129,6 +129,8 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       for (const [who, sees] of [
         [STRANGER, ['all']],
         [asks({ seesPrivate: false, projects: ['p1'] }), ['all', 'team']],
+        [asks({ seesPrivate: false, projects: ['p1'], onlyOwn: true }), ['all', 'team']],
+        [{ ...STRANGER, projects: ['p1'], onlyOwn: true }, ['all']],
         [asks(), ['all', 'mine']],
         [asks({ node: 'node-b', projects: ['p1', 'p2'] }), ['all', 'team', 'yours']],
       ] as const) {

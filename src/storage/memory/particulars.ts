@@ -1,7 +1,7 @@
 import { terms } from '../../common/index.ts'
 import { type Kysely, type RawBuilder, sql } from 'kysely'
-import type { MemoryFilter, MemoryVector } from '../../memory/index.ts'
-import { type Backend, COLUMNS, type NewVersion, type VersionRow } from './tables.ts'
+import type { Audience, MemoryFilter, MemoryVector } from '../../memory/index.ts'
+import { type Backend, COLUMNS, type NewVersion, realmsOf, type VersionRow } from './tables.ts'
 
 export type MemoryDb = Kysely<unknown>
 
@@ -79,22 +79,24 @@ export const termsOf = ({ question, response, tags }: NewVersion): readonly stri
 export const askedTerms = (words: readonly string[]): readonly string[] =>
   [...new Set(words.flatMap((word) => terms(word, ASKED_TERMS_MAX)))].slice(0, ASKED_TERMS_MAX)
 
+/** The versions that an audience may see. `table`: name or alias of the table. */
+export function visibleTo(audience: Audience, table = 'memory_versions'): RawBuilder<boolean> {
+  const of = sql.raw(table)
+  const own = audience.onlyOwn ? sql`AND (${of}.realm = '' OR ${of}.node = ${audience.node})` : sql``
+  return sql`${of}.realm IN (${sql.join(realmsOf(audience))}) ${own}`
+}
+
 /** The newest of their realm, not deleted, and without a newer one for the same audience. The table is aliased `v`. */
-export function seen(
-  backend: Backend,
-  realms: readonly string[],
-  narrow: Pick<MemoryFilter, 'only' | 'tag'> = {},
-): RawBuilder<boolean> {
-  const those = sql.join(realms)
+export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
   const parts = [
-    sql`v.newest = 1 AND v.forgotten = 0 AND v.realm IN (${those})`,
+    sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
     sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
-      AND o.newest = 1 AND o.rev > v.rev AND o.realm IN (${those}))`,
+      AND o.newest = 1 AND o.rev > v.rev AND ${visibleTo(filter, 'o')})`,
   ]
-  if (narrow.only) parts.push(sql`v.project IN (${sql.join(narrow.only)})`)
+  if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
   // Matches the JSON string with its quotes, not a part of another tag.
-  if (narrow.tag !== undefined)
-    parts.push(sql`${sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')}(v.tags, ${JSON.stringify(narrow.tag)}) > 0`)
+  if (filter.tag !== undefined)
+    parts.push(sql`${sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')}(v.tags, ${JSON.stringify(filter.tag)}) > 0`)
   return sql<boolean>`(${sql.join(parts, sql` AND `)})`
 }
 

@@ -2,8 +2,17 @@ import { type RawBuilder, sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
-import { type Admit, askedTerms, LIVING, type MemoryDb, type Particulars, rowsOf, seen } from './particulars.ts'
-import { memoryOf, realmsOf, type VersionRow } from './tables.ts'
+import {
+  type Admit,
+  askedTerms,
+  LIVING,
+  type MemoryDb,
+  type Particulars,
+  rowsOf,
+  seen,
+  visibleTo,
+} from './particulars.ts'
+import { memoryOf, type VersionRow } from './tables.ts'
 
 /** The port's limit; pages of `walk` may be larger. */
 const LIMIT_MAX = 100
@@ -24,7 +33,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
     rowsOf(
       db,
       sql<VersionRow>`SELECT * FROM memory_versions WHERE question_id = ${questionId}
-        AND realm IN (${sql.join(realmsOf(audience))}) AND rev = coalesce(${rev ?? null}, rev) ORDER BY rev DESC LIMIT ${limit}`,
+        AND ${visibleTo(audience)} AND rev = coalesce(${rev ?? null}, rev) ORDER BY rev DESC LIMIT ${limit}`,
     )
 
   /** With `hasWords`, a failed vector search (a time-out, a damaged index) is ignored. */
@@ -48,7 +57,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
 
     async search(query) {
       const limit = bounded(query.limit, LIMIT_MAX)
-      const those = seen(own.backend, realmsOf(query), query)
+      const those = seen(own.backend, query)
       const admit: Admit = async (ids) => {
         if (ids.length === 0) return new Map()
         const query = sql<VersionRow>`SELECT * FROM memory_versions v WHERE v.id IN (${sql.join(ids)}) AND ${those}`
@@ -79,7 +88,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
     async list(filter) {
       const limit = bounded(filter.limit, LIMIT_MAX)
       const { after, forExport } = filter
-      const those = forExport ? exported(filter) : seen(own.backend, realmsOf(filter), filter)
+      const those = forExport ? exported(filter) : seen(own.backend, filter)
       const [beyond, order] = forExport ? [sql`>`, sql`ASC`] : [sql`<`, sql`DESC`]
       const rest = after === undefined ? sql`` : sql`AND (v.updated, v.id) ${beyond} (${sql.join(placeOf(after, 2))})`
       const found = await rowsOf(
@@ -141,7 +150,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 
 /** A version behind a newer one for the whole swarm is visible to no one, and is left out. */
 const exported = (audience: Audience): RawBuilder<boolean> =>
-  sql`${LIVING} AND (v.realm IN (${sql.join(realmsOf(audience))}) OR v.node = ${audience.node})
+  sql`${LIVING} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
     AND NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev AND o.realm = '')`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))

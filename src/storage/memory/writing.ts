@@ -8,12 +8,11 @@ import {
   type Stored,
 } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
-import { LIVING, type MemoryDb, type Particulars, rowsOf } from './particulars.ts'
+import { LIVING, type MemoryDb, type Particulars, rowsOf, visibleTo } from './particulars.ts'
 import {
   memoryOf,
   type NewVersion,
   realmOf,
-  realmsOf,
   realmsOfWriter,
   rowOfDraft,
   rowOfVersion,
@@ -127,16 +126,15 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
 
     async pin(questionId, audience, pinned) {
       const { numAffectedRows = 0n } = await sql`UPDATE memory_versions SET pinned = ${Number(pinned)}
-        WHERE question_id = ${questionId} AND realm IN (${sql.join(realmsOf(audience))}) AND ${LIVING}`.execute(db)
+        WHERE question_id = ${questionId} AND ${visibleTo(audience)} AND ${LIVING}`.execute(db)
       return numAffectedRows > 0n
     },
 
     forget: (questionId, audience, at) =>
       own.alone([questionId], async (within) => {
-        const realms = sql.join(realmsOf(audience))
         const heads = await idsOf(
           within,
-          sql`SELECT id FROM memory_versions WHERE ${LIVING} AND question_id = ${questionId} AND realm IN (${realms})`,
+          sql`SELECT id FROM memory_versions WHERE ${LIVING} AND question_id = ${questionId} AND ${visibleTo(audience)}`,
         )
         await forgetHeads(within, own, heads, at)
         return heads.length > 0

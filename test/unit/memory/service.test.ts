@@ -242,6 +242,27 @@ test('a model gets no private memory and no secret', async (t) => {
   assert.ok(!sent.some((one) => /quiet words|sesame/.test(one)), sent.join('\n'))
 })
 
+test('another node reads and forgets its own project memories, and a guest replaces none of others', async (t) => {
+  const { service } = await bench(t)
+  const guest = { node: 'a-guest-of-somebody', isOwn: false, isGuest: true }
+  const projects = ['p_1']
+  const store = (questionId: string, by: Asker) =>
+    service.answer(
+      { op: 'store', memory: given(questionId, by.node, { questionId, projects, visibility: 'project' }) },
+      by,
+    )
+  const listed = async (by: Asker, keys = projects) =>
+    (await service.answer({ op: 'list', projects: keys, limit: 10 }, by)).memories.map((one) => one.question_id)
+  await store('ours', OWN)
+  await store('theirs', OTHER)
+  await store('ours', guest)
+  assert.deepEqual(await listed(OTHER), ['theirs'])
+  assert.deepEqual(await listed(OTHER, ['p_2']), [])
+  assert.deepEqual(await listed(guest), ['ours@somebody'])
+  for (const questionId of ['ours', 'theirs']) await service.answer({ op: 'forget', questionId, projects }, OTHER)
+  assert.deepEqual((await listed(OWN)).toSorted(), ['ours', 'ours@somebody'])
+})
+
 test('a search in one project finds what was stored under its key in an earlier swarm', async (t) => {
   const { service } = await bench(t)
   for (const key of ['p_former', 'p_present', 'p_other'])
