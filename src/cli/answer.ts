@@ -141,7 +141,7 @@ export const warnings = (
   )
 
 const heldText = (held: number): string =>
-  `waiting for review: ${held} ${held === 1 ? 'item' : 'items'} of guests about this error\n  show them: mcp-swarm knowledge review; accept all: mcp-swarm knowledge review accept --all`
+  `waiting for review: ${counted(held, 'item')} of guests about this error\n  show them: mcp-swarm knowledge review; accept all: mcp-swarm knowledge review accept --all`
 
 /** Tells a person that an item has concurrent versions. */
 export const copiesText = (id: string, copies: number): string =>

@@ -1,5 +1,14 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
-import { ago, asSwarmError, joinLines, joinParagraphs, type Part, plain, SwarmError } from '../common/index.ts'
+import {
+  ago,
+  asSwarmError,
+  counted,
+  joinLines,
+  joinParagraphs,
+  type Part,
+  plain,
+  SwarmError,
+} from '../common/index.ts'
 
 type Style = Parameters<typeof styleText>[0]
 
@@ -13,7 +22,7 @@ export const outJson = (value: unknown): void =>
   out(JSON.stringify(value, null, process.stdout.isTTY ? 2 : undefined))
 
 /** `plain`: text from other machines must not control this terminal. */
-export { ago, joinLines, joinParagraphs, type Part, plain }
+export { ago, counted, joinLines, joinParagraphs, type Part, plain }
 
 /** Pads columns to their widest cell, except the last one. */
 export function table(rows: readonly (readonly string[])[]): string {
@@ -92,5 +101,5 @@ export function printError(thrown: unknown, verbose: boolean): number {
   return error.exit
 }
 
-/** `1 item`, `2 items`. */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+/** Shortens the id of a node to its two ends. */
+export const shortId = (id: string): string => `${id.slice(0, 6)}…${id.slice(-6)}`

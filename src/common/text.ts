@@ -26,7 +26,10 @@ export const plain = (text: string): string =>
 /** Most texts: nothing in them is removed. */
 const PRINTABLE = /^[\n\t\x20-\x7e]*$/
 
-/** Does the same for every string of a JSON-like value, field names included. */
+/** Returns foreign text as one line that is safe to show. */
+export const oneLine = (text: string): string => plain(text).replaceAll(/\s+/g, ' ').trim()
+
+/** Applies `plain` to every string of a JSON-like value, field names included. */
 export function plainDeep<T>(value: T, depth = 0): T {
   if (typeof value === 'string') return plain(value) as T
   if (typeof value !== 'object' || value === null) return value
@@ -107,6 +110,10 @@ export type Part = string | false | null | undefined
 /** Joins the parts that there are. */
 export const joinLines = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n')
 export const joinParagraphs = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n\n')
+
+/** Returns a number with its noun: `1 item`, `2 items`. */
+export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
+  `${count} ${count === 1 ? noun : plural}`
 
 /** Returns a text as one word of a POSIX shell, in quotes where it needs them. */
 export const shellWord = (text: string): string =>

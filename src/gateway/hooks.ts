@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { plain, RecentMap } from '../common/index.ts'
+import { oneLine, RecentMap } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
@@ -264,4 +264,4 @@ const reportText = ({ id }: Fix, receipt: string | null): readonly string[] =>
 const againText = (times: number, hasFix: boolean): string =>
   `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried.${hasFix ? ' Apply the known fix.' : ' Call resolve_error for possible matches, or ask the user.'}`
 
-const lineOf = (text: string): string => plain(text).replaceAll(/\s+/g, ' ').trim().slice(0, LINE_CHARS)
+const lineOf = (text: string): string => oneLine(text).slice(0, LINE_CHARS)

@@ -1,4 +1,4 @@
-import { ago, joinLines, joinParagraphs } from '../common/index.ts'
+import { ago, counted, joinLines, joinParagraphs } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, Reported, Shared } from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
@@ -104,11 +104,7 @@ function possibleText(
 const briefText = ({ fix, problem }: Brief, n: number): string => `${n}. ${problem}\n   ${fix}`
 
 const elsewhereText = ({ elsewhere }: Answer): readonly string[] =>
-  elsewhere
-    ? [
-        `Also asked on ${elsewhere.nodes} other ${elsewhere.nodes === 1 ? 'node' : 'nodes'} ${ago(elsewhere.ago_s * 1_000)} ago.`,
-      ]
-    : []
+  elsewhere ? [`Also asked on ${counted(elsewhere.nodes, 'other node')} ${ago(elsewhere.ago_s * 1_000)} ago.`] : []
 
 export const leaseText = ({ lease }: Answer): readonly string[] => (lease ? [`${lease.text}.`] : [])
 
@@ -126,7 +122,7 @@ const recalledText = (recalled: Answer['recalled'] = []): readonly string[] =>
   )
 
 const heldText = (held: number): string =>
-  `(${held} ${held === 1 ? 'item' : 'items'} of guests on this error wait for a person's review: mcp-swarm knowledge review)`
+  `(${counted(held, 'item')} of guests on this error wait for a person's review: mcp-swarm knowledge review)`
 
 const NO_ERROR = 'No error found in this text. Send all output of the command.'
 

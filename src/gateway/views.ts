@@ -1,4 +1,4 @@
-import { iso, tokenBound } from '../common/index.ts'
+import { counted, iso, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   type GuideAnswer,
@@ -239,7 +239,7 @@ export function jobsView({ indexLag, items, jobs, node: { id, name }, vectors }:
         state: indexLag ? 'working' : 'waiting',
         done: null,
         left: null,
-        text: indexLag ? null : `${items} ${items === 1 ? 'item' : 'items'} indexed`,
+        text: indexLag ? null : `${counted(items, 'item')} indexed`,
       },
       {
         job: 'vectors',

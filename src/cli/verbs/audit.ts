@@ -11,7 +11,7 @@ import {
 import { readAudit } from '../../node/audit/index.ts'
 import { call, type Common, pickNode } from '../client.ts'
 import { timeOf } from '../input.ts'
-import { columns, paint, plain, say, show, wrongUsage } from '../print.ts'
+import { columns, counted, paint, plain, say, show, wrongUsage } from '../print.ts'
 
 interface AuditFlags extends Common {
   readonly limit?: number
@@ -75,4 +75,4 @@ const tableOf = (entries: AuditPage['entries']): string =>
       )
 
 const wholeText = ({ entries, head }: Extract<AuditPage['chain'], { readonly ok: true }>): string =>
-  `${paint('green', '●')} ${entries} ${entries === 1 ? 'entry' : 'entries'}, unchanged${head ? `; hash of the last: ${head}` : ''}`
+  `${paint('green', '●')} ${counted(entries, 'entry', 'entries')}, unchanged${head ? `; hash of the last: ${head}` : ''}`

@@ -1,4 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
+import { oneLine } from '../../common/index.ts'
 import type { Explanation } from '../../engine/index.ts'
 import { call, type Common } from '../client.ts'
 import { readError } from '../input.ts'
@@ -54,7 +55,7 @@ function explanationText({ candidates, environment, floors, occurrences, recogni
 
 const moreOf = (count: number, max: number): string => (count > max ? `\n  … ${count - max} more` : '')
 const cut = (text: string, max: number): string => {
-  const line = plain(text).replaceAll(/\s+/g, ' ').trim()
+  const line = oneLine(text)
   return line.length > max ? `${line.slice(0, max - 1)}…` : line
 }
 

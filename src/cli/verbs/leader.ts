@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
-import { counted, joinLines, paint, plain, show, table } from '../print.ts'
+import { counted, joinLines, paint, plain, shortId, show, table } from '../print.ts'
 
 type Leader = Reply<'GET /v1/status'>['coordination']
 type Named = NonNullable<Leader['leader']>
 
-export const called = ({ id, name }: Named): string => plain(name ?? `${id.slice(0, 6)}…${id.slice(-6)}`)
+export const called = ({ id, name }: Named): string => plain(name ?? shortId(id))
 
 export const leader = async (flags: Common): Promise<number> =>
   show(flags, await call(flags, 'GET /v1/leader'), leaderText)

@@ -9,7 +9,7 @@ import {
   transcripts,
 } from '../../agents/capture/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
-import { out, outJson, plain } from '../print.ts'
+import { counted, out, outJson, plain } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
 
 interface LearnFlags extends Common {
@@ -72,7 +72,7 @@ export async function learn(flags: LearnFlags): Promise<number> {
   return 0
 }
 
-const fixes = (count: number): string => `${count} ${count === 1 ? 'fix' : 'fixes'}`
+const fixes = (count: number): string => counted(count, 'fix', 'fixes')
 
 function printFound(found: readonly Found[], known: number): void {
   const more = known > 0 ? `; ${known} known already` : ''

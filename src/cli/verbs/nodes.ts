@@ -1,5 +1,5 @@
 import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
-import { columns, counted, joinLines, paint, plain, show, since, wrongUsage } from '../print.ts'
+import { columns, counted, joinLines, paint, plain, shortId, show, since, wrongUsage } from '../print.ts'
 
 type Nodes = Reply<'GET /v1/nodes'>
 
@@ -10,8 +10,6 @@ const lagText = ({ ahead, behind }: Nodes['nodes'][number]): string => {
   if (ahead === 0 && behind === 0) return 'none'
   return [...(ahead > 0 ? [`lacks ${ahead}`] : []), ...(behind > 0 ? [`has ${behind} more`] : [])].join(', ')
 }
-
-const shortId = (id: string): string => `${id.slice(0, 6)}…${id.slice(-6)}`
 
 export async function nodes(flags: Common): Promise<number> {
   const asked = runningNode(flags)

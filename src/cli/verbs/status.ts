@@ -105,7 +105,7 @@ async function thanksText(node: Found, helped: Status['helped']): Promise<string
   if (!helped) return undefined
   const { item: id, people } = helped
   const { title } = await call(node, 'GET /v1/items/:id', { params: { id } }).catch(() => ({ title: id }))
-  return `your fixes helped ${people === 1 ? '1 person' : `${people} people`} this week, most of all "${plain(title)}"`
+  return `your fixes helped ${counted(people, 'person', 'people')} this week, most of all "${plain(title)}"`
 }
 
 export async function status(flags: Common): Promise<number> {

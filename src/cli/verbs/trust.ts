@@ -1,6 +1,6 @@
 import { call, type Common, type Reply } from '../client.ts'
 import { readInput } from '../input.ts'
-import { columns, counted, joinLines, plain, show, table, wrongUsage } from '../print.ts'
+import { columns, counted, joinLines, plain, shortId, show, table, wrongUsage } from '../print.ts'
 
 interface OutcomeFlags extends Common {
   readonly verified?: boolean
@@ -94,7 +94,7 @@ function purgeText(purged: Reply<'GET /v1/purges/:id'>): string {
 }
 
 const called = ({ author, name }: Reply<'GET /v1/blocks'>['blocked'][number]): string =>
-  name === null ? plain(author) : `${plain(name)} (${author.slice(0, 6)}…${author.slice(-6)})`
+  name === null ? plain(author) : `${plain(name)} (${shortId(author)})`
 
 /** Blocks an author on this node and others of its owner; without one, lists those that are blocked. */
 export const block = (author: string | undefined, flags: Common): Promise<number> =>

@@ -1,4 +1,4 @@
-import { plain, tokenBound } from '../../common/index.ts'
+import { counted, oneLine, plain, tokenBound } from '../../common/index.ts'
 import type { Advice } from './solution.ts'
 
 /** The parts of a fix that two lines can show. */
@@ -61,12 +61,10 @@ function fixLine(action: string, commands: readonly { readonly run: string }[], 
     if (left > 0 || run.includes('\n') || tokenBound(next) > tokensMax * COMMANDS_SHARE) left += 1
     else shown = next
   }
-  const tail = `${shown === '' ? '' : ` ${shown}`}${left === 0 ? '' : ` (+${left} ${left === 1 ? 'command' : 'commands'})`}`
+  const tail = `${shown === '' ? '' : ` ${shown}`}${left === 0 ? '' : ` (+${counted(left, 'command')})`}`
   const said = clipped(words, tokensMax - tokenBound(tail))
   return `${said}${shown === '' || /[^\p{L}\p{N})]$/u.test(said) ? '' : ':'}${tail}`
 }
-
-const oneLine = (text: string): string => plain(text).replaceAll(/\s+/g, ' ').trim()
 
 /** Splits text into words; created at first use, since that takes a moment. */
 let words: Intl.Segmenter | undefined
