@@ -1,4 +1,5 @@
 import { type Argument, InvalidArgumentError, Option } from 'commander'
+import { DAY_MS, HOUR_MS } from '../common/index.ts'
 import { wrongUsage } from './print.ts'
 import type { ItemView } from '../engine/index.ts'
 
@@ -63,7 +64,7 @@ export function states(text: string): string {
   return words.join(',')
 }
 
-const UNITS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
+const UNITS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: HOUR_MS, d: DAY_MS }
 
 /** Returns milliseconds. */
 export function duration(text: string): number {

@@ -1,4 +1,7 @@
-const UNITS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
+export const HOUR_MS = 3_600_000
+export const DAY_MS = 24 * HOUR_MS
+
+const UNITS: Readonly<Record<string, number>> = { m: 60_000, h: HOUR_MS, d: DAY_MS }
 
 /** Converts a date, a time, or `7d` for seven days before `now`, to milliseconds since 1970. NaN for other text. */
 export function momentOf(text: string, now: number): number

@@ -1,4 +1,4 @@
-import { dayText, type Done, type ItemId, type NodeId, type Steps } from '../common/index.ts'
+import { DAY_MS, dayText, type Done, type ItemId, type NodeId, type Steps } from '../common/index.ts'
 import { clusters, understand } from '../resolve/index.ts'
 import type { ItemView } from './item-view.ts'
 import { type ListInput, listItems } from './list.ts'
@@ -58,7 +58,6 @@ const PAGE = 50
 const PAUSE_TICKS = 5
 const TOOLS_MAX = 5
 const GROUPS_MAX = 100
-const DAY_MS = 24 * 3_600_000
 
 /** dayBefore returns the last day that has ended. */
 const dayBefore = (now: number): string => dayText(Math.floor(now / DAY_MS) * DAY_MS - DAY_MS)

@@ -1,6 +1,7 @@
 import {
   BoundedMap,
   type Clock,
+  DAY_MS,
   isItemId,
   type ItemId,
   type NodeId,
@@ -199,7 +200,7 @@ interface TrustServiceParts {
 }
 
 /** Period of `helped`. Milliseconds. */
-const HELPED_MS = 7 * 24 * 3_600_000
+const HELPED_MS = 7 * DAY_MS
 /** `helped` is counted again after this: 100 ms with 100,000 items, and a dashboard asks every 3 s. Milliseconds. */
 const HELPED_KEPT_MS = 10_000
 

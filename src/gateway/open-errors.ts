@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { LEARN_AGENT } from '../agents/capture/index.ts'
-import { BoundedMap, type Clock, shortHash } from '../common/index.ts'
+import { BoundedMap, type Clock, DAY_MS, shortHash } from '../common/index.ts'
 import type { Answer, NodeEvent, ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
 import type { Ask } from './traffic.ts'
 
 /* How often this node was asked about each error, by day. */
 
-const DAY_MS = 86_400_000
 /** This week and the one before it. */
 const DAYS_KEPT = 14
 /** Kinds of errors kept; the rarest go first. */

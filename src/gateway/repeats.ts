@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { type Clock, sha256, SwarmError } from '../common/index.ts'
+import { type Clock, DAY_MS, sha256, SwarmError } from '../common/index.ts'
 import { idempotencyKeyIn } from './http.ts'
 import { isRepeatable } from './routes.ts'
 
 /** Afterwards a repetition is a new request. Milliseconds. */
-const KEPT_MS = 24 * 3_600_000
+const KEPT_MS = DAY_MS
 /** The answer of a longer request is lost. Milliseconds. */
 const RUNNING_MS_MAX = 10 * 60_000
 /** Stored answers per holder. */

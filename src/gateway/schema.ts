@@ -3,6 +3,7 @@ import { HOOK_CLIENTS } from '../agents/capture/index.ts'
 import {
   type AuditAction,
   auditActions,
+  DAY_MS,
   INPUT_BYTES_MAX,
   isItemId,
   ITEM_LIMITS as MAX,
@@ -309,7 +310,6 @@ export const RestoreBody = z.strictObject({
   from_another_swarm: z.boolean().default(false).describe('Accept a backup of another swarm.'),
 })
 
-const DAY_MS = 24 * 3_600_000
 export const NewKeyBody = z.strictObject({
   name: line(80).describe('Who or what uses the key.'),
   scopes: z.array(z.enum(SCOPES)).min(1).max(SCOPES.length).describe('Scopes: read, contribute, admin; metrics.'),

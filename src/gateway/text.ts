@@ -1,4 +1,4 @@
-import { ago, counted, joinLines, joinParagraphs } from '../common/index.ts'
+import { ago, counted, dayText, joinLines, joinParagraphs } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, Reported, Shared } from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
@@ -158,7 +158,7 @@ function fixText(fix: Fix): string {
 
 /** The author, named in the frame. */
 const sourceOf = ({ from, starter }: Pick<Fix, 'from' | 'starter'>): string =>
-  starter ? 'mcp-swarm itself' : `node ${from.node}, ${new Date(from.at).toISOString().slice(0, 10)}`
+  starter ? 'mcp-swarm itself' : `node ${from.node}, ${dayText(from.at)}`
 
 const copiesText = (copies: number): string =>
   copies === 1 ? 'Another version of it exists' : `${copies} other versions of it exist`

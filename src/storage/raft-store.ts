@@ -2,7 +2,7 @@ import * as promises from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { makeDirectory } from '../common/files/index.ts'
-import { type Clock, codeOf, type Done, failed, ok, type Result, SwarmError } from '../common/index.ts'
+import { type Clock, codeOf, DAY_MS, type Done, failed, ok, type Result, SwarmError } from '../common/index.ts'
 import {
   encodeBatch,
   encodeRecord,
@@ -49,7 +49,7 @@ interface SyncedFile {
 }
 
 /** How long the old log of a group is kept after leaving it. Milliseconds. */
-const KEPT_MS = 7 * 24 * 3600 * 1000
+const KEPT_MS = 7 * DAY_MS
 const ASIDE = /^(?:old-.*|corrupt)-(\d+)\.wal$/
 
 /** The folder of a node's Raft state: files appear in it completely, and for this user only. */

@@ -1,12 +1,13 @@
 import {
-  type ItemId,
+  DAY_MS,
   itemId,
-  type NodeId,
+  type ItemId,
   nodeId,
+  type NodeId,
   originId,
   privateOriginOf,
-  type RecordId,
   recordId,
+  type RecordId,
   shortHash,
 } from '../../src/common/index.ts'
 import type { Decision, Outcome, OutcomeResult, Revision, SwarmRecord } from '../../src/knowledge/index.ts'
@@ -14,7 +15,6 @@ import {
   type AuthorFact,
   type AuthorFacts,
   Authors,
-  DAY_MS,
   Judge,
   Ledger,
   type Verdict,

@@ -1,4 +1,4 @@
-import { type Clock, readJson, RecentMap } from '../../common/index.ts'
+import { type Clock, DAY_MS, readJson, RecentMap } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import type { Facts } from './differences.ts'
 
@@ -15,7 +15,6 @@ export interface Run {
 const COMMANDS_MAX = 200
 /** Lines of the journal. One may have 50 kB, most have a tenth of it. */
 export const RUN_LINES_MAX = 400
-const DAY_MS = 86_400_000
 /** Older runs were of another state of the project. */
 const AGE_MS_MAX = 30 * DAY_MS
 

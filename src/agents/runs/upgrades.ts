@@ -1,4 +1,4 @@
-import { type Clock, readJson } from '../../common/index.ts'
+import { type Clock, DAY_MS, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import type { Versions } from '../capture/index.ts'
 import { byVersion } from './differences.ts'
@@ -25,7 +25,7 @@ export const UPGRADE_LINES_MAX = 1_000
 const PACKAGES_MAX = 100
 /** If more packages changed as much, none of them can be blamed without being named. */
 const BLAMED_MAX = 3
-const AGE_MS_MAX = 365 * 86_400_000
+const AGE_MS_MAX = 365 * DAY_MS
 
 /** Remembers what changes of packages did to the commands of this machine's projects. */
 export class Upgrades {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, projectHere } from '../../common/files/index.ts'
-import { asSwarmError } from '../../common/index.ts'
+import { asSwarmError, iso } from '../../common/index.ts'
 import {
   call,
   type Common,
@@ -159,7 +159,7 @@ export async function restore(
       flags,
       { schema: 1, later: true, node: node.name, items, revisions },
       () =>
-        `the backup is valid: ${counted(items, 'item')} of ${new Date(at).toISOString()}. "${node.name}" is not running and restores it at its next start: mcp-swarm start --name ${node.name}`,
+        `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: mcp-swarm start --name ${node.name}`,
     )
   }
   const body = { file: resolve(file), from_another_swarm: anySwarm }

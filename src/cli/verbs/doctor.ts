@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { fileReason, makeDirectory } from '../../common/files/index.ts'
-import { asSwarmError } from '../../common/index.ts'
+import { asSwarmError, DAY_MS } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { loadConfig, misspelt, readSources } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
@@ -273,7 +273,7 @@ function clocks({ clock_offset_ms: offset, knowledge: { parked } }: Status, memb
  * Certificates are renewed at half of their lifetime: less than a third means that no member was reachable for weeks.
  * Milliseconds.
  */
-const CERTIFICATE_MS_MIN = 30 * 86_400_000
+const CERTIFICATE_MS_MIN = 30 * DAY_MS
 
 function membership({ swarm: { certificate, waiting } }: Status): Check {
   const name = 'membership'

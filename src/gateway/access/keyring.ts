@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { type Clock, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
+import { type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
 
 /** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for a collector alone. */
 export const SCOPES = ['read', 'contribute', 'admin', 'metrics'] as const
@@ -89,10 +89,9 @@ const NEW_KEY = { revoked: null, used: null, old: null, local: false } as const
 
 const KEYS_MAX = 200
 /** A revoked or expired key stays in the list for this long, so that a person can see why it fails. Milliseconds. */
-const VOID_KEPT_MS = 30 * 24 * 3_600_000
+const VOID_KEPT_MS = 30 * DAY_MS
 /** Last use is recorded by the minute, so that the file is not rewritten for every request. Milliseconds. */
 const USED_STEP_MS = 60_000
-const DAY_MS = 24 * 3_600_000
 /** Compared with when the id is unknown, so that a wrong id takes as long as a wrong secret. */
 const NO_HASH = '0'.repeat(64)
 

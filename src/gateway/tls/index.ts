@@ -2,13 +2,13 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { readReason, readSecret, replaceSecret } from '../../common/files/index.ts'
-import { type Clock, SwarmError } from '../../common/index.ts'
+import { type Clock, DAY_MS, SwarmError } from '../../common/index.ts'
 import type { Names } from './self-signed.ts'
 
 /** A chain of a few certificates, or an RSA key. */
 const PEM_BYTES_MAX = 256 * 1024
 /** The node renews its own certificate this long before it expires. Milliseconds. */
-const RENEW_MS = 30 * 86_400_000
+const RENEW_MS = 30 * DAY_MS
 const WHAT = 'the TLS key'
 
 export interface Certificate {

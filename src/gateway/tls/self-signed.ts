@@ -2,6 +2,7 @@ import { generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:cr
 import { isIP } from 'node:net'
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
 import * as x509 from '@peculiar/asn1-x509'
+import { DAY_MS } from '../../common/index.ts'
 
 export interface Names {
   /** Shown by browsers; identifies the node. */
@@ -11,9 +12,9 @@ export interface Names {
 }
 
 /** The longest validity that all systems accept for a certificate trusted by hand (825 days). */
-const VALID_MS = 825 * 86_400_000
+const VALID_MS = 825 * DAY_MS
 /** Valid from a day earlier, because clocks of other machines may be behind. */
-const EARLIER_MS = 86_400_000
+const EARLIER_MS = DAY_MS
 const ECDSA_SHA256 = '1.2.840.10045.4.3.2'
 const COMMON_NAME = '2.5.4.3'
 

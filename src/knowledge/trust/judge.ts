@@ -1,5 +1,5 @@
-import { type ItemId, type NodeId, nodeOf } from '../../common/index.ts'
-import { CONFIRMED_MIN, HOUR_MS, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
+import { HOUR_MS, type ItemId, type NodeId, nodeOf } from '../../common/index.ts'
+import { CONFIRMED_MIN, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
 import { type Count, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'

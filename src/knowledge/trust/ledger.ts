@@ -1,4 +1,4 @@
-import { interning, isItemId, type ItemId, type NodeId, nodeOf, type RecordId } from '../../common/index.ts'
+import { HOUR_MS, interning, isItemId, type ItemId, type NodeId, nodeOf, type RecordId } from '../../common/index.ts'
 import {
   type Claim,
   claimOf,
@@ -11,7 +11,6 @@ import {
   type Revision,
 } from '../index.ts'
 import { Claims, type Writing } from './claims.ts'
-import { HOUR_MS } from './policy.ts'
 
 /** One counted report. */
 export interface Report {

@@ -20,9 +20,6 @@ export interface AuthorFact {
 /** Port to admission. `card`: the newest certificate that the node shared. Returns undefined for an unknown node. */
 export type AuthorFacts = (node: NodeId, card: string | undefined) => AuthorFact | undefined
 
-export const DAY_MS = 86_400_000
-export const HOUR_MS = 3_600_000
-
 /** Standing of an author on this node. `new` is a guest: the word is part of the released API. */
 export type Standing = 'local' | 'same-owner' | 'member' | 'new' | 'quarantined' | 'blocked' | 'withdrawn'
 

@@ -1,8 +1,7 @@
-import type { ItemId, NodeId } from '../../common/index.ts'
+import { DAY_MS, HOUR_MS, type ItemId, type NodeId } from '../../common/index.ts'
 import type { OutcomeResult } from '../index.ts'
 import type { Authors } from './authors.ts'
 import { compare, type Report, REPORTS_PER_HOUR } from './ledger.ts'
-import { DAY_MS, HOUR_MS } from './policy.ts'
 
 /** Weight of a reported outcome; one verified by an exit code weighs 1. */
 const REPORTED = 0.5

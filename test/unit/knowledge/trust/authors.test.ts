@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { nodeId } from '../../../../src/common/index.ts'
-import { DAY_MS, type Standing } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS, nodeId } from '../../../../src/common/index.ts'
+import type { Standing } from '../../../../src/knowledge/trust/index.ts'
 import { NOW, Office } from '../../../support/trust.ts'
 
 const standing = (office: Office, name: string, now = NOW): Standing =>

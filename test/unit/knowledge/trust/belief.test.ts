@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { nodeId, recordId } from '../../../../src/common/index.ts'
+import { DAY_MS, HOUR_MS, nodeId, recordId } from '../../../../src/common/index.ts'
 import { OutcomeBook, type Report } from '../../../../src/knowledge/trust/ledger.ts'
-import { DAY_MS, HOUR_MS } from '../../../../src/knowledge/trust/policy.ts'
 import { CONFIRMED_MIN, evidenceText, SHOWN_MIN } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
 

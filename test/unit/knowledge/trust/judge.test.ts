@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { type ItemId, itemId } from '../../../../src/common/index.ts'
-import { authorsCalled, DAY_MS, inReview, reachOf } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS, itemId, type ItemId } from '../../../../src/common/index.ts'
+import { authorsCalled, inReview, reachOf } from '../../../../src/knowledge/trust/index.ts'
 import { NOW, Office } from '../../../support/trust.ts'
 
 const missing = itemId(`k_${'m'.repeat(16)}`)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { DAY_MS, errorsTried, type MetError } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS } from '../../../../src/common/index.ts'
+import { errorsTried, type MetError } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
 
 const error = (template: string): MetError => ({ tool: 'node', template, fingerprints: [] })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DAY_MS, peopleHelped } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS } from '../../../../src/common/index.ts'
+import { peopleHelped } from '../../../../src/knowledge/trust/index.ts'
 import { NOW, Office } from '../../../support/trust.ts'
 
 test('people whom own items helped are counted once each, by their last report of the week', () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { NodeId } from '../../../../src/common/index.ts'
-import { DAY_MS } from '../../../../src/knowledge/trust/index.ts'
+import { DAY_MS, type NodeId } from '../../../../src/common/index.ts'
 import { tally, type Weight } from '../../../../src/knowledge/trust/tally.ts'
 import { ITEM, NOW, Office } from '../../../support/trust.ts'
 
