@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
-import { readJson, shortHash, SwarmError } from '../common/index.ts'
+import { codeOf, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
 import { type Common, fromProblem, httpCall, pickNode, type Problem, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
@@ -35,8 +35,8 @@ export function postTo(flags: CiFlags): Post | undefined {
       body: JSON.stringify(body),
       silenceMsMax: ASK_MS_MAX,
     }).catch((error: unknown) => {
-      const why = error instanceof Error ? error.message : String(error)
-      if ((error as NodeJS.ErrnoException).code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
+      const why = messageOf(error)
+      if (codeOf(error) === 'DEPTH_ZERO_SELF_SIGNED_CERT')
         throw new SwarmError(
           'SWARM_NO_NODE',
           `${address} has a certificate that this machine does not trust`,

@@ -3,7 +3,7 @@ import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
+import { codeOf, type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
 import {
   type Holder,
   holderOf,
@@ -233,12 +233,11 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 }
 
 /** True when no process listens at the socket. */
-const isUnheard = (error: unknown): boolean =>
-  ['ENOENT', 'ECONNREFUSED'].includes((error as { code?: string }).code ?? '')
+const isUnheard = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
 /** Explains a failed connection to a node. */
 export function unreachable(error: unknown, { name, paths }: Found): unknown {
-  const { code } = error as { code?: string }
+  const code = codeOf(error)
   if (isUnheard(error))
     return new SwarmError(
       'SWARM_NO_NODE',

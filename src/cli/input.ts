@@ -1,5 +1,5 @@
 import { createReadStream, existsSync, openSync } from 'node:fs'
-import { asUtf8, decodeConsole, decodeText, momentOf, SwarmError } from '../common/index.ts'
+import { asUtf8, codeOf, decodeConsole, decodeText, momentOf, SwarmError } from '../common/index.ts'
 import { say, wrongUsage } from './print.ts'
 
 /**
@@ -118,7 +118,7 @@ export async function readInput(named: string | undefined, kind: 'console' | 'do
 }
 
 const unreadable = (what: string, error: unknown): SwarmError => {
-  const { code = String(error) } = error as NodeJS.ErrnoException
+  const code = codeOf(error) || String(error)
   return code === 'EISDIR'
     ? new SwarmError('SWARM_BAD_INPUT', `${what} is a folder`, 'Name a file.')
     : new SwarmError('SWARM_BAD_INPUT', `${what} cannot be read (${code})`, 'Check the path and its permissions.', {

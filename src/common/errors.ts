@@ -103,11 +103,13 @@ export function codeOf(thrown: unknown): string {
   return typeof code === 'string' ? code : ''
 }
 
+/** Returns the message of any thrown value. */
+export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown))
+
 /** Converts any thrown value to a coded error, so that users never see a bare stack trace. */
 export function asSwarmError(thrown: unknown): SwarmError {
   if (thrown instanceof SwarmError) return thrown
-  const why = thrown instanceof Error ? thrown.message : String(thrown)
-  return new SwarmError('SWARM_INTERNAL', why, undefined, { cause: thrown })
+  return new SwarmError('SWARM_INTERNAL', messageOf(thrown), undefined, { cause: thrown })
 }
 
 /** The result of a port: an expected failure is a value, not an exception. */

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { TextDecoder } from 'node:util'
-import { asSwarmError, SwarmError } from '../common/index.ts'
+import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
 import { BODY_MS } from './arrival.ts'
 import type { ReplyOf } from './contract/all.ts'
 
@@ -91,7 +91,7 @@ async function within<Value>(ms: number, coming: Promise<Value>): Promise<Value>
     return await Promise.race([coming, late])
   } catch (error) {
     // A sender that stops, by Ctrl-C say, is no fault of this node.
-    throw (error as NodeJS.ErrnoException).code === 'ECONNRESET' ? cutOff('the sender closed the connection') : error
+    throw codeOf(error) === 'ECONNRESET' ? cutOff('the sender closed the connection') : error
   } finally {
     clearTimeout(timer)
   }

@@ -1,7 +1,7 @@
 import { chmodSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import type { FastifyServerFactory } from 'fastify'
-import { asSwarmError, type ErrorCode, SwarmError } from '../common/index.ts'
+import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
 import { type App, createApp, shouldUpgradeCallback } from './app.ts'
 import { HEAD_MS, LOOK_MS } from './arrival.ts'
 import { type LimitOptions, Limits } from './limits.ts'
@@ -127,7 +127,7 @@ async function closeAll(apps: readonly App[]): Promise<void> {
 
 /** Explains why nothing can listen at an address. `inUse`: the code when another program uses it. */
 function listenError(error: unknown, host: string, port: number, inUse: ErrorCode, next: string): SwarmError {
-  switch ((error as NodeJS.ErrnoException).code) {
+  switch (codeOf(error)) {
     case 'EADDRINUSE':
       return new SwarmError(inUse, `${host}:${port} is used by another program`, next)
     case 'EADDRNOTAVAIL':
@@ -140,7 +140,6 @@ function listenError(error: unknown, host: string, port: number, inUse: ErrorCod
 }
 
 function socketError(socket: string, error: unknown): SwarmError {
-  const { code, message } = error as NodeJS.ErrnoException
-  const why = code === 'EADDRINUSE' ? 'another file is in the way' : message
+  const why = codeOf(error) === 'EADDRINUSE' ? 'another file is in the way' : messageOf(error)
   return new SwarmError('SWARM_STATE_DIR', `${socket}: ${why}`, `Move ${socket} away.`, { cause: error })
 }

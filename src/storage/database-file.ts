@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { makeDirectory } from '../common/files/index.ts'
-import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
+import { asSwarmError, codeOf, messageOf, SwarmError } from '../common/index.ts'
 
 /** File size in bytes; undefined when the file is missing. */
 export const sizeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
@@ -69,7 +69,7 @@ export const isDamage = (thrown: unknown): boolean => /^SQLITE_(CORRUPT|NOTADB)/
 export function explain(thrown: unknown, file: string): SwarmError {
   if (thrown instanceof SwarmError) return thrown
   const code = codeOf(thrown)
-  const reason = thrown instanceof Error ? thrown.message : String(thrown)
+  const reason = messageOf(thrown)
   if (/^(SQLITE_FULL|ENOSPC|EDQUOT)/.test(code)) return diskFull(file)
   if (isDamage(thrown))
     return new SwarmError(

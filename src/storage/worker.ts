@@ -1,4 +1,13 @@
-import { assert, BoundedQueue, type Done, type ErrorCode, failed, type Result, SwarmError } from '../common/index.ts'
+import {
+  assert,
+  BoundedQueue,
+  type Done,
+  type ErrorCode,
+  failed,
+  messageOf,
+  type Result,
+  SwarmError,
+} from '../common/index.ts'
 import { explain } from './database-file.ts'
 import { parentPort, receiveMessageOnPort, type ResourceLimits, Worker } from 'node:worker_threads'
 
@@ -103,7 +112,7 @@ export class WorkerClient<Options, Request> {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#ended = promise
     worker.on('message', (answers: FromWorker) => this.#answered(answers))
-    worker.on('error', (error) => this.#end(error instanceof Error ? error.message : String(error)))
+    worker.on('error', (error) => this.#end(messageOf(error)))
     worker.on('exit', () => {
       this.#end('it stopped')
       resolve()

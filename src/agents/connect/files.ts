@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
-import { decodeText, SwarmError } from '../../common/index.ts'
+import { codeOf, decodeText, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, type Place, type Scope, type Server } from './clients.ts'
 import { withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
@@ -177,7 +177,7 @@ function textOf(file: string): string | undefined {
   try {
     bytes = readFileSync(file)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if (codeOf(error) === 'ENOENT') return undefined
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `${file} cannot be read: ${readReason(error)}`,

@@ -1,4 +1,5 @@
 import { appendFile, readFile, rename } from 'node:fs/promises'
+import { messageOf } from '../index.ts'
 
 /** Lines that wait while the disk is busy; more are dropped, and that is reported. */
 const WAITING_MAX = 10_000
@@ -47,7 +48,7 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
         count += batch.length
         broken = false
       } catch (error) {
-        if (!broken) onTrouble(error instanceof Error ? error.message : String(error))
+        if (!broken) onTrouble(messageOf(error))
         broken = true
       }
     }

@@ -1,5 +1,5 @@
 import { linkSync, readFileSync, renameSync, unlinkSync } from 'node:fs'
-import { SwarmError } from '../index.ts'
+import { codeOf, SwarmError } from '../index.ts'
 import { createSecret } from './secret-file.ts'
 
 /** Content of a running node's lock file. */
@@ -29,7 +29,7 @@ export function isRunning(pid: number): boolean {
     return process.kill(pid, 0)
   } catch (error) {
     // It belongs to another user.
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
+    return codeOf(error) === 'EPERM'
   }
 }
 

@@ -1,10 +1,10 @@
-import { SwarmError } from '../index.ts'
+import { codeOf, messageOf, SwarmError } from '../index.ts'
 
 /** Converts a file system error in the state directory to a message that a person can act on. */
 export function stateError(place: string, thrown: unknown): SwarmError {
   if (thrown instanceof SwarmError) return thrown
   const why = `${place}: ${fileReason(thrown)}`
-  return (thrown as NodeJS.ErrnoException | undefined)?.code === 'ENOSPC'
+  return codeOf(thrown) === 'ENOSPC'
     ? new SwarmError('SWARM_DISK_FULL', why, 'Free some space on that disk.', { cause: thrown })
     : new SwarmError(
         'SWARM_STATE_DIR',
@@ -16,14 +16,14 @@ export function stateError(place: string, thrown: unknown): SwarmError {
 
 /** Describes in words why a file cannot be read. */
 export function readReason(thrown: unknown): string {
-  const code = (thrown as NodeJS.ErrnoException | undefined)?.code
+  const code = codeOf(thrown)
   if (code === 'ENOENT') return 'there is no such file'
   return code === 'EACCES' || code === 'EPERM' ? 'you have no read access' : fileReason(thrown)
 }
 
 /** Describes common errors of writing in words; others as the system does. */
 export function fileReason(thrown: unknown): string {
-  switch ((thrown as NodeJS.ErrnoException | undefined)?.code) {
+  switch (codeOf(thrown)) {
     case 'EACCES':
     case 'EPERM':
       return 'you have no write access'
@@ -41,6 +41,6 @@ export function fileReason(thrown: unknown): string {
     case 'ENOSPC':
       return 'the disk is full'
     default:
-      return thrown instanceof Error ? thrown.message : String(thrown)
+      return messageOf(thrown)
   }
 }
