@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   blamedFor,
   type Changes,
@@ -166,7 +167,7 @@ export class Comparison {
     const isFixed = answer.fixes.some(({ band, starter }) => band === 'known' && !starter)
     if (!place || isFixed || answer.problem === null) return answer
     const limits = isHook ? { msMax: HOOK_MS_MAX, versionsMsMax: VERSIONS_MS_MAX } : { msMax: ANSWER_MS_MAX }
-    const late = new Promise<undefined>((resolve) => void setTimeout(() => resolve(undefined), limits.msMax).unref())
+    const late = sleep(limits.msMax, undefined, { ref: false })
     const compared = await Promise.race([this.compare(place, answer.problem, limits).catch(() => undefined), late])
     const texts = (compared?.differences ?? []).map(({ text }) => text)
     return texts.length > 0 ? { ...answer, differences: texts } : answer

@@ -1,5 +1,6 @@
 import { chmodSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyServerFactory } from 'fastify'
 import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
 import { type App, createApp, shouldUpgradeCallback } from './app.ts'
@@ -65,7 +66,7 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
     const { live, load } = parts
     live.stop()
     load.end()
-    if (load.isUsed) await new Promise((resolve) => setTimeout(resolve, NOTICE_MS))
+    if (load.isUsed) await sleep(NOTICE_MS)
     load.close()
     await closeDoors()
   }
@@ -120,7 +121,7 @@ async function closeAll(apps: readonly App[]): Promise<void> {
   await Promise.all(
     apps.map(async ({ app, closeMcp }) => {
       await closeMcp()
-      await Promise.race([app.close(), new Promise((resolve) => setTimeout(resolve, CLOSE_MS_MAX).unref())])
+      await Promise.race([app.close(), sleep(CLOSE_MS_MAX, undefined, { ref: false })])
     }),
   )
 }

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   existsSync,
   lstatSync,
@@ -11,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
-import { codeOf, decodeText, SwarmError } from '../../common/index.ts'
+import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, type Place, type Scope, type Server } from './clients.ts'
 import { withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
@@ -102,25 +101,25 @@ export class Connections {
     if (!isChanged(change)) return this.#share(change)
     const known = this.#written.find((one) => one.file === file)
     const bytes = existsSync(file) ? readFileSync(file) : undefined
-    const isOurs = known !== undefined && bytes !== undefined && known.sha256 === hashOf(bytes)
+    const isOurs = known !== undefined && bytes !== undefined && known.sha256 === sha256(bytes)
     const before = isOurs ? known.before : (bytes?.toString('base64') ?? null)
     replace(file, after)
     const clients = [...new Set([...(known?.clients ?? NO_FILES), client])]
     const others = this.#written.filter((one) => one !== known)
     // A file that was edited later is cleaned entry by entry, without the copy.
-    this.#keep([...others, { file, clients, before, sha256: hashOf(Buffer.from(after)) }])
+    this.#keep([...others, { file, clients, before, sha256: sha256(after) }])
   }
 
   /** Returns the changes that disconnect a client. */
   disconnecting(client: Client, place: Place): readonly Change[] {
     return this.#written
       .filter(({ clients }) => clients.includes(client.id))
-      .map(({ before, clients, file, sha256 }) => {
+      .map(({ before, clients, file, sha256: written }) => {
         const text = textOf(file)
         const change = { client: client.id, file, before: text }
         // Another client reads it too.
         if (clients.length > 1 || text === undefined) return { ...change, after: text }
-        if (hashOf(readFileSync(file)) === sha256)
+        if (sha256(readFileSync(file)) === written)
           return { ...change, after: before === null ? undefined : Buffer.from(before, 'base64').toString('utf8') }
         return { ...change, after: cleaned(text, file, client, place) }
       })
@@ -169,8 +168,6 @@ function cleaned(text: string, file: string, client: Client, place: Place): stri
   const isServers = target !== undefined && extname(target.file) === extname(file)
   return isServers ? withoutEntry(left, { ...target, file }) : left
 }
-
-const hashOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 
 function textOf(file: string): string | undefined {
   let bytes: Buffer

@@ -87,7 +87,7 @@ export function blamedFor(output: string, changes: Changes): Changes {
 
 /** A jar or wheel has the version after the name. */
 const isNamed = (name: string, output: string): boolean =>
-  new RegExp(`(?<![\\w-])${name.replaceAll(/[.+*?()[\]{}|\\^$]/g, '\\$&')}(?!\\w|-\\D)`, 'i').test(output)
+  new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?!\\w|-\\D)`, 'i').test(output)
 
 /** Returns 0 for another major version, before 1.0 another minor one; 1 for a minor version, 2 for a patch. */
 function stepOf([from, to]: Change): number {
