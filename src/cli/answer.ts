@@ -72,20 +72,16 @@ function renderPossible(fixes: readonly Fix[], isAlone: boolean, stream: NodeJS.
   return written(fixTokens, paint)
 }
 
-const MARKS = {
-  known: ['green', '✓ known fix'],
-  unconfirmed: ['yellow', '? unconfirmed fix'],
-} as const
-
-function renderFix(fix: Fix, now: number, stream: NodeJS.WriteStream): string {
-  const [colour, label] = MARKS[fix.band === 'known' ? 'known' : 'unconfirmed']
-  const mark = paint(colour, label, stream)
-  return joinLines(
-    `${mark}  ${paint('bold', plain(fix.title).replaceAll(/\s+/g, ' '), stream)}`,
+const renderFix = (fix: Fix, now: number, stream: NodeJS.WriteStream): string =>
+  joinLines(
+    headline(fix, fix.band === 'known' ? '✓ known fix' : '? unconfirmed fix', stream),
     renderAdvice(fix),
     aboutText(fix, stream, originText(fix, now), fix.copies > 0 && copiesText(fix.id, fix.copies)),
   )
-}
+
+/** Returns the first line of a fix or guide. */
+export const headline = ({ band, title }: Found, label: string, stream?: NodeJS.WriteStream): string =>
+  `${paint(band === 'known' ? 'green' : 'yellow', label, stream)}  ${paint('bold', plain(title).replaceAll(/\s+/g, ' '), stream)}`
 
 /** Renders what a fix or an item says to do, indented. */
 export const renderAdvice = (advice: Advice): string =>

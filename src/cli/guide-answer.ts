@@ -1,40 +1,26 @@
-import { safeMarkdown } from '../safety/shown/index.ts'
-import type { GuideAnswer } from '../engine/index.ts'
-import { aboutText, indented, originText, riskMark } from './answer.ts'
+import { safeMarkdown, stepDetails } from '../safety/shown/index.ts'
+import type { DraftedGuide, FoundGuide, GuideAnswer } from '../engine/index.ts'
+import { aboutText, headline, indented, originText, riskMark } from './answer.ts'
 import { type CheckedStep, failurePitfall, type FittedStep, type PlacedFile } from './guide-check.ts'
-import { joinLines, joinParagraphs, paint, plain } from './print.ts'
+import { dim, joinLines, joinParagraphs, paint, plain } from './print.ts'
 
-type Guide = NonNullable<GuideAnswer['guide']>
+const LABELS = { known: '✓ known guide', unconfirmed: '? unconfirmed guide', similar: '~ similar goal' } as const
 
-const MARKS = {
-  known: ['green', '✓ known guide'],
-  unconfirmed: ['yellow', '? unconfirmed guide'],
-  similar: ['yellow', '~ similar goal'],
-} as const
-
-interface Shown {
-  readonly goal: string
-  /** State of its steps in the project of this folder. */
-  readonly here?: readonly FittedStep[]
-  readonly now: number
-  readonly stream: NodeJS.WriteStream
-}
-
-/** Renders a guide for a terminal. */
+/** Renders a guide for standard output. `here`: the state of its steps in the project of this folder. */
 export function renderGuide(
   { draft, guide, omitted, others, receipt }: GuideAnswer,
-  { goal, here = [], now, stream }: Shown,
+  goal: string,
+  here: readonly FittedStep[] = [],
 ): string {
   if (!guide)
     return joinLines(
-      `${paint('yellow', 'nothing known', stream)} about how to: ${plain(goal).slice(0, 120)}`,
-      draft && draftText(draft, stream),
+      `${paint('yellow', 'nothing known')} about how to: ${plain(goal).slice(0, 120)}`,
+      draft && draftText(draft),
       'When you know how, save it: mcp-swarm share --kind guide --title "…" --step "…" --step "…"',
     )
-  const dim = (text: string): string => paint('dim', text, stream)
   const last = guide.steps.at(-1)?.n ?? 0
   return joinParagraphs(
-    head(guide, here, now, stream),
+    head(guide, here),
     ...others.map(({ id, title }) => dim(`another guide: ${plain(title)}  mcp-swarm guide ${id}`)),
     omitted && dim(`left out to fit --max-tokens: ${omitted.join(', ')}`),
     last < guide.of && dim(`next step: mcp-swarm guide ${guide.id} --step ${last + 1}`),
@@ -42,9 +28,9 @@ export function renderGuide(
   )
 }
 
-const draftText = ({ model, steps }: NonNullable<GuideAnswer['draft']>, stream: NodeJS.WriteStream): string =>
+const draftText = ({ model, steps }: DraftedGuide): string =>
   joinLines(
-    paint('yellow', `draft by ${plain(model)}, not checked by a person:`, stream),
+    paint('yellow', `draft by ${plain(model)}, not checked by a person:`),
     indented(
       steps.flatMap(({ do: what, risk, run, why }, at) => [
         `${at + 1}  ${safeMarkdown(what)}${why ? `  (${safeMarkdown(why)})` : ''}`,
@@ -53,10 +39,9 @@ const draftText = ({ model, steps }: NonNullable<GuideAnswer['draft']>, stream: 
     ),
   )
 
-function head(guide: Guide, here: readonly FittedStep[], now: number, stream: NodeJS.WriteStream): string {
-  const [colour, label] = MARKS[guide.band]
+function head(guide: FoundGuide, here: readonly FittedStep[]): string {
   return joinLines(
-    `${paint(colour, label, stream)}  ${paint('bold', plain(guide.title).replaceAll(/\s+/g, ' '), stream)}`,
+    headline(guide, LABELS[guide.band]),
     indented([
       guide.goal !== guide.title && safeMarkdown(guide.goal),
       ...guide.steps.map((step) => {
@@ -67,25 +52,26 @@ function head(guide: Guide, here: readonly FittedStep[], now: number, stream: No
       ...(guide.alternatives ?? []).map(({ name, when }) => `instead: ${name}, when ${when}`),
       guide.text && safeMarkdown(guide.text),
     ]),
-    aboutText(guide, stream, `${originText(guide, now)}${guide.starter ? `, ${guide.id}` : ''}`),
+    aboutText(guide, process.stdout, `${originText(guide, Date.now())}${guide.starter ? `, ${guide.id}` : ''}`),
   )
 }
 
 function stepText(
-  { do: what, files, n, pitfalls = [], verify, why }: Guide['steps'][number],
+  { do: what, files, n, pitfalls = [], verify, why }: FoundGuide['steps'][number],
   of: number,
   here: FittedStep | undefined,
 ): string {
   const head = `${n}/${of}  ${here?.state === 'done' ? '✓ done here: ' : ''}${safeMarkdown(what)}${why ? `  (${why})` : ''}`
   if (here?.state === 'done') return `${head}\n     found: ${here.evidence}`
-  const places = here?.files?.map(placeText) ?? files
-  const beware = [...(here?.failures ? [failurePitfall(here.failures)] : []), ...pitfalls]
-  return joinLines(
-    head,
-    places && `     files: ${places.join(', ')}`,
-    verify && `     check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${riskMark(verify.risk)}`,
-    ...beware.map((pitfall) => `     beware: ${pitfall}`),
+  const details = stepDetails(
+    {
+      files: here?.files?.map(placeText) ?? files,
+      verify,
+      pitfalls: [...(here?.failures ? [failurePitfall(here.failures)] : []), ...pitfalls],
+    },
+    riskMark,
   )
+  return joinLines(head, ...details.map((line) => `     ${line}`))
 }
 
 const placeText = ({ here, isNew }: PlacedFile): string => (isNew ? `${here} (new)` : here)
@@ -98,20 +84,18 @@ const STATES = {
 } as const
 
 /** Renders the steps of a guide with the results of their checks. */
-export function renderChecks(guide: Guide, steps: readonly CheckedStep[], stream: NodeJS.WriteStream): string {
+export function renderChecks(guide: FoundGuide, steps: readonly CheckedStep[]): string {
   const done = steps.filter(({ state }) => state === 'done').length
   const next = steps.find(({ state }) => state === 'open' || state === 'failed')
   return joinLines(
-    `${paint('bold', plain(guide.title), stream)}: ${done} of ${steps.length} steps done`,
+    `${paint('bold', plain(guide.title))}: ${done} of ${steps.length} steps done`,
     ...steps.flatMap(({ check, evidence, n, state }) => {
       const [colour, mark] = STATES[state]
       const what = guide.steps.find((step) => step.n === n)?.do ?? ''
       return [
-        `${paint(colour, `${mark} ${state.padEnd(9)}`, stream)} ${n}  ${safeMarkdown(what)}`,
-        ...((state === 'failed' || state === 'unchecked') && check
-          ? [paint('dim', `              $ ${plain(check)}`, stream)]
-          : []),
-        ...evidence.split('\n').map((line) => paint('dim', `              ${line}`, stream)),
+        `${paint(colour, `${mark} ${state.padEnd(9)}`)} ${n}  ${safeMarkdown(what)}`,
+        ...((state === 'failed' || state === 'unchecked') && check ? [dim(`              $ ${plain(check)}`)] : []),
+        ...evidence.split('\n').map((line) => dim(`              ${line}`)),
       ]
     }),
     next && `\nnext: mcp-swarm guide ${guide.id} --step ${next.n}`,

@@ -9,11 +9,10 @@ import { call, type Found } from './client.ts'
 import { HeadAndTail } from './input.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
-import type { GuideAnswer } from '../engine/index.ts'
+import type { FoundGuide } from '../engine/index.ts'
 import { redact, type Risk, riskOf, RISKS, worse } from '../safety/index.ts'
 
-type Guide = NonNullable<GuideAnswer['guide']>
-type Step = Guide['steps'][number]
+type Step = FoundGuide['steps'][number]
 
 export interface CheckedStep {
   readonly n: number
@@ -310,7 +309,7 @@ const FIT_MS_MAX = 2_000
  * program run automatically, and only those that just read.
  */
 export async function fitGuide(
-  { id, starter, steps }: Guide,
+  { id, starter, steps }: FoundGuide,
   node: Found,
   cwd?: string,
 ): Promise<readonly FittedStep[]> {

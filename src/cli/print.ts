@@ -16,6 +16,8 @@ type Style = Parameters<typeof styleText>[0]
 export const paint = (style: Style, text: string, stream: NodeJS.WriteStream = process.stdout): string =>
   styleText(style, text, { stream })
 
+export const dim = (text: string): string => paint('dim', text)
+
 export const out = (text: string): void => void process.stdout.write(`${text}\n`)
 export const say = (text: string): void => void process.stderr.write(`${text}\n`)
 export const outJson = (value: unknown): void =>

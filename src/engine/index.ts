@@ -10,6 +10,7 @@ export type {
   Explanation,
   Exported,
   Fix,
+  FoundGuide,
   GuideAnswer,
   GuideInput,
   ItemTrust,

@@ -1,14 +1,15 @@
 import { ago, counted, dayText, joinLines, joinParagraphs } from '../common/index.ts'
-import type { Answer, Fix, GuideAnswer, Reported, Shared } from '../engine/index.ts'
+import type { Answer, DraftedGuide, Fix, FoundGuide, GuideAnswer, Reported, Shared } from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import {
   adviceText,
-  type Brief,
   brief,
+  type Brief,
   fixTokensWithin,
   framed,
   possibleTokens,
+  stepDetails,
   type Wording,
 } from '../safety/shown/index.ts'
 
@@ -127,6 +128,7 @@ const heldText = (held: number): string =>
 const NO_ERROR = 'No error found in this text. Send all output of the command.'
 
 const BANDS = { known: 'Known fix', unconfirmed: 'Unconfirmed fix', similar: 'Similar problem' } as const
+const GUIDE_BANDS = { known: 'Known way', unconfirmed: 'Unconfirmed way', similar: 'Similar goal' } as const
 
 /** Commands have no mark, which would be copied with them: destructive ones are named below. */
 const FOR_AGENTS: Wording = {
@@ -184,8 +186,6 @@ export function reportedText({ item, result, trust }: Reported): string {
   return `Noted: ${item} ${result === 'inapplicable' ? 'did not apply' : result}.${evidence}`
 }
 
-type Guide = NonNullable<GuideAnswer['guide']>
-
 /** Renders a guide for an agent: our own text outside the frame, text of others inside. */
 export function guideText({ behind, draft, guide, omitted, others, recalled, receipt }: GuideAnswer): string {
   const late =
@@ -197,7 +197,7 @@ export function guideText({ behind, draft, guide, omitted, others, recalled, rec
   const report = receipt !== null && `When you are done, call report_outcome with ${receipt}.`
   return joinParagraphs(
     joinLines(
-      `${BANDS[guide.band].replace('fix', 'way').replace('problem', 'goal')} (confidence ${guide.confidence.toFixed(2)}), guide ${guide.id}`,
+      `${GUIDE_BANDS[guide.band]} (confidence ${guide.confidence.toFixed(2)}), guide ${guide.id}`,
       guide.of > 0 && `${first === last ? `Step ${first}` : `Steps ${first} to ${last}`} of ${guide.of}`,
       ...suspiciousText(guide.suspicious),
       ...destructiveText(guide.destructive),
@@ -214,33 +214,27 @@ export function guideText({ behind, draft, guide, omitted, others, recalled, rec
 }
 
 /** Renders a language model's steps as unverified data. */
-const draftText = ({ model, steps }: NonNullable<GuideAnswer['draft']>): string =>
+const draftText = ({ model, steps }: DraftedGuide): string =>
   [
     'A draft that no person has checked:',
     framed(
       `the model ${model}`,
       steps
-        .map(({ do: what, risk, run, why }, at) =>
-          joinLines(`${at + 1}. ${what}${why ? ` (${why})` : ''}`, run && `   run: ${run}${mark(risk)}`),
-        )
+        .map((step, at) => joinLines(stepLine(at + 1, step), step.run && `   run: ${step.run}${mark(step.risk)}`))
         .join('\n'),
     ),
   ].join('\n')
 
+const stepLine = (n: number, { do: what, why }: Pick<FoundGuide['steps'][number], 'do' | 'why'>): string =>
+  `${n}. ${what}${why ? ` (${why})` : ''}`
+
 const otherText = ({ id, title }: GuideAnswer['others'][number]): string => `Another guide: ${title} (${id})`
 
-function bodyOf({ alternatives = [], done_when: conditions, goal, steps, text, title }: Guide): string {
+function bodyOf({ alternatives = [], done_when: conditions, goal, steps, text, title }: FoundGuide): string {
   return joinLines(
     title,
     goal !== title && `Goal: ${goal}`,
-    ...steps.map(({ do: what, files, n, pitfalls = [], verify, why }) =>
-      joinLines(
-        `${n}. ${what}${why ? ` (${why})` : ''}`,
-        files && `   files: ${files.join(', ')}`,
-        verify && `   check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${mark(verify.risk)}`,
-        ...pitfalls.map((pitfall) => `   beware: ${pitfall}`),
-      ),
-    ),
+    ...steps.map((step) => joinLines(stepLine(step.n, step), ...stepDetails(step, mark).map((line) => `   ${line}`))),
     ...conditions.map((condition) => `Done when: ${condition}`),
     ...alternatives.map(({ name, when }) => `Instead: ${name}, when ${when}`),
     text,

@@ -36,11 +36,10 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
   const message = guide?.guide ? guide.message : hasFixes && resolve.message
   if (message && !flags.json) say(plain(message))
-  const at = { now: Date.now(), stream: process.stdout }
   show(flags, { schema: 1, verdict, ...best }, () =>
     joinParagraphs(
-      hasFixes && renderAnswer(resolve, at.now, at.stream, words.join(' ')),
-      guide?.guide && renderGuide(guide, { goal: text, ...at }),
+      hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' ')),
+      guide?.guide && renderGuide(guide, text),
       ...memories.map(remembered),
     ),
   )

@@ -3,7 +3,7 @@ import { oneLine } from '../../common/index.ts'
 import type { Explanation } from '../../engine/index.ts'
 import { call, type Common } from '../client.ts'
 import { readError } from '../input.ts'
-import { joinLines, joinParagraphs, paint, plain, show, table } from '../print.ts'
+import { dim, joinLines, joinParagraphs, paint, plain, show, table } from '../print.ts'
 
 type Occurrence = Explanation['occurrences'][number]
 type Candidate = Explanation['candidates'][number]
@@ -111,4 +111,3 @@ const partsText = (parts: Candidate['weights']): string =>
     .join('  ') + (parts.length > WEIGHTS_MAX ? '  …' : '')
 
 const title = (text: string): string => paint('bold', text)
-const dim = (text: string): string => paint('dim', text)

@@ -1,5 +1,5 @@
 import { isItemId, SwarmError } from '../../common/index.ts'
-import type { GuideAnswer } from '../../engine/index.ts'
+import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
 import { call, type Common, type Found, runningNode } from '../client.ts'
 import { renderChecks, renderGuide } from '../guide-answer.ts'
 import { type Allowed, checkSteps, fitGuide, type FittedStep, keepFailures } from '../guide-check.ts'
@@ -45,12 +45,9 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
   if (flags.check && answer.guide) return checkGuide(answer.guide, node, flags)
   const here = answer.guide ? await fitGuide(answer.guide, node) : []
   if (answer.message && !flags.json) say(plain(answer.message))
-  const shown = { goal, here, now: Date.now(), stream: process.stdout }
-  show(flags, withFit(answer, here), () => renderGuide(answer, shown), searchText(answer))
+  show(flags, withFit(answer, here), () => renderGuide(answer, goal, here), searchText(answer))
   return answer.guide ? 0 : EXIT_NOTHING_KNOWN
 }
-
-type Guide = NonNullable<GuideAnswer['guide']>
 
 const withFit = (answer: GuideAnswer, here: readonly FittedStep[]): object =>
   answer.guide
@@ -60,7 +57,7 @@ const withFit = (answer: GuideAnswer, here: readonly FittedStep[]): object =>
       }
     : answer
 
-async function checkGuide(guide: Guide, node: Found, { allow, json = false }: GuideFlags): Promise<number> {
+async function checkGuide(guide: FoundGuide, node: Found, { allow, json = false }: GuideFlags): Promise<number> {
   // Unconfirmed commands run only after a person has looked at them.
   if (guide.suspicious.length > 0 || (guide.band !== 'known' && allow === undefined))
     throw new SwarmError(
@@ -73,7 +70,7 @@ async function checkGuide(guide: Guide, node: Found, { allow, json = false }: Gu
   const steps = await checkSteps(guide.steps, { allowed: allow ?? 'none', folder: await projectFolder() })
   keepFailures(node.paths.dir, guide.id, steps)
   const { id, of, title } = guide
-  show({ json }, { schema: 1, guide: id, title, of, steps }, () => renderChecks(guide, steps, process.stdout))
+  show({ json }, { schema: 1, guide: id, title, of, steps }, () => renderChecks(guide, steps))
   return steps.every(({ state }) => state === 'done') ? 0 : EXIT_NOT_DONE
 }
 

@@ -2,4 +2,4 @@
 export { type Brief, brief, fixTokensWithin, possibleTokens } from './brief.ts'
 export { framed } from './frame.ts'
 export { safeMarkdown } from './markdown.ts'
-export { type Advice, adviceText, type Wording } from './solution.ts'
+export { type Advice, adviceText, stepDetails, type Wording } from './solution.ts'

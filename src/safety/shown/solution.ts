@@ -6,6 +6,8 @@ interface Command {
   readonly risk?: string | undefined
 }
 
+type Check = Command & { readonly expect?: string | undefined }
+
 /** The parts of an item that say what to do. */
 export interface Advice {
   readonly text?: string | undefined
@@ -15,7 +17,7 @@ export interface Advice {
         readonly cause?: string | undefined
         readonly patch?: string | undefined
         readonly commands?: readonly Command[] | undefined
-        readonly verify?: (Command & { readonly expect?: string | undefined }) | undefined
+        readonly verify?: Check | undefined
         readonly avoid?: readonly { readonly tried: string; readonly why?: string | undefined }[] | undefined
       }
     | undefined
@@ -51,3 +53,17 @@ export function adviceText({ solution, text }: Advice, { prose, risk: mark, ...l
     text?.includes(action) === false && prose(text),
   )
 }
+
+/** The parts of a guide's step that stand below what to do. */
+interface Step {
+  readonly files?: readonly string[] | undefined
+  readonly verify?: Check | undefined
+  readonly pitfalls?: readonly string[] | undefined
+}
+
+/** Returns the lines below a step of a guide. */
+export const stepDetails = ({ files, pitfalls = [], verify }: Step, mark: Wording['risk']): readonly string[] => [
+  ...(files ? [`files: ${files.join(', ')}`] : []),
+  ...(verify ? [`check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${mark(verify.risk)}`] : []),
+  ...pitfalls.map((pitfall) => `beware: ${pitfall}`),
+]
