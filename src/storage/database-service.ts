@@ -1,43 +1,7 @@
-import type { SwarmError } from '../common/index.ts'
 import { type Call, type Methods, type Service, wireError, type WireResult } from './worker.ts'
 import type { Database } from 'better-sqlite3'
 import { disconnect } from './connection.ts'
 import { explain, isDamage, markSuspect, sizeOf } from './database-file.ts'
-
-/** How a database worker processes one turn of requests. */
-export interface TurnHandler<Request> {
-  isWrite(request: Request): boolean
-  /** Begins a transaction, also for reads: alone, each statement would lock the file. */
-  begin(writes: boolean): void
-  answer(request: Request): unknown
-  /** Returns when the transaction is as durable as the database promises. */
-  commit(writes: boolean): void
-  /** Does nothing without a transaction. */
-  rollback(writes: boolean): void
-  explain(thrown: unknown): SwarmError
-}
-
-/**
- * Answers all requests in one transaction: one sync for many commits, and reads see earlier writes. Answers are sent
- * after the commit. If it fails, nothing is kept and each request is tried alone, so that one bad request does not
- * affect others.
- */
-export function answerTurn<Request>(
-  handler: TurnHandler<Request>,
-  requests: readonly Request[],
-): readonly WireResult[] {
-  const writes = requests.some((request) => handler.isWrite(request))
-  try {
-    handler.begin(writes)
-    const results = requests.map((request): WireResult => ({ ok: true, value: handler.answer(request) }))
-    handler.commit(writes)
-    return results
-  } catch (thrown) {
-    handler.rollback(writes)
-    if (requests.length > 1) return requests.flatMap((request) => answerTurn(handler, [request]))
-    return [{ ok: false, error: wireError(handler.explain(thrown)) }]
-  }
-}
 
 interface DatabaseHandler<Of extends Methods> {
   readonly methods: Of
@@ -65,36 +29,50 @@ export function databaseService<Of extends Methods>(
   const checkpoint = db.memory ? undefined : new IdleCheckpoint(db, file)
   const beginReading = db.prepare('BEGIN')
   const commit = db.prepare('COMMIT')
-  const turn: TurnHandler<Call<Of>> = {
-    isWrite: ({ method }) => writes.includes(method),
-    begin: (writes) => {
-      if (!writes) return void beginReading.run()
-      // IMMEDIATE takes the write lock here; taken later, it could be refused without waiting.
-      db.exec('BEGIN IMMEDIATE')
-      begin?.()
-    },
-    answer: (call) => callMethod(methods, call),
-    commit: (writes) => {
-      if (!writes) return void commit.run()
-      end?.()
-      commit.run()
-      checkpoint?.wrote()
-    },
-    rollback: () => {
+
+  /**
+   * Answers all calls in one transaction: one sync for many commits, and reads see earlier writes. Answers are sent
+   * after the commit. If it fails, nothing is kept and each call is tried alone, so that one bad call does not affect
+   * others.
+   */
+  function answer(calls: readonly Call<Of>[]): readonly WireResult[] {
+    const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
+    try {
+      return calls.some(({ method }) => writes.includes(method)) ? writing(run) : reading(run)
+    } catch (thrown) {
       // SQLite itself ends the transaction when the disk is full.
       if (db.inTransaction) db.exec('ROLLBACK')
       abandon?.()
-    },
-    explain: (thrown) => {
+      if (calls.length > 1) return calls.flatMap((call) => answer([call]))
       if (isDamage(thrown)) markSuspect(file)
-      return explain(thrown, file)
-    },
+      return [{ ok: false, error: wireError(explain(thrown, file)) }]
+    }
   }
+
+  /** Reads share a transaction too: alone, each statement would lock the file. */
+  function reading<Value>(run: () => Value): Value {
+    beginReading.run()
+    const value = run()
+    commit.run()
+    return value
+  }
+
+  function writing<Value>(run: () => Value): Value {
+    // IMMEDIATE takes the write lock here; taken later, it could be refused without waiting.
+    db.exec('BEGIN IMMEDIATE')
+    begin?.()
+    const value = run()
+    end?.()
+    commit.run()
+    checkpoint?.wrote()
+    return value
+  }
+
   const close = (): void => {
     checkpoint?.stop()
     disconnect(db)
   }
-  return { answer: (calls) => answerTurn(turn, calls), close }
+  return { answer, close }
 }
 
 /** Time without a write after which the log is written into the file. Milliseconds. */
