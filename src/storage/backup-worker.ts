@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto'
 import { closeSync, fsyncSync, openSync } from 'node:fs'
 import { SwarmError } from '../common/index.ts'
 import type { Revision } from '../knowledge/index.ts'
-import type { About, BackupOptions, BackupPage, BackupRequest, Manifest } from './backup.ts'
+import type { About, BackupMethods, BackupOptions, Manifest } from './backup.ts'
 import { checkHeader, faultIn, readHeader } from './connection.ts'
 import { explain, isDamage } from './database-file.ts'
 import { knowledgeLayout, type RevisionRow, storedRevision } from './knowledge-schema.ts'
-import { hostWorker, wireError, type WireResult } from './worker.ts'
+import { type Call, hostWorker, wireError, type WireResult } from './worker.ts'
 
 /** The oldest format of a backup. */
 const FORMAT_MIN = 3
@@ -57,7 +57,7 @@ function openBackup(file: string): { readonly db: Database.Database; readonly ma
 }
 
 /** Returns a function that reads the revisions page by page. */
-function pagesOf(db: Database.Database): (after: number, limit: number) => BackupPage {
+function pagesOf(db: Database.Database): BackupMethods['page'] {
   const rows = db.prepare<[number, number], RevisionRow>('SELECT * FROM revisions WHERE row > ? ORDER BY row LIMIT ?')
   return (after, limit) => {
     const revisions: Revision[] = []
@@ -123,13 +123,13 @@ function sync(file: string): void {
   }
 }
 
-hostWorker<BackupRequest>(({ file, seal: about }: BackupOptions) => {
+hostWorker<Call<BackupMethods>>(({ file, seal: about }: BackupOptions) => {
   if (about) return { service: { answer: () => [], close: () => {} }, state: seal(file, about) }
   const { db, manifest } = openBackup(file)
   const page = pagesOf(db)
-  const answer = ({ after, limit }: BackupRequest): WireResult => {
+  const answer = ({ args }: Call<BackupMethods>): WireResult => {
     try {
-      return { ok: true, value: page(after, limit) }
+      return { ok: true, value: page(...args) }
     } catch (thrown) {
       return { ok: false, error: wireError(explain(thrown, file)) }
     }

@@ -8,7 +8,7 @@ import { fileToWrite, syncDirectory } from '../common/files/index.ts'
 import { codeOf, type Done, SwarmError } from '../common/index.ts'
 import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
-import { promised, WorkerClient, workerEntry } from './worker.ts'
+import { type Call, methodCaller, promised, WorkerClient, workerEntry } from './worker.ts'
 
 /** What a backup says about itself. */
 export interface Manifest {
@@ -35,10 +35,8 @@ export interface BackupOptions {
   readonly seal?: About
 }
 
-export interface BackupRequest {
-  readonly after: number
-  readonly limit: number
-}
+/** The methods of a backup's thread. */
+export type BackupMethods = { readonly page: (after: number, limit: number) => BackupPage }
 
 export interface BackupPage {
   /** The last row read; `after` for the next page. */
@@ -83,7 +81,7 @@ export interface MadeBackup {
 const DRAFT = '.part'
 export const isDraft = (name: string): boolean => name.endsWith(DRAFT)
 
-const workerFor = (): WorkerClient<BackupOptions, BackupRequest> =>
+const workerFor = (): WorkerClient<BackupOptions, Call<BackupMethods>> =>
   new WorkerClient({ entry: workerEntry('backup-worker'), name: 'the backup' })
 
 /**
@@ -126,9 +124,10 @@ export async function readBackup(file: string): Promise<OpenBackup> {
     throw new SwarmError('SWARM_NOT_FOUND', `the file ${file} does not exist`, 'Use the path of a backup.')
   const worker = workerFor()
   const manifest = (await worker.open({ file })) as Manifest
+  const call = methodCaller<BackupOptions, BackupMethods>(worker)
   return {
     manifest,
-    page: (after, limit) => promised((done) => worker.ask({ after, limit }, 256, done)),
+    page: (after, limit) => promised((done) => call('page', [after, limit], done)),
     close: () => worker.close(),
   }
 }
