@@ -58,7 +58,7 @@ export function draftItem(
       node: by.node,
       source,
       agent: clean.agent || undefined,
-      derived_from: clean.derivedFrom,
+      derived_from: clean.derived_from,
       at: by.at,
     },
   }

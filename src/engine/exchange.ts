@@ -51,12 +51,10 @@ export type Shared = Saved & {
 }
 
 /** Input for a new item. The node adds version, provenance and the fields of the error. */
-export interface NewItem extends Omit<Returned<z.output<typeof ShareBody>>, 'derived_from' | 'source'> {
+export interface NewItem extends Omit<Returned<z.output<typeof ShareBody>>, 'source'> {
   readonly source: Item['provenance']['source']
   /** Versions of the packages where it happened; those that the error names become part of `applies`. */
   readonly installed?: Readonly<Record<string, string>> | undefined
-  /** Items from which this one was made. */
-  readonly derivedFrom?: readonly string[] | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
   readonly imported?: (Exported & { readonly restore: boolean }) | undefined
 }

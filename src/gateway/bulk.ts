@@ -8,7 +8,7 @@ import { type Line, type Taken, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
 import { NDJSON, readBody, WrongFields } from './http.ts'
 import type { Mount } from './routes.ts'
-import { exportedOf, type ImportQuery, ShareBody, shareInput } from './schema.ts'
+import { exportedOf, type ImportQuery, ShareBody } from './schema.ts'
 
 const PAGE = 100
 /** Lines processed at once: the store writes these together, and other nodes fetch them as one page. */
@@ -71,7 +71,7 @@ async function imported(
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...forAll } : given, ITEM_DEPTH_MAX)
-    const item = { ...shareInput({ ...body, source: 'import' }), imported: { ...exportedOf(value), restore } }
+    const item = { ...body, source: 'import' as const, imported: { ...exportedOf(value), restore } }
     const { duplicate, kept = false, updated = false } = await patiently(() => ask('share', item))
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'
   })

@@ -18,7 +18,7 @@ import {
 } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Call, Mount } from './routes.ts'
-import { type OutcomeBody, shareInput } from './schema.ts'
+import type { OutcomeBody } from './schema.ts'
 import type { Speech } from './personality.ts'
 
 const ITEMS = '/v1/items'
@@ -29,7 +29,7 @@ export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: S
   mount('POST /v1/items', async ({ body, reply, request }) => {
     const folder = folderOf(request)
     const installed = folder === undefined ? undefined : await installedIn(folder)
-    const shared = await ask('share', { ...shareInput(body), installed })
+    const shared = await ask('share', { ...body, installed })
     void reply.code(shared.duplicate ? 200 : 201).header('location', `/v1/items/${shared.id}`)
     return speech.beside(shared, body, 'done')
   })

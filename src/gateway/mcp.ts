@@ -45,7 +45,6 @@ import {
   RecallInput,
   ResolveBody,
   ShareBody,
-  shareInput,
   SpeakAs,
   StoreBody,
 } from './schema.ts'
@@ -258,7 +257,7 @@ function createServer(
   offer('share_knowledge', async (input) => {
     const given = { project, ...input, source: 'agent' as const }
     const installed = folder === undefined ? undefined : await installedIn(folder)
-    const shared = await ask('share', { ...shareInput(given), installed })
+    const shared = await ask('share', { ...given, installed })
     return { structuredContent: shared, text: await speech.before(sharedText(shared), { agent, ...given }, 'done') }
   })
   // These exist only where a node with the module can be reached.

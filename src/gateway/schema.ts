@@ -14,8 +14,6 @@ import {
   type Exported,
   ITEM_KINDS,
   ITEM_STATES,
-  type NewItem,
-  ShareBody,
   TASK_KINDS,
   VISIBILITIES,
 } from '../engine/index.ts'
@@ -364,15 +362,6 @@ export const RekeyBody = z.strictObject({
   grace_ms: int(0, 365 * DAY_MS)
     .default(7 * DAY_MS)
     .describe('How long the old key stays valid.'),
-})
-
-/** Converts the API's input to the engine's. */
-export const shareInput = ({
-  derived_from: derivedFrom,
-  ...body
-}: Omit<z.output<typeof ShareBody>, 'source'> & Pick<NewItem, 'source'>): NewItem => ({
-  ...body,
-  ...(derivedFrom === undefined ? {} : { derivedFrom }),
 })
 
 const version = z.string().regex(/^[0-9a-f]{16}$/, 'is not a version: use 16 characters of 0-9 and a-f')

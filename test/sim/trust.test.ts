@@ -176,7 +176,7 @@ test("a purge withdraws an author's items and those made from them on every node
     source: 'cli',
     error: BAD,
     action: 'as for the other',
-    derivedFrom: [root],
+    derived_from: [root],
   }).id
   settle(world)
   world.wait('b', 'resolve', { text: GOOD, via: 'mcp', agent: 'agent seven' })
