@@ -1,5 +1,4 @@
 import {
-  failed,
   type Fields,
   isDeeper,
   isObject,
@@ -7,8 +6,6 @@ import {
   ITEM_BYTES_MAX,
   ITEM_DEPTH_MAX,
   ITEM_LIMITS,
-  ok,
-  type Result,
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
@@ -150,22 +147,20 @@ const FIELDS = 'See docs/schema for the fields of each kind and their limits.'
 
 /**
  * checkedItem validates an item and returns the text that is signed. Its fields stand in the order of the schema, so that
- * equal versions are equal texts. The error names the field, the value and the limit.
+ * equal versions are equal texts. Throws an error that names the field, the value and the limit.
  */
-export function checkedItem(value: object): Result<{ readonly item: Item; readonly body: string }> {
+export function checkedItem(value: object): { readonly item: Item; readonly body: string } {
   if (isDeeper(value, ITEM_DEPTH_MAX))
-    return refused('SWARM_BAD_INPUT', `the item is nested deeper than ${ITEM_DEPTH_MAX} levels`, FIELDS)
+    throw new SwarmError('SWARM_BAD_INPUT', `the item is nested deeper than ${ITEM_DEPTH_MAX} levels`, FIELDS)
   const checked = Item.safeParse(value, { reportInput: true })
-  if (!checked.success) return refused('SWARM_BAD_INPUT', issueText(checked.error.issues[0]), FIELDS)
+  if (!checked.success) throw new SwarmError('SWARM_BAD_INPUT', issueText(checked.error.issues[0]), FIELDS)
   const body = JSON.stringify(checked.data)
   const bytes = utf8Length(body)
   if (bytes > ITEM_BYTES_MAX)
-    return refused(
+    throw new SwarmError(
       'SWARM_TOO_LARGE',
       `the item has ${bytes} bytes, the maximum is ${ITEM_BYTES_MAX}`,
       'Shorten the text or the sample of the error.',
     )
-  return ok({ item: checked.data, body })
+  return { item: checked.data, body }
 }
-
-const refused = (...said: ConstructorParameters<typeof SwarmError>): Result<never> => failed(new SwarmError(...said))

@@ -6,7 +6,6 @@ import {
   nearest,
   type Steps,
   SwarmError,
-  unwrap,
 } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId } from '../knowledge/index.ts'
@@ -37,8 +36,7 @@ const FIXED: Readonly<Record<string, string>> = {
 
 /** edited returns the item with a JSON merge patch applied, without secrets. Throws when the result is no valid item. */
 function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
-  const refusal = refusalOf(old, patch)
-  if (refusal) throw refusal
+  checkFields(old, patch)
   const { error, ...rest } = patch
   const clean = redactDeep(plainDeep(rest))
   const next = mergePatch(old, clean.value) as Fields
@@ -53,22 +51,22 @@ function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
     ...(old.provenance.derived_from ? { derived_from: old.provenance.derived_from } : {}),
     at: by.at,
   }
-  const { item } = unwrap(checkedItem(normal({ ...value, provenance })))
-  const checked = unwrap(checkedItem(judged(item)))
-  return { ...checked, redacted: summed([...clean.found, ...read.found, ...found]) }
+  const { item } = checkedItem(normal({ ...value, provenance }))
+  return { ...checkedItem(judged(item)), redacted: summed([...clean.found, ...read.found, ...found]) }
 }
 
-function refusalOf(old: Item, patch: Fields): SwarmError | undefined {
+/** Throws when a patch changes a fixed field, or names one that the item cannot have. */
+function checkFields(old: Item, patch: Fields): void {
   const own: Fields = old
   for (const [field, next] of Object.entries(FIXED))
     if (field in patch && JSON.stringify(patch[field]) !== JSON.stringify(own[field]))
-      return new SwarmError('SWARM_BAD_INPUT', `\`${field}\` cannot be changed`, next)
+      throw new SwarmError('SWARM_BAD_INPUT', `\`${field}\` cannot be changed`, next)
   const shape = Item.options.find((option) => option.shape.kind.value === old.kind)?.shape ?? {}
   const known = [...new Set([...Object.keys(shape), ...Object.keys(old)])]
   const unknown = Object.keys(patch).find((field) => !known.includes(field))
-  if (unknown === undefined) return undefined
+  if (unknown === undefined) return
   const meant = nearest(unknown.slice(0, 80), known)
-  return new SwarmError(
+  throw new SwarmError(
     'SWARM_BAD_INPUT',
     `an item of the kind ${old.kind} has no field \`${unknown.slice(0, 80)}\``,
     meant === undefined ? `Its fields are in docs/schema/${old.kind}.schema.json.` : `Did you mean \`${meant}\`?`,

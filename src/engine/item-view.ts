@@ -1,15 +1,12 @@
 import {
-  failed,
   isDeeper,
   isItemId,
   ITEM_DEPTH_MAX,
   ITEM_LIMITS,
   nodeOf,
-  ok,
   projectName,
   readJson,
   remembering,
-  type Result,
   sha256,
   SwarmError,
 } from '../common/index.ts'
@@ -54,22 +51,16 @@ export class Scopes {
     this.#sharing = sharing
   }
 
-  /** Returns the scope of a new item; none for one that all may see. */
-  of({
-    project,
-    visibility = this.#sharing.visibility,
-  }: Asked): Result<{ readonly scope?: NonNullable<Item['scope']> }> {
-    if (visibility === 'swarm') return ok({})
-    if (visibility === 'private') return ok({ scope: { visibility } })
+  /** Returns the scope of a new item; none for one that all may see. Throws SWARM_BAD_INPUT without its project. */
+  of({ project, visibility = this.#sharing.visibility }: Asked): Item['scope'] {
+    if (visibility === 'swarm') return undefined
+    if (visibility === 'private') return { visibility }
     const [key] = this.keys(project)
-    if (key !== undefined) return ok({ scope: { visibility, project: key } })
-    const why = project === undefined ? 'no project is given' : 'the project has no address that other clones share'
-    return failed(
-      new SwarmError(
-        'SWARM_BAD_INPUT',
-        why,
-        'Run it in a clone with a git remote (API: send its URL as `project`), or choose another visibility.',
-      ),
+    if (key !== undefined) return { visibility, project: key }
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      project === undefined ? 'no project is given' : 'the project has no address that other clones share',
+      'Run it in a clone with a git remote (API: send its URL as `project`), or choose another visibility.',
     )
   }
 

@@ -1,4 +1,4 @@
-import { isItemId, type ItemId, ok, type Steps, SwarmError, unwrap } from '../common/index.ts'
+import { isItemId, type ItemId, type Steps, SwarmError } from '../common/index.ts'
 import {
   folded,
   following,
@@ -47,11 +47,11 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   const { imported } = input
   // Exported items have the key of their project. A caller that names a project or another visibility overrides it.
   const isKeyed = imported?.scope?.project && input.visibility === 'project' && input.project === undefined
-  const { scope } = unwrap(isKeyed ? ok({ scope: imported.scope }) : scopes.of(input))
+  const scope = isKeyed ? imported.scope : scopes.of(input)
   const now = clock.now()
   const at = imported && !imported.restore ? Math.min(imported.at ?? now, now) : now
-  const drafted = draftItem(input, { node: name, at, ...(scope ? { scope } : {}) })
-  const { body, item } = unwrap(checkedItem(drafted.item))
+  const drafted = draftItem(input, { node: name, at, scope })
+  const { body, item } = checkedItem(drafted.item)
   const id = newItemId(item, drafted.problem)
   // An item keeps its id when its text is corrected, so an imported one may be here under either id.
   const known = imported?.id !== undefined && hasSameScope(item, imported) ? imported.id : id
@@ -161,7 +161,7 @@ export const publish = (node: RequestContext, input: Widen): Steps<Shared> =>
 /** The text stays, without what counts as a secret today. */
 function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
   const [head] = yield* node.heads([input.id])
-  const { scope } = unwrap(node.scopes.of(input))
+  const scope = node.scopes.of(input)
   const known = readItem(head?.revision.body ?? '')
   if (!head || !known) throw noItem()
   const { scope: _narrower, ...rest } = known

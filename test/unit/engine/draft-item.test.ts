@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { checkedItem, draftItem } from '../../../src/engine/draft-item.ts'
 import type { NewItem } from '../../../src/engine/exchange.ts'
 import { newerView, readBody, viewOf } from '../../../src/engine/item-view.ts'
-import { itemId, nodeId, originId } from '../../../src/common/index.ts'
+import { asSwarmError, itemId, nodeId, originId } from '../../../src/common/index.ts'
 import { HERE, THERE } from '../../support/errors.ts'
 import { Item, newItemId, type Revision } from '../../../src/knowledge/index.ts'
 
@@ -59,8 +59,12 @@ test('the shortening of a long error is reported', () => {
 
 test('a refusal names the field, the value and the limit', () => {
   const refusal = (input: Omit<NewItem, 'source'>): string => {
-    const checked = checkedItem(drafted(input).item)
-    return checked.ok ? 'taken' : checked.error.why
+    try {
+      checkedItem(drafted(input).item)
+      return 'taken'
+    } catch (error) {
+      return asSwarmError(error).why
+    }
   }
   assert.equal(refusal({ action: 'x' }), 'taken')
   assert.equal(refusal({ action: 'x', title: 'y'.repeat(213) }), 'title: 213 characters, at most 200 are allowed')
@@ -79,8 +83,7 @@ test('a refusal names the field, the value and the limit', () => {
   )
   let deep: object = {}
   for (let level = 0; level < 20; level++) deep = { deep }
-  const checked = checkedItem({ ...drafted({ action: 'x' }).item, deep })
-  assert.match(checked.ok ? '' : checked.error.why, /deeper than 16/)
+  assert.throws(() => checkedItem({ ...drafted({ action: 'x' }).item, deep }), /deeper than 16/)
 })
 
 const stored = (body: string): Revision => ({
