@@ -577,7 +577,7 @@ export class Engine {
       perform: (effects) => this.#perform(effects),
       pause: (ticks) => this.#runner.pause(ticks),
       note: (level, text) => this.#note(level, text),
-      audit: (event) => this.#parts.onEvent({ type: 'audit', ...plainDeep(event) }),
+      audit: (auditEvent) => this.#do({ do: 'audit', auditEvent }),
     }
   }
 

@@ -3,7 +3,7 @@ import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/gu
 import type { StoredRevision } from '../knowledge/index.ts'
 import type { SearchQuery } from '../resolve/index.ts'
 import type { FoundGuide, GuideAnswer, GuideInput } from './exchange.ts'
-import { type Audience, isOffered, readItem, viewOf } from './item-view.ts'
+import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.ts'
 import type { Weighed } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
@@ -133,7 +133,7 @@ function* readGuides(node: RequestContext, items: readonly ItemId[], audience: A
     const item = deleted ? undefined : readItem(body)
     return item?.kind === 'guide' && isOffered(item, audience) ? [{ id: id as ItemId, item }] : []
   })
-  return { heads: new Map(heads.map((head) => [head.revision.item, head])), guides }
+  return { heads: byItem(heads), guides }
 }
 
 const noGuide = (): SwarmError =>

@@ -138,6 +138,10 @@ export function viewOf(
   return Object.assign({ id }, item, { id, newer: undefined, writtenBy: nodeOf(origin), destructive, suspicious })
 }
 
+/** Returns stored versions by the id of their item. */
+export const byItem = (heads: readonly StoredRevision[]): ReadonlyMap<string, StoredRevision> =>
+  new Map(heads.map((head) => [head.revision.item, head]))
+
 /** An item, screened for the reader. */
 export type SeenItem = NonNullable<ReturnType<typeof viewOf>>
 /** An item of a newer version of the program. This node keeps it, passes it on, and knows only these fields. */
@@ -161,10 +165,8 @@ export function newerView({ body, deleted, hlc, item: id, origin }: Revision) {
   const read = readBody(body)
   if (read.is !== 'newer') return undefined
   const { kind, provenance, title, v } = read.newer
-  const shown = (text: unknown): string =>
-    typeof text === 'string' ? redact(plain(text.slice(0, ITEM_LIMITS.titleMax))).text : ''
   const { node } = (provenance ?? {}) as { readonly node?: unknown }
-  const said = { kind: shown(kind), title: shown(title), node: shown(nameIn(node)) }
+  const said = { kind: shownField(kind) ?? '', title: shownField(title) ?? '', node: shownField(nameIn(node)) ?? '' }
   return {
     newer: true as const,
     id,
@@ -179,6 +181,10 @@ export function newerView({ body, deleted, hlc, item: id, origin }: Revision) {
     suspicious: suspicionsIn(Object.values(said)),
   }
 }
+
+/** Returns a short field of an unchecked body, safe to show; null when it is no text. */
+export const shownField = (text: unknown): string | null =>
+  typeof text === 'string' ? redact(plain(text.slice(0, ITEM_LIMITS.titleMax))).text : null
 
 /** Fields of an item that a newer version wrote, unchecked. */
 interface NewerBody {

@@ -2,7 +2,7 @@ import { isNodeId, nearest, type NodeId, shortHash, type Steps, SwarmError, word
 import type { Item, Visibility } from '../knowledge/index.ts'
 import { type BrowseQuery, facet, facetName, facetValue, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
-import { type ItemView, judgedView } from './item-view.ts'
+import { byItem, type ItemView, judgedView } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 
@@ -100,10 +100,9 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
     for (let at = 0; at < hits.length;) {
       const reading = hits.slice(at, at + (isSifted ? READ_MAX : Math.min(READ_MAX, input.limit - items.length)))
       at += reading.length
-      const heads = yield* node.heads(reading.map(({ item }) => item))
-      const byItem = new Map<string, (typeof heads)[number]>(heads.map((head) => [head.revision.item, head]))
+      const heads = byItem(yield* node.heads(reading.map(({ item }) => item)))
       for (const [index, { item, place }] of reading.entries()) {
-        const head = byItem.get(item)
+        const head = heads.get(item)
         const view = head && judgedView(head, trust)
         if (!view || !isWritten(view, input) || !appliesTo(view, packages, runtimes)) continue
         items.push(view)
@@ -156,7 +155,7 @@ function nodesOfAuthor(trust: TrustService, called: string): readonly string[] {
 }
 
 function nodesNamed({ authors, ledger, now }: TrustService, called: string): readonly string[] {
-  const nameOf = (node: NodeId): string => authors.fact(node, now).name ?? ledger.nameOf(node) ?? node
+  const nameOf = (node: NodeId): string => authors.nameOf(node, now) ?? node
   const named = [...ledger.authors].filter((node) => node === called || nameOf(node) === called)
   if (named.length > 0) return named
   // An id of a node that wrote nothing is no mistake: its list is empty.

@@ -48,8 +48,7 @@ export type NodeEvent =
 /** Entries in each list of the status; counts are complete. */
 const SHOWN_MAX = 20
 
-/** The state of this node's copy of the knowledge. */
-export type SyncStatus = Readonly<ReturnType<typeof syncStatus>>
+/** Returns the state of this node's copy of the knowledge. */
 export function syncStatus(
   replica: Replica,
   comparingWith: NodeId | null,

@@ -334,5 +334,5 @@ function authorView({ name, self, trust }: RequestContext, author: string): Auth
   const { authors, ledger, now } = trust
   if (author === self) return { author, name }
   const node: NodeId | undefined = [...ledger.authors].find((one) => one === author)
-  return { author, name: (node && (authors.fact(node, now).name ?? ledger.nameOf(node))) ?? null }
+  return { author, name: (node && authors.nameOf(node, now)) ?? null }
 }

@@ -22,6 +22,7 @@ import {
 import type { Answer, AskedNode, Avoided, ExplainedCandidate, Explanation, Fix, ResolveInput } from './exchange.ts'
 import {
   type Audience,
+  byItem,
   isOffered,
   newerView,
   readItem,
@@ -91,10 +92,10 @@ export function answerOf(
   problem: Problem,
   { failing = [], fits, heads = [], held = 0, limit, matched = 0, matches = [], others, strict }: Partial<Found> = {},
 ): Answer {
-  const byItem = new Map<string, StoredRevision>(heads.map((head) => [head.revision.item, head]))
+  const stored = byItem(heads)
   const { primary: asked } = problem.detail
   const seen = (id: ItemId): (SeenItem & { readonly adaptation?: Adaptation }) | undefined => {
-    const head = byItem.get(id)
+    const head = stored.get(id)
     let adaptation: Adaptation | undefined
     const as = (item: Item): Item | undefined => {
       const filled = filledIn(item, asked)
@@ -110,7 +111,7 @@ export function answerOf(
   }
   const all = matches.flatMap((weighed): Fix[] => {
     const { band: before, match, verdict } = weighed
-    const head = byItem.get(match.item)
+    const head = stored.get(match.item)
     const item = seen(match.item)
     if (!head || !item) return []
     const { adaptation } = item
@@ -333,8 +334,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   const problem = understand(input)
   const audience = node.scopes.audience(input)
   const candidates = yield* node.find({ ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
-  const all = yield* node.heads(candidates.map(({ item }) => item))
-  const heads = new Map<string, StoredRevision>(all.map((head) => [head.revision.item, head]))
+  const heads = byItem(yield* node.heads(candidates.map(({ item }) => item)))
   return {
     recognised: isRecognised(problem),
     occurrences: problem.occurrences,

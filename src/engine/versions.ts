@@ -2,7 +2,6 @@ import {
   type Fields,
   isObject,
   isPrivateOrigin,
-  ITEM_LIMITS,
   type ItemId,
   type OriginId,
   readJson,
@@ -11,8 +10,7 @@ import {
 } from '../common/index.ts'
 import { isNewer, type Item, millisOf, type Revision, revisionId, saying, versionsOf } from '../knowledge/index.ts'
 import type { VersionHead } from './answers/index.ts'
-import { isWider, type ItemView, judgedView, newerView, readItem, viewOf } from './item-view.ts'
-import { plain, redact } from '../safety/index.ts'
+import { isWider, type ItemView, judgedView, newerView, readItem, shownField, viewOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 
@@ -213,7 +211,7 @@ function conflictView(id: ItemId, history: History, trust: TrustService) {
 
 function headsOf(history: History, trust: TrustService): readonly VersionHead[] {
   const { others, present, revisions } = history
-  const { authors, ledger, now } = trust
+  const { authors, now } = trust
   return revisions.map((revision) => {
     const node = authors.of(revision)
     const { agent, source, title } = briefOf(revision)
@@ -222,7 +220,7 @@ function headsOf(history: History, trust: TrustService): readonly VersionHead[] 
       at: millisOf(revision.hlc),
       by: {
         node,
-        name: shown(authors.fact(node, now).name ?? ledger.nameOf(node)),
+        name: shownField(authors.nameOf(node, now)),
         standing: authors.standing(node, now),
       },
       source,
@@ -244,12 +242,9 @@ function briefOf({ body, deleted }: Revision): Brief {
   const said = isObject(value) ? value : {}
   const by = isObject(said['provenance']) ? said['provenance'] : {}
   return {
-    title: shown(said['title']),
-    kind: shown(said['kind']),
-    source: shown(by['source']),
-    agent: shown(by['agent']),
+    title: shownField(said['title']),
+    kind: shownField(said['kind']),
+    source: shownField(by['source']),
+    agent: shownField(by['agent']),
   }
 }
-
-const shown = (text: unknown): string | null =>
-  typeof text === 'string' ? redact(plain(text.slice(0, ITEM_LIMITS.titleMax))).text : null

@@ -61,6 +61,11 @@ export class Authors {
     return isPrivateOrigin(origin) ? this.#parts.self : nodeOf(origin)
   }
 
+  /** Returns the name in a node's certificate, else the one in its revisions. */
+  nameOf(node: NodeId, now: number): string | undefined {
+    return this.fact(node, now).name ?? this.#parts.ledger.nameOf(node)
+  }
+
   /** This node's owner. */
   owner(now: number): string {
     return this.fact(this.#parts.self, now).owner

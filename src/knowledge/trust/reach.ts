@@ -1,4 +1,4 @@
-import type { ItemId, NodeId } from '../../common/index.ts'
+import type { ItemId } from '../../common/index.ts'
 import type { Claim } from '../index.ts'
 import type { Authors } from './authors.ts'
 import type { Judge } from './judge.ts'
@@ -55,8 +55,7 @@ export function inReview(ledger: Ledger, judge: Judge, now: number, max: number)
 export function authorsCalled(ledger: Ledger, authors: Authors, name: string, now: number): readonly string[] {
   const nodes = [...ledger.authors]
   if (nodes.some((node) => node === name || authors.fact(node, now).owner === name)) return [name]
-  const named = (node: NodeId): boolean => (authors.fact(node, now).name ?? ledger.nameOf(node)) === name
-  const found = nodes.filter(named)
+  const found = nodes.filter((node) => authors.nameOf(node, now) === name)
   return found.length > 0 ? found : nodes.filter((node) => name.length >= PREFIX_MIN && node.startsWith(name))
 }
 const PREFIX_MIN = 6
