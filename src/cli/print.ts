@@ -61,6 +61,14 @@ export function show<Answer>(
   return 0
 }
 
+/** Prints the sentence of the personality, which JSON has as a field. */
+export function sayMessage(
+  { json }: { readonly json?: boolean },
+  { message }: { readonly message?: string | undefined },
+): void {
+  if (message && !json) say(plain(message))
+}
+
 /** `2 min`, since a time of an answer. */
 export const since = (time: string): string => ago(Date.now() - Date.parse(time))
 

@@ -5,7 +5,7 @@ import { renderAnswer } from '../answer.ts'
 import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
 import { renderGuide } from '../guide-answer.ts'
 import { readError } from '../input.ts'
-import { joinParagraphs, paint, plain, say, show } from '../print.ts'
+import { joinParagraphs, paint, sayMessage, show } from '../print.ts'
 import { stackHere } from '../stack.ts'
 import { type Memory, renderMemory } from './memory.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
@@ -34,8 +34,7 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
-  const message = guide?.guide ? guide.message : hasFixes && resolve.message
-  if (message && !flags.json) say(plain(message))
+  sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
   show(flags, { schema: 1, verdict, ...best }, () =>
     joinParagraphs(
       hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' ')),

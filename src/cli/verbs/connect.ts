@@ -20,7 +20,7 @@ import {
 import { type Common, pickNode, stateOf } from '../client.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
-import { out, outJson, paint, plain, printError, say, table } from '../print.ts'
+import { joinLines, out, outJson, paint, plain, printError, say, show, table } from '../print.ts'
 
 interface ConnectFlags extends Common {
   readonly all?: boolean
@@ -95,7 +95,7 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
   if (flags.json === true)
     outJson({
       schema: 1,
-      changes: done.map((change) => ({ client: change.client, file: change.file, changed: isChanged(change) })),
+      changes: done.map(changeView),
       ...(tried instanceof Error ? { error: tried.message } : tried ? { test: tried } : {}),
     })
   else report(done, tried, flags)
@@ -107,23 +107,31 @@ const tryIt = (server: Server, place: Place): Promise<Tried | Error> =>
     error instanceof Error ? error : new Error(String(error)),
   )
 
-function offer(found: readonly Client[], { json }: ConnectFlags): number {
-  if (json === true) outJson({ schema: 1, found: found.map(({ id }) => id) })
-  else if (found.length === 0) {
-    out('no agent was found on this machine')
-    out(`  these can be connected by name: ${CLIENTS.map(({ id }) => id).join(', ')}`)
-  } else {
-    out(`found: ${found.map(({ id, title }) => (id === title ? id : `${title} (${id})`)).join(', ')}`)
-    out('  mcp-swarm connect --all            connect them')
-    out('  mcp-swarm connect --all --dry-run  show what would be written')
-  }
-  return 0
-}
+const offer = (found: readonly Client[], flags: ConnectFlags): number =>
+  show(flags, { schema: 1, found: found.map(({ id }) => id) }, () =>
+    found.length === 0
+      ? joinLines(
+          'no agent was found on this machine',
+          `  these can be connected by name: ${CLIENTS.map(({ id }) => id).join(', ')}`,
+        )
+      : joinLines(
+          `found: ${found.map(({ id, title }) => (id === title ? id : `${title} (${id})`)).join(', ')}`,
+          '  mcp-swarm connect --all            connect them',
+          '  mcp-swarm connect --all --dry-run  show what would be written',
+        ),
+  )
+
+const changeView = (change: Change): object => ({
+  client: change.client,
+  file: change.file,
+  changed: isChanged(change),
+})
 
 function report(changes: readonly Change[], tried: Tried | Error | undefined, { dryRun }: ConnectFlags): void {
   if (dryRun === true) {
     // Several agents may read one file.
-    for (const change of new Map(changes.filter(isChanged).map((one) => [one.file, one])).values()) showDiff(change)
+    for (const change of new Map(changes.filter(isChanged).map((one) => [one.file, one])).values())
+      out(diffText(change))
     if (!changes.some(isChanged)) out('nothing would change')
     return
   }
@@ -143,13 +151,13 @@ function report(changes: readonly Change[], tried: Tried | Error | undefined, { 
   if (changes.some(isChanged)) out('Restart agents that are running. To undo: mcp-swarm disconnect')
 }
 
-function showDiff({ after = '', before = '', file }: Change): void {
-  out(paint('bold', file))
-  for (const { is, text } of diffLines(before, after)) {
-    if (is === 'new') out(paint('green', `+ ${plain(text)}`))
-    if (is === 'gone') out(paint('red', `- ${plain(text)}`))
-  }
-}
+const diffText = ({ after = '', before = '', file }: Change): string =>
+  joinLines(
+    paint('bold', file),
+    ...diffLines(before, after).map(({ is, text }) =>
+      is === 'new' ? paint('green', `+ ${plain(text)}`) : is === 'gone' && paint('red', `- ${plain(text)}`),
+    ),
+  )
 
 export function disconnect(names: readonly string[], flags: ConnectFlags): number {
   const place = here()
@@ -161,13 +169,9 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
       done.push(change)
       connections.release(change, flags.dryRun === true)
     }
-  if (flags.json === true)
-    outJson({
-      schema: 1,
-      changes: done.map((one) => ({ client: one.client, file: one.file, changed: isChanged(one) })),
-    })
-  else if (done.length === 0) out('no agent is connected')
-  else if (flags.dryRun === true) done.filter(isChanged).forEach(showDiff)
-  else out(table(done.map((one) => [one.client, isChanged(one) ? 'cleaned' : 'unchanged', one.file])))
-  return 0
+  return show(flags, { schema: 1, changes: done.map(changeView) }, () => {
+    if (done.length === 0) return 'no agent is connected'
+    if (flags.dryRun === true) return joinLines(...done.filter(isChanged).map(diffText))
+    return table(done.map((one) => [one.client, isChanged(one) ? 'cleaned' : 'unchanged', one.file]))
+  })
 }

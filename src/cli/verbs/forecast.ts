@@ -6,7 +6,7 @@ import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import type { Reply } from '../client.ts'
-import { counted, out, outJson, paint, plain, say, wrongUsage } from '../print.ts'
+import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from '../print.ts'
 
 type Upgrade = Reply<'POST /v1/forecast'>['packages'][number]
 
@@ -46,17 +46,14 @@ export async function forecast(from: string | undefined, to: string | undefined,
     ? ((await post('/v1/forecast', { packages })) as Reply<'POST /v1/forecast'>)
     : { packages: [], missing: [] }
   const found = reply.packages.map((one) => ({ ...one, ...placeOf(files, one), text: textOf(one) }))
-  if (flags.json) outJson({ ...reply, changed: count })
-  else {
-    out(
-      `${counted(count, 'package')} changed${found.length > 0 ? '' : count > 0 ? '; none of them is known to break anything here' : ''}`,
-    )
-    for (const { fixes, text } of found) {
-      out(`${paint('yellow', '!', process.stdout)} ${plain(text)}`)
-      for (const { id, title } of fixes) out(`    known fix: ${plain(title)} (${id})`)
-    }
-    if (reply.missing.length > 0) say(`no answer from ${plain(reply.missing.join(', '))}`)
-  }
+  const text = joinLines(
+    `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,
+    ...found.flatMap((one) => [
+      `${paint('yellow', '!')} ${plain(one.text)}`,
+      ...one.fixes.map(({ id, title }) => `    known fix: ${plain(title)} (${id})`),
+    ]),
+  )
+  show(flags, { ...reply, changed: count }, () => text, missingText(reply.missing))
   const issues = found.map(({ fixes, ...one }) => ({ ...one, texts: [one.text, ...fixes.map(fixText)] }))
   for (const { file, line, name, texts } of issues)
     annotate({ level: 'warning', title: `Upgrade of ${name}`, text: texts.join('\n'), file, line })

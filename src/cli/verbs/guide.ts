@@ -3,7 +3,7 @@ import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
 import { call, type Common, type Found, runningNode } from '../client.ts'
 import { renderChecks, renderGuide } from '../guide-answer.ts'
 import { type Allowed, checkSteps, fitGuide, type FittedStep, keepFailures } from '../guide-check.ts'
-import { out, plain, say, show } from '../print.ts'
+import { out, say, sayMessage, show } from '../print.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { projectFolder, stackHere } from '../stack.ts'
 import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
@@ -44,7 +44,7 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
   })
   if (flags.check && answer.guide) return checkGuide(answer.guide, node, flags)
   const here = answer.guide ? await fitGuide(answer.guide, node) : []
-  if (answer.message && !flags.json) say(plain(answer.message))
+  sayMessage(flags, answer)
   show(flags, withFit(answer, here), () => renderGuide(answer, goal, here), searchText(answer))
   return answer.guide ? 0 : EXIT_NOTHING_KNOWN
 }

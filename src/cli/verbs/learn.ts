@@ -9,7 +9,7 @@ import {
   transcripts,
 } from '../../agents/capture/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
-import { counted, out, outJson, plain } from '../print.ts'
+import { counted, out, plain, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
 
 interface LearnFlags extends Common {
@@ -56,20 +56,11 @@ export async function learn(flags: LearnFlags): Promise<number> {
     const body = { ...fix, source: 'import', agent }
     kept.push((await call(node, 'POST /v1/items', { body })).id)
   }
-  if (flags.json === true)
-    outJson({
-      schema: 1,
-      found: found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words })),
-      known,
-      kept,
-    })
-  else if (found.length > 0)
-    out(
-      kept.length > 0
-        ? `kept ${fixes(kept.length)}: ${kept.join(', ')}`
-        : 'nothing was saved; to save all: mcp-swarm learn --yes',
-    )
-  return 0
+  const shown = found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words }))
+  return show(flags, { schema: 1, found: shown, known, kept }, () => {
+    if (kept.length > 0) return `kept ${fixes(kept.length)}: ${kept.join(', ')}`
+    return found.length > 0 ? 'nothing was saved; to save all: mcp-swarm learn --yes' : ''
+  })
 }
 
 const fixes = (count: number): string => counted(count, 'fix', 'fixes')

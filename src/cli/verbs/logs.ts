@@ -4,7 +4,7 @@ import { readJson, SwarmError } from '../../common/index.ts'
 import { readText, Tail } from '../../common/files/index.ts'
 import { call, type Common, pickNode, type Reply } from '../client.ts'
 import { timeOf } from '../input.ts'
-import { out, paint, plain, say, wrongUsage } from '../print.ts'
+import { missingText, out, paint, plain, say, wrongUsage } from '../print.ts'
 
 interface LogFlags extends Common {
   readonly follow?: boolean
@@ -30,7 +30,7 @@ async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<nu
   const { entries, missing } = await call(flags, 'GET /v1/logs', { query: { lines, level } })
   for (const entry of entries.filter(({ time }) => Date.parse(time) >= from))
     out(flags.json ? JSON.stringify(entry) : render(entry))
-  if (missing.length > 0) say(`no answer from ${plain(missing.join(', '))}`)
+  missingText(missing).forEach(say)
   return 0
 }
 

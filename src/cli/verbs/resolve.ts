@@ -3,7 +3,7 @@ import type { Answer, GuideAnswer } from '../../engine/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { call, type Common, environmentHeader, runningNode } from '../client.ts'
 import { readError } from '../input.ts'
-import { plain, say, show } from '../print.ts'
+import { sayMessage, show } from '../print.ts'
 
 interface ResolveFlags extends Common {
   readonly file?: string
@@ -31,7 +31,7 @@ export async function resolve(words: readonly string[], flags: ResolveFlags): Pr
       max_tokens: flags.maxTokens,
     },
   })
-  if (answer.message && !flags.json) say(plain(answer.message))
+  sayMessage(flags, answer)
   show(flags, answer, () => renderAnswer(answer, Date.now(), process.stdout, words.join(' ')), searchText(answer))
   return answer.fixes.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }

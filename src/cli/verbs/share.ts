@@ -5,7 +5,7 @@ import { call, type Common } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
 import { firstGiven, type ItemFlags, readObject } from '../items.ts'
-import { plain, redactedText, say, show, wrongUsage } from '../print.ts'
+import { plain, redactedText, sayMessage, show, wrongUsage } from '../print.ts'
 
 interface ShareFlags extends Common, ItemFlags {
   readonly from?: string
@@ -39,9 +39,9 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
   const shared = await call(flags, 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
-  const { duplicate, id, message, near = [], shortened = [], updated } = shared
+  const { duplicate, id, near = [], shortened = [], updated } = shared
   const done = duplicate ? 'known already:' : updated ? 'updated' : 'kept'
-  if (message && !flags.json) say(plain(message))
+  sayMessage(flags, shared)
   return show(flags, shared, () => `${done} ${id}${WHO[shared.visibility]}`, [
     ...redactedText(shared),
     ...shortened.map(

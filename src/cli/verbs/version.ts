@@ -1,15 +1,12 @@
 import { VERSION } from '../version.ts'
-import { out, outJson } from '../print.ts'
+import { show } from '../print.ts'
 
 export function version(flags: { readonly json?: boolean }): number {
-  if (flags.json)
-    outJson({
-      schema: 1,
-      version: VERSION,
-      node: process.versions.node,
-      platform: process.platform,
-      arch: process.arch,
-    })
-  else out(`mcp-swarm ${VERSION} (Node.js ${process.versions.node}, ${process.platform}-${process.arch})`)
-  return 0
+  const { arch, platform } = process
+  const { node } = process.versions
+  return show(
+    flags,
+    { schema: 1, version: VERSION, node, platform, arch },
+    () => `mcp-swarm ${VERSION} (Node.js ${node}, ${platform}-${arch})`,
+  )
 }
