@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
 import { codeOf, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
-import { type Common, fromProblem, httpCall, pickNode, type Problem, textOf } from './client.ts'
+import { type Common, fromProblem, httpCall, pickNode, type Problem, type Reply, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
 /* What commands for build servers share: calls to a node on another machine, and annotations. */
@@ -16,7 +16,7 @@ export interface CiFlags extends Common {
   readonly codeQuality?: string
 }
 
-export type Post = (path: string, body: object) => Promise<unknown>
+export type Post = <Path extends string>(path: Path, body: object) => Promise<Reply<`POST ${Path}`>>
 
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: CiFlags): Post | undefined {
@@ -26,7 +26,7 @@ export function postTo(flags: CiFlags): Post | undefined {
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
   const key = process.env['SWARM_API_KEY']
-  return async (path, body) => {
+  return async <Path extends string>(path: Path, body: object) => {
     const reply = await httpCall({
       socketPath: address === undefined ? (here?.paths.socket ?? '') : new URL(address),
       method: 'POST',
@@ -57,7 +57,7 @@ export function postTo(flags: CiFlags): Post | undefined {
         'Make a key there with `mcp-swarm keys new`, and set SWARM_API_KEY to it.',
       )
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as Problem)
-    return answer
+    return answer as Reply<`POST ${Path}`>
   }
 }
 

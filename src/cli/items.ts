@@ -1,4 +1,4 @@
-import { isDeeper, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
+import { type Fields, isDeeper, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
 import { copiesText } from './answer.ts'
 import { type Asked, call, type Common, type Reply } from './client.ts'
 import { flagText } from './flags.ts'
@@ -6,8 +6,6 @@ import { readInput } from './input.ts'
 import { plain, redactedText, show } from './print.ts'
 
 /* What the commands that write items share: the flags that describe one, JSON, and changes. */
-
-export type Fields = Readonly<Record<string, unknown>>
 
 /** Flags that describe an item in `share` and `knowledge edit`. */
 const ITEM_FLAGS = [

@@ -14,7 +14,7 @@ import { pipeline } from 'node:stream/promises'
 import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
-import { asUtf8, decodeConsole, isObject, readJson, SwarmError } from '../common/index.ts'
+import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError } from '../common/index.ts'
 
 /* JSON lines between a node and a file or pipe. */
 
@@ -203,8 +203,6 @@ export function objectLines(text: string): string | undefined {
 const TITLE_CHARS = 200
 /** Fields of the reference memory server and of cq. */
 const FOREIGN = /"(?:entityType|relationType|insight)"\s*:/
-
-type Fields = Readonly<Record<string, unknown>>
 
 const text = (value: unknown): string => (typeof value === 'string' ? value.trim() : '')
 const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text).filter(Boolean) : [])

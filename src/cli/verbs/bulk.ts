@@ -3,6 +3,7 @@ import { Readable } from 'node:stream'
 import { fileToWrite, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, iso } from '../../common/index.ts'
 import {
+  type Asked,
   call,
   type Common,
   type LineError,
@@ -102,7 +103,7 @@ function showImported(taken: Taken, flags: Common, nameOf: (count: number) => st
 /** Sends lines to the node. When no line of a file is valid, the reasons are printed before the error is thrown. */
 async function sendLines(
   route: 'POST /v1/knowledge' | 'POST /v1/memory/import',
-  query: NonNullable<Parameters<typeof call>[2]>['query'] & object,
+  query: Asked['query'] & object,
   lines: Readable,
   flags: Common,
 ): Promise<Taken> {

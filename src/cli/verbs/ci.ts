@@ -85,7 +85,7 @@ async function resolved(text: string, command: string, exitCode: number, post: P
       exit_code: exitCode,
       agent: 'mcp-swarm ci',
       env,
-    }) as Promise<Answer>
+    })
   const ask = withStarter(async () => NOTHING, starterOf(say))
   return ask('resolve', { text, command, exitCode, env })
 }

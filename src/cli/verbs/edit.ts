@@ -1,9 +1,8 @@
-import { authored, isWhole } from '../../common/index.ts'
+import { authored, type Fields, isWhole } from '../../common/index.ts'
 import type { Common } from '../client.ts'
 import { readInput } from '../input.ts'
 import {
   change,
-  type Fields,
   firstGiven,
   getItem,
   type ItemFlags,

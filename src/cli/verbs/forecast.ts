@@ -42,9 +42,7 @@ export async function forecast(from: string | undefined, to: string | undefined,
       'no node is running on this machine',
       'Start one with `mcp-swarm start`, or name another with --node URL.',
     )
-  const reply = post
-    ? ((await post('/v1/forecast', { packages })) as Reply<'POST /v1/forecast'>)
-    : { packages: [], missing: [] }
+  const reply = post ? await post('/v1/forecast', { packages }) : { packages: [], missing: [] }
   const found = reply.packages.map((one) => ({ ...one, ...placeOf(files, one), text: textOf(one) }))
   const text = joinLines(
     `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,

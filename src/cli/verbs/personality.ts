@@ -1,9 +1,8 @@
 import { parse, stringify } from 'yaml'
 import { projectHere } from '../../common/files/index.ts'
-import { isObject, SwarmError } from '../../common/index.ts'
+import { type Fields, isObject, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
-import type { Fields } from '../items.ts'
 import { columns, out, paint, plain, show, since, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 

@@ -1,6 +1,15 @@
-import { authored, type FieldDiff, fieldDiffs, isObject, isWhole, leavesOf, SwarmError } from '../../common/index.ts'
+import {
+  authored,
+  type FieldDiff,
+  fieldDiffs,
+  type Fields,
+  isObject,
+  isWhole,
+  leavesOf,
+  SwarmError,
+} from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
-import { change, type Fields, objectIn, patchBetween, readObject, showChanged } from '../items.ts'
+import { change, objectIn, patchBetween, readObject, showChanged } from '../items.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
 import { columns, out, paint, plain, show, since, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
