@@ -308,12 +308,8 @@ const FIT_MS_MAX = 2_000
  * Adapts a guide to this project: where its files are, and which steps are done. Only checks that come with the
  * program run automatically, and only those that just read.
  */
-export async function fitGuide(
-  { id, starter, steps }: FoundGuide,
-  node: Found,
-  cwd?: string,
-): Promise<readonly FittedStep[]> {
-  const folder = await projectFolder(cwd)
+export async function fitGuide({ id, starter, steps }: FoundGuide, node: Found): Promise<readonly FittedStep[]> {
+  const folder = await projectFolder()
   const often = oftenFailed(node.paths.dir, id)
   const [place, checked] = await Promise.all([
     filesHere(folder),

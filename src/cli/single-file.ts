@@ -4,9 +4,10 @@
  */
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { tmpdir, userInfo } from 'node:os'
+import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { getAsset, getRawAsset } from 'node:sea'
+import { temporaryFolder } from '../common/files/index.ts'
 import { type Manifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
 import { VERSION } from './version.ts'
 
@@ -40,7 +41,7 @@ function unpack(): string | undefined {
 
 /** A folder of this user in the temporary folder, which others can write to. */
 function temporary(): string {
-  const folder = join(tmpdir(), `mcp-swarm-${userInfo().uid}`)
+  const folder = temporaryFolder()
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const { mode, uid } = statSync(folder)
   if (uid !== userInfo().uid || (mode & 0o022) !== 0) throw new Error(`${folder} can be changed by others`)

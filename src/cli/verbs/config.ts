@@ -6,7 +6,9 @@ import {
   type Config,
   leafKeys,
   loadConfig,
+  type Loaded,
   readSources,
+  type Settings,
   SettingsFile,
   type Shown,
   shownSettings,
@@ -21,6 +23,10 @@ export interface ConfigFlags extends Common {
   readonly local?: boolean
   readonly ifVersion?: string
 }
+
+/** Returns the settings of a start in this folder. */
+export const configHere = async (given: Settings = {}): Promise<Loaded> =>
+  loadConfig(await readSources(given, process.env, process.cwd()))
 
 export async function configList(flags: ConfigFlags): Promise<number> {
   if (!flags.swarm)
@@ -51,7 +57,7 @@ export async function configList(flags: ConfigFlags): Promise<number> {
 
 /** From the running node, which may have been started with flags; without one, those of the next start. */
 async function ownSettings(flags: ConfigFlags): Promise<readonly Shown[]> {
-  const loaded = loadConfig(await readSources({ name: flags.name }, process.env, process.cwd()))
+  const loaded = await configHere({ name: flags.name })
   const node = pickNode(flags)
   return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
 }
@@ -108,24 +114,22 @@ async function setOwn(key: string, text: string | undefined, flags: ConfigFlags)
   if (!leafKeys().includes(key)) throw needsSwarm(key)
   const file = userFile()
   await file.set(key, text)
-  const { from, value } = shownSettings(loadConfig(await readSources({}, process.env, process.cwd()))).find(
-    (one) => one.key === key,
-  ) as Shown
+  const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as Shown
   const isHidden = text !== undefined && from !== file.path
   const hidden = `${paint('yellow', '!', process.stderr)} ${from} sets it too, and takes precedence over ${file.path}`
-  const code = show(
+  show(
     flags,
     { schema: 1, key, value, from, file: file.path },
     () => `${key} = ${plain(JSON.stringify(value))}  (${plain(from)})`,
     isHidden ? [hidden] : [],
   )
-  return written(flags, code)
+  return written(flags)
 }
 
 /** Nodes read their settings when they start. Returns the exit code. */
-function written(flags: ConfigFlags, code: number): number {
+function written(flags: ConfigFlags): number {
   if (pickNode(flags).holder) say('restart the node to apply it: mcp-swarm restart')
-  return code
+  return 0
 }
 
 export async function configValidate(file: string | undefined, flags: ConfigFlags): Promise<number> {
@@ -186,7 +190,7 @@ export async function configEdit(flags: ConfigFlags): Promise<number> {
   const text = file.text || '# Settings of mcp-swarm: see docs/config.md\n'
   await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited) })
   out(`saved ${file.path}`)
-  return written(flags, 0)
+  return written(flags)
 }
 
 export function configHistory(flags: ConfigFlags): number {
@@ -206,10 +210,8 @@ export async function configRollback(number: number | undefined, flags: ConfigFl
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no such earlier version', 'See `mcp-swarm config history`.')
   await file.write(readFileSync(version.file, 'utf8'))
   const restored = { schema: 1, file: file.path, restored: version.at }
-  return written(
-    flags,
-    show(flags, restored, () => `restored ${file.path} as it was before ${version.at}`),
-  )
+  show(flags, restored, () => `restored ${file.path} as it was before ${version.at}`)
+  return written(flags)
 }
 
 const needsSwarm = (key: string): SwarmError => {

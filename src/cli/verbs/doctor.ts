@@ -3,11 +3,11 @@ import { dirname } from 'node:path'
 import { fileReason, makeDirectory } from '../../common/files/index.ts'
 import { asSwarmError, DAY_MS } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
-import { loadConfig, misspelt, readSources } from '../../node/config/index.ts'
+import { misspelt } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
 import { call, type Common, type Found, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
-import { lackingForStart } from './config.ts'
+import { configHere, lackingForStart } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
 import { CLOCK_TELL_MS, clockText, type Status, vectorsText } from './status.ts'
@@ -33,7 +33,6 @@ const problem = made('problem')
 type Members = Reply<'GET /v1/nodes'>['nodes']
 
 const EXIT_PROBLEMS = 10
-const NODE_MAJOR_MIN = 24
 /** Time for a model that must be loaded first. Milliseconds. */
 const DOCTOR_EMBEDS_MS = 5_000
 /** Below this a store will soon refuse writes. Bytes. */
@@ -42,7 +41,8 @@ const FREE_BYTES_MIN = 200 * 1024 * 1024
 export async function doctor(flags: Common): Promise<number> {
   const node = pickNode(flags)
   const checks = [
-    runtime(),
+    // With an older version no command starts.
+    ok('Node.js', process.versions.node),
     ...(await modules()),
     await config(flags),
     ...(await embeddings()),
@@ -64,13 +64,6 @@ export async function doctor(flags: Common): Promise<number> {
     ].join('\n'),
   )
   return problems > 0 ? EXIT_PROBLEMS : 0
-}
-
-function runtime(): Check {
-  const [major = 0] = process.versions.node.split('.').map(Number)
-  return major >= NODE_MAJOR_MIN
-    ? ok('Node.js', process.versions.node)
-    : problem('Node.js', process.versions.node, 'install Node.js 24, or run npm ci again')
 }
 
 /** Opens a database in memory, because the package alone does not load its native module. */
@@ -95,7 +88,7 @@ const modules = (): Promise<readonly Check[]> =>
 async function config(flags: Common): Promise<Check> {
   const name = 'configuration'
   try {
-    const { config: settings, origins } = loadConfig(await readSources({}, process.env, process.cwd()))
+    const { config: settings, origins } = await configHere()
     const lacking = await lackingForStart(settings, flags)
     if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
     const wrong = misspelt(process.env)
@@ -111,7 +104,7 @@ async function config(flags: Common): Promise<Check> {
 async function embeddings(): Promise<readonly Check[]> {
   const name = 'embeddings'
   try {
-    const settings = loadConfig(await readSources({}, process.env, process.cwd())).config.embeddings
+    const settings = (await configHere()).config.embeddings
     if (settings.url === '') return []
     const began = performance.now()
     const length = await firstVector(settings)

@@ -16,7 +16,7 @@ export async function nodes(flags: Common): Promise<number> {
   const reply = await call(asked, 'GET /v1/nodes')
   const waiting = flags.json ? undefined : await pendingText(asked)
   return show(flags, reply, () =>
-    joinLines(nodesTable(reply), waiting && waiting, ...unreachedLines(reply).map((line) => paint('dim', line))),
+    joinLines(nodesTable(reply), waiting, ...unreachedLines(reply).map((line) => paint('dim', line))),
   )
 }
 

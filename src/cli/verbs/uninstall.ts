@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
-import { homedir, tmpdir, userInfo } from 'node:os'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { temporaryFolder } from '../../common/files/index.ts'
 import { type Common, knownNodes, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
 import { paint, say, show, wrongUsage } from '../print.ts'
@@ -13,7 +14,7 @@ const OWN =
 function ownFiles(root: string): readonly string[] {
   const entries = existsSync(root) ? readdirSync(root).filter((name) => OWN.test(name)) : []
   const config = join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm')
-  const temporary = join(tmpdir(), `mcp-swarm-${userInfo().uid}`)
+  const temporary = temporaryFolder()
   // Nodes with other state directories may have their sockets there.
   const isShared = existsSync(temporary) && readdirSync(temporary).some((name) => name.endsWith('.sock'))
   const files = [...entries.map((name) => join(root, name)), config, ...(isShared ? [] : [temporary])]

@@ -8,6 +8,9 @@ const SOCKET_PATH_MAX = 103
 /** systemd separates several directories of a unit by colons. */
 export const firstDirectory = (list: string | undefined): string | undefined => list?.split(':')[0]
 
+/** Returns this user's folder inside the system's temporary one. */
+export const temporaryFolder = (): string => join(tmpdir(), `mcp-swarm-${userInfo().uid}`)
+
 /** The files of one user on one machine. */
 export type StatePaths = Readonly<ReturnType<typeof statePaths>>
 /** The files of one node. */
@@ -86,9 +89,6 @@ export function nodePaths(state: StatePaths, name: string) {
     /** A backup to be restored at the next start. */
     restore: join(dir, 'restore.backup'),
     // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
-    socket:
-      socket.length <= SOCKET_PATH_MAX
-        ? socket
-        : join(tmpdir(), `mcp-swarm-${userInfo().uid}`, `${shortHash(dir, 12)}.sock`),
+    socket: socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`),
   }
 }
