@@ -3,13 +3,13 @@ import type { WebSocket } from '@fastify/websocket'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
-import { covers, type Keyring, type Sessions } from './access/index.ts'
+import { covers } from './access/index.ts'
 import { badInput, type Caller, readBody, readQuery, whoIs } from './http.ts'
 import type { Limits } from './limits.ts'
-import type { Line, Live, Subscription } from './live.ts'
+import type { Line, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
+import type { GatewayParts } from './parts.ts'
 import { LiveMessage, LiveQuery } from './schema.ts'
-import { SCHEMA } from './views.ts'
 
 type Message = z.output<typeof LiveMessage>
 
@@ -31,7 +31,7 @@ function subscriptionIn(query: unknown, lastEventId: string | undefined): Subscr
 }
 
 /** Name of the WebSocket protocol; a page sends its ticket beside it. */
-const LIVE_PROTOCOL = 'mcp-swarm.live.1'
+export const LIVE_PROTOCOL = 'mcp-swarm.live.1'
 /** Fits a hundred request ids. */
 const MESSAGE_BYTES_MAX = 16 * 1024
 /** A client that does not answer the close frame is cut off. Milliseconds. */
@@ -43,16 +43,10 @@ export const liveSocketOptions = {
   handleProtocols: (offered: ReadonlySet<string>) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
 }
 
-interface LiveRouteParts {
-  readonly live: Live
-  readonly keys: Keyring
-  readonly sessions: Sessions
-  readonly limits: Limits
-  readonly log: (level: 'error', text: string) => void
-}
+type LiveRouteParts = Pick<GatewayParts, 'keys' | 'live' | 'log'> & { readonly limits: Limits }
 
 /** Mounts `/v1/live`: events as a WebSocket or as an event stream, with the same frames. */
-export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessions }: LiveRouteParts): void {
+export function mountLive(app: FastifyInstance, { keys, limits, live, log }: LiveRouteParts): void {
   // Checked before the upgrade, so that a refusal is an HTTP answer.
   const hasRoom = (): void => {
     if (live.isStopped) throw new SwarmError('SWARM_STOPPING', 'the node is shutting down', 'Use another node.')
@@ -106,21 +100,6 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
         },
       )
     },
-  })
-
-  // A page cannot send a header with a WebSocket, and a key or cookie must not be in a URL.
-  app.post('/v1/live/tickets', async (request, reply) => {
-    const { actor, keyHash, keyId, scopes } = request.caller
-    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes }, 'live')
-    return reply
-      .code(201)
-      .header('cache-control', 'no-store')
-      .send({
-        schema: SCHEMA,
-        ticket,
-        protocols: [LIVE_PROTOCOL, `ticket.${ticket}`],
-        expires: new Date(ends).toISOString(),
-      })
   })
 }
 

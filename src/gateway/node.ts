@@ -1,12 +1,13 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { iso, momentOf, SwarmError } from '../common/index.ts'
-import { keyAuditEvent, type KeyView, readKeyId } from './access/index.ts'
+import { keyAuditEvent, type KeyView, readKeyId, type TicketUse } from './access/index.ts'
 import { COOKIE, cookieIn, nextOf, openCursor, OWNER, whoIs } from './http.ts'
 import type { Limits } from './limits.ts'
+import { LIVE_PROTOCOL } from './live-routes.ts'
 import type { Feed } from './live/index.ts'
 import { metricsText } from './metrics.ts'
 import type { GatewayParts } from './parts.ts'
-import type { Mount } from './routes.ts'
+import type { Call, Mount } from './routes.ts'
 import { jobsView, nodesView, statusView } from './views.ts'
 
 /** Stages in which /readyz returns 503. */
@@ -136,11 +137,22 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
     return view
   })
 
-  mount('POST /v1/session/tickets', ({ reply, request }) => {
+  const ticketFor = (
+    { reply, request }: Pick<Call<'POST /v1/live/tickets'>, 'reply' | 'request'>,
+    use: TicketUse,
+  ) => {
     const { actor, keyHash, keyId, scopes } = request.caller
-    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes })
+    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes }, use)
     void reply.code(201).header('cache-control', 'no-store')
     return { ticket, expires: iso(ends) }
+  }
+
+  mount('POST /v1/session/tickets', (call) => ticketFor(call, 'session'))
+
+  // A page cannot send a header with a WebSocket, and a key or cookie must not be in a URL.
+  mount('POST /v1/live/tickets', (call) => {
+    const { expires, ticket } = ticketFor(call, 'live')
+    return { ticket, protocols: [LIVE_PROTOCOL, `ticket.${ticket}`], expires }
   })
   mount('POST /v1/session', async ({ body: { ticket }, reply, request }) => {
     const begun = sessions.begin(ticket)

@@ -13,4 +13,4 @@ export {
   type Scope,
   SCOPES,
 } from './keyring.ts'
-export { type KeptSessions, type Principal, Sessions } from './sessions.ts'
+export { type KeptSessions, type Principal, Sessions, type TicketUse } from './sessions.ts'

@@ -22,7 +22,7 @@ export interface Principal {
 }
 
 /** A ticket is valid for a session, or for one live connection. */
-type TicketUse = keyof typeof TICKET_MS
+export type TicketUse = keyof typeof TICKET_MS
 
 interface Ticket {
   readonly principal: Principal
