@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
-import { authored, fieldDiffs, iso, isRecordId, momentOf, type RecordId } from '../common/index.ts'
+import { authored, fieldDiffs, type Fields, iso, isRecordId, momentOf, type RecordId } from '../common/index.ts'
 import type { OutcomeInput, PurgeView, VersionHead } from '../engine/index.ts'
 import {
   badInput,
@@ -99,7 +99,7 @@ export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: S
   mount('GET /v1/items/:id/diff', async ({ params, query: { from: wanted, to: until } }) => {
     const id = readItemId(params.id)
     /** Returns {} for a tombstone. */
-    const textOf = async (version: string): Promise<Readonly<Record<string, unknown>>> => {
+    const textOf = async (version: string): Promise<Fields> => {
       const { item } = await ask('version', { id, version })
       return item === null ? {} : authored({ ...item })
     }

@@ -1,4 +1,4 @@
-import type { Clock } from '../common/index.ts'
+import type { Clock, Fields } from '../common/index.ts'
 import type { Member, NodeEvent } from '../engine/index.ts'
 import {
   type Entry,
@@ -7,6 +7,7 @@ import {
   isForAdmin,
   isTable,
   maySee,
+  TABLE_TOPICS,
   type TableTopic,
   type Topic,
   type Who,
@@ -64,7 +65,7 @@ function requestOf({ answer, at, by, id, node, state }: Extract<NodeEvent, { typ
 const NOISE = ['heard', 'rtt_ms', 'clock_offset_ms', 'stage']
 
 /** Members by id, as `GET /v1/nodes` shows them. */
-function nodeRows(facts: StatusFacts): Readonly<Record<string, unknown>> {
+function nodeRows(facts: StatusFacts): Fields {
   const { nodes } = nodesView(facts)
   return Object.fromEntries(
     nodes.map((node) => [
@@ -75,13 +76,7 @@ function nodeRows(facts: StatusFacts): Readonly<Record<string, unknown>> {
 }
 
 /** Items of this node, and its progress in synchronising. */
-const knowledgeRows = ({
-  items,
-  digest,
-  missing,
-  sync,
-  vectors,
-}: StatusFacts): Readonly<Record<string, unknown>> => ({
+const knowledgeRows = ({ items, digest, missing, sync, vectors }: StatusFacts): Fields => ({
   items,
   missing,
   digest,
@@ -91,11 +86,8 @@ const knowledgeRows = ({
   vectors,
 })
 
-type Rows = Readonly<Record<string, unknown>>
-
 /** The present values of the tables, each read when it is needed. */
-export type Tables = Readonly<Record<TableTopic, () => Rows>>
-const TABLES = ['nodes', 'knowledge', 'metrics'] as const
+export type Tables = Readonly<Record<TableTopic, () => Fields>>
 
 export const tablesOf = (facts: StatusFacts): Tables => ({
   nodes: () => nodeRows(facts),
@@ -425,7 +417,7 @@ export class Live {
 
   /** Reads the tables while a client watches one. */
   #pace(): void {
-    const wanted = !this.#isStopped && TABLES.some((topic) => this.#isWatched(topic))
+    const wanted = !this.#isStopped && TABLE_TOPICS.some((topic) => this.#isWatched(topic))
     if (wanted) this.#looking ??= setInterval(() => this.#glance(), LOOK_MS)
     if (wanted || !this.#looking) return
     clearInterval(this.#looking)
@@ -447,7 +439,7 @@ export class Live {
     const wished = new Set(this.#wished)
     this.#wished.clear()
     const tables = await this.#tables()
-    for (const topic of TABLES) {
+    for (const topic of TABLE_TOPICS) {
       if (!wished.has(topic) && !this.#isWatched(topic)) continue
       const entry = this.feed.update(topic, tables[topic](), this.#clock.now())
       if (entry) this.#tell(topic, entry)

@@ -29,9 +29,6 @@ export const contracts: Readonly<Record<string, Contract & { readonly tag: strin
   ),
 )
 
-/** Routes without a contract; they only tell clients that there is nothing. */
-export const UNDESCRIBED: ReadonlySet<string> = new Set(['* /.well-known/*'])
-
 type ContractOf<Route> = {
   readonly [Tag in keyof typeof groups]: Route extends keyof (typeof groups)[Tag]
     ? (typeof groups)[Tag][Route]

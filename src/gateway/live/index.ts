@@ -1,6 +1,6 @@
 /** Logs are sequences of lines; tables are named values, of which changes are sent. */
 const LOG_TOPICS = ['events', 'requests', 'logs'] as const
-const TABLE_TOPICS = ['nodes', 'knowledge', 'metrics'] as const
+export const TABLE_TOPICS = ['nodes', 'knowledge', 'metrics'] as const
 export const TOPICS = [...LOG_TOPICS, ...TABLE_TOPICS] as const
 
 type LogTopic = (typeof LOG_TOPICS)[number]
@@ -56,7 +56,7 @@ class Ring {
   #chars = 0
   #floor = 0
 
-  constructor({ charsMax, entriesMax }: { readonly entriesMax: number; readonly charsMax: number }) {
+  constructor({ charsMax, entriesMax }: Bounds) {
     this.#entriesMax = entriesMax
     this.#charsMax = charsMax
   }

@@ -220,19 +220,13 @@ export function resultWithoutNode({ method = '', params }: Asked, version: strin
   return { ...RESULTS[method], ...(isStateless ? complete : {}) }
 }
 
-const listed = (tools: Readonly<Record<string, ToolDefinition>>): readonly object[] =>
-  Object.entries(tools).map(([name, tool]) => ({ name, ...tool }))
-
-/** Every tool, as clients with a memory see them. */
-export const ALL_TOOLS: readonly object[] = listed({ ...TOOLS, ...MEMORY_TOOLS })
-
 const RESULTS: Readonly<Record<string, object>> = {
   'server/discover': {
     supportedVersions: STATELESS_VERSIONS,
     capabilities: CAPABILITIES,
     instructions: INSTRUCTIONS,
   },
-  'tools/list': { tools: listed(TOOLS) },
+  'tools/list': { tools: Object.entries(TOOLS).map(([name, tool]) => ({ name, ...tool })) },
   'resources/list': {
     resources: Object.entries(RESOURCES).map(([name, { uri, ...rest }]) => ({ uri, name, ...rest })),
   },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { Validator } from '@seriousme/openapi-schema-validator'
-import { contracts, UNDESCRIBED } from '../../../src/gateway/contract/all.ts'
+import { contracts } from '../../../src/gateway/contract/all.ts'
 import { openapi, operationIdOf } from '../../../src/gateway/contract/openapi.ts'
 import { routes } from '../../../src/gateway/routes.ts'
 import { gatewayBench } from '../../support/gateway.ts'
@@ -10,7 +10,8 @@ import { gatewayBench } from '../../support/gateway.ts'
 const host = 'localhost'
 
 test('every route has a contract, and every contract a route', () => {
-  const wanted = Object.keys(routes).filter((route) => !UNDESCRIBED.has(route))
+  // This route only tells clients that there is nothing.
+  const wanted = Object.keys(routes).filter((route) => route !== '* /.well-known/*')
   assert.deepEqual(Object.keys(contracts).sort(), wanted.sort())
   const ids = Object.keys(contracts).map(operationIdOf)
   assert.equal(new Set(ids).size, ids.length)

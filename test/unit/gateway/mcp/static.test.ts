@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ALL_TOOLS, resultWithoutNode, TOOLS } from '../../../../src/gateway/mcp/index.ts'
+import { MEMORY_TOOLS, resultWithoutNode, TOOLS } from '../../../../src/gateway/mcp/index.ts'
 import { gatewayBench, NO_MEMORY } from '../../../support/gateway.ts'
 
 const STATELESS = {
@@ -12,7 +12,8 @@ const STATELESS = {
 }
 
 test('all tool definitions take 1,200 tokens at most, and start with when to call them', () => {
-  const tokens = JSON.stringify(ALL_TOOLS).length / 4
+  const all = Object.entries({ ...TOOLS, ...MEMORY_TOOLS }).map(([name, tool]) => ({ name, ...tool }))
+  const tokens = JSON.stringify(all).length / 4
   assert.ok(tokens <= 1_200, `${tokens} tokens`)
   // Some clients show the model only this much.
   assert.match(TOOLS.resolve_error.description.slice(0, 150), /^Call this first when a command, build or test fails/)
