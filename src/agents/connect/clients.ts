@@ -145,6 +145,10 @@ export const McpSwarm = async ({ directory }) => ({
 })
 `
 
+/** Returns the instructions file of a client that has none for a user. */
+const inProjectOnly: Client['instructions'] = (scope, { project }) =>
+  scope === 'user' ? undefined : join(project, 'AGENTS.md')
+
 const codexHome = ({ env, home }: Place): string => env['CODEX_HOME'] || join(home, '.codex')
 const openCodeHome = ({ env, home }: Place): string =>
   join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'opencode')
@@ -212,7 +216,7 @@ export const CLIENTS: readonly Client[] = [
         start: '{\n  "version": 1\n}\n',
       })),
     // Cursor keeps the rules of a user in its settings, not in a file.
-    instructions: (scope, { project }) => (scope === 'user' ? undefined : join(project, 'AGENTS.md')),
+    instructions: inProjectOnly,
   },
   {
     id: 'vscode',
@@ -229,7 +233,7 @@ export const CLIENTS: readonly Client[] = [
         },
       ),
     hooks: copilotHooks,
-    instructions: (scope, { project }) => (scope === 'user' ? undefined : join(project, 'AGENTS.md')),
+    instructions: inProjectOnly,
   },
   {
     id: 'copilot',
@@ -288,7 +292,7 @@ export const CLIENTS: readonly Client[] = [
         file: join(scope === 'user' ? home : project, '.cline', 'hooks', event),
         text: `#!/bin/sh\n${hook('cline')}\n`,
       })),
-    instructions: (scope, { project }) => (scope === 'user' ? undefined : join(project, 'AGENTS.md')),
+    instructions: inProjectOnly,
   },
   {
     id: 'agents-md',

@@ -45,14 +45,13 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
   const list = tree && findNodeAtLocation(tree, [...path])
   if (list === undefined) return jsonWith(text, { file, format: 'json', path, entry: [entry] })
   if (list.type !== 'array') throw unreadable(file, `${path.join('.')} is not a list`)
-  const elements = list.children ?? []
-  const own = elements.find((one) => HOOK.test(text.slice(one.offset, one.offset + one.length)))
+  const own = ownHookIn(text, list)
   if (own) {
     if (JSON.stringify(getNodeValue(own)) === JSON.stringify(entry)) return text
-    return text.slice(0, own.offset) + written(text, own, entry) + text.slice(own.offset + own.length)
+    return replaced(text, own, written(text, own, entry))
   }
-  const last = elements.at(-1)
-  if (!last) return text.slice(0, list.offset) + JSON.stringify([entry]) + text.slice(list.offset + list.length)
+  const last = list.children?.at(-1)
+  if (!last) return replaced(text, list, JSON.stringify([entry]))
   const end = last.offset + last.length
   const { eol, indent } = styleOf(text)
   const line = `${eol}${indentAt(text, last.offset)}`
@@ -63,8 +62,7 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
 export function withoutHook(text: string, { file, path }: Target): string {
   if (text.trim() === '') return text
   const list = findNodeAtLocation(jsonTree(text, file), [...path])
-  const at = (list?.children ?? []).findIndex((one) => HOOK.test(text.slice(one.offset, one.offset + one.length)))
-  const own = list?.children?.[at]
+  const own = ownHookIn(text, list)
   if (!own) return text
   // A list without other hooks is removed too.
   return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : without(text, own)
@@ -92,8 +90,7 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
   const after =
     typeof before === 'object' && before !== null && !Array.isArray(entry) ? { ...before, ...entry } : entry
   if (JSON.stringify(before) === JSON.stringify(after)) return text
-  if (found)
-    return text.slice(0, found.offset) + written(text, found, after) + text.slice(found.offset + found.length)
+  if (found) return replaced(text, found, written(text, found, after))
   // The entry becomes the first property of the innermost existing object, so no other line moves.
   let depth = path.length - 1
   while (depth > 0 && findNodeAtLocation(tree, path.slice(0, depth))?.type !== 'object') depth -= 1
@@ -102,6 +99,14 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
   const parent = depth === 0 ? tree : (findNodeAtLocation(tree, path.slice(0, depth)) as Node)
   return inserted(text, parent, path[depth] ?? '', nested(path.slice(depth + 1), entry))
 }
+
+const textAt = (text: string, { length, offset }: Node): string => text.slice(offset, offset + length)
+
+const replaced = (text: string, { length, offset }: Node, by: string): string =>
+  text.slice(0, offset) + by + text.slice(offset + length)
+
+const ownHookIn = (text: string, list: Node | undefined): Node | undefined =>
+  list?.children?.find((one) => HOOK.test(textAt(text, one)))
 
 const nested = (path: readonly string[], value: object): object =>
   path.toReversed().reduce<object>((inner, key) => ({ [key]: inner }), value)
@@ -123,7 +128,7 @@ function inserted(text: string, parent: Node, key: string, value: object): strin
 }
 
 const written = (text: string, at: Node, value: unknown): string =>
-  text.slice(at.offset, at.offset + at.length).includes('\n')
+  textAt(text, at).includes('\n')
     ? shown(value, styleOf(text).indent, `${styleOf(text).eol}${indentAt(text, at.offset)}`)
     : JSON.stringify(value)
 
