@@ -15,7 +15,7 @@ export const INPUT_BYTES_MAX = 8 * 1024 * 1024
  * Limits of an item's fields, in characters unless the name says otherwise. Longer values are refused with the
  * field's name, never cut: text for a screen fits, and anything else is a log or a document.
  */
-export const ITEM_LIMITS = Object.freeze({
+export const ITEM_LIMITS = {
   titleMax: 200,
   tagMax: 40,
   tagEntriesMax: 16,
@@ -68,7 +68,7 @@ export const ITEM_LIMITS = Object.freeze({
   nodeNameMax: 63,
   /** An item with more sources is a collection. */
   derivedEntriesMax: 16,
-})
+} as const
 
 /** Greatest nesting of an item's JSON, itself being 1. Real ones have five levels; thousands exhaust the stack. */
 export const ITEM_DEPTH_MAX = 16
