@@ -12,6 +12,7 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
+import type { Answer } from './answers/index.ts'
 import type { Called, NewTaskRequest } from './exchange.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
@@ -56,9 +57,10 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
       },
       send,
       run: (kind, input, done) =>
-        request({ kind, input: JSON.parse(input) as unknown }, (result) =>
-          queued(done)(result.ok ? ok(outboundJson(outbound('peers', 'swarm', result.value).value)) : result),
-        ),
+        request({ kind, input: JSON.parse(input) as unknown }, (result) => {
+          if (result.ok && kind === 'resolve') node.onTaskResolved?.(result.value as Answer)
+          queued(done)(result.ok ? ok(outboundJson(outbound('peers', 'swarm', result.value).value)) : result)
+        }),
       // Watchers of this node see no copies for other owners.
       onChange: ({ answer, asker, id, node: worker, state }) => {
         const owner = ownerOf({ admission })

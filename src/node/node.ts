@@ -250,6 +250,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     random,
   })
   const shown = await journal(paths.shown, SHOWN_MAX, 'the list of shown items')
+  const errors = new ErrorCounts(clock, await journal(paths.errors, ERROR_LINES_MAX, 'recurring errors'))
   const endpoint = endpointOf(config.embeddings)
   const embedder = opened(endpoint && new EmbeddingEndpoint(endpoint))
   if (endpoint)
@@ -289,6 +290,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       search,
       ...(embedder ? { embedder } : {}),
       tasks: { store: tasks.store, found: tasks.tasks },
+      onTaskResolved: (answer) => errors.count(answer),
       raft,
       found,
       reopen: (done) => answered(raft.open(), done),
@@ -420,7 +422,6 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
   const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))
   const capture = new Capture({ ask, clock, workspace: new Workspace(paths.workspaces), history, modeOf })
-  const errors = new ErrorCounts(clock, await journal(paths.errors, ERROR_LINES_MAX, 'recurring errors'))
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
   const upgrades = new Upgrades(clock, await journal(paths.upgrades, UPGRADE_LINES_MAX, environments))

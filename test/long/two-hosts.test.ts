@@ -31,6 +31,12 @@ test('two machines started with --open find each other, and one knows the fix of
   assert.equal(code, 0)
   assert.match(stdout, /npm install left-pad[\s\S]*why: [\s\S]*from: anna/)
   assert.match(screens[1]?.output() ?? '', /learned 1 item from anna/)
+
+  const request = { kind: 'resolve', input: { error: 'Error: the widget is missing' } }
+  const { id } = await a.ask<{ id: string }>('/v1/requests', { body: request })
+  await until('it is answered', async () => (await a.ask<{ state: string }>(`/v1/requests/${id}`)).state === 'done')
+  const { errors } = await b.ask<{ errors: { message: string; count: number }[] }>('/v1/report')
+  assert.equal(errors.find(({ message }) => message.includes('widget'))?.count, 1, 'a durable request counts once')
 })
 
 test('after a network failure both continue alone, and agree again later', { skip }, async (t) => {
