@@ -23,7 +23,9 @@ test('two machines started with --open find each other, and one knows the fix of
     'both say whom they found',
     () => /found bert/.test(screens[0]?.output() ?? '') && /found anna/.test(screens[1]?.output() ?? ''),
   )
-  assert.match(screens[0]?.output() ?? '', /OPEN: this node admits every machine that asks/)
+  // Also on the node that started again as a member of the other swarm.
+  for (const screen of screens)
+    assert.equal(screen.output().match(/OPEN: this node admits every machine/g)?.length, 1)
 
   assert.equal((await a.cli(['share', '--action', ACTION], { input: HERE })).code, 0)
   await until('it arrived', async () => (await b.status()).knowledge.items === 1)

@@ -57,8 +57,20 @@ export async function start(flags: StartFlags): Promise<number> {
   if (flags.detach) return detach({ name, paths: nodePaths(state, name), holder: undefined }, flags)
   keepHeapSmall()
   const { startNode } = await import('../../node/index.ts')
-  const run = (): Promise<RunningNode> =>
-    startNode({ config, settings: shownSettings(loaded), name, state, version: VERSION, onEvent: printEvent })
+  // The node starts again in this process when it joins another swarm. The warnings of a start are printed once.
+  const printed = new Set<string>()
+  const run = (): Promise<RunningNode> => {
+    let isStarting = true
+    const onEvent: typeof printEvent = (event) => {
+      if (isStarting && event.type === 'remark') {
+        if (printed.has(event.text)) return
+        printed.add(event.text)
+      }
+      printEvent(event)
+    }
+    const options = { config, settings: shownSettings(loaded), name, state, version: VERSION, onEvent }
+    return startNode(options).finally(() => (isStarting = false))
+  }
   const began = performance.now()
   const node = await run()
   out(
