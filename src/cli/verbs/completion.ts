@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander'
+import { CLIENTS } from '../../agents/connect/index.ts'
 import { out } from '../print.ts'
 
 /* Completion scripts for shells. They list all commands, so that the tab key does not start Node.js. */
@@ -35,7 +36,10 @@ export function completion(shell: Shell, _flags: object, { parent }: Command): n
 function placesOf(command: Command, path: string): readonly Place[] {
   const help = command.createHelp()
   const commands = help.visibleCommands(command)
-  const values = command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices)
+  // Agents are no choices of their argument, which accepts other spellings too.
+  const values = command.registeredArguments.flatMap((one) =>
+    one.name() === 'agent' ? CLIENTS.map(({ id }) => id) : (one.argChoices ?? []),
+  )
   const place = {
     path,
     words: [

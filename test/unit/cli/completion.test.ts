@@ -22,6 +22,8 @@ test('bash completes commands, subcommands, flags and their values', () => {
   assert.deepEqual(offered('--verbose', 'service', 'install', '--sy'), ['--system'])
   assert.deepEqual(offered('start', '--role', 'w'), ['worker'])
   assert.deepEqual(offered('completion', ''), ['bash', 'zsh', 'fish'])
+  assert.deepEqual(offered('connect', 'co'), ['codex', 'copilot'])
+  assert.deepEqual(offered('disconnect', 'claude', 'cu'), ['cursor'])
 })
 
 test('bash completes files where mcp-swarm knows no words', () => {
