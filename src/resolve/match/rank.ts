@@ -257,8 +257,10 @@ const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly
       const place = TELLING.indexOf(kind === 'number' && /^\d+\.\d+$/.test(value) ? 'version' : kind)
       // The same file in another folder is the same file.
       return isOther && !(kind === 'path' && fileName(value) === fileName(other.value))
-        ? [{ place, text: `${kind} ${value} instead of ${other.value}` }]
+        ? [{ place, kind, text: `${value} instead of ${other.value}` }]
         : []
     })
     .toSorted((a, b) => a.place - b.place)
-    .map(({ text }) => text)
+    // A message may repeat a value, once as a name and once as a path.
+    .filter(({ text }, at, all) => all.findIndex((one) => one.text === text) === at)
+    .map(({ kind, text }) => `${kind} ${text}`)

@@ -39,6 +39,7 @@ export type Wording = readonly [pattern: RegExp, replacement: string]
 
 /** Weights by kind of rule; errors with a stack have 95, unknown tools at most 84. */
 const WEIGHTS = { errors: 90, weak: 60, warnings: 34, wrappers: 15 } as const
+export const WARNING_WEIGHT = WEIGHTS.warnings
 
 export interface Reader {
   readonly pattern: RegExp

@@ -1,4 +1,4 @@
-import { endOf, findBelow, type More, type Tool } from '../parse/tool.ts'
+import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
 /** Reads a chain of `  × what`, `  ├─▶ because`, `  ╰─▶ because of this`, whose last link is the root cause. */
 const linked: More = (draft, lines, at) => {
@@ -9,24 +9,26 @@ const linked: More = (draft, lines, at) => {
   )
   const links = [draft.message]
   for (const line of stop < 0 ? block : block.slice(0, stop)) {
-    const link = /^\s{0,40}(?:├─▶|╰─▶|\|->|`->|├─>|╰─>) (.{1,600})$/.exec(line)?.[1]
-    const more = /^\s{0,40}│? {2,}(\S.{0,600})$/.exec(line)?.[1]
+    const link = /^\s{0,40}(?:├─▶|╰─▶|\|->|`->|├─>|╰─>) (?: {1,4}[×x] )?(.{1,600})$/.exec(line)?.[1]
+    const more = /^\s{0,40}(?:[│|] {1,40}| {2})([^\s│|].{0,600})$/.exec(line)?.[1]
     const last = links.at(-1) ?? ''
     if (link !== undefined) links.push(link)
     // Goes on where the line before it was broken: a word cut in two has no blank.
     else if (more !== undefined) links[links.length - 1] = `${last}${/[/-]$/.test(last) ? '' : ' '}${more}`
   }
   const place = findBelow(lines, at + 1, /^\s{0,40}(?:,-|╭─)+\[\s?([^\s\]]{1,300}?):(\d{1,7}):\d{1,7}\s?\]/, 60)
+  const above = lines.slice(Math.max(0, at - 2), at).findLast((line) => line !== '') ?? ''
   const code =
     /^(?:Error: )?((?:ERR_PNPM_|[A-Z]{2,8}_)[A-Z0-9_]{2,60}|[a-z][\w-]{1,40}(?:::[\w-]{1,60}){1,4})\s*$/.exec(
-      lines.slice(Math.max(0, at - 2), at).findLast((line) => line !== '') ?? '',
+      above,
     )?.[1]
-  if (links.length === 1 && !place && code === undefined) return undefined
+  const isNamed = code !== undefined || lines[at]?.startsWith('Error: ') || /^Error: [a-z-]+$/.test(above)
+  if (links.length === 1 && !place && !isNamed) return undefined
   const tool = code?.startsWith('ERR_PNPM_')
     ? 'pnpm'
-    : /requirement|resolving|build|distribution|wheel|pyproject|Python|registry/.test(links.join(' '))
+    : /requirement|resolving|[^`]build|distribution|wheel|`pyproject|Python|registry/.test(links.join(' '))
       ? 'uv'
-      : place
+      : place && !place[1]?.endsWith('.json')
         ? 'swc'
         : ''
   return {
@@ -35,7 +37,9 @@ const linked: More = (draft, lines, at) => {
     code,
     message: links.at(-1) ?? '',
     ...(place ? { file: place[1], line: Number(place[2]) } : {}),
-    end,
+    // Turborepo prints the reason for a warning in the same form.
+    weight: above.includes('Turborepo will still function') ? WARNING_WEIGHT : draft.weight,
+    end: stop < 0 || place ? end : at + 1 + stop,
   }
 }
 
@@ -165,7 +169,7 @@ export const boxes: readonly Tool[] = [
     isCompiler: true,
     errors: [
       [
-        /^\s{0,6}(?:× | {2}x )(?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
+        /^(?:\s{0,6}×|\s{1,8}x|Error: {3}[×x]) (?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
         linked,
       ],
       [/^error: \S/, caused],

@@ -1,4 +1,4 @@
-import { endOf, findBelow, type More, type Tool } from '../parse/tool.ts'
+import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
@@ -28,7 +28,12 @@ const inFile: More = (draft, lines, at) => {
 const belowRule: More = (draft, lines, at) => {
   const said = findBelow(lines, at + 1, /^\s{0,40}([×x✖!⚠])\s{1,2}(\S.{2,600})/, 5)
   return (
-    said && { ...draft, message: said[2] ?? '', weight: /[!⚠]/.test(said[1] ?? '') ? 34 : draft.weight, end: at + 3 }
+    said && {
+      ...draft,
+      message: said[2] ?? '',
+      weight: /[!⚠]/.test(said[1] ?? '') ? WARNING_WEIGHT : draft.weight,
+      end: at + 3,
+    }
   )
 }
 /** Reads the reason below `Oops!` and the version. */
