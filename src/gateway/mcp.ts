@@ -55,6 +55,8 @@ import { budgetedGuide, budgetedView, statusView } from './views.ts'
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
 /** Tokens of an answer that the session has seen: commands and receipt, which are never cut. */
 const AGAIN_TOKENS = 50
+/** Limit of three possible matches as JSON, counted by `tokenBound`; they have less than 400 real tokens. */
+const POSSIBLE_TOKENS = 500
 const SHOWN_MAX = 10_000
 /** Interval for checking the list of tools while a client subscribes to its changes. Milliseconds. */
 const TOOLS_LOOK_MS = 1_000
@@ -234,8 +236,9 @@ function createServer(
     const text = isAgain
       ? againText(answer)
       : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
+    const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined && !isAgain
     return {
-      structuredContent: budgetedView(answer, tokensMax),
+      structuredContent: budgetedView(answer, needsMore ? POSSIBLE_TOKENS : tokensMax),
       text: await speech.before(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
     }
   })

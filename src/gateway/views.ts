@@ -10,6 +10,7 @@ import {
 
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
+import { brief } from '../safety/shown/index.ts'
 import type { LoadNumbers } from './limits.ts'
 import type { Traffic } from './traffic.ts'
 
@@ -69,8 +70,23 @@ const within = <Reply extends object>(
   )
 }
 
-/** The answer within the requested tokens. */
-export const budgetedView = (answer: Answer, tokensMax = Infinity): object => within(answer, tokensMax, withinBudget)
+/** Token limit of each line of a possible match in short form. */
+const OTHER_TOKENS = 24
+
+/** The answer within the requested tokens. Some agents read only this form, so it keeps all possible matches if it can. */
+export function budgetedView(answer: Answer, tokensMax = Infinity): object {
+  const whole = within(answer, tokensMax, withinBudget)
+  if (answer.verdict !== 'possible' || whole.fixes.length === answer.fixes.length) return whole
+  // The short form has no place for a warning.
+  const others = answer.fixes
+    .slice(1)
+    .filter(({ suspicious }) => suspicious.length === 0)
+    .map((fix) => ({ id: fix.id, ...brief(fix, OTHER_TOKENS) }))
+  const more = answer.more + answer.fixes.length - 1
+  const short = within({ ...answer, fixes: answer.fixes.slice(0, 1), more, others }, tokensMax, withinBudget)
+  const isActionWhole = short.fixes[0]?.solution?.action === answer.fixes[0]?.solution?.action
+  return isActionWhole && tokenBound(JSON.stringify(short)) <= tokensMax ? short : whole
+}
 export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object =>
   within(answer, tokensMax, guideWithinBudget)
 

@@ -16,11 +16,15 @@ export interface Brief {
   readonly fix: string
 }
 
-/** Token limit of all possible matches together: 250 for the usual three. */
-export const possibleTokens = (count: number): number => 250 * Math.max(1, count / 3)
-/** Token limits for the second line, tried in turn; the first line gets a part of that. */
-const FIX_TOKENS = [160, 120, 90, 70, 55, 44, 36, 30, 25, 20, 16, 12]
-const PROBLEM_SHARE = 0.8
+/**
+ * Limit of an answer with possible matches, counted by `tokenBound`. For the usual three it is 250 real tokens: such a
+ * text has up to 0.87 of its bound.
+ */
+export const possibleTokens = (count: number): number => 290 * Math.max(1, count / 3)
+/** Token limits for the second line, tried in turn. With less than the last one a match tells nothing. */
+const FIX_TOKENS = [160, 120, 90, 70, 60, 52, 46, 41, 37, 33, 30, 27, 24, 20, 16]
+/** Limits of the title and of the difference, as shares of the second line's. */
+const TITLE_SHARE = 0.8
 const DIFFERS_SHARE = 0.5
 /** Share of the second line for commands; the text gets the rest. */
 const COMMANDS_SHARE = 0.7
@@ -34,10 +38,11 @@ export const fixTokensWithin = (tokensMax: number, render: (fixTokens: number) =
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Fix, fixTokens: number): Brief {
   const { adapted, destructive, differs, solution, text = '', title } = fix
-  const problemTokens = fixTokens * PROBLEM_SHARE
-  const difference = adapted === undefined ? differs[0] : undefined
-  const different =
-    difference === undefined ? '' : ` (here: ${clipped(oneLine(difference), problemTokens * DIFFERS_SHARE)})`
+  // Half of a difference tells nothing.
+  const difference = adapted
+    ? undefined
+    : differs.map(oneLine).find((one) => tokenBound(one) <= fixTokens * DIFFERS_SHARE)
+  const different = difference === undefined ? '' : ` (here: ${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
   const action = `${solution?.action ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
@@ -45,7 +50,7 @@ export function brief(fix: Fix, fixTokens: number): Brief {
     destructive.length === 0 ? '' : ' [destructive: ask first]',
   ]
   return {
-    problem: `${clipped(oneLine(title), problemTokens - tokenBound(different))}${different}`,
+    problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,
     fix: `${fixLine(action, solution?.commands ?? [], fixTokens)}${marks.join('')}`,
   }
 }

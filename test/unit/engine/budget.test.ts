@@ -4,6 +4,7 @@ import { type ItemId, itemId, nodeId, seededRandom, tokenBound } from '../../../
 import { type Answer, ANSWER_TOKENS, type Fix, withinBudget } from '../../../src/engine/index.ts'
 import { answerText } from '../../../src/gateway/text.ts'
 import { budgetedView } from '../../../src/gateway/views.ts'
+import { possibleTokens } from '../../../src/safety/shown/index.ts'
 
 const WORDS =
   'Install the missing module with the package manager and run all of the tests again because it was moved'
@@ -95,7 +96,7 @@ test('an action without commands is cut last, and a suspicious item stays marked
   for (const written of Object.values(forms)) assert.ok(tokenBound(written(ANSWER_TOKENS, long)) <= ANSWER_TOKENS)
 })
 
-test('three possible matches cost an agent 250 tokens at the most and keep their ids', () => {
+test('three possible matches stay within their limit and keep their ids', () => {
   const texts = [
     WORDS,
     `${words(40)} `.repeat(30),
@@ -106,7 +107,7 @@ test('three possible matches cost an agent 250 tokens at the most and keep their
     const solution = { action: text, commands: [{ run: `echo ${text}` }, { run: 'npm ci' }] }
     const possible = [0, 1, 2].map((at) => fix(at, { band: 'similar', title: text, differs: [text], solution }))
     const written = answerText({ ...answer(...possible), verdict: 'possible' })
-    assert.ok(tokenBound(written) <= 250, `${tokenBound(written)}: ${written}`)
+    assert.ok(tokenBound(written) <= possibleTokens(3), `${tokenBound(written)}: ${written}`)
     for (const must of [...possible.map((one) => one.id), 'r_dat7ueehj2tokfgd', 'estructive'])
       assert.ok(written.includes(must), must)
     const less = answerText(
@@ -115,6 +116,45 @@ test('three possible matches cost an agent 250 tokens at the most and keep their
     )
     assert.ok(tokenBound(less) <= 170, less)
   }
+})
+
+const TITLES = ['Flask: Markup has moved', 'Jinja2 3.1 removed escape', 'Werkzeug 3 removed url_quote']
+const usual = (more: (at: number) => Partial<Fix> = () => ({})): Answer => ({
+  ...answer(
+    ...TITLES.map((title, at) =>
+      fix(at, {
+        band: 'similar',
+        title,
+        why: ['similar message'],
+        differs: ['name Markup instead of escape'],
+        solution: { action: words(10), commands: [{ run: 'pip install -U flask' }] },
+        destructive: [],
+        ...more(at),
+      }),
+    ),
+  ),
+  problem: { tool: 'python', type: 'ImportError', code: null, message: "cannot import name 'Markup' from 'flask'" },
+  verdict: 'possible',
+})
+
+test('each of three usual possible matches shows its title, its difference and its command', () => {
+  const written = answerText(usual(), ANSWER_TOKENS)
+  for (const title of TITLES) assert.ok(written.includes(`${title} (here: name Markup instead of escape)`), written)
+  assert.equal(written.match(/`pip install -U flask`/g)?.length, 3)
+})
+
+test('as JSON further possible matches stay in short form, unless they are suspicious or there is no room', () => {
+  const view = (one: Answer, max: number): Answer => budgetedView(one, max) as Answer
+  const { fixes, more, others } = view(usual(), 500)
+  assert.deepEqual([fixes.length, more, others?.map((one) => one.id)], [1, 4, [id(1), id(2)]])
+  assert.match(others?.[0]?.problem ?? '', /^Jinja2 3.1 removed escape/)
+  const warned = usual((at) => ({ suspicious: at === 1 ? ['gives orders'] : [] }))
+  assert.deepEqual(
+    view(warned, 500).others?.map((one) => one.id),
+    [id(2)],
+  )
+  assert.equal(view(usual(), 300).others, undefined)
+  assert.equal(view(usual(), 5_000).fixes.length, 3)
 })
 
 test('an empty answer costs an agent 25 tokens at the most', () => {
