@@ -1,3 +1,4 @@
+import { VISIBILITIES } from '../common/index.ts'
 import { among, between, collect, count, duration, list, port, read, required, type SetUp, states } from './flags.ts'
 
 /*
@@ -85,7 +86,7 @@ const GUEST = "admit as a guest: its items are unconfirmed, and its edits of oth
 const KIND = among('fix', 'guide', 'pitfall', 'note', 'qa')
 const LEVEL = among('debug', 'info', 'warn', 'error')
 const ROLE = among('auto', 'leader', 'backup', 'worker', 'gateway')
-const VISIBILITY = among('private', 'project', 'swarm')
+const VISIBILITY = among(...VISIBILITIES)
 const repeatable = read(collect)
 
 /** Flags of `start` and `restart`. */

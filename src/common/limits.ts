@@ -84,3 +84,15 @@ export function isDeeper(value: unknown, max: number): boolean {
 }
 
 const isNest = (value: unknown): value is object => typeof value === 'object' && value !== null
+
+/** Limits of a memory, in characters and entries. */
+export const MEMORY_LIMITS = {
+  questionId: 128,
+  question: 20_000,
+  response: 200_000,
+  context: 20_000,
+  project: 200,
+  tag: 40,
+  tags: 16,
+  model: 100,
+} as const

@@ -5,10 +5,12 @@ import {
   ITEM_LIMITS,
   nodeOf,
   projectName,
+  reach,
   readJson,
   remembering,
   sha256,
   SwarmError,
+  type Visibility,
 } from '../common/index.ts'
 import {
   Item,
@@ -18,7 +20,6 @@ import {
   type Revision,
   revisionId,
   type StoredRevision,
-  type Visibility,
 } from '../knowledge/index.ts'
 import { destructiveIn, plain, plainDeep, redact, redactDeep, riskOf, suspicionsIn, worse } from '../safety/index.ts'
 import type { ItemTrust } from './answers/index.ts'
@@ -98,8 +99,6 @@ export const isOffered = ({ scope }: Pick<Item, 'scope'>, { others, projects }: 
     ? !others
     : scope?.visibility !== 'project' || (scope.project !== undefined && projects.includes(scope.project))
 
-const WIDTH: Readonly<Record<Visibility, number>> = { private: 0, project: 1, swarm: 2 }
-
 export const visibilityOf = ({ scope }: Pick<Item, 'scope'>): Visibility => scope?.visibility ?? 'swarm'
 
 /** visibilityShown returns the field `visibility` of an answer: none for what all may see. */
@@ -110,7 +109,7 @@ export function visibilityShown(item: Pick<Item, 'scope'>): { readonly visibilit
 
 /** isWider says whether more people see `next` than `now`. */
 export const isWider = (next: Pick<Item, 'scope'>, now: Pick<Item, 'scope'>): boolean =>
-  WIDTH[visibilityOf(next)] > WIDTH[visibilityOf(now)]
+  reach(visibilityOf(next)) > reach(visibilityOf(now))
 
 /** hasSameScope says whether the same people see both. */
 export const hasSameScope = (a: Pick<Item, 'scope'>, b: Pick<Item, 'scope'>): boolean =>

@@ -1,5 +1,14 @@
-import { isNodeId, nearest, type NodeId, shortHash, type Steps, SwarmError, wordsOf } from '../common/index.ts'
-import type { Item, Visibility } from '../knowledge/index.ts'
+import {
+  isNodeId,
+  nearest,
+  type NodeId,
+  shortHash,
+  type Steps,
+  SwarmError,
+  type Visibility,
+  wordsOf,
+} from '../common/index.ts'
+import type { Item } from '../knowledge/index.ts'
 import { type BrowseQuery, facet, facetName, facetValue, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
 import { byItem, type ItemView, judgedView } from './item-view.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { INPUT_BYTES_MAX, ITEM_LIMITS as MAX } from '../common/index.ts'
-import { ITEM_KINDS, VISIBILITIES } from '../knowledge/index.ts'
+import { INPUT_BYTES_MAX, ITEM_LIMITS as MAX, VISIBILITIES } from '../common/index.ts'
+import { ITEM_KINDS } from '../knowledge/index.ts'
 
 /*
  * What clients may write about an item. The limits are the item's own; the whole item is validated again before it is

@@ -1,14 +1,5 @@
-import { isItemId, type ItemId, type Steps, SwarmError } from '../common/index.ts'
-import {
-  folded,
-  following,
-  type Item,
-  millisOf,
-  newItemId,
-  type Revision,
-  revisionId,
-  type Visibility,
-} from '../knowledge/index.ts'
+import { isItemId, type ItemId, type Steps, SwarmError, type Visibility } from '../common/index.ts'
+import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
 import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'

@@ -1,14 +1,7 @@
 import { Readable } from 'node:stream'
 import type { z } from 'zod'
-import { iso, isObject, SwarmError } from '../common/index.ts'
-import {
-  contentOf,
-  type GivenMemory,
-  type MemoryReplies,
-  type MemoryView,
-  questionIdOf,
-  reach,
-} from '../memory/index.ts'
+import { iso, isObject, reach, SwarmError } from '../common/index.ts'
+import { contentOf, type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import { type Line, type Taken, takeLines } from './ndjson.ts'
 import { type GatewayParts, type MemoryPort, NotKnown } from './parts.ts'

@@ -8,19 +8,14 @@ import {
   isItemId,
   ITEM_LIMITS as MAX,
   type ItemId,
-} from '../common/index.ts'
-import {
-  type ErrorReport,
-  type Exported,
-  ITEM_KINDS,
-  ITEM_STATES,
-  TASK_KINDS,
+  MEMORY_LIMITS,
   VISIBILITIES,
-} from '../engine/index.ts'
+} from '../common/index.ts'
+import { type ErrorReport, type Exported, ITEM_KINDS, ITEM_STATES, TASK_KINDS } from '../engine/index.ts'
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
 import { CHANGES_MAX } from './reports.ts'
-import { MEMORY_LIMITS, MEMORY_MODES, MEMORY_VISIBILITIES } from '../memory/index.ts'
+import { MEMORY_MODES } from '../memory/index.ts'
 import { LANGUAGE, PERSONALITY_NAME } from '../personality/index.ts'
 
 /*
@@ -429,7 +424,7 @@ const tag = z.string().trim().min(1).max(MEMORY_LIMITS.tag)
 const tags = z.array(tag).max(MEMORY_LIMITS.tags)
 const answer = z.string().trim().min(1).max(MEMORY_LIMITS.response)
 const seenBy = z
-  .enum(MEMORY_VISIBILITIES)
+  .enum(VISIBILITIES)
   .describe('Who can see it: only this node, questions from the same project, or everyone.')
 
 /** Body of `POST /store_response` and `POST /v1/memories`. */

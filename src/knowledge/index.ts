@@ -35,8 +35,6 @@ export {
   newItemId,
   proseOf,
   slugOf,
-  VISIBILITIES,
-  type Visibility,
 } from './item.ts'
 export {
   type Decision,

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ITEM_LIMITS as MAX, type ItemId, itemId, shortHash } from '../common/index.ts'
+import { ITEM_LIMITS as MAX, type ItemId, itemId, shortHash, VISIBILITIES } from '../common/index.ts'
 
 /* The schema of an item, one per kind; unknown fields are kept. `docs/schema` is generated from these objects. */
 
@@ -7,9 +7,6 @@ import { ITEM_LIMITS as MAX, type ItemId, itemId, shortHash } from '../common/in
 export const ITEM_KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa'] as const
 export type ItemKind = (typeof ITEM_KINDS)[number]
 
-/** Each is wider than the one before. */
-export const VISIBILITIES = ['private', 'project', 'swarm'] as const
-export type Visibility = (typeof VISIBILITIES)[number]
 const PROJECT = /^p_[0-9a-f]{32}$/
 /** Words of letters and digits of any script, joined by hyphens. */
 const SLUG = /^[\p{L}\p{N}\p{M}]+(?:-[\p{L}\p{N}\p{M}]+)*$/u

@@ -12,15 +12,7 @@ export {
   type SimilarMemoryView,
   type MemoryView,
 } from './operations.ts'
-export {
-  contentOf,
-  type Memory,
-  MEMORY_LIMITS,
-  MEMORY_VISIBILITIES,
-  type MemoryVisibility,
-  questionIdOf,
-  reach,
-} from './record.ts'
+export { contentOf, type Memory, questionIdOf } from './record.ts'
 export type {
   Audience,
   Draft,

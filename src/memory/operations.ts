@@ -1,5 +1,5 @@
+import { MEMORY_LIMITS, VISIBILITIES } from '../common/index.ts'
 import { z } from 'zod'
-import { MEMORY_LIMITS, MEMORY_VISIBILITIES } from './record.ts'
 
 /* Operations on a memory, here or on another node: plain data. Both sides validate what they receive. */
 
@@ -19,7 +19,7 @@ export const GivenMemory = z.strictObject({
   tags: z.array(tag).max(MEMORY_LIMITS.tags).optional(),
   /** Keys of the project, the present one first. */
   projects: z.array(project).max(8),
-  visibility: z.enum(MEMORY_VISIBILITIES),
+  visibility: z.enum(VISIBILITIES),
   model: z.string().max(MEMORY_LIMITS.model).optional(),
   tokens: z.int().min(0).optional(),
   source: z.enum(['api', 'mcp', 'cli', 'request', 'import']),
@@ -75,7 +75,7 @@ export const MemoryShape = z.object({
   response: z.string(),
   context: z.string().nullable(),
   tags: z.array(z.string()),
-  visibility: z.enum(MEMORY_VISIBILITIES),
+  visibility: z.enum(VISIBILITIES),
   model: z.string().nullable(),
   tokens: count.nullable(),
   source: z.string(),
@@ -105,7 +105,7 @@ export const MemoryReply = {
     rev: z.int().nullable(),
     is: z.enum(['created', 'revised', 'same', 'kept', 'queued']),
     duplicate_of: z.string().nullable(),
-    stays: z.enum(MEMORY_VISIBILITIES).optional(),
+    stays: z.enum(VISIBILITIES).optional(),
     redacted: z.array(z.object({ kind: z.string(), count: z.int() })),
   }),
   get: z.object({ memory: MemoryShape.nullable(), similar: z.array(Similar) }),

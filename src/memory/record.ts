@@ -1,23 +1,4 @@
-import { sha256 } from '../common/index.ts'
-
-/** Who may see a memory: this node's owner, callers from its project, or every member. */
-export const MEMORY_VISIBILITIES = ['private', 'project', 'swarm'] as const
-export type MemoryVisibility = (typeof MEMORY_VISIBILITIES)[number]
-
-/** Orders visibilities: greater for a wider audience. */
-export const reach = (visibility: string): number => MEMORY_VISIBILITIES.indexOf(visibility as MemoryVisibility)
-
-/** Limits of a memory, in characters and entries. */
-export const MEMORY_LIMITS = {
-  questionId: 128,
-  question: 20_000,
-  response: 200_000,
-  context: 20_000,
-  project: 200,
-  tag: 40,
-  tags: 16,
-  model: 100,
-} as const
+import { sha256, type Visibility } from '../common/index.ts'
 
 /** One version of a memory. */
 export interface Memory {
@@ -29,7 +10,7 @@ export interface Memory {
   readonly context: string | null
   readonly tags: readonly string[]
   readonly project: string | null
-  readonly visibility: MemoryVisibility
+  readonly visibility: Visibility
   readonly model: string | null
   readonly tokens: number | null
   readonly source: string

@@ -1,4 +1,4 @@
-import { asSwarmError, type Clock, projectName, SwarmError, wordsOf } from '../common/index.ts'
+import { asSwarmError, type Clock, projectName, reach, SwarmError, wordsOf } from '../common/index.ts'
 import { outbound, plainDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { LETTERS, lettersOf, ranked, type Scored } from './alike.ts'
@@ -11,7 +11,7 @@ import type {
   MemoryView,
   SimilarMemoryView,
 } from './operations.ts'
-import { contentOf, type Memory, questionIdOf, questionKey, reach } from './record.ts'
+import { contentOf, type Memory, questionIdOf, questionKey } from './record.ts'
 import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
 
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */

@@ -1,6 +1,5 @@
 import { z } from 'zod'
-import type { ItemId, NodeId } from '../../common/index.ts'
-import { VISIBILITIES } from '../../knowledge/index.ts'
+import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
 
 /*

@@ -1,5 +1,6 @@
+import { VISIBILITIES } from '../../common/index.ts'
 import { z } from 'zod'
-import { ITEM_KINDS, VISIBILITIES } from '../../engine/index.ts'
+import { ITEM_KINDS } from '../../engine/index.ts'
 import * as answers from '../../engine/answers/index.ts'
 import { count, itemId, list, millis, replyShape, time, version } from './contract.ts'
 

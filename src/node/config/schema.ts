@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { NODE_NAME, NODE_NAME_RULE } from '../../common/index.ts'
+import { NODE_NAME, NODE_NAME_RULE, VISIBILITIES } from '../../common/index.ts'
 import { ROLES } from '../../cluster/membership/index.ts'
 
 /** Default port for other machines, beside 7700 of the local API. */
@@ -174,7 +174,7 @@ export const Config = z.strictObject({
   starter: flag(true, 'Use built-in fixes and guides if no shared one is known.'),
   share: group({
     visibility: choice(
-      ['private', 'project', 'swarm'],
+      VISIBILITIES,
       'swarm',
       'Who can see shared items by default: only this node, questions from the same project, or everyone.',
     ),
@@ -205,7 +205,7 @@ export const Config = z.strictObject({
       ),
     urlFile: path.optional().describe('File with such an address.'),
     requests: choice(
-      ['off', 'private', 'project', 'swarm'],
+      ['off', ...VISIBILITIES],
       'private',
       'Whether answered questions are remembered, and who can see them: no one (off), only this node, questions from the same project, or everyone.',
     ),

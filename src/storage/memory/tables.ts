@@ -1,4 +1,5 @@
-import type { Audience, Draft, Memory, MemoryVisibility, StoredVersion } from '../../memory/index.ts'
+import type { Visibility } from '../../common/index.ts'
+import type { Audience, Draft, Memory, StoredVersion } from '../../memory/index.ts'
 
 export type Backend = 'sqlite' | 'postgresql'
 
@@ -93,7 +94,7 @@ export const memoryOf = (row: NewVersion): Memory => ({
   context: row.context,
   tags: JSON.parse(row.tags) as readonly string[],
   project: row.project,
-  visibility: row.visibility as MemoryVisibility,
+  visibility: row.visibility as Visibility,
   model: row.model,
   tokens: row.tokens,
   source: row.source,

@@ -1,12 +1,5 @@
-import {
-  type Draft,
-  type Memory,
-  MEMORY_LIMITS,
-  type MemoryStore,
-  type MemoryVisibility,
-  reach,
-  type Stored,
-} from '../../memory/index.ts'
+import { MEMORY_LIMITS, reach, type Visibility } from '../../common/index.ts'
+import type { Draft, Memory, MemoryStore, Stored } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
 import { LIVING, type MemoryDb, type Particulars, rowsOf, visibleTo } from './particulars.ts'
 import {
@@ -282,7 +275,7 @@ function widened(
   const tags = [...new Set([...old, ...(draft.tags ?? [])])].slice(0, MEMORY_LIMITS.tags)
   const isWider = reach(draft.visibility) > reach(row.visibility)
   if (!isWider && tags.length === old.length) return undefined
-  const visibility = isWider ? draft.visibility : (row.visibility as MemoryVisibility)
+  const visibility = isWider ? draft.visibility : (row.visibility as Visibility)
   const project = isWider && visibility === 'project' ? draft.project : row.project
   const realm = isWider ? realmOf({ node: row.node, project, visibility }) : row.realm
   return { visibility, project, realm, tags: JSON.stringify(tags) }
