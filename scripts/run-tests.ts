@@ -10,7 +10,7 @@
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, join, relative, sep } from 'node:path'
 import { check } from './check.ts'
 import type { Counted } from './run-files.ts'
 
@@ -43,25 +43,34 @@ const trouble: string[] = []
 /** Names of the test files that ran. */
 const started = new Set<string>()
 
+/**
+ * The fast tests by process, the longest first. Tests of the same code share one: to load and optimise it for each file
+ * would double their time.
+ */
+const FAST: Readonly<Record<string, readonly string[]>> = {
+  simulations: ['sim', 'golden'],
+  storage: ['contract', 'unit/storage', 'unit/memory'],
+  requests: ['unit/gateway', 'unit/engine'],
+  errors: ['unit/resolve', 'unit/starter', 'unit/safety'],
+  others: [''],
+}
+
 const fastFiles = (): readonly string[] =>
-  ['test/sim/*.test.ts', 'test/{unit,contract,golden}/**/*.test.ts', 'test/*.test.ts'].flatMap((one) =>
-    globSync(one).filter(isAsked).sort(),
-  )
+  globSync(['test/{sim,unit,contract,golden}/**/*.test.ts', 'test/*.test.ts']).filter(isAsked).sort()
+
+function fast(): readonly Batch[] {
+  const groups = Object.entries(FAST)
+  const nameFor = (file: string): string | undefined =>
+    groups.find(([, folders]) => folders.some((folder) => file.startsWith(join('test', folder, sep))))?.[0]
+  const files = Map.groupBy(fastFiles(), nameFor)
+  return groups.map(([name]) => ({ name, files: files.get(name) ?? [] })).filter((batch) => batch.files.length > 0)
+}
 
 /** Returns the fast tests that can try more seeds. */
 const thorough = (): readonly Batch[] =>
   fastFiles()
     .filter((file) => readFileSync(file, 'utf8').includes('support/effort.ts'))
-    .map((file) => ({ name: file, files: [file], isThorough: true }))
-
-/** Returns a batch for each simulation file, since these take longest, and one for each folder of other tests. */
-function fast(): readonly Batch[] {
-  const folders = Map.groupBy(fastFiles(), (file) => (dirname(file) === 'test/sim' ? file : folderOf(file)))
-  return [...folders].map(([name, batch]) => ({ name, files: batch }))
-}
-
-/** Returns `test/unit/engine` for a file anywhere below it. */
-const folderOf = (file: string): string => dirname(file).split('/').slice(0, 3).join('/')
+    .map((file) => ({ name: relative('test', file), files: [file], isThorough: true }))
 
 /** `alone`: batches of which two never run at once; the first lane begins with them. */
 async function all(batches: readonly Batch[], atOnce: number, alone: readonly Batch[] = []): Promise<void> {
@@ -72,7 +81,7 @@ async function all(batches: readonly Batch[], atOnce: number, alone: readonly Ba
   await Promise.all(Array.from({ length: atOnce }, (_, lane) => work(lane === 0 ? [...alone] : [])))
 }
 
-/** Hundreds of commands and nodes are started. All use the code that the first one compiled. */
+/** Hundreds of commands and threads are started. All use the code that the first one compiled. */
 process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'mcp-swarm-compiled')
 
 function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
@@ -98,9 +107,7 @@ async function runBatch(batch: Batch): Promise<void> {
   else trouble.push(`${name} ended without a result`)
   const isFine = counted !== undefined && counted.failed.length === 0
   if (!isFine) process.stdout.write(Buffer.concat(output))
-  console.log(
-    `${isFine ? 'ok    ' : 'FAILED'} ${relative('test', name)}  ${counted?.passed ?? 0} passed, ${seconds} s`,
-  )
+  console.log(`${isFine ? 'ok    ' : 'FAILED'} ${name}  ${counted?.passed ?? 0} passed, ${seconds} s`)
 }
 
 const PARTS = ['check', 'fast', 'integration', 'long']
@@ -117,7 +124,7 @@ const withNodes = (part: 'integration' | 'long'): readonly Batch[] =>
         .filter(isAsked)
         // Large files first, since they tend to take longest: otherwise one core would wait at the end.
         .sort((a, b) => statSync(b).size - statSync(a).size)
-        .map((file) => ({ name: file, files: [file], hasNodes: true }))
+        .map((file) => ({ name: relative('test', file), files: [file], hasNodes: true }))
     : []
 const integration = withNodes('integration')
 const isAlone = ({ name }: Batch): boolean => ALONE.includes(nameOf(name))

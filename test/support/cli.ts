@@ -58,6 +58,11 @@ export class Home {
     }
   }
 
+  /** A node runs from a copy in its own directory: its compiled code would be written to the cache, and never read. */
+  #envFor([verb]: readonly string[], env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+    return { ...this.env, ...(verb === 'start' ? { NODE_COMPILE_CACHE: undefined } : {}), ...env }
+  }
+
   /** Returns a command that runs on this home's host. */
   on(...command: readonly string[]): readonly string[] {
     return [this.#command, ...this.#before, ...command].filter((part) => part !== LAUNCHER)
@@ -67,7 +72,7 @@ export class Home {
   async cli(args: readonly string[], { cwd = this.dir, env = {}, input = '' }: RunOptions = {}): Promise<Finished> {
     const child = spawn(this.#command, [...this.#before, ...args], {
       cwd,
-      env: { ...this.env, ...env },
+      env: this.#envFor(args, env),
       stdio: 'pipe',
     })
     // A program that rejects its input early closes the pipe.
@@ -128,7 +133,7 @@ export class Home {
   spawn(args: readonly string[], env: Readonly<Record<string, string>> = {}): ChildProcess & { output(): string } {
     const child = spawn(this.#command, [...this.#before, ...args], {
       cwd: this.dir,
-      env: { ...this.env, ...env },
+      env: this.#envFor(args, env),
       stdio: 'pipe',
     })
     let text = ''

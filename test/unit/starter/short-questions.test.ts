@@ -3,10 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { understand } from '../../../src/resolve/index.ts'
-import { packOf, readEntries, Starter } from '../../../src/starter/index.ts'
+import { starter } from '../../support/built-in.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const starter = new Starter(packOf(readEntries(join(root, 'knowledge'))))
 const fixesFor = (text: string): readonly string[] =>
   starter.answer(understand({ text }), 3).fixes.map(({ solution, title }) => `${title} ${solution?.action}`)
 

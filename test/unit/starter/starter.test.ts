@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { packOf, readEntries, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
+import { packOf, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
+import { entries, folder, pack, starter } from '../../support/built-in.ts'
 
-const folder = join(import.meta.dirname, '../../../knowledge')
-const entries = readEntries(folder)
-const pack = packOf(entries)
-const starter = new Starter(pack)
 const firstOf = (text: string): Fix | undefined => starter.answer(understand({ text }), 3).fixes[0]
 
 test('the built-in fixes have unique names, and the file stays small', () => {

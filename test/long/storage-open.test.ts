@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { type RecordId, shortHash } from '../../../src/common/index.ts'
-import { openKnowledgeStore } from '../../../src/storage/index.ts'
-import { commit, fixedClock, revision, revisions, scratch } from '../../support/storage.ts'
-import { written } from '../../support/storage-files.ts'
+import { type RecordId, shortHash } from '../../src/common/index.ts'
+import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { commit, fixedClock, revision, revisions, scratch } from '../support/storage.ts'
+import { written } from '../support/storage-files.ts'
 
 test('a store opens with what it knows of each item, in several messages if there are many', async (t) => {
   const file = join(scratch(t), 'knowledge.db')
