@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { oneLine, RecentMap } from '../common/index.ts'
+import { oneLine, plain, RecentMap } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
@@ -38,6 +38,7 @@ type HookParts = Pick<GatewayParts, 'ask' | 'capture' | 'clock' | 'comparison' |
 const AGAIN = 3
 /** Sessions and failures that are remembered. */
 const FAILURES_MAX = 1_000
+/** Longest command of a fix that a hook shows. */
 const LINE_CHARS = 200
 const COMMAND_CHARS = 4_000
 
@@ -235,9 +236,12 @@ function outputOfFailure(event: Event): string | undefined {
  */
 function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return []
-  const head = `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${lineOf(fix.title)}".`
+  const head = `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
   const isSafe = fix.destructive.length === 0
-  const commands = isSafe ? (fix.solution?.commands ?? []).map(({ run }) => `\`${lineOf(run)}\``) : []
+  const runs = (fix.solution?.commands ?? []).map(({ run }) => plain(run).trim())
+  // A command that is cut, or whose lines are joined, does something else.
+  const isWhole = runs.every((run) => run.length <= LINE_CHARS && !run.includes('\n'))
+  const commands = isSafe && isWhole ? runs.map((run) => `\`${run}\``) : []
   const more = isSafe
     ? []
     : ['A command of it needs root or may delete data: call resolve_error with the output to read it.']
@@ -263,5 +267,3 @@ const reportText = ({ id }: Fix, receipt: string | null): readonly string[] =>
 
 const againText = (times: number, hasFix: boolean): string =>
   `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried.${hasFix ? ' Apply the known fix.' : ' Call resolve_error for possible matches, or ask the user.'}`
-
-const lineOf = (text: string): string => oneLine(text).slice(0, LINE_CHARS)

@@ -61,8 +61,9 @@ test('what came too late for the agent is said after the next failure, and then 
   assert.equal(await send(), '{}')
 })
 
-test('a fix that deletes something is announced, without its commands', async (t) => {
-  const fixes = ANSWER.fixes.map((fix) => ({ ...fix, destructive: ['rm -rf node_modules'] }))
+/** Returns what the hook says after a failure whose known fix has these fields. */
+async function saidFor(t: TestContext, fields: object): Promise<string> {
+  const fixes = ANSWER.fixes.map((fix) => ({ ...fix, ...fields }))
   const {
     app: { app },
     local,
@@ -74,8 +75,22 @@ test('a fix that deletes something is announced, without its commands', async (t
     headers: { authorization: `Bearer ${local}` },
     payload: { hook_event_name: 'PostToolUse', tool_response: ERROR },
   })
-  assert.match(body, /call resolve_error/)
-  assert.doesNotMatch(body, /left-pad|rm -rf/)
+  return body
+}
+
+test('a fix that deletes something is announced, without its commands', async (t) => {
+  const said = await saidFor(t, { destructive: ['rm -rf node_modules'] })
+  assert.match(said, /call resolve_error/)
+  assert.doesNotMatch(said, /left-pad|rm -rf/)
+})
+
+test('the commands of a fix are shown whole or not at all', async (t) => {
+  for (const run of ['cd web\nnpm install', `npm install ${'left-pad '.repeat(30)}--save-dev`]) {
+    const said = await saidFor(t, { solution: { commands: [{ run: 'npm ci' }, { run }] } })
+    assert.match(said, /Call resolve_error/)
+    assert.doesNotMatch(said, /npm/)
+  }
+  assert.match(await saidFor(t, { solution: { commands: [{ run: "sed -i 's/  / /' a" }] } }), /'s\/ {2}\/ \/'/)
 })
 
 test('the built-in fixes are loaded when a session starts, before its first failure', async (t) => {
