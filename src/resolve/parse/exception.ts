@@ -27,8 +27,9 @@ const CAUSE = /^\s*(?:\[cause\]|\[errors\]|Caused by: |---> )/
 /** Source that Vitest quotes between an error and its cause. */
 const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10
-/** Messages of bundlers that are followed by the actual errors. */
-const HOLLOW = /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|^Could not find or load main class/
+/** Messages of bundlers that are followed by the actual errors, or that the bundler's own rule reads. */
+const HOLLOW =
+  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|^Module not found: |^Could not find or load main class/
 /** Messages of build tools that only say which step failed, or that the reason was printed above. */
 export const STEP =
   /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Multiple build operations failed|A build operation failed|There was a failure while executing)/
@@ -146,6 +147,8 @@ function propertiesFrom(
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const ASIDE =
   /^$|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
+/** Stands below a line of source. */
+const MARK = /^\^+$/
 function paragraph(said: readonly string[]): string {
   // Prisma names the call, shows the source, and then says why.
   const call = said.findIndex((line) => /^Invalid `\S{1,200}` invocation/.test(line))
@@ -153,7 +156,7 @@ function paragraph(said: readonly string[]): string {
   if (reason !== undefined) return reason
   // "Failed to launch the browser process!": the reason is the next paragraph.
   const lines = /^Failed to .*[!:]$/.test(said[0] ?? '') && said[1] === '' ? said.toSpliced(1, 1) : said
-  const stop = lines.findIndex((line, at) => at > 0 && ASIDE.test(line))
+  const stop = lines.findIndex((line, at) => at > 0 && (ASIDE.test(line) || MARK.test(lines[at + 1] ?? '')))
   return lines
     .slice(0, stop === -1 ? 4 : Math.min(stop, 4))
     .join('\n')

@@ -136,6 +136,16 @@ export const python: readonly Tool[] = [
   },
   {
     ...lint,
+    names: 'ty',
+    errors: [
+      [
+        /^error\[(?<code>[a-z]{2,20}(?:-[a-z]{2,20}){1,6})\]: (?<message>.{3,600})/,
+        (draft, lines, at) => (/^\s{0,40}--> \S{1,300}\.pyi?:/.test(lines[at + 1] ?? '') ? draft : undefined),
+      ],
+    ],
+  },
+  {
+    ...lint,
     names: 'black',
     errors: [
       /^error: cannot format (?<file>[^\s:]{1,300}): (?<message>Cannot parse|.{3,400})/,
