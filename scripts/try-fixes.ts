@@ -63,10 +63,12 @@ function run(command: string, cwd: string): Ran {
 }
 
 const TOOLS =
-  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|uv|vite|vitest)(?![\w.])/g
+  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest)(?![\w.])/g
+/** Libraries of Python that the files of a trial import. */
+const LIBRARIES = /(?<=^(?:import|from) )(?:django|numpy|pandas|pydantic|sqlalchemy)\b/gm
 const toolsOf = ({ before, fails }: Trial): readonly string[] =>
-  [fails, ...before.flatMap((step) => ('command' in step ? step.command : []))].flatMap(
-    (command) => command.match(TOOLS) ?? [],
+  [{ command: fails }, ...before].flatMap(
+    (step) => ('command' in step ? step.command.match(TOOLS) : step.text.match(LIBRARIES)) ?? [],
   )
 
 /** Returns what went wrong; undefined on success. `printed` gets the output of the failing command. */
@@ -132,7 +134,7 @@ if (import.meta.main) {
     })
   const there = new Map([['psql', stop !== undefined]])
   const isThere = (tool: string): boolean => {
-    const known = there.get(tool) ?? run(`command -v ${tool}`, base).isDone
+    const known = there.get(tool) ?? run(`command -v ${tool} || python3 -c 'import ${tool}'`, base).isDone
     there.set(tool, known)
     return known
   }

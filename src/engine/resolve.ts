@@ -118,7 +118,8 @@ export function answerOf(
     const text = proseOf(item)
     const misfits = fits?.get(match.item)?.misfits ?? []
     const adaptedBand = adaptation?.isSame ? (verdict.confirmed ? 'known' : 'unconfirmed') : 'similar'
-    const band = adaptation?.isAction && !match.differs.includes(FAILED_BEFORE) ? adaptedBand : before
+    const isChanged = adaptation?.isAction && (!weighed.isForAnyName || adaptation.installs)
+    const band = isChanged && !match.differs.includes(FAILED_BEFORE) ? adaptedBand : before
     return [
       {
         ...shownFields(weighed, head, item),

@@ -212,6 +212,8 @@ export interface Weighed {
   readonly weight: number
   /** `unconfirmed`: the same problem, but no credible node has confirmed the item. */
   readonly band: Finding['band'] | 'unconfirmed'
+  /** The fix was tested as one for its message with any name. */
+  readonly isForAnyName?: boolean
 }
 
 /** This node's judgement of authors and items, and the answers it gave. */

@@ -20,6 +20,8 @@ export interface Adapted {
   readonly to: string
   /** Only the name of what is missing differs, and the fix does nothing but install it: as good as the fix itself. */
   readonly isSame: boolean
+  /** The fix may install something under the new name, which can be misspelt. */
+  readonly installs: boolean
 }
 
 interface Exchange {
@@ -45,6 +47,7 @@ const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)
 const MISSING = /not found|cannot find|can't resolve|no module|missing|not installed/i
 /** The packages that a command installs. */
 const INSTALLED = new RegExp(String.raw`${INSTALL}(?<names>[^\n;&|(,:\x60]{0,200})`, 'gi')
+const FETCHES = new RegExp(`install|${INSTALL}|\\b(?:npx|uvx|bunx|dlx|docker pull|git clone) `, 'i')
 /** Package managers whose modules are imported by a path: `lodash/fp`. */
 const BY_PATH = /\b(?:npm|pnpm|yarn|bun)\b/
 /** Package managers whose package names are the names that programs use. */
@@ -74,6 +77,9 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
     return {
       ...found,
+      installs: [found.solution.action, ...(found.solution.commands ?? []).map(({ run }) => run)].some(
+        (text) => text.includes(found.to) && FETCHES.test(text),
+      ),
       isSame: isAlone && MISSING.test(asked.message) && !PUBLISHED.test(asked.message) && onlyInstalls(found),
     }
   }

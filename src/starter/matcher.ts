@@ -67,7 +67,9 @@ export class Matcher {
       best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
     // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
-    const hasBetter = best.values().some((match) => !isWeak(match) && match.confidence >= SAME_MIN)
+    const isGood = ({ confidence, why }: Match): boolean =>
+      confidence >= SAME_MIN || why.some((reason) => reason.startsWith('same message'))
+    const hasBetter = best.values().some((match) => !isWeak(match) && isGood(match))
     const shown = [...best.values()].flatMap((match) => {
       if (isWeak(match) && hasBetter && !exact.includes(match.item)) return []
       const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1

@@ -19,6 +19,8 @@ export const Entry = z.strictObject({
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
   /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*"]` for all with this start. */
   names: z.array(z.string().min(1)).min(1).optional(),
+  /** It is for its message with any name, though its text mentions the one in its error. */
+  anyName: z.literal(true).optional(),
   /** Words, one of which must stand near the error, where other programs print the same message: `"ollama|11434"`. */
   near: z.string().min(2).optional(),
   cause: z.string().min(8).max(600).optional(),
@@ -149,7 +151,8 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
  * Returns true for a fix that only applies to the name in its error: `No module named 'distutils'`, `libGL.so.1:
  * cannot open`.
  */
-function isNamed({ fix, title }: Entry, error: string): boolean {
+function isNamed({ anyName, fix, title }: Entry, error: string): boolean {
+  if (anyName) return false
   const text = `${title} ${fix}`.toLowerCase()
   const names = [
     ...error.matchAll(

@@ -94,7 +94,7 @@ export class Starter {
     const nothing = { failing: [], held: 0, others: new Map(), fits: new Map() }
     const answer = answerOf(problem, {
       ...nothing,
-      matches: matches.map(weighed),
+      matches: matches.map((one) => ({ ...weighed(one), isForAnyName: this.#matcher.verified.has(one.item) })),
       heads,
       matched: matches.length,
       limit,

@@ -134,7 +134,7 @@ test('a name, a code or a short message alone is answered', () => {
   for (const [text, title] of [
     ['segfault', /read memory/],
     ['SIGSEGV', /read memory/],
-    ['42P01', /table or column does not exist/],
+    ['42P01', /the table does not exist/],
     ['23505', /must be unique/],
     ['EADDRINUSE', /port is taken/],
     ['LNK2019', /unresolved external symbol/],
@@ -248,6 +248,26 @@ test('a built-in fix takes no reports and cannot be deleted, and says so', async
   await assert.rejects(report(own.id), /is built into mcp-swarm/)
   await assert.rejects(asks(NOTHING)('delete', { id: own.id, source: 'cli' } as never), /cannot be deleted/)
   await assert.rejects(report('k_bbbbbbbbbbbbbbbb'), /none/)
+})
+
+test('a tested fix is known with the name of the error in it, unless it installs that name', () => {
+  const moved = firstOf('error[E0382]: borrow of moved value: `cart`')
+  assert.deepEqual([moved?.band, moved?.adapted?.to], ['known', 'cart'])
+  assert.equal(firstOf("a.ts(2,13): error TS18048: 'cart' is possibly 'undefined'.")?.band, 'known')
+  for (const text of [
+    "Error: Cannot find module 'lodahs'",
+    'Error in library(dplry) : there is no package called ‘dplry’',
+  ])
+    assert.deepEqual([firstOf(text)?.band, firstOf(text)?.adapted !== undefined], ['similar', true], text)
+})
+
+test('the general fix for a message comes before those for its special cases', () => {
+  const text = `TypeError: Cannot read properties of undefined (reading 'total')
+    at Object.<anonymous> (/srv/shop/a.js:1:16)
+    at Module._compile (node:internal/modules/cjs/loader:1903:14)`
+  const titles = starter.answer(understand({ text }), 3).fixes.map(({ title }) => title)
+  assert.match(titles[0] ?? '', /a property of undefined is read/)
+  assert.doesNotMatch(titles.join(), /SlowBuffer/)
 })
 
 test('a node that runs from the sources makes the same fixes', () => {
