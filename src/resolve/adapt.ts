@@ -47,7 +47,8 @@ const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)
 const MISSING = /not found|cannot find|can't resolve|no module|missing|not installed/i
 /** The packages that a command installs. */
 const INSTALLED = new RegExp(String.raw`${INSTALL}(?<names>[^\n;&|(,:\x60]{0,200})`, 'gi')
-const FETCHES = new RegExp(`install|${INSTALL}|\\b(?:npx|uvx|bunx|dlx|docker pull|git clone) `, 'i')
+/** Words of commands that fetch something. */
+const FETCHES = /install|(?:^|\s)(?:i|add|get|require|-S|docker pull|git clone|npx|uvx|bunx|dlx) /i
 /** Package managers whose modules are imported by a path: `lodash/fp`. */
 const BY_PATH = /\b(?:npm|pnpm|yarn|bun)\b/
 /** Package managers whose package names are the names that programs use. */

@@ -256,6 +256,7 @@ test('a tested fix is known with the name of the error in it, unless it installs
   assert.equal(firstOf("a.ts(2,13): error TS18048: 'cart' is possibly 'undefined'.")?.band, 'known')
   for (const text of [
     "Error: Cannot find module 'lodahs'",
+    'cannot load such file -- sinatra_x (LoadError)',
     'Error in library(dplry) : there is no package called ‘dplry’',
   ])
     assert.deepEqual([firstOf(text)?.band, firstOf(text)?.adapted !== undefined], ['similar', true], text)
