@@ -2,6 +2,7 @@ import { matchesIn, remembering } from '../common/index.ts'
 import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
+import { isAboutAnyPlace } from './match/look-alike.ts'
 import { alike, escaped, templateWords } from './match/words.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { INSTALL } from './search/bound.ts'
@@ -18,11 +19,13 @@ export interface Adapted {
   readonly solution: NonNullable<Item['solution']>
   readonly from: string
   readonly to: string
-  /** Only the name of what is missing differs, and the fix does nothing but install it: as good as the fix itself. */
+  /** As good as the fix itself: only a port or path differs, or the name of what is missing, which it only installs. */
   readonly isSame: boolean
   /** The fix may install something under the new name, which can be misspelt. */
   readonly installs: boolean
 }
+
+type Exchanged = Pick<Adapted, 'from' | 'solution' | 'to'>
 
 interface Exchange {
   readonly from: string
@@ -76,16 +79,38 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
     const found = exchanged(solution, differing)
     if (!found) return undefined
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
+    const installs = [found.solution.action, ...runsOf(found.solution)].some(
+      (text) => text.includes(found.to) && FETCHES.test(text),
+    )
     return {
       ...found,
-      installs: [found.solution.action, ...(found.solution.commands ?? []).map(({ run }) => run)].some(
-        (text) => text.includes(found.to) && FETCHES.test(text),
-      ),
-      isSame: isAlone && MISSING.test(asked.message) && !PUBLISHED.test(asked.message) && onlyInstalls(found),
+      installs,
+      isSame: MISSING.test(asked.message)
+        ? isAlone && !PUBLISHED.test(asked.message) && onlyInstalls(found)
+        : isMoved(known, asked) && (shapeOf(found.to) === 'number' || (!installs && fitsPath(found))),
     }
   }
   return undefined
 }
+
+const runsOf = ({ commands = [] }: Adapted['solution']): readonly string[] => commands.map(({ run }) => run)
+
+/** Returns whether an error is the known one at another port or path. */
+const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
+  known.template === asked.template &&
+  isAboutAnyPlace(asked.template) &&
+  known.params.every(
+    ({ kind, value }, at) =>
+      kind === 'port' || kind === 'path' || !EXCHANGED.has(kind) || asked.params[at]?.value === value,
+  )
+
+/** Returns false for a fix that deletes something at the new path, or that still speaks of the old file. */
+const fitsPath = ({ from, solution, to }: Exchanged): boolean =>
+  !textOf(solution)
+    .replaceAll(to, '')
+    .includes(from.slice(from.lastIndexOf('/') + 1)) &&
+  destructiveIn(solution.action).length === 0 &&
+  runsOf(solution).every((run) => riskOf(run) !== 'destructive')
 
 /** Whether the error that is asked about has a value that the solution does not name: nothing else can be put into it. */
 function saysLess(solution: Adapted['solution'], { params, template }: Occurrence): boolean {
@@ -155,10 +180,7 @@ const bare = (word: string): string => word.replaceAll(/^[^\p{L}\p{N}@<]+|[^\p{L
  * when the value is also a part of other words, when the new one is of another kind, and when a command would
  * become more dangerous.
  */
-function exchanged(
-  solution: Adapted['solution'],
-  differing: readonly Exchange[],
-): Pick<Adapted, 'from' | 'solution' | 'to'> | undefined {
+function exchanged(solution: Adapted['solution'], differing: readonly Exchange[]): Exchanged | undefined {
   const said = textOf(solution)
   const named = differing.flatMap(({ from, to }) => {
     const forms = formsOf(from, BY_PATH.test(said))
@@ -208,11 +230,13 @@ const formsOf = (value: string, isByPath: boolean): readonly string[] => [
 ]
 
 const NOT_BEFORE = String.raw`(?<![\w@/.-])`
-const NOT_AFTER = String.raw`(?![\w@/-]|\.\w)`
+const NOT_AFTER = String.raw`(?![\w@-]|/(?!(?:tcp|udp)\b)|\.\w)`
 const WORD_START = new RegExp(`${NOT_BEFORE}${PREFIXED}$`)
 const WORD_END = new RegExp(`^${NOT_AFTER}`)
 /** The longest of PREFIXED, `python3-`, and the character before it. */
 const PREFIX_CHARS_MAX = 9
+/** The longest text that NOT_AFTER reads: `/tcp`, and the character after it. */
+const SUFFIX_CHARS_MAX = 5
 
 /** Returns where a value stands in a text. Values differ for each question, and a pattern for each would be slow. */
 function placesOf(text: string, value: string): readonly number[] {
@@ -222,7 +246,8 @@ function placesOf(text: string, value: string): readonly number[] {
 }
 
 const isWhole = (text: string, start: number, end: number): boolean =>
-  WORD_START.test(text.slice(Math.max(0, start - PREFIX_CHARS_MAX), start)) && WORD_END.test(text.slice(end, end + 2))
+  WORD_START.test(text.slice(Math.max(0, start - PREFIX_CHARS_MAX), start)) &&
+  WORD_END.test(text.slice(end, end + SUFFIX_CHARS_MAX))
 
 /** Returns whether a text has a value that is no part of another name. */
 const hasWhole = (text: string, value: string): boolean =>

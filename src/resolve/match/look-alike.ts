@@ -2,7 +2,7 @@ import type { Param } from '../occurrence.ts'
 import type { Face, Shown } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { hasNames, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
-import { highestVersion, unreachedService } from './numbers.ts'
+import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
 import { hasWord, massOf, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
 
 /** An error of an item, with what the item's output says. */
@@ -49,6 +49,10 @@ const TELLING_MIN = 12
 /** Returns whether a message identifies its problem without its names. */
 export const isTelling = (template: string): boolean =>
   !REASON.test(template) && massOf(templateWords(template)) >= TELLING_MIN
+
+/** Returns whether a message is about the same problem with any port or path in it. */
+export const isAboutAnyPlace = (template: string): boolean =>
+  isTelling(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (known: Known) => boolean {

@@ -53,7 +53,7 @@ const SERVICES: ReadonlyMap<string, string> = new Map(
     mongodb: [27_017],
   }).flatMap(([service, ports]) => ports.map((port) => [String(port), service] as const)),
 )
-const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
+export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
 
 /** Returns the service that a program could not connect to, where the port tells. */
 export const unreachedService = ({ params, template }: Pick<Face, 'params' | 'template'>): string | undefined => {

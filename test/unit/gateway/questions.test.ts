@@ -44,7 +44,7 @@ test('a few words find fixes that contain them, as possible matches', async () =
   const [fix] = (await bench.send('POST', '/v1/resolve', port)).json<Answer>().fixes
   assert.deepEqual(
     [fix?.band, fix?.adapted?.from, fix?.adapted?.to, fix?.solution?.commands?.[0]?.run],
-    ['similar', '3000', '8080', 'lsof -ti :8080 | xargs kill'],
+    ['known', '3000', '8080', 'lsof -ti :8080 | xargs kill'],
   )
   const module = { error: "Error: Cannot find module 'right-pad'" }
   const other = (await bench.send('POST', '/v1/resolve', module)).json<Answer>()

@@ -34,7 +34,8 @@ test('adapts a fix that names a value of its error', () => {
       "Root composer.json requires PHP extension ext-gmp * but it is missing from your system. Install or enable PHP's gmp extension.",
       [true, 'Install and enable gmp.'],
     ],
-    [PORT(3000), ['Free port 3000', 'lsof -i :3000'], PORT(8080), [false, 'Free port 8080', 'lsof -i :8080']],
+    [PORT(3000), ['Free port 3000', 'lsof -i :3000'], PORT(8080), [true, 'Free port 8080', 'lsof -i :8080']],
+    [PORT(3000), ['See who has it', 'fuser 3000/tcp'], PORT(8080), [true, 'See who has it', 'fuser 8080/tcp']],
     [MODULE('left-pad'), ['npm install left-pad'], MODULE('@acme/ui/x'), [false, 'npm install @acme/ui']],
     [MODULE('left-pad'), ['Install it', 'npm i left-pad'], MODULE('zod'), [false, 'Install it', 'npm i zod']],
     [
@@ -47,7 +48,7 @@ test('adapts a fix that names a value of its error', () => {
   for (const [sample, said, text, becomes] of cases) assert.deepEqual(asked(sample, said, text), becomes, text)
 })
 
-test('an adapted fix is known only when it installs the missing extension by its name', () => {
+test('a fix for another name is known only when it installs the missing extension by its name', () => {
   const isSame = (...said: readonly string[]): unknown => asked('ext-gd is missing', said, 'ext-gmp is missing')?.[0]
   assert.equal(isSame('install gd'), true)
   assert.equal(isSame('install gd', 'npm test'), false)
@@ -56,6 +57,19 @@ test('an adapted fix is known only when it installs the missing extension by its
   assert.deepEqual(module, [false, 'npm install right-pad'], 'anybody may have published that name')
   const python = (name: string): string => `ModuleNotFoundError: No module named '${name}'`
   assert.deepEqual(asked(python('requests'), ['pip install requests'], python('cv2')), [false, 'pip install cv2'])
+})
+
+test('a fix for another folder is known, unless the place tells the problem or the fix deletes there', () => {
+  const owner = (path: string): string => `fatal: detected dubious ownership in repository at '${path}'`
+  const isSame = (...said: readonly string[]): unknown => asked(owner('/srv/shop'), said, owner('/srv/billing'))?.[0]
+  assert.equal(isSame('Trust it', 'git config --global --add safe.directory /srv/shop'), true)
+  assert.equal(isSame('Clone it again', 'rm -rf /srv/shop'), false)
+  assert.equal(isSame('Work as the user shop in /srv/shop'), false)
+  const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
+  assert.equal(asked(refused(5433), ['Start the database on 5433'], refused(6380))?.[0], false)
+  const denied = (path: string): string => `bash: ${path}: Permission denied`
+  assert.equal(asked(denied('./deploy.sh'), ['chmod +x ./deploy.sh'], denied('./seed.sh'))?.[0], false)
+  assert.equal(asked(MODULE('./dist/cart'), ['Build ./dist/cart first'], MODULE('./lib/tax'))?.[0], false)
 })
 
 test('keeps a fix when replacing the value is not safe', () => {
