@@ -51,9 +51,12 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     const barriers: string[] = []
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme })
+      // The modes differ only in their colours.
+      const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : []
       for (const screen of SCREENS) {
         await open(screen)
-        barriers.push(...(await barriersOf(page)).map((text) => `${screen || 'home'}, ${colorScheme}: ${text}`))
+        const found = await barriersOf(page, ...rules)
+        barriers.push(...found.map((text) => `${screen || 'home'}, ${colorScheme}: ${text}`))
       }
     }
     const atLeader = await (await browser.newContext()).newPage()

@@ -30,8 +30,10 @@ export async function openBrowser(scope: Scope): Promise<Browser> {
   return browser
 }
 
-/** Returns the accessibility violations that axe finds on the page. */
-export async function barriersOf(page: Page): Promise<readonly string[]> {
-  const { violations } = await new AxeBuilder({ page }).analyze()
+/** Returns the accessibility violations that axe finds on the page; with `rules`, only of these. */
+export async function barriersOf(page: Page, ...rules: string[]): Promise<readonly string[]> {
+  // The default mode opens another page for each check, which only frames need.
+  const axe = new AxeBuilder({ page }).setLegacyMode()
+  const { violations } = await (rules.length > 0 ? axe.withRules(rules) : axe).analyze()
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(' | ')}`)
 }
