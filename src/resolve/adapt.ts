@@ -73,7 +73,7 @@ const occurrencesOf = remembering((text) => parse(text).occurrences.slice(0, SUM
 export function adapted({ error, solution }: Item, asked: Occurrence | null): Adapted | undefined {
   const text = error?.sample ?? error?.message
   if (asked === null || !solution || !text || !saysLess(solution, asked)) return undefined
-  for (const known of occurrencesOf(text)) {
+  for (const [at, known] of occurrencesOf(text).entries()) {
     const differing = differences(known, asked)
     if (differing.length === 0) continue
     const found = exchanged(solution, differing)
@@ -87,7 +87,7 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
       installs,
       isSame: MISSING.test(asked.message)
         ? isAlone && !PUBLISHED.test(asked.message) && onlyInstalls(found)
-        : isMoved(known, asked) && (shapeOf(found.to) === 'number' || (!installs && fitsPath(found))),
+        : at === 0 && isMoved(known, asked) && fitsPlace(found, installs),
     }
   }
   return undefined
@@ -104,13 +104,19 @@ const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
       kind === 'port' || kind === 'path' || !EXCHANGED.has(kind) || asked.params[at]?.value === value,
   )
 
-/** Returns false for a fix that deletes something at the new path, or that still speaks of the old file. */
-const fitsPath = ({ from, solution, to }: Exchanged): boolean =>
-  !textOf(solution)
-    .replaceAll(to, '')
-    .includes(from.slice(from.lastIndexOf('/') + 1)) &&
-  destructiveIn(solution.action).length === 0 &&
-  runsOf(solution).every((run) => riskOf(run) !== 'destructive')
+/**
+ * Returns whether a fix works at any port or path: a command takes it. One that only speaks of it is about that very
+ * place, "AirPlay listens on 5000". At a path it must not delete or install anything, or still name the old file.
+ */
+function fitsPlace({ from, solution, to }: Exchanged, installs: boolean): boolean {
+  const runs = [...runsOf(solution), ...(solution.action.match(/`[^`]+`/g) ?? [])]
+  if (!runs.some((run) => run.includes(to))) return false
+  if (shapeOf(to) === 'number') return true
+  const deletes =
+    destructiveIn(solution.action).length > 0 || runsOf(solution).some((run) => riskOf(run) === 'destructive')
+  const name = from.slice(from.lastIndexOf('/') + 1)
+  return !deletes && !installs && !textOf(solution).replaceAll(to, '').includes(name)
+}
 
 /** Whether the error that is asked about has a value that the solution does not name: nothing else can be put into it. */
 function saysLess(solution: Adapted['solution'], { params, template }: Occurrence): boolean {

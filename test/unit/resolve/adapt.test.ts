@@ -64,12 +64,13 @@ test('a fix for another folder is known, unless the place tells the problem or t
   const isSame = (...said: readonly string[]): unknown => asked(owner('/srv/shop'), said, owner('/srv/billing'))?.[0]
   assert.equal(isSame('Trust it', 'git config --global --add safe.directory /srv/shop'), true)
   assert.equal(isSame('Clone it again', 'rm -rf /srv/shop'), false)
-  assert.equal(isSame('Work as the user shop in /srv/shop'), false)
+  assert.equal(isSame('Work as the user shop', 'ls /srv/shop'), false)
+  assert.equal(asked(PORT(5000), ['AirPlay listens on 5000: turn it off'], PORT(8080))?.[0], false)
   const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
-  assert.equal(asked(refused(5433), ['Start the database on 5433'], refused(6380))?.[0], false)
+  assert.equal(asked(refused(5433), ['Start the database', 'pg_ctl -o -p 5433'], refused(6380))?.[0], false)
   const denied = (path: string): string => `bash: ${path}: Permission denied`
-  assert.equal(asked(denied('./deploy.sh'), ['chmod +x ./deploy.sh'], denied('./seed.sh'))?.[0], false)
-  assert.equal(asked(MODULE('./dist/cart'), ['Build ./dist/cart first'], MODULE('./lib/tax'))?.[0], false)
+  assert.equal(asked(denied('./deploy.sh'), ['Allow it', 'chmod +x ./deploy.sh'], denied('./seed.sh'))?.[0], false)
+  assert.equal(asked(MODULE('./dist/cart'), ['Build it', 'make ./dist/cart'], MODULE('./lib/tax'))?.[0], false)
 })
 
 test('keeps a fix when replacing the value is not safe', () => {
