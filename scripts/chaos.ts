@@ -11,6 +11,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { seededRandom } from '../src/common/index.ts'
+import { until } from '../test/support/cli.ts'
 import { Trial } from '../test/support/fault-world.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
 import { FAULTS } from '../test/support/swarm-faults.ts'
@@ -36,7 +37,7 @@ const faults = FAULTS.filter(({ unable }) => unable === undefined)
 for (const { name, unable } of FAULTS) if (unable !== undefined) say(`without "${name}": ${unable}`)
 say(`five voters; ${minutes} minutes, seed ${seed}`)
 // Reports are made first: one with the time of a wrong clock would count only when that time has come.
-await sleep(5_000)
+await until('all reports are made', () => trial.knowledge.hasReported)
 const end = performance.now() + minutes * 60_000
 while (performance.now() < end) {
   const fault = faults[random.below(faults.length)]

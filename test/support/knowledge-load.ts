@@ -82,6 +82,7 @@ export class KnowledgeLoad {
   #isOver = false
   #count = 0
   #reports = 0
+  #reportsEnded = 0
 
   constructor(nodes: readonly HostNode[], random: Random) {
     this.#nodes = nodes
@@ -98,6 +99,11 @@ export class KnowledgeLoad {
       memories: this.#memories,
       requests: this.#requests,
     }
+  }
+
+  /** True when no more reports are made. */
+  get hasReported(): boolean {
+    return this.#reportsEnded >= REPORTS_MAX
   }
 
   /** Resolves when all open calls have ended. */
@@ -168,6 +174,7 @@ export class KnowledgeLoad {
     if (this.#reports >= REPORTS_MAX) return
     this.#reports += 1
     if (await this.#call(node, 'POST', '/v1/outcomes', { item, result: 'worked' })) this.#reported.add(item)
+    this.#reportsEnded += 1
   }
 
   async #delete(node: HostNode): Promise<void> {
