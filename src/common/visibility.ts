@@ -1,4 +1,4 @@
-/** Who may see an item or a memory: this node's owner, callers from its project, or every member. */
+/** Audiences of an item or a memory: this node's owner, callers from its project, or every member. */
 export const VISIBILITIES = ['private', 'project', 'swarm'] as const
 export type Visibility = (typeof VISIBILITIES)[number]
 

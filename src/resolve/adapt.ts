@@ -19,7 +19,7 @@ export interface Adapted {
   readonly solution: NonNullable<Item['solution']>
   readonly from: string
   readonly to: string
-  /** As good as the fix itself: only a port or path differs, or the name of what is missing, which it only installs. */
+  /** True when the adapted fix is as good as the original: only a port, a path or a missing extension differs. */
   readonly isSame: boolean
   /** The fix may install something under the new name, which can be misspelt. */
   readonly installs: boolean

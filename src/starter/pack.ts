@@ -19,7 +19,7 @@ export const Entry = z.strictObject({
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
   /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*"]` for all with this start. */
   names: z.array(z.string().min(1)).min(1).optional(),
-  /** It is for its message with any name, though its text mentions the one in its error. */
+  /** The fix applies to its message with any name, though its text mentions the name in its error. */
   anyName: z.literal(true).optional(),
   /** Words, one of which must stand near the error, where other programs print the same message: `"ollama|11434"`. */
   near: z.string().min(2).optional(),
