@@ -109,7 +109,7 @@
 - id: express-sessions
   title: Log users in to an Express app with sessions
   goal: Users sign in with a password, stay signed in by a cookie, and can sign out.
-  also: [authentication for an Express website, sign in and sign out, remember who is logged in]
+  also: [authentication for an Express website, sign in and sign out, remember who is logged in, hash and store the passwords of users]
   for: { express: '>=4' }
   tags: [node, auth, session, cookie]
   fits: A website whose pages come from the same domain as its API.

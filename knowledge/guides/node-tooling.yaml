@@ -25,7 +25,7 @@
 - id: node-ci
   title: Test a Node.js project in GitHub Actions
   goal: Every push and pull request is checked and tested on a clean machine.
-  also: [continuous integration for npm, GitHub workflow, automated checks before merging]
+  also: [continuous integration for npm, GitHub workflow, automated checks before merging, cache npm dependencies in CI]
   for: { node: '>=20' }
   tags: [node, ci, github]
   steps:

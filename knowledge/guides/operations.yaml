@@ -52,7 +52,7 @@
 - id: kubernetes-secrets
   title: Manage secrets outside the code
   goal: No secret stands in the repository or in an image; each can be replaced without a release.
-  also: [secret management, store passwords and API keys safely, rotate credentials, where to keep passwords of the production system]
+  also: [secret management, store API keys and credentials safely, rotate credentials, where to keep passwords of the production system]
   for: { git: '>=2' }
   tags: [secrets, security, config]
   steps:

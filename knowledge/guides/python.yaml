@@ -27,7 +27,7 @@
 - id: fastapi-auth
   title: Protect FastAPI routes with a login and tokens
   goal: Users log in with a password and get a short-lived token; protected routes answer 401 without it.
-  also: [authentication for a Python API, bearer token dependency, current user in FastAPI]
+  also: [authentication for a Python API, bearer token dependency, current user in FastAPI, hash and store the passwords of users]
   for: { fastapi: '>=0.100' }
   tags: [python, auth, jwt]
   steps:

@@ -46,7 +46,7 @@ email: mail, smtp, newsletter
 search: full text search, find text
 realtime: live update, websocket, server sent event, sse, real time
 cache: caching, memoize
-secret: credential, password, api key
+secret: credential, api key
 encrypt: encryption, cipher, tls, https, ssl
 backup: dump, snapshot
 validate: validation, validator

@@ -1,7 +1,7 @@
 import { type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
-import { isAgainst, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
+import { isAgainst, isComplaint, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
 export interface Goal {
@@ -28,6 +28,7 @@ export interface ReadGoal {
   readonly words: readonly Word[]
   readonly stack: ReadonlySet<string>
   readonly against: boolean
+  readonly isComplaint: boolean
   readonly text: string
 }
 
@@ -35,7 +36,13 @@ export interface ReadGoal {
 export function readGoal({ goal, stack }: Goal): ReadGoal {
   const text = goal.slice(0, GOAL_CHARS_MAX)
   const known = stack.flatMap((one) => wordsIn(one.slice(0, 60))).map(({ key }) => key)
-  return { words: wordsIn(text), stack: new Set(known), against: isAgainst(text), text }
+  return {
+    words: wordsIn(text),
+    stack: new Set(known),
+    against: isAgainst(text),
+    isComplaint: isComplaint(text),
+    text,
+  }
 }
 /** Text read of a goal. UTF-16 units. */
 const GOAL_CHARS_MAX = 4_000
@@ -188,7 +195,8 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
     (otherStack.length > 0 ? w.otherStack : 0) +
     (isContrary ? w.contrary : 0)
   const isAside = shared.length === 1 && shared.every(({ key }) => !holds(title, key))
-  const isHint = apart.size > 0 || isAside || shared.every(({ tech, weight }) => tech || weight < SHARED_MIN)
+  const isHint =
+    goal.isComplaint || apart.size > 0 || isAside || shared.every(({ tech, weight }) => tech || weight < SHARED_MIN)
   // One common word is no goal.
   const confidence =
     sum(shared) < SHARED_MIN && !isSame ? 0 : Math.min(sigmoid(logit), isHint && !isSame ? HINT_MAX : 1)
@@ -198,7 +206,7 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
 const MISSING_MIN = 0.6
 const SHARED_MIN = 0.65
 const SAID_MIN = 0.31
-/** Highest confidence when only a technology matches, or one word that the title does not have. */
+/** Highest confidence for a complaint, or when only a technology matches, or one word that the title does not have. */
 const HINT_MAX = 0.8
 
 const flat = (text: string): string =>

@@ -36,6 +36,8 @@ const SIGNS: readonly (readonly [RegExp, string])[] = [
     '$1 ',
   ],
   [/@([\w-]+)\//g, '$1 '],
+  // The ends of can't and user's.
+  [/(?<=\w)['’][std]\b/g, ''],
 ]
 const TOKEN = /[\p{L}\p{N}]+/gu
 const CAMEL = /(?<=[a-z0-9])(?=[A-Z])/
@@ -165,6 +167,10 @@ export const isAgainst = (text: string): boolean =>
     .filter(({ word }) => !STOPS.has(word))
     .slice(0, 1)
     .some((token) => AGAINST.has(token.stem))
+
+/** Returns whether a text says that something does not work: a guide on its subject need not help. */
+export const isComplaint = (text: string): boolean => COMPLAINT.test(text)
+const COMPLAINT = /\b(?:(?:ca|does|wo|is)n['’]?t|cannot|(?:does|is) not|not working|fails|failing|crashes)\b/i
 
 /** Returns all spellings and synonyms of a word. */
 export function spellings(word: Word): readonly string[] {

@@ -75,6 +75,11 @@ test('a contrary goal, a technology alone and common words have no known guide',
   assert.notEqual(asked(DARK, 'react')[0], 'known')
 })
 
+test('a guide is only a possible match for a complaint about its subject', () => {
+  assert.deepEqual(asked(DARK, "dark mode doesn't work in our react app"), ['similar'])
+  assert.deepEqual(asked(DARK, "add dark mode to the user's react app"), ['known'])
+})
+
 test('reads any goal in linear time', () => {
   const strange = [
     '',
