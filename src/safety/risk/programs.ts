@@ -502,7 +502,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/./, O],
   ],
   nginx: [[/\s-[tTvV]\s/, O]],
-  java: READS,
+  java: [[/^\s-version\s$/, O], ...READS],
   dotnet: [
     [/\snuget delete|\sef database drop/, D],
     [/\s(?:restore|add|build|run|test|publish|tool|workload|nuget|new)\s/, N],

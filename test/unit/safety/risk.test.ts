@@ -26,6 +26,7 @@ docker compose ps
 docker logs api
 node --version
 python3 --version
+java -version
 npm ls react
 npm config get registry
 npm -g ls
