@@ -106,7 +106,7 @@ export const aboutText = (found: Found, stream: NodeJS.WriteStream, ...more: rea
       [
         `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
         found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
-        found.adapted && `adapted from: ${found.adapted.action}`,
+        found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
         found.evidence.text !== null && `evidence: ${found.evidence.text}`,
         ...more,
       ],

@@ -146,7 +146,7 @@ function fixText(fix: Fix): string {
     fix.title,
     adviceText(fix, FOR_AGENTS),
     ...destructiveText(fix.destructive),
-    fix.adapted && `Adapted from: ${fix.adapted.action}`,
+    fix.adapted && `Adapted: ${fix.adapted.to} in place of ${fix.adapted.from}`,
     `Why: ${fix.why.join('; ')}${fix.differs.length > 0 ? `. Different here: ${fix.differs.join('; ')}` : ''}`,
   ].filter(Boolean)
   return joinLines(

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { renderAnswer } from '../../../src/cli/answer.ts'
 import type { Answer } from '../../../src/engine/index.ts'
+import { answerText } from '../../../src/gateway/text.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
 /**
@@ -41,11 +43,14 @@ test('a few words find fixes that contain them, as possible matches', async () =
   const strict = (await bench.send('POST', '/v1/resolve', { error: 'CORS error', strict: true })).json<Answer>()
   assert.deepEqual([strict.verdict, strict.more], ['nothing', 0])
   const port = { error: 'Error: listen EADDRINUSE: address already in use :::8080' }
-  const [fix] = (await bench.send('POST', '/v1/resolve', port)).json<Answer>().fixes
+  const moved = (await bench.send('POST', '/v1/resolve', port)).json<Answer>()
+  const [fix] = moved.fixes
   assert.deepEqual(
     [fix?.band, fix?.adapted?.from, fix?.adapted?.to, fix?.solution?.commands?.[0]?.run],
     ['known', '3000', '8080', 'lsof -ti :8080 | xargs kill'],
   )
+  for (const text of [answerText(moved), renderAnswer(moved, Date.now(), process.stdout)])
+    assert.match(text, /adapted: 8080 in place of 3000/i)
   const module = { error: "Error: Cannot find module 'right-pad'" }
   const other = (await bench.send('POST', '/v1/resolve', module)).json<Answer>()
   assert.deepEqual([other.verdict, other.fixes[0]?.solution?.action], ['possible', 'npm install right-pad'])
