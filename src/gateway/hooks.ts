@@ -10,8 +10,9 @@ import {
   hookAnswer,
   hookEvent,
   isLooking,
+  isOfCursor,
+  isStillRunning,
   isTrivial,
-  isUnfinished,
   looksFailed,
   ranUntilTimeout,
   textIn,
@@ -66,6 +67,16 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const begun = new RecentMap<string, number>(FAILURES_MAX)
   /** Notices of captured fixes that a session has not got yet. */
   const untold = new RecentMap<string | undefined, readonly string[]>(FAILURES_MAX)
+  const heard = new RecentMap<string, true>(FAILURES_MAX)
+
+  /** Cursor and VS Code also run the hooks of Claude Code, so their events may come twice. */
+  const isRepeated = ({ hook_event_name: name, session_id: session, ...event }: Event): boolean => {
+    if (typeof event['tool_use_id'] !== 'string') return false
+    const key = [name, session, event['tool_use_id'], textIn(event.tool_response).length].join('\n')
+    if (heard.get(key)) return true
+    heard.set(key, true)
+    return false
+  }
 
   const known = async (
     event: Event,
@@ -138,7 +149,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
       return NOTHING
-    if (name !== RUN && isUnfinished(event.error ?? event.tool_response)) {
+    if (name !== RUN && isStillRunning(event)) {
       if (ran) capture.stepped(ran)
       return NOTHING
     }
@@ -200,6 +211,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
 
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
     const event = readBody(HookBody, hookEvent(request.body))
+    if (isRepeated(event)) return reply.send({})
     const place = placeOf(request, commandOf(event), event.cwd)
     const { hook_event_name: name, session_id: session } = event
     const isOwner = request.caller === OWNER
@@ -209,7 +221,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const notices = (isOwner && AFTER.test(name) && untold.get(session)) || []
     if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))
     const said = [...notices, ...(text === undefined ? [] : [text])]
-    const answer = said.length === 0 ? {} : hookAnswer(client, name, said.join('\n'))
+    const answer = said.length === 0 ? {} : hookAnswer(isOfCursor(event) ? 'cursor' : client, name, said.join('\n'))
     // In the form of the agent's program, without `schema`.
     return reply.send(draft === undefined ? answer : { ...answer, draft })
   })

@@ -17,6 +17,14 @@ export type HookClient = (typeof HOOK_CLIENTS)[number]
 const first = (value: unknown): unknown => (Array.isArray(value) ? (value as readonly unknown[])[0] : undefined)
 const parsed = (value: unknown): unknown => (typeof value === 'string' ? (readJson(value) ?? value) : value)
 
+/** Tools of VS Code whose argument `command` is no command of a shell. VS Code runs hooks after every tool. */
+const NO_SHELL: ReadonlySet<unknown> = new Set(['memory', 'send_to_terminal'])
+/** Answers of VS Code to a command that was not run as the agent wrote it. */
+const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: The user manually edited the command)/
+
+/** Returns whether an event is Cursor's, which also runs the hooks of Claude Code. */
+export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
+
 /** Returns the event with the fields of Claude Code. A payload of Claude Code comes back as it is. */
 export function hookEvent(payload: unknown): unknown {
   if (!isObject(payload)) return payload
@@ -26,14 +34,17 @@ export function hookEvent(payload: unknown): unknown {
   const input = parsed(given['tool_input'])
   // Cursor writes the output as JSON, with the exit code.
   const output = fields(parsed(given['tool_output']))
+  const response = given['tool_response'] ?? given['tool_result'] ?? given['tool_output']
+  const isRefused = given['failure_type'] === 'permission_denied' || NOT_RUN.test(textIn(response))
   return defined({
     ...given,
     hook_event_name: typeof name === 'string' ? name.charAt(0).toUpperCase() + name.slice(1) : name,
     session_id: given['session_id'] ?? given['sessionId'] ?? given['conversation_id'],
-    cwd: folderOf(given['cwd'] ?? first(given['workspace_roots']), fields(input)),
+    cwd: folderOf(given['cwd'] || first(given['workspace_roots']), fields(input)),
     // Patches are text.
-    tool_input: isObject(input) ? input : undefined,
-    tool_response: given['tool_response'] ?? given['tool_result'] ?? given['tool_output'],
+    tool_input: isObject(input) && !NO_SHELL.has(given['tool_name']) ? input : undefined,
+    tool_response: 'exitCode' in output ? textIn(output) : response,
+    is_interrupt: isRefused || given['is_interrupt'],
     error: given['error'] ?? given['error_message'] ?? (output['exitCode'] ? textIn(output) : undefined),
     exit_code: given['exit_code'] ?? output['exitCode'],
   })
@@ -41,7 +52,7 @@ export function hookEvent(payload: unknown): unknown {
 
 /** Returns the folder of a command: that of the session, unless the arguments of the agent's tool name another. */
 export function folderOf(cwd: unknown, args: Fields): unknown {
-  const folder = args['workdir'] ?? args['dir_path'] ?? args['directory']
+  const folder = args['workdir'] ?? args['dir_path'] ?? args['directory'] ?? args['cwd']
   return typeof cwd === 'string' && typeof folder === 'string' ? resolve(cwd, folder) : cwd
 }
 
@@ -97,14 +108,14 @@ export function hookAnswer(client: HookClient | undefined, event: string, text: 
 /* What clients write around the output of a command. */
 
 const EXIT_CODE =
-  /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
+  /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
 const WRAPPING =
-  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\))$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
+  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output)$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
 /** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
 const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
-/** Answers of clients to a command that runs in the background, or that they have stopped. */
+/** Answers of clients to a command that runs in the background, that they have stopped, or whose end they do not show. */
 const UNFINISHED =
-  /^(?:Command (?:running in background|moved to background|did not complete|timed out|was (?:automatically )?cancelled)|Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>)/m
+  /^(?:(?:Note: )?Command (?:(?:is )?running in (?:background|terminal)|moved to background|did not complete|timed out|was (?:automatically )?cancelled)|Note: (?:.* (?:is|now) running in terminal|This terminal execution was moved)|Large tool result|Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>)/m
 /** Words of failures, for clients that do not report an exit code. */
 const LOOKS_FAILED =
   /(?:error|exception)\b|\b(?:failed|failure|fatal|panic|cannot|can't|denied|not found|no such|undefined|refused)\b/i
@@ -114,6 +125,7 @@ export const NONE_FAILED = /\b0 (?:errors?|fail\w*)|\b(?:errors?|fail\w*):? 0\b/
 export const withoutWrapping = (output: string): string =>
   output
     .replace(/<hook_context>[\s\S]*?<\/hook_context>/g, '')
+    .replace(/^Note: The tool simplified the command to `[\s\S]*? running that command instead:/, '')
     .replaceAll(WRAPPING, '')
     .trim()
 
@@ -143,6 +155,12 @@ export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): bool
 /** Returns whether a command has printed no error, and has not come to its end. */
 export const isUnfinished = (response: unknown): boolean =>
   'backgroundTaskId' in fields(response) || (UNFINISHED.test(textIn(response)) && !showsError(textIn(response)))
+
+/** Returns the same for an event. Cursor sends no output of a command in the background. */
+export function isStillRunning(event: Fields): boolean {
+  const response = event['error'] ?? event['tool_response']
+  return response === undefined ? isOfCursor(event) : isUnfinished(response)
+}
 
 /** Returns true for output of a failed command: by its exit code if it has one, else by its text. */
 export function looksFailed(output: string): boolean {

@@ -195,6 +195,69 @@ test('the exit code decides how a command ended, and its words only where there 
     assert.equal(await captured(t, event), end, JSON.stringify(event))
 })
 
+const cursor = (result: object | undefined, more: object = {}): object => ({
+  hook_event_name: 'postToolUse',
+  cwd: '',
+  workspace_roots: ['/shop'],
+  tool_name: 'Shell',
+  tool_input: { command: 'make', cwd: '' },
+  tool_output: result && JSON.stringify(result),
+  ...more,
+})
+
+test('events of Cursor have an empty folder, and their output is JSON in a text', async (t) => {
+  const failure = (type: string): object =>
+    cursor(undefined, { hook_event_name: 'postToolUseFailure', failure_type: type, error_message: 'no luck' })
+  const piped = { tool_input: { command: 'make 2>&1 | tail' } }
+  for (const [event, end] of [
+    [cursor({ output: 'done', exitCode: 0 }), 'passed /shop'],
+    [
+      cursor({ output: 'done', exitCode: 0 }, { tool_input: { command: 'make', cwd: '/shop/web' } }),
+      'passed /shop/web',
+    ],
+    [cursor({ output: `cc a.c\n${ERROR}\n`, exitCode: 0 }, piped), `failed /shop cc a.c\n${ERROR}`],
+    [cursor(undefined), 'stepped /shop'],
+    [failure('error'), 'failed /shop no luck'],
+    [failure('permission_denied'), ''],
+  ] as const)
+    assert.equal(await captured(t, event), end, JSON.stringify(event))
+})
+
+test('a command of VS Code has succeeded only if it ran to its end', async (t) => {
+  const simplified = 'Note: The tool simplified the command to ` make`'
+  for (const [response, end] of [
+    ['done', 'passed /shop'],
+    ['3 rows differ\n\nCommand exited with code 1', 'failed /shop 3 rows differ'],
+    ['Command produced no output\nCommand exited with code 1', ''],
+    [`${simplified}, and this is the output of running that command instead:\n${ERROR}`, `failed /shop ${ERROR}`],
+    ['Command is running in terminal with ID=7', 'stepped /shop'],
+    [`${simplified}, and that command is now running in terminal with ID=7`, 'stepped /shop'],
+    ['Note: This terminal execution was moved to the background using the ID 7\ncc a.c', 'stepped /shop'],
+    ['Note: Command timed out after 500ms. The command may still be running in terminal ID 7.', 'stepped /shop'],
+    ['Large tool result (16KB) written to file.', 'stepped /shop'],
+    ['The user chose to skip the tool call, they want to proceed without running it', ''],
+    [
+      'Note: The user manually edited the command to `ls`, and this is the output of running that command instead:',
+      '',
+    ],
+  ])
+    assert.equal(await captured(t, { tool_name: 'run_in_terminal', tool_response: response }), end, response)
+  for (const tool of ['memory', 'send_to_terminal']) assert.equal(await captured(t, { tool_name: tool }), '')
+})
+
+test('an event that comes through the hooks of two agents counts once, in the form of its sender', async (t) => {
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } }).app
+  t.after(() => app.close())
+  const said: string[] = []
+  for (const id of ['a', 'b'])
+    for (const url of ['/v1/hooks', '/v1/hooks?client=cursor']) {
+      const payload = cursor({ output: ERROR, exitCode: 1 }, { session_id: 's', tool_use_id: id })
+      said.push((await app.inject({ method: 'POST', url, payload })).body)
+    }
+  assert.match(said[0] ?? '', /^\{"additional_context":"KNOWN FIX/)
+  assert.deepEqual(said.slice(1), ['{}', '{}', '{}'])
+})
+
 test('a command runs in the folder that its arguments name', async (t) => {
   for (const folder of [{ dir_path: 'web' }, { workdir: 'web' }, { directory: '/shop/web' }])
     assert.equal(await captured(t, { tool_input: { command: 'make', ...folder } }), 'passed /shop/web')
