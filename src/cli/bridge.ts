@@ -1,6 +1,6 @@
 import type { Agent, IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { projectHere, stateDirsElsewhere, statePaths } from '../common/files/index.ts'
+import { stateDirsElsewhere, statePaths } from '../common/files/index.ts'
 import { ready, spawnDetached, startLog } from './background.ts'
 import {
   type Common,
@@ -15,8 +15,8 @@ import {
   textOf,
   unreachable,
 } from './client.ts'
+import { OpenFolder } from './open-folder.ts'
 import { printError } from './print.ts'
-
 import { linesOf, parsed, printFailure, printMessage, type RpcMessage } from './rpc-lines.ts'
 
 /*
@@ -31,6 +31,8 @@ const CALL_MS_MAX = 120_000
 const LISTEN_AGAIN_MS = 5_000
 /** Time for a running node to report its modules. Milliseconds. */
 const LIST_MS_MAX = 2_000
+/** Messages after which the client may have other roots. */
+const ROOTS_CHANGE: ReadonlySet<unknown> = new Set(['notifications/initialized', 'notifications/roots/list_changed'])
 
 /** A forwarded request without an answer yet. */
 interface Call {
@@ -40,9 +42,16 @@ interface Call {
   readonly done: Promise<void>
 }
 
+/** What the agent has said about itself so far. */
+export interface Client {
+  info: unknown
+  hasRoots: boolean
+}
+
 export class Bridge {
   readonly #flags: Common
-  readonly #client: () => unknown
+  readonly #client: Client
+  readonly #folder = new OpenFolder()
   readonly #connection: Promise<Connection>
   /** Resolves when no node runs and one is being started. */
   readonly #starting: Promise<void>
@@ -53,8 +62,7 @@ export class Bridge {
   #watching: Promise<void> | undefined
   #exit = 0
 
-  /** `client` returns the `clientInfo` that the agent sent. */
-  constructor(flags: Common, client: () => unknown) {
+  constructor(flags: Common, client: Client) {
     this.#flags = flags
     this.#client = client
     const starting = Promise.withResolvers<void>()
@@ -67,6 +75,8 @@ export class Bridge {
   /** Forwards a message. `fallback`: printed when the node takes too long. */
   take(line: string, message: RpcMessage, fallback?: string): void {
     const { id, method, params } = message
+    if (this.#folder.take(message)) return
+    if (this.#client.hasRoots && ROOTS_CHANGE.has(method)) this.#folder.ask()
     if (method === 'notifications/cancelled' && params?.requestId !== undefined)
       this.#open.get(params.requestId)?.cancel.abort()
     // Only clients of the older handshake send this; they cannot subscribe themselves.
@@ -103,8 +113,9 @@ export class Bridge {
   }
 
   readonly #post: Post = async (body, headers, signal) => {
-    const { agent, node, project } = await this.#connection
-    const { name } = (this.#client() ?? {}) as { readonly name?: unknown }
+    const { agent, node } = await this.#connection
+    const project = await this.#folder.enter()
+    const { name } = (this.#client.info ?? {}) as { readonly name?: unknown }
     const call = httpCall({
       socketPath: node.paths.socket,
       method: 'POST',
@@ -131,13 +142,10 @@ export class Bridge {
 interface Connection {
   readonly node: Found
   readonly agent: Agent
-  /** Agents start their servers in the folder they work in. */
-  readonly project: string | undefined
 }
 
 async function connect(flags: Common, onStart: () => void): Promise<Connection> {
-  const [node, project] = await Promise.all([nodeFor(flags, onStart), projectHere()])
-  return { node, project, agent: keepAlive() }
+  return { node: await nodeFor(flags, onStart), agent: keepAlive() }
 }
 
 /**

@@ -11,8 +11,11 @@ export interface RpcMessage extends Asked {
     readonly name?: string
     readonly uri?: string
     readonly clientInfo?: unknown
+    readonly capabilities?: { readonly roots?: unknown }
     readonly requestId?: string | number
   }
+  /** The answer to `roots/list`. */
+  readonly result?: { readonly roots?: readonly { readonly uri?: string }[] }
 }
 
 export function parsed(text: string): RpcMessage | undefined {

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import type { Answer, Shared } from '../../src/engine/index.ts'
@@ -75,15 +76,20 @@ test("an agent's project is the folder in which its bridge was started", async (
   await home.start('alpha')
   const shop = clone(home, 'shop', 'git@github.com:acme/shop.git')
   await home.json(['share', '--action', 'words of the shop', '--project'], { input: HERE, cwd: shop })
-  const ask = async (cwd: string): Promise<string> => {
-    const client = new Client({ name: 'test', version: '1' })
-    await client.connect(
-      new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], cwd, env: home.env as Record<string, string> }),
-    )
+  const ask = async (cwd: string, { root, more }: { root?: string; more?: object } = {}): Promise<string> => {
+    const client = new Client({ name: 'test', version: '1' }, root ? { capabilities: { roots: {} } } : {})
+    if (root) client.setRequestHandler('roots/list', () => ({ roots: [{ uri: pathToFileURL(root).href }] }))
+    const env = { ...home.env, ...more } as Record<string, string>
+    await client.connect(new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], cwd, env }))
     const { content } = await client.callTool({ name: 'resolve_error', arguments: { error: THERE } })
     await client.close()
     return JSON.stringify(content)
   }
   assert.match(await ask(shop), /words of the shop/)
   assert.match(await ask(home.dir), /Nothing known/)
+  // Editors start their servers elsewhere.
+  assert.match(await ask('/', { root: shop }), /words of the shop/)
+  assert.match(await ask(home.dir, { more: { HOME: home.dir, WORKSPACE_FOLDER_PATHS: shop } }), /words of the shop/)
+  assert.match(await ask('/', { root: join(shop, 'gone') }), /Nothing known/)
+  assert.match(await ask(shop, { root: home.dir }), /words of the shop/)
 })

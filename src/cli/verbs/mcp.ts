@@ -1,5 +1,5 @@
 import { resultWithoutNode } from '../../gateway/mcp/index.ts'
-import type { Bridge } from '../bridge.ts'
+import type { Bridge, Client } from '../bridge.ts'
 import type { Common } from '../client.ts'
 import { linesOf, parsed, printFailure, printMessage } from '../rpc-lines.ts'
 import { VERSION } from '../version.ts'
@@ -11,9 +11,9 @@ import { VERSION } from '../version.ts'
  */
 export async function mcp(flags: Common): Promise<number> {
   let bridge: Promise<Bridge> | undefined
-  let client: unknown
+  const client: Client = { info: undefined, hasRoots: false }
   const load = (): Promise<Bridge> =>
-    (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, () => client)))
+    (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, client)))
   for await (const line of linesOf(process.stdin)) {
     if (line.trim() === '') continue
     const message = parsed(line)
@@ -22,7 +22,8 @@ export async function mcp(flags: Common): Promise<number> {
       continue
     }
     const { id, method, params } = message
-    client = params?.clientInfo ?? params?._meta?.['io.modelcontextprotocol/clientInfo'] ?? client
+    client.info = params?.clientInfo ?? params?._meta?.['io.modelcontextprotocol/clientInfo'] ?? client.info
+    client.hasRoots ||= params?.capabilities?.roots !== undefined
     const result = id === undefined ? undefined : resultWithoutNode(message, VERSION)
     const answer = result && JSON.stringify({ jsonrpc: '2.0', id, result })
     if (answer === undefined || method?.endsWith('/list')) (await load()).take(line, message, answer)
