@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { Home, until } from '../support/cli.ts'
+import { AGENT_HOMES, Home, until } from '../support/cli.ts'
 import { HERE, THERE } from '../support/errors.ts'
 
 /* Settings of agents are written, tested as the agent would use them, and restored. */
@@ -88,6 +88,30 @@ test('one command connects agents, and disconnect restores their files', async (
   assert.match(after['/.codex/AGENTS.md'] ?? '', /^# My rules\nBe brief\.\s+Be kind\.\n$/)
   assert.deepEqual({ ...after, '/.codex/AGENTS.md': FILES['.codex/AGENTS.md'] }, before)
   assert.match((await run('disconnect')).stdout, /no agent is connected/)
+})
+
+test('agents are connected in the folders that their variables name, and cleaned after a second connect', async (t) => {
+  const home = new Home(t)
+  const user = join(home.dir, 'user')
+  mkdirSync(user)
+  const env = { HOME: user, ...Object.fromEntries(AGENT_HOMES.map((name) => [name, join(user, name)])) }
+  const connect = ['connect', 'claude', 'cline', 'codex', 'copilot', 'gemini', 'qwen', '--no-test']
+  await home.cli([...connect, '--no-hooks'], { cwd: user, env })
+  const settings = join(user, 'QWEN_HOME/settings.json')
+  writeFileSync(settings, readFileSync(settings, 'utf8').replace('{', '{"theme": "dark",'))
+  await home.cli(connect, { cwd: user, env })
+  assert.deepEqual(readdirSync(user).sort(), AGENT_HOMES)
+  for (const file of [
+    'CLAUDE_CONFIG_DIR/.claude.json',
+    'COPILOT_HOME/mcp-config.json',
+    'GEMINI_CLI_HOME/.gemini/settings.json',
+  ])
+    assert.ok(existsSync(join(user, file)), file)
+
+  await home.cli(['disconnect'], { cwd: user, env })
+  assert.deepEqual(Object.keys(contents(user)), ['/QWEN_HOME/settings.json'])
+  assert.match(readFileSync(settings, 'utf8'), /dark/)
+  assert.doesNotMatch(readFileSync(settings, 'utf8'), /mcp-swarm/)
 })
 
 test('a broken settings file is named, and the other agents are connected', async (t) => {

@@ -23,6 +23,16 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
+/** Variables that move the settings of coding agents. */
+export const AGENT_HOMES = [
+  'CLAUDE_CONFIG_DIR',
+  'CLINE_DIR',
+  'CODEX_HOME',
+  'COPILOT_HOME',
+  'GEMINI_CLI_HOME',
+  'QWEN_HOME',
+]
+
 /** A state directory with a command line that works in it. Nodes that still run are stopped at the end. */
 export class Home {
   readonly dir: string
@@ -51,6 +61,8 @@ export class Home {
     const { FORCE_COLOR: _force, ...rest } = process.env
     return {
       ...rest,
+      // `connect` must not change the agents of whoever runs the tests.
+      ...Object.fromEntries(AGENT_HOMES.map((name) => [name, ''])),
       NO_COLOR: '1',
       MCP_SWARM_STARTER: 'false',
       MCP_SWARM_STATE_DIR: this.dir,

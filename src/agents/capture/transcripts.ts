@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { readText } from '../../common/files/index.ts'
+import { agentHomes, readText } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
@@ -175,10 +175,11 @@ export interface Transcript {
 
 /** Reads all sessions of a user. Unreadable files are skipped. */
 export function* transcripts(home: string, env: NodeJS.ProcessEnv = {}): Generator<Transcript> {
+  const homes = agentHomes(home, env)
   for (const [agent, pattern, reader] of [
-    ['Claude Code', join(env['CLAUDE_CONFIG_DIR'] || join(home, '.claude'), 'projects/**/*.jsonl'), claude],
-    ['Codex', join(env['CODEX_HOME'] || join(home, '.codex'), 'sessions/**/*.jsonl'), codex],
-    ['Gemini CLI', join(home, '.gemini/tmp/*/chats/*.{json,jsonl}'), gemini],
+    ['Claude Code', join(homes.claude, 'projects/**/*.jsonl'), claude],
+    ['Codex', join(homes.codex, 'sessions/**/*.jsonl'), codex],
+    ['Gemini CLI', join(homes.gemini, 'tmp/*/chats/*.{json,jsonl}'), gemini],
   ] as const)
     for (const file of globSync(pattern)) {
       const text = readText(file)

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { agentHomes } from '../../common/files/index.ts'
 
 /** Command with which a client starts this program. */
 export interface Server {
@@ -83,27 +84,38 @@ const hooksAt = (file: string, events: readonly string[], matcher: string, hook:
     entry: { ...(event === 'SessionStart' ? {} : { matcher }), hooks: [hook] },
   }))
 
+type Agent = keyof ReturnType<typeof agentHomes>
+const homeOf = (agent: Agent, { env, home }: Place): string => agentHomes(home, env)[agent]
+
+/** Returns a file in the folder of an agent: that of the user, or that of the project. */
+const fileOf = (agent: Agent, scope: Scope, place: Place, ...path: readonly string[]): string =>
+  join(scope === 'user' ? homeOf(agent, place) : join(place.project, `.${agent}`), ...path)
+
+/** Returns a file that stands in the folder of an agent for a user, and at the top of a project. */
+const topFileOf = (agent: Agent, scope: Scope, place: Place, name: string): string =>
+  join(scope === 'user' ? homeOf(agent, place) : place.project, name)
+
 /** Gemini CLI and its fork Qwen Code. */
-const geminiLike = (id: string, title: string, folder: string, notes: string, events: readonly string[]): Client => ({
+const geminiLike = (id: Agent, title: string, notes: string, events: readonly string[]): Client => ({
   id,
   title,
   programs: [id],
-  folders: ({ home }) => [join(home, folder)],
-  entry: (scope, { home, project }, server) =>
-    json(join(scope === 'user' ? home : project, folder, 'settings.json'), ['mcpServers'], plainEntry(server)),
-  hooks: (scope, { home, project }, hook) =>
-    hooksAt(join(scope === 'user' ? home : project, folder, 'settings.json'), events, 'run_shell_command', {
+  folders: (place) => [homeOf(id, place)],
+  entry: (scope, place, server) =>
+    json(fileOf(id, scope, place, 'settings.json'), ['mcpServers'], plainEntry(server)),
+  hooks: (scope, place, hook) =>
+    hooksAt(fileOf(id, scope, place, 'settings.json'), events, 'run_shell_command', {
       name: SERVER_NAME,
       type: 'command',
       command: hook(),
       timeout: 1_000,
     }),
-  instructions: (scope, { home, project }) => (scope === 'user' ? join(home, folder, notes) : join(project, notes)),
+  instructions: (scope, place) => topFileOf(id, scope, place, notes),
 })
 
 /** Copilot CLI and VS Code read the same folders of hooks. */
-function copilotHooks(scope: Scope, { env, home, project }: Place, hook: HookCommand): readonly FileTarget[] {
-  const folder = scope === 'user' ? env['COPILOT_HOME'] || join(home, '.copilot') : join(project, '.github')
+function copilotHooks(scope: Scope, place: Place, hook: HookCommand): readonly FileTarget[] {
+  const folder = scope === 'user' ? homeOf('copilot', place) : join(place.project, '.github')
   const entry = (command: string): readonly object[] => [{ type: 'command', command, timeout: 1 }]
   const onCommands = (command: string): readonly object[] =>
     entry(command).map((one) => ({ ...one, matcher: 'Bash|bash' }))
@@ -149,9 +161,7 @@ export const McpSwarm = async ({ directory }) => ({
 const inProjectOnly: Client['instructions'] = (scope, { project }) =>
   scope === 'user' ? undefined : join(project, 'AGENTS.md')
 
-const codexHome = ({ env, home }: Place): string => env['CODEX_HOME'] || join(home, '.codex')
-const openCodeHome = ({ env, home }: Place): string =>
-  join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'opencode')
+const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
 
 function codeHome({ env, home, platform }: Place): string {
   if (platform === 'darwin') return join(home, 'Library', 'Application Support', 'Code', 'User')
@@ -164,52 +174,50 @@ export const CLIENTS: readonly Client[] = [
     id: 'claude',
     title: 'Claude Code',
     programs: ['claude'],
-    folders: ({ home }) => [join(home, '.claude'), join(home, '.claude.json')],
-    entry: (scope, { home, project }, server) =>
-      json(scope === 'user' ? join(home, '.claude.json') : join(project, '.mcp.json'), ['mcpServers'], {
+    folders: (place) => [homeOf('claude', place), claudeSettings(place)],
+    entry: (scope, place, server) =>
+      json(scope === 'user' ? claudeSettings(place) : join(place.project, '.mcp.json'), ['mcpServers'], {
         type: 'stdio',
         ...plainEntry(server),
       }),
-    hooks: (scope, { home, project }, hook) =>
+    hooks: (scope, place, hook) =>
       hooksAt(
-        join(scope === 'user' ? home : project, '.claude', 'settings.json'),
+        fileOf('claude', scope, place, 'settings.json'),
         ['PreToolUse', 'PostToolUse', 'PostToolUseFailure'],
         'Bash',
         { type: 'command', command: hook(), timeout: 1 },
       ),
-    instructions: (scope, { home, project }) =>
-      scope === 'user' ? join(home, '.claude', 'CLAUDE.md') : join(project, 'CLAUDE.md'),
+    instructions: (scope, place) => topFileOf('claude', scope, place, 'CLAUDE.md'),
   },
   {
     id: 'codex',
     title: 'Codex',
     programs: ['codex'],
-    folders: (place) => [codexHome(place)],
+    folders: (place) => [homeOf('codex', place)],
     entry: (scope, place, server) => ({
-      file: scope === 'user' ? join(codexHome(place), 'config.toml') : join(place.project, '.codex', 'config.toml'),
+      file: fileOf('codex', scope, place, 'config.toml'),
       format: 'toml',
       path: ['mcp_servers', SERVER_NAME],
       entry: plainEntry(server),
     }),
     hooks: (scope, place, hook) =>
-      hooksAt(
-        join(scope === 'user' ? codexHome(place) : join(place.project, '.codex'), 'hooks.json'),
-        ['PreToolUse', 'PostToolUse'],
-        'Bash',
-        { type: 'command', command: hook(), timeout: 1 },
-      ),
-    instructions: (scope, place) => join(scope === 'user' ? codexHome(place) : place.project, 'AGENTS.md'),
+      hooksAt(fileOf('codex', scope, place, 'hooks.json'), ['PreToolUse', 'PostToolUse'], 'Bash', {
+        type: 'command',
+        command: hook(),
+        timeout: 1,
+      }),
+    instructions: (scope, place) => topFileOf('codex', scope, place, 'AGENTS.md'),
   },
   {
     id: 'cursor',
     title: 'Cursor',
     programs: ['cursor', 'cursor-agent'],
-    folders: ({ home }) => [join(home, '.cursor')],
-    entry: (scope, { home, project }, server) =>
-      json(join(scope === 'user' ? home : project, '.cursor', 'mcp.json'), ['mcpServers'], plainEntry(server)),
-    hooks: (scope, { home, project }, hook) =>
+    folders: (place) => [homeOf('cursor', place)],
+    entry: (scope, place, server) =>
+      json(fileOf('cursor', scope, place, 'mcp.json'), ['mcpServers'], plainEntry(server)),
+    hooks: (scope, place, hook) =>
       ['sessionStart', 'postToolUse', 'postToolUseFailure'].map((event) => ({
-        file: join(scope === 'user' ? home : project, '.cursor', 'hooks.json'),
+        file: fileOf('cursor', scope, place, 'hooks.json'),
         format: 'json',
         path: ['hooks', event],
         entry: { command: hook('cursor'), ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }), timeout: 1 },
@@ -239,57 +247,55 @@ export const CLIENTS: readonly Client[] = [
     id: 'copilot',
     title: 'Copilot CLI',
     programs: ['copilot'],
-    folders: ({ home }) => [join(home, '.copilot')],
-    entry: (scope, { home, project }, server) =>
+    folders: (place) => [homeOf('copilot', place)],
+    entry: (scope, place, server) =>
       scope === 'user'
-        ? json(join(home, '.copilot', 'mcp-config.json'), ['mcpServers'], {
+        ? json(fileOf('copilot', scope, place, 'mcp-config.json'), ['mcpServers'], {
             type: 'local',
             ...plainEntry(server),
             tools: ['*'],
           })
         : // The same entry as Claude Code's, which reads the same file.
-          json(join(project, '.mcp.json'), ['mcpServers'], { type: 'stdio', ...plainEntry(server) }),
+          json(join(place.project, '.mcp.json'), ['mcpServers'], { type: 'stdio', ...plainEntry(server) }),
     hooks: copilotHooks,
-    instructions: (scope, { home, project }) =>
-      scope === 'user' ? join(home, '.copilot', 'copilot-instructions.md') : join(project, 'AGENTS.md'),
+    instructions: (scope, place) =>
+      topFileOf('copilot', scope, place, scope === 'user' ? 'copilot-instructions.md' : 'AGENTS.md'),
   },
   {
     id: 'opencode',
     title: 'OpenCode',
     programs: ['opencode'],
-    folders: (place) => [openCodeHome(place)],
+    folders: (place) => [homeOf('opencode', place)],
     entry: (scope, place, server) => {
-      const folder = scope === 'user' ? openCodeHome(place) : place.project
-      const commented = join(folder, 'opencode.jsonc')
-      return json(existsSync(commented) ? commented : join(folder, 'opencode.json'), ['mcp'], {
+      const file = topFileOf('opencode', scope, place, 'opencode.json')
+      return json(existsSync(`${file}c`) ? `${file}c` : file, ['mcp'], {
         type: 'local',
         command: [server.command, ...server.args],
         ...withEnv(server, 'environment'),
         enabled: true,
       })
     },
-    hooks: (scope, place, hook) => {
-      const folder = scope === 'user' ? openCodeHome(place) : join(place.project, '.opencode')
-      return [{ file: join(folder, 'plugins', 'mcp-swarm.js'), text: openCodePlugin(hook()) }]
-    },
-    instructions: (scope, place) => join(scope === 'user' ? openCodeHome(place) : place.project, 'AGENTS.md'),
+    hooks: (scope, place, hook) => [
+      { file: fileOf('opencode', scope, place, 'plugins', 'mcp-swarm.js'), text: openCodePlugin(hook()) },
+    ],
+    instructions: (scope, place) => topFileOf('opencode', scope, place, 'AGENTS.md'),
   },
-  geminiLike('gemini', 'Gemini CLI', '.gemini', 'GEMINI.md', ['BeforeTool', 'AfterTool']),
-  geminiLike('qwen', 'Qwen Code', '.qwen', 'QWEN.md', ['PreToolUse', 'PostToolUse', 'PostToolUseFailure']),
+  geminiLike('gemini', 'Gemini CLI', 'GEMINI.md', ['BeforeTool', 'AfterTool']),
+  geminiLike('qwen', 'Qwen Code', 'QWEN.md', ['PreToolUse', 'PostToolUse', 'PostToolUseFailure']),
   {
     id: 'cline',
     title: 'Cline',
     programs: ['cline'],
-    folders: ({ home }) => [join(home, '.cline')],
-    entry: (scope, { home }, server) =>
+    folders: (place) => [homeOf('cline', place)],
+    entry: (scope, place, server) =>
       scope === 'user'
-        ? json(join(home, '.cline', 'data', 'settings', 'cline_mcp_settings.json'), ['mcpServers'], {
+        ? json(fileOf('cline', scope, place, 'data', 'settings', 'cline_mcp_settings.json'), ['mcpServers'], {
             transport: { type: 'stdio', ...plainEntry(server) },
           })
         : undefined,
-    hooks: (scope, { home, project }, hook) =>
+    hooks: (scope, place, hook) =>
       ['PreToolUse', 'PostToolUse'].map((event) => ({
-        file: join(scope === 'user' ? home : project, '.cline', 'hooks', event),
+        file: fileOf('cline', scope, place, 'hooks', event),
         text: `#!/bin/sh\n${hook('cline')}\n`,
       })),
     instructions: inProjectOnly,

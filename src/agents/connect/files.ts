@@ -32,7 +32,7 @@ interface Written {
   readonly clients: readonly string[]
   /** The bytes of the file before, in base64; null when there was none. */
   readonly before: string | null
-  /** Hash of the file as written. */
+  /** Hash of the file as written; empty if `before` must not be restored. */
   readonly sha256: string
 }
 interface Record {
@@ -106,8 +106,9 @@ export class Connections {
     replace(file, after)
     const clients = [...new Set([...(known?.clients ?? NO_FILES), client])]
     const others = this.#written.filter((one) => one !== known)
-    // A file that was edited later is cleaned entry by entry, without the copy.
-    this.#keep([...others, { file, clients, before, sha256: sha256(after) }])
+    // A file that was edited since the first change is cleaned entry by entry: its copy has our entries.
+    const isEdited = known !== undefined && bytes !== undefined && !isOurs
+    this.#keep([...others, { file, clients, before, sha256: isEdited ? '' : sha256(after) }])
   }
 
   /** Returns the changes that disconnect a client. */

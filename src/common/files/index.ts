@@ -1,3 +1,4 @@
+export { agentHomes } from './agent-homes.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { fileToWrite, outputError } from './file-to-write.ts'
 export { type Journal, openJournal } from './journal.ts'
