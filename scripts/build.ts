@@ -15,6 +15,8 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const outdir = new URL('../dist/', import.meta.url)
 rmSync(outdir, { recursive: true, force: true })
 mkdirSync(outdir)
+// A node runs from a copy below the home folder, where `npm init` may have left a package of CommonJS.
+writeFileSync(new URL('package.json', outdir), '{"type":"module"}\n')
 const knowledge = fileURLToPath(new URL('../knowledge/', import.meta.url))
 // A text with only ASCII is read and hashed in half the time.
 const starter = JSON.stringify(packOf(readEntries(knowledge), readGuides(knowledge))).replaceAll(

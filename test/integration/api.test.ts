@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -210,8 +210,9 @@ test('clients are notified when the memory tools appear and disappear', async (t
   await until('they are gone', () => seen.legacy === 4 && seen.auto === 4)
 })
 
-test('`mcp-swarm mcp` starts the node when none runs', async (t) => {
+test('`mcp-swarm mcp` starts the node when none runs, also below a package of CommonJS', async (t) => {
   const home = new Home(t)
+  writeFileSync(join(home.dir, 'package.json'), '{"type": "commonjs"}')
   const client = new Client({ name: 'test', version: '1' })
   await client.connect(
     new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], env: home.env as Record<string, string> }),
