@@ -94,7 +94,8 @@ test('agents are connected in the folders that their variables name, and cleaned
   const home = new Home(t)
   const user = join(home.dir, 'user')
   mkdirSync(user)
-  const env = { HOME: user, ...Object.fromEntries(AGENT_HOMES.map((name) => [name, join(user, name)])) }
+  const moved = Object.fromEntries(AGENT_HOMES.map((name) => [name, join(user, name)]))
+  const env = { HOME: user, MCP_SWARM_STATE_DIR: join(home.dir, "o'"), ...moved }
   const connect = ['connect', 'claude', 'cline', 'codex', 'copilot', 'gemini', 'qwen', '--no-test']
   await home.cli([...connect, '--no-hooks'], { cwd: user, env })
   const settings = join(user, 'QWEN_HOME/settings.json')
@@ -107,6 +108,7 @@ test('agents are connected in the folders that their variables name, and cleaned
     'GEMINI_CLI_HOME/.gemini/settings.json',
   ])
     assert.ok(existsSync(join(user, file)), file)
+  assert.equal(execFileSync(join(user, 'CLINE_DIR/hooks/PostToolUse'), { input: '{}', encoding: 'utf8' }), '')
 
   await home.cli(['disconnect'], { cwd: user, env })
   assert.deepEqual(Object.keys(contents(user)), ['/QWEN_HOME/settings.json'])
@@ -162,7 +164,9 @@ test('an agent sees the known fix after a failed command, and a warning after th
     hooks: { PostToolUse: [{ hooks: [{ command: string }] }] }
   }
   const [{ command }] = hooks.PostToolUse[0].hooks
-  const run = (payload: string): string => execFileSync('sh', ['-c', command], { input: payload, encoding: 'utf8' })
+  writeFileSync(join(user, '.curlrc'), '--include\n')
+  const run = (payload: string): string =>
+    execFileSync('sh', ['-c', command], { input: payload, encoding: 'utf8', env: { ...home.env, ...env } })
   const said = (payload: string): string =>
     (JSON.parse(run(payload) || '{}') as { hookSpecificOutput?: { additionalContext: string } }).hookSpecificOutput
       ?.additionalContext ?? ''

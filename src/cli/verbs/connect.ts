@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { resolve } from 'node:path'
-import { asSwarmError, SwarmError } from '../../common/index.ts'
+import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
   type Change,
   type Client,
@@ -41,11 +41,12 @@ const here = (): Place => ({
 function hookHere(launcher: string, flags: Common): HookCommand {
   const { socket } = pickNode(flags).paths
   const hasCurl = process.platform !== 'win32' && which('curl') !== undefined
-  const curl = `curl -sf -m 0.3 --unix-socket '${socket}' -H 'content-type: application/json' --data-binary @-`
+  // -q: without the user's .curlrc, which may add to the output.
+  const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
   return (form) =>
     hasCurl
       ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`} || true`
-      : `"${launcher}" hook${form === undefined ? '' : ` --client ${form}`}`
+      : `${shellWord(launcher)} hook${form === undefined ? '' : ` --client ${form}`}`
 }
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the state directory. */
