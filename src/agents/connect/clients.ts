@@ -163,10 +163,17 @@ const inProjectOnly: Client['instructions'] = (scope, { project }) =>
 
 const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
 
+/** Returns the user's folder of VS Code: of the desktop, or of its server on a remote machine or in WSL. */
 function codeHome({ env, home, platform }: Place): string {
-  if (platform === 'darwin') return join(home, 'Library', 'Application Support', 'Code', 'User')
-  if (platform === 'win32') return join(env['APPDATA'] || join(home, 'AppData', 'Roaming'), 'Code', 'User')
-  return join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'Code', 'User')
+  const settings =
+    platform === 'darwin'
+      ? join(home, 'Library', 'Application Support')
+      : platform === 'win32'
+        ? env['APPDATA'] || join(home, 'AppData', 'Roaming')
+        : env['XDG_CONFIG_HOME'] || join(home, '.config')
+  const desktop = join(settings, 'Code', 'User')
+  const server = join(home, '.vscode-server', 'data', 'User')
+  return !existsSync(desktop) && existsSync(server) ? server : desktop
 }
 
 export const CLIENTS: readonly Client[] = [
