@@ -4,9 +4,9 @@ import { oneLine, plain, RecentMap } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
+  endInSession,
   environmentOf,
   exitCodeIn,
-  exitCodeInSession,
   hookAnswer,
   hookEvent,
   isLooking,
@@ -212,11 +212,11 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
     const event = readBody(HookBody, hookEvent(request.body))
     if (isRepeated(event)) return reply.send({})
-    const place = placeOf(request, commandOf(event), event.cwd)
     const { hook_event_name: name, session_id: session } = event
     const isOwner = request.caller === OWNER
     const onDelivered: OnDelivered = (run) => void reply.raw.once('finish', run)
-    if (isOwner && AFTER.test(name)) event.exit_code ??= exitCodeInSession(event)
+    if (isOwner && AFTER.test(name)) Object.assign(event, endInSession(event))
+    const place = placeOf(request, commandOf(event), event.cwd)
     const { draft, text } = await answered(event, isOwner, place, onDelivered)
     const notices = (isOwner && AFTER.test(name) && untold.get(session)) || []
     if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { newestLines } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { showsError } from '../../resolve/index.ts'
@@ -140,13 +141,20 @@ export function exitCodeIn(output: string): number | undefined {
   return ended ? Number(ended[1] !== undefined) : undefined
 }
 
-/** Returns the exit code of a command of Codex, which has it in the file of the session but not in the event. */
-export function exitCodeInSession({ tool_use_id: id, transcript_path: file }: Fields): number | undefined {
-  if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return undefined
+/** Returns the exit code and the folder of a command of Codex, which has them in the file of the session but not in the event. */
+export function endInSession({ tool_use_id: id, transcript_path: file }: Fields): {
+  exit_code?: number
+  cwd?: string
+} {
+  if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return {}
   const [line = ''] = newestLines(file, 1, (one) => one.includes(`"CommandExecution","id":"${String(id)}"`))
-  const exit = fields(fields(fields(readJson(line))['payload'])['item'])['exit_code']
-  return typeof exit === 'number' ? exit : undefined
+  const { cwd, exit_code: exit } = fields(fields(fields(readJson(line))['payload'])['item'])
+  return defined({ exit_code: typeof exit === 'number' ? exit : undefined, cwd: pathOf(cwd) })
 }
+
+/** Codex writes folders as URLs. */
+export const pathOf = (place: unknown): unknown =>
+  typeof place === 'string' && place.startsWith('file:///') ? fileURLToPath(place) : place
 
 /** Returns whether `timeout` ended a command that had printed no error. */
 export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): boolean =>

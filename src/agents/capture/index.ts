@@ -4,8 +4,8 @@ export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX } from './history.ts'
 export { repositoryOf, Workspace } from './workspace.ts'
 export {
+  endInSession,
   exitCodeIn,
-  exitCodeInSession,
   HOOK_CLIENTS,
   hookAnswer,
   type HookClient,

@@ -6,7 +6,7 @@ import { type Fields, isObject, readJson } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Failure, Failures, withLaterSteps } from './failures.ts'
-import { folderOf, isUnfinished, looksFailed, withoutWrapping } from './hook-forms.ts'
+import { folderOf, isUnfinished, looksFailed, pathOf, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
@@ -111,13 +111,7 @@ const codex: Reader = (lines, folder) => {
       status,
     } = fields(fields(payload)['item'])
     if (Array.isArray(command) && typeof exit === 'number')
-      return pastCommand(
-        decodeURI(textOf(cwd).replace('file://', '')),
-        command.at(-1),
-        textOf(output),
-        exit !== 0,
-        timestamp,
-      )
+      return pastCommand(pathOf(cwd), command.at(-1), textOf(output), exit !== 0, timestamp)
     return Object.entries(status === 'completed' ? fields(changes) : {}).flatMap(([file, change]) => {
       const { content, unified_diff: diff } = fields(change)
       return diff === undefined

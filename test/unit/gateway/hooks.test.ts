@@ -171,9 +171,9 @@ test('the exit code decides how a command ended, and its words only where there 
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
   t.after(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'rollout-1.jsonl')
-  const ended = (exit: number): string =>
-    `${JSON.stringify({ payload: { item: { type: 'CommandExecution', id: `call_${exit}`, exit_code: exit } } })}\n`
-  writeFileSync(file, ended(0) + ended(1))
+  const ended = (id: number, exit: number, cwd = 'file:///shop'): string =>
+    `${JSON.stringify({ payload: { item: { type: 'CommandExecution', id: `call_${id}`, cwd, exit_code: exit } } })}\n`
+  writeFileSync(file, ended(0, 0) + ended(1, 1) + ended(3, 0, 'file:///shop/my%20web'))
   const codex = (id: number, output: string): object => ({
     transcript_path: file,
     tool_use_id: `call_${id}`,
@@ -185,6 +185,7 @@ test('the exit code decides how a command ended, and its words only where there 
     [gemini('Output: starting\nSignal: 9'), 'failed /shop starting'],
     [gemini('Output: (empty)\nExit Code: 1'), ''],
     [codex(0, 'ok: shows an error'), 'passed /shop'],
+    [codex(3, 'ok'), 'passed /shop/my web'],
     [codex(1, '3 rows differ'), 'failed /shop 3 rows differ'],
     [codex(2, "KeyError: 'a'"), "failed /shop KeyError: 'a'"],
     [codex(2, 'every example: 3 passed, 0 failed'), 'passed /shop'],
