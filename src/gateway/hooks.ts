@@ -37,8 +37,10 @@ type HookParts = Pick<GatewayParts, 'ask' | 'capture' | 'clock' | 'comparison' |
 
 /** Repetitions of one failure in a session after which the agent is asked to stop. */
 const AGAIN = 3
-/** Sessions and failures that are remembered. */
-const FAILURES_MAX = 1_000
+/** Contexts of agents that are remembered, the failures and fixes of each, and events. */
+const CONTEXTS_MAX = 200
+const FAILURES_MAX = 100
+const EVENTS_MAX = 1_000
 /** Longest command of a fix that a hook shows. */
 const LINE_CHARS = 200
 const COMMAND_CHARS = 4_000
@@ -57,17 +59,33 @@ interface HookOutput {
   readonly draft?: string | undefined
 }
 
+/** What stands in the context of an agent. Each subagent has its own. */
+interface Context {
+  /** How often each error came since its last command succeeded. */
+  readonly failures: RecentMap<string, { readonly times: number; readonly command: string | undefined }>
+  /** Fixes that it was shown, and errors that it was warned of. */
+  readonly shown: RecentMap<string, true>
+}
+const newContext = (): Context => ({ failures: new RecentMap(FAILURES_MAX), shown: new RecentMap(FAILURES_MAX) })
+const contextKey = (event: Event): string => `${event.session_id}\n${String(event['agent_id'])}`
+
 /** Runs a function after the answer was sent, and never if the agent waits no longer. */
 type OnDelivered = (run: () => void) => void
 
 export function mountHooks(mount: Mount, parts: HookParts): void {
   const { ask, capture, clock, comparison, log } = parts
-  const failures = new RecentMap<string, number>(FAILURES_MAX)
-  const shown = new RecentMap<string, true>(FAILURES_MAX)
-  const begun = new RecentMap<string, number>(FAILURES_MAX)
+  const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
+  const begun = new RecentMap<string, number>(EVENTS_MAX)
   /** Notices of captured fixes that a session has not got yet. */
-  const untold = new RecentMap<string | undefined, readonly string[]>(FAILURES_MAX)
-  const heard = new RecentMap<string, true>(FAILURES_MAX)
+  const untold = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
+  const heard = new RecentMap<string, true>(EVENTS_MAX)
+
+  /** Events without a session share no context. */
+  const contextOf = (event: Event): Context => {
+    const context = contexts.get(contextKey(event)) ?? newContext()
+    if (event.session_id) contexts.set(contextKey(event), context)
+    return context
+  }
 
   /** Cursor and VS Code also run the hooks of Claude Code, so their events may come twice. */
   const isRepeated = ({ hook_event_name: name, session_id: session, ...event }: Event): boolean => {
@@ -92,18 +110,17 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     const answer = await ask('resolve', { ...question, env })
-    const { session_id: session = '' } = event
+    const { failures, shown } = contextOf(event)
     const [fix] = answer.fixes
-    const failure = `${session}\n${answer.problem?.tool}\n${answer.problem?.message}`
-    const times = session !== '' && answer.problem ? (failures.get(failure) ?? 0) + 1 : 1
-    failures.set(failure, times)
-    // A fix that was shown before is still in the agent's context.
-    const isNew = fix !== undefined && (session === '' || !shown.get(`${session}\n${fix.id}`))
+    const failure = `${answer.problem?.tool}\n${answer.problem?.message}`
+    const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
+    failures.set(failure, { times, command })
+    const isNew = fix !== undefined && !shown.get(fix.id)
     const isStuck = times >= AGAIN && !shown.get(failure)
     const compared =
       times === 1 && event.hook_event_name !== RUN ? await aboutUnknown(parts, answer, place, true) : answer
     onDelivered(() => {
-      if (fix) shown.set(`${session}\n${fix.id}`, true)
+      if (fix) shown.set(fix.id, true)
       if (isStuck) shown.set(failure, true)
     })
     const said = [
@@ -125,6 +142,8 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const command = commandOf(event)
     const isWatched = isOwner && cwd !== undefined && command !== undefined && !WRAPPED_BY_RUN.test(command)
     if (name === 'SessionStart') {
+      // Also sent when the agent has compacted its context.
+      contexts.delete(contextKey(event))
       // Loads the built-in fixes, which takes longer than the hook of a failure waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
       return { text: isOwner && cwd !== undefined ? capture.briefing(cwd) : undefined }
@@ -167,6 +186,8 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
         capture.stepped(ran)
         return NOTHING
       }
+      const { failures } = contextOf(event)
+      for (const [failure, last] of failures) if (last.command === command) failures.delete(failure)
       const captured = capture.passed(ran).catch(logError)
       const recorded = record(place, { item: captured.then((kept) => kept?.item) })
       if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING

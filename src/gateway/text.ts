@@ -59,10 +59,10 @@ export function answerText(answer: Answer, tokensMax = Infinity): string {
   )
 }
 
-/** Renders an answer whose fixes the session has seen: their names and commands. */
+/** Renders an answer whose fixes the session has seen: their names and commands. A subagent may not have. */
 export const againText = ({ fixes, receipt }: Answer): string =>
   joinLines(
-    'Shown before in this session:',
+    'Shown before in this session (for all of it, set max_tokens):',
     ...fixes.map((fix) => {
       const commands = (fix.solution?.commands ?? []).map(({ run }) => `$ ${run}`)
       return framed(sourceOf(fix), [fix.title, ...commands, ...destructiveText(fix.destructive)].join('\n'))

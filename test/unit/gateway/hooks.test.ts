@@ -259,6 +259,30 @@ test('an event that comes through the hooks of two agents counts once, in the fo
   assert.deepEqual(said.slice(1), ['{}', '{}', '{}'])
 })
 
+test('a fix is shown again to a subagent and after a compaction, and a success ends the count of a failure', async (t) => {
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } }).app
+  t.after(() => app.close())
+  const send = async (event: object): Promise<string> => {
+    const payload = {
+      hook_event_name: 'PostToolUse',
+      session_id: 's',
+      cwd: '/shop',
+      tool_input: { command: 'make' },
+      ...event,
+    }
+    return (await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body
+  }
+  assert.match(await send({ error: ERROR }), /KNOWN FIX/)
+  assert.equal(await send({ error: ERROR }), '{}')
+  const other = await send({ error: ERROR, agent_id: 'a1' })
+  assert.match(other, /KNOWN FIX/)
+  assert.doesNotMatch(other, /3rd time/)
+  await send({ exit_code: 0 })
+  assert.equal(await send({ error: ERROR }), '{}')
+  await send({ hook_event_name: 'SessionStart', source: 'compact' })
+  assert.match(await send({ error: ERROR }), /KNOWN FIX/)
+})
+
 test('a command runs in the folder that its arguments name', async (t) => {
   for (const folder of [{ dir_path: 'web' }, { workdir: 'web' }, { directory: '/shop/web' }])
     assert.equal(await captured(t, { tool_input: { command: 'make', ...folder } }), 'passed /shop/web')

@@ -44,6 +44,7 @@ test('an answer takes 400 tokens at most, "nothing known" 25, and a repeated fix
   assert.ok(tokens(first) <= 400, first)
   const again = await asked(fix.error, 'session-1')
   assert.match(again, /^\$ npm run generate$/m)
+  assert.match(again, /set max_tokens/, 'a subagent shares the session, and must get to the rest')
   assert.ok(tokens(again) <= 70, again)
   assert.equal((await asked(fix.error, 'session-2')).length, first.length, 'another agent has not seen it')
   const miss = await asked('Error: the frobnicator has exploded', 'session-1')
