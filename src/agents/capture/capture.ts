@@ -85,7 +85,10 @@ export class Capture {
       before.shown ??= shown
       return
     }
-    const [tree, installed] = await Promise.all([this.#parts.workspace.snapshot(root), installedIn(ran.cwd)])
+    const [tree, installed] = await Promise.all([
+      this.#parts.workspace.snapshot(root, this.#parts.clock.now()),
+      installedIn(ran.cwd),
+    ])
     this.#failures.add({
       ran,
       since: this.#parts.clock.now(),
@@ -143,7 +146,7 @@ export class Capture {
     if (isApplied(failure)) await this.#report(failure, 'worked')
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
     if (before === undefined || [root, failure.ran.cwd].flatMap(secretsWrittenAt).some(isEdit)) return undefined
-    const tree = await this.#parts.workspace.snapshot(root)
+    const tree = await this.#parts.workspace.snapshot(root, success.to)
     const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
     const cause = changes ? causeOf(changes, steps, success) : undefined
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined

@@ -1,20 +1,24 @@
 import { execFile } from 'node:child_process'
-import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, sep } from 'node:path'
+import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
-import { shortHash } from '../../common/index.ts'
+import { readText } from '../../common/files/index.ts'
+import { DAY_MS, shortHash } from '../../common/index.ts'
 
 /*
- * Finds what changed in a folder between two moments. Git stores the snapshots in a folder of this node. The user's own
- * repository and Git settings are not used, so a project without a repository works too.
+ * Finds what changed in a folder between two moments. Git stores the snapshots in a folder of this node. They begin with a copy of
+ * the project's index, so that only changed files are read and stored. A project without a repository works too.
  */
 
 /** Time limit of a Git command. Projects that need more are not captured. Milliseconds. */
 const GIT_MS_MAX = 5_000
 const DIFF_BYTES_MAX = 512 * 1024
-/** Paths skipped in a project without a .gitignore. */
-const IGNORED = 'node_modules/\ntarget/\n.venv/\nvenv/\n__pycache__/\n*.pyc\n.env*\n*.pem\n*.key\n'
+/** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
+const KEPT_MS = 4 * DAY_MS
+/** Names that no fix is about: what tools generate, secrets, and what editors, agents and servers write meanwhile. */
+const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
+  .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen`.split(/\s+/)
 
 /** The changed lines of one file. */
 export interface Changed {
@@ -52,6 +56,8 @@ export function repositoryOf(cwd: string): string {
 
 export class Workspace {
   readonly #folder: string
+  /** The last snapshot of each project: when it was asked for, milliseconds since 1970, and its result. */
+  readonly #last = new Map<string, { readonly at: number; readonly tree: Promise<string | undefined> }>()
 
   /** `folder` holds the snapshots. It is emptied, because they are useless after a restart. */
   constructor(folder: string) {
@@ -68,19 +74,16 @@ export class Workspace {
   }
 
   /** Returns the id of a snapshot of all files, or undefined if Git is missing or takes too long. */
-  async snapshot(root: string): Promise<string | undefined> {
-    try {
-      const repository = this.#repositoryOf(root)
-      if (!existsSync(repository)) {
-        mkdirSync(this.#folder, { recursive: true, mode: 0o700 })
-        await this.#git(root, 'init', '--quiet')
-        writeFileSync(join(repository, 'info', 'exclude'), IGNORED)
-      }
-      await this.#git(root, 'add', '--all', '--ignore-errors')
-      return (await this.#git(root, 'write-tree')).trim()
-    } catch {
-      return undefined
+  snapshot(root: string, now: number): Promise<string | undefined> {
+    // One after the other: Git locks its index.
+    const tree = Promise.resolve(this.#last.get(root)?.tree).then(() => this.#snapshot(root).catch(() => undefined))
+    this.#last.set(root, { at: now, tree })
+    for (const [other, { at }] of this.#last) {
+      if (now - at <= KEPT_MS) continue
+      this.#last.delete(other)
+      rmSync(this.#repositoryOf(other), { recursive: true, force: true })
     }
+    return tree
   }
 
   /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
@@ -94,22 +97,68 @@ export class Workspace {
     }
   }
 
+  async #snapshot(root: string): Promise<string> {
+    if (!existsSync(this.#repositoryOf(root))) await this.#create(root)
+    await this.#git(root, 'add', '--all', '--ignore-errors').catch((error: { readonly code?: unknown }) => {
+      // Exit code 1: some files were left out, such as unreadable ones.
+      if (error.code !== 1) throw error
+    })
+    return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
+  }
+
+  async #create(root: string): Promise<void> {
+    const repository = this.#repositoryOf(root)
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 })
+    const [{ excluded, index, objects }] = await Promise.all([
+      ownRepository(root),
+      this.#git(root, 'init', '--quiet'),
+    ])
+    writeFileSync(join(repository, 'info', 'exclude'), [...excluded, ...SKIPPED, ''].join('\n'))
+    if (index === undefined || !existsSync(index)) return
+    writeFileSync(join(repository, 'objects', 'info', 'alternates'), `${objects}\n`)
+    copyFileSync(index, join(repository, 'index'))
+    try {
+      // Git ignores no file that is in the index.
+      const ignored = await this.#git(root, 'ls-files', '-z', '--cached', '--ignored', '--exclude-standard')
+      await this.#git(root, 'update-index', '--force-remove', '--', ...(ignored.match(/[^\0]+/g) ?? []))
+    } catch {
+      // An index in two files cannot be read here, and a command line has room for some thousand names.
+      rmSync(join(repository, 'index'))
+    }
+  }
+
   readonly #repositoryOf = (root: string): string => join(this.#folder, shortHash(root, 16))
 
-  async #git(root: string, ...args: readonly string[]): Promise<string> {
-    const { stdout } = await promisify(execFile)('git', ['-c', 'core.quotePath=false', ...args], {
-      cwd: root,
-      timeout: GIT_MS_MAX,
-      maxBuffer: DIFF_BYTES_MAX,
-      encoding: 'utf8',
-      env: {
-        PATH: process.env['PATH'],
-        GIT_DIR: this.#repositoryOf(root),
-        GIT_WORK_TREE: root,
-        GIT_CONFIG_NOSYSTEM: '1',
-        GIT_CONFIG_GLOBAL: process.platform === 'win32' ? 'NUL' : '/dev/null',
-      },
+  #git(root: string, ...args: readonly string[]): Promise<string> {
+    return git(root, ['-c', 'core.quotePath=false', ...args], {
+      GIT_DIR: this.#repositoryOf(root),
+      GIT_WORK_TREE: root,
+      GIT_CONFIG_NOSYSTEM: '1',
+      GIT_CONFIG_GLOBAL: process.platform === 'win32' ? 'NUL' : '/dev/null',
     })
-    return stdout
   }
+}
+
+/** Returns the patterns that the user's Git ignores beside .gitignore, and the index and objects of the project's repository. */
+async function ownRepository(
+  root: string,
+): Promise<{ excluded: readonly string[]; index?: string; objects?: string }> {
+  const { HOME, XDG_CONFIG_HOME } = process.env
+  const ask = async (...args: readonly string[]): Promise<string> =>
+    (await git(root, args, { HOME, XDG_CONFIG_HOME }).catch(() => '')).trim()
+  const [paths, ignored, form] = await Promise.all([
+    ask('rev-parse', '--git-path', 'info/exclude', '--git-path', 'index', '--git-path', 'objects'),
+    ask('config', '--path', 'core.excludesFile'),
+    ask('config', '--get-regexp', String.raw`^(core\.autocrlf|extensions\.objectformat)$`, 'true|sha256'),
+  ])
+  const [exclude = '', index, objects] = paths.match(/.+/g)?.map((path) => resolve(root, path)) ?? []
+  const files = [ignored || join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'git', 'ignore'), exclude]
+  const excluded = files.map((file) => readText(file))
+  // An index with other hashes, or of files with converted line endings cannot be used.
+  return index && objects && form === '' ? { excluded, index, objects } : { excluded }
+}
+
+async function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+  const options = { cwd: root, timeout: GIT_MS_MAX, maxBuffer: DIFF_BYTES_MAX, encoding: 'utf8' } as const
+  return (await promisify(execFile)('git', args, { ...options, env: { PATH: process.env['PATH'], ...env } })).stdout
 }

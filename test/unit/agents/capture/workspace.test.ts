@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { globSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { Workspace } from '../../../../src/agents/capture/index.ts'
+import { DAY_MS } from '../../../../src/common/index.ts'
+
+/** Makes a repository whose index has `a.txt` and `.vscode/settings.json`. */
+function project(t: TestContext, ...init: readonly string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'workspace-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const [root, snapshots] = [join(folder, 'shop'), join(folder, 'snapshots')]
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(root, name)), { recursive: true })
+    writeFileSync(join(root, name), text)
+  }
+  const git = (...args: readonly string[]): void => void execFileSync('git', args, { cwd: root, stdio: 'ignore' })
+  write('a.txt', 'one\n')
+  write('.vscode/settings.json', '{}\n')
+  git('init', ...init)
+  git('add', '--all', '--force')
+  const workspace = new Workspace(snapshots)
+  /** Returns the changes that `edit` makes, one line for each file. */
+  const changedBy = async (edit: () => void): Promise<readonly string[] | undefined> => {
+    const [before = ''] = await Promise.all([workspace.snapshot(root, 0), workspace.snapshot(root, 0)])
+    edit()
+    const changes = await workspace.changes(root, before, (await workspace.snapshot(root, 0)) ?? '')
+    return changes?.map(({ added, file, removed }) => `${file} -${removed.join()} +${added.join()}`)
+  }
+  return { changedBy, folder, git, root, snapshots, workspace, write }
+}
+
+test('files of editors and agents, logs, and what the user ignores are no changes', async (t) => {
+  const { changedBy, folder, git, write } = project(t)
+  writeFileSync(join(folder, 'ignore'), '*.bak\n')
+  git('config', 'core.excludesFile', join(folder, 'ignore'))
+  write('.git/info/exclude', 'notes.md\n')
+  git('init', 'vendor/without-a-commit')
+  const written = [
+    'a.txt',
+    '.claude/settings.local.json',
+    '.vscode/settings.json',
+    'web/dev.log',
+    'notes.md',
+    'a.bak',
+  ]
+  assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
+})
+
+test('files that the repository has are not copied, and the snapshots of a project that is not used are removed', async (t) => {
+  const { folder, git, root, snapshots, workspace, write } = project(t)
+  for (let n = 0; n < 20; n++) write(`${n}.txt`, `${n}\n`)
+  git('add', '--all')
+  await workspace.snapshot(root, 0)
+  assert.ok(globSync('*/objects/??/*', { cwd: snapshots }).length < 5)
+  const [first] = readdirSync(snapshots)
+  mkdirSync(join(folder, 'other'))
+  await workspace.snapshot(join(folder, 'other'), 5 * DAY_MS)
+  assert.ok(first && !readdirSync(snapshots).includes(first))
+})
+
+test('changes are found in repositories whose index cannot be used', async (t) => {
+  const [split, sha256, crlf] = [project(t), project(t, '--object-format=sha256'), project(t)]
+  split.git('update-index', '--split-index')
+  for (const { changedBy, write } of [split, sha256])
+    assert.deepEqual(await changedBy(() => write('a.txt', 'two\n')), ['a.txt -one +two'])
+  crlf.git('config', 'core.autocrlf', 'true')
+  crlf.write('a.txt', 'one\r\n')
+  crlf.git('add', '--all')
+  assert.deepEqual(await crlf.changedBy(() => crlf.write('a.txt', 'one\r\ntwo\r\n')), ['a.txt - +two\r'])
+})
