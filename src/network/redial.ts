@@ -118,7 +118,7 @@ export function createRedial(self: NodeId, random: Random) {
       else freshStart(now, target)
     },
 
-    /** Adds a join address: dialled until it leads to a connected peer, and again when that is lost. */
+    /** Adds a join address: dialled until all of its addresses answer, and again when their peers are lost. */
     joinAt(now: number, address: string): void {
       const key = joinKey(address)
       if (!targets.has(key)) add(now, key)
@@ -146,7 +146,7 @@ export function createRedial(self: NodeId, random: Random) {
       }
     },
 
-    /** The dial of a join address reached these peers; if it was this node itself, nothing is left to do. */
+    /** All addresses of a name answered, with these peers; if it was only this node, nothing is left to do. */
     led(now: number, key: JoinKey, peers: readonly NodeId[]): void {
       const target = targets.get(key)
       if (target === undefined) return

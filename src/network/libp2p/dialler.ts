@@ -49,6 +49,14 @@ export interface DiallerParts {
   readonly note: (level: 'debug' | 'info' | 'warn', text: string) => void
 }
 
+interface Join {
+  readonly address: JoinAddress
+  readonly logged: Set<string>
+  outcome: string
+  /** The node that answered at each multiaddr of the name in the last dial. */
+  answered: ReadonlyMap<string, NodeId>
+}
+
 export type Dialler = ReturnType<typeof createDialler>
 
 /** Performs the dials that `redial.ts` schedules, and reports their results to it. */
@@ -58,7 +66,7 @@ export function createDialler(parts: DiallerParts) {
   const errors = new BoundedMap<NodeId, string>(ERRORS_MAX)
   /** Hosts from which peers were last connected. */
   const hosts = new BoundedMap<NodeId, string>(ERRORS_MAX)
-  const joins = new Map<JoinKey, { readonly address: JoinAddress; readonly logged: Set<string>; outcome: string }>()
+  const joins = new Map<JoinKey, Join>()
   /** Since when dials of a peer fail: it may be behind a NAT or a firewall, and need a relay. */
   const failingSince = new BoundedMap<NodeId, number>(ERRORS_MAX)
   /** Peers that were last connected through a relay: it is tried first. */
@@ -72,7 +80,7 @@ export function createDialler(parts: DiallerParts) {
   let cancel = (): void => {}
 
   for (const address of parts.join) {
-    joins.set(joinKey(address.text), { address, logged: new Set(), outcome: 'not tried yet' })
+    joins.set(joinKey(address.text), { address, logged: new Set(), outcome: 'not tried yet', answered: new Map() })
     redial.joinAt(timers.monotonic(), address.text)
   }
 
@@ -135,25 +143,35 @@ export function createDialler(parts: DiallerParts) {
     })
   }
 
+  /** Returns the node that answers at one multiaddr of a join address. */
+  async function peerAt(address: string): Promise<NodeId> {
+    const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(DIAL_MS_MAX)])
+    try {
+      return nodeId((await node.dial(multiaddr(address), { signal })).remotePeer.toString())
+    } catch (thrown) {
+      // libp2p notices a dial to itself at either end, whichever is first.
+      if (thrown instanceof Error && /dial self/i.test(thrown.message)) return self
+      // Of two connections to one node, such as by an address and a token, the other end closes one.
+      const open = node
+        .getConnections()
+        .find((one) => withoutPeer(one.remoteAddr.toString()) === withoutPeer(address))
+      if (open) return nodeId(open.remotePeer.toString())
+      throw thrown
+    }
+  }
+
   async function dialAddress(key: JoinKey): Promise<void> {
     const join = joins.get(key)
     if (join === undefined) return
+    const answered = new Map<string, NodeId>()
     const outcome = await dialJoin(join.address, self, async (address) => {
-      const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(DIAL_MS_MAX)])
-      try {
-        return nodeId((await node.dial(multiaddr(address), { signal })).remotePeer.toString())
-      } catch (thrown) {
-        // libp2p notices a dial to itself at either end, whichever is first.
-        if (thrown instanceof Error && /dial self/i.test(thrown.message)) return self
-        // Of two connections to one node, such as by an address and a token, the other end closes one.
-        const open = node
-          .getConnections()
-          .find((one) => withoutPeer(one.remoteAddr.toString()) === withoutPeer(address))
-        if (open) return nodeId(open.remotePeer.toString())
-        throw thrown
-      }
+      const last = join.answered.get(address)
+      const peer = last !== undefined && (last === self || parts.isUp(last)) ? last : await peerAt(address)
+      answered.set(address, peer)
+      return peer
     })
     if (stopping.signal.aborted) return
+    join.answered = answered
     const { peers } = outcome
     const {
       address: { text },
@@ -172,7 +190,8 @@ export function createDialler(parts: DiallerParts) {
     logged.add(sentence)
     join.outcome = sentence
     for (const peer of peers) if (peer !== self) sources.found('join', peer)
-    if (peers.length > 0) redial.led(timers.monotonic(), key, peers)
+    // The nodes at the silent addresses may form a part of their own, which only this name leads to.
+    if (outcome.isComplete) redial.led(timers.monotonic(), key, peers)
     else redial.failed(timers.monotonic(), key)
     turn()
   }

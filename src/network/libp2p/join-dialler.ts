@@ -16,7 +16,10 @@ const RESOLVED_MAX = 8
 const RESOLVE_MS_MAX = 5_000
 
 interface JoinOutcome {
+  /** The nodes that answered; this node only if no other one did, and no address failed. */
   readonly peers: readonly NodeId[]
+  /** True when every address of the name answered. */
+  readonly isComplete: boolean
   /** For a person: which peer answered, or why the dial failed. */
   readonly sentence: string
 }
@@ -33,7 +36,7 @@ export const latestReason = (before: string | undefined, now: string): string =>
     : now
 
 /** The level of an outcome in the log. After a closed one of two connections the other one stays. */
-export const joinLevel = ({ peers, sentence }: JoinOutcome): 'info' | 'warn' =>
+export const joinLevel = ({ peers, sentence }: Pick<JoinOutcome, 'peers' | 'sentence'>): 'info' | 'warn' =>
   peers.length > 0 || sentence === CLOSED || sentence === NOT_ADMITTED ? 'info' : 'warn'
 
 /** Resolves a join address and dials all its addresses. Never throws. */
@@ -47,15 +50,18 @@ export async function dialJoin(
   try {
     targets = address.secure ? [secureText(address)] : await resolve(address, names)
   } catch (thrown) {
-    return { peers: [], sentence: explainDial(thrown) }
+    return { peers: [], isComplete: false, sentence: explainDial(thrown) }
   }
   const results = await Promise.allSettled(targets.map((target) => dial(target)))
   const peers = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
   const others = [...new Set(peers)].filter((peer) => peer !== self)
-  if (others.length > 0) return { peers, sentence: `connected to ${others.join(', ')}` }
-  if (peers.length > 0) return { peers, sentence: 'this is the address of this node' }
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [explainDial(result.reason)] : []))
-  return { peers: [], sentence: [...new Set(errors)].join('; ') || 'the name has no address' }
+  // A node with two addresses closes one of the connections.
+  const isComplete =
+    others.length > 0 ? errors.every((why) => why === CLOSED) : peers.length > 0 && errors.length === 0
+  if (others.length > 0) return { peers: others, isComplete, sentence: `connected to ${others.join(', ')}` }
+  if (isComplete) return { peers, isComplete, sentence: 'this is the address of this node' }
+  return { peers: [], isComplete, sentence: [...new Set(errors)].join('; ') || 'the name has no address' }
 }
 
 /** Returns the multiaddrs of all hosts with this name. A name such as `_mcp-swarm._tcp.example.org` is an SRV record. */
@@ -161,7 +167,8 @@ export async function sendJoinRequest(key: NodeKey, address: string, request: st
   const { sentence } = await dialJoin(parseJoin(address), key.self, async (at) => {
     const one = await sendOnce(key, at, request)
     if (!one.ok) throw new Error(one.why)
-    knocked ??= one
+    // The name may stand for this node too, whose own answer says nothing about the others.
+    if (knocked === undefined || (knocked.ok && knocked.peer === key.self)) knocked = one
     return one.peer
   })
   return knocked ?? { ok: false, why: sentence }
