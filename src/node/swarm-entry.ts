@@ -90,6 +90,8 @@ export class SwarmEntry {
   readonly #parts: SwarmEntryParts
   readonly #seeking = new SwarmSearch()
   readonly #logged = new Set<string>()
+  /** Addresses at which another node answered that both are in one swarm, such as pods with the same swarm key. */
+  readonly #ownSwarmAt = new Set<string>()
   #waiting: Waiting | null = null
   /** The swarm it is a member of. */
   #of: NodeId | null = null
@@ -222,14 +224,17 @@ export class SwarmEntry {
       })
       return this.ask((await node.addresses()).slice(0, 8), swarm, true)
     }
+    const { bootstrap } = config.discovery
+    const join = bootstrap.filter((address) => !this.#ownSwarmAt.has(address))
+    const isInNamedSwarm = bootstrap.length > 0 && join.length === 0
     const plan = this.#seeking.plan(
       {
         tag: swarmTag(swarm),
         founded: admission.founded,
-        alone: admission.isAlone && !this.#hasJoined,
+        alone: admission.isAlone && !this.#hasJoined && (token !== null || !isInNamedSwarm),
         fresh: node.isFresh(),
         open: config.admission === 'open',
-        join: config.discovery.bootstrap,
+        join,
         asked: this.#promised && swarmTag(this.#promised),
         token: token && { tag: swarmTag(token.ticket.swarm), addresses: token.addresses },
       },
@@ -242,7 +247,7 @@ export class SwarmEntry {
         // Nothing more happens without the user.
         plan.targets.length === 0 ? 'warn' : 'info',
       )
-    const isNamed = token !== null || config.admission === 'open' || config.discovery.bootstrap.length > 0
+    const isNamed = token !== null || config.admission === 'open' || bootstrap.length > 0
     this.#isSeeking = !isNamed && plan.targets.length > 0
     if (plan.targets.length === 0 || this.#open.answering > 0) return false
     return this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
@@ -284,7 +289,10 @@ export class SwarmEntry {
       else if (reply.is === 'admitted') {
         if (this.#enter(reply.membership, target, swarm, isNamed)) return true
       } else if (reply.is === 'refused') {
-        if (reply.why === SAME_SWARM) continue
+        if (reply.why === SAME_SWARM) {
+          if (knocked.peer !== key.self) this.#ownSwarmAt.add(target)
+          continue
+        }
         // Waits for it instead of asking the next, so that all end up with the first one of a list.
         if (reply.why === BUSY) return false
         if (reply.why === MAY_NOT_ADMIT) {
@@ -350,6 +358,13 @@ export class SwarmEntry {
   /** Verifies the received membership by itself, because anyone may have answered. */
   #enter(membership: Membership, target: string, swarm: NodeId | null, isNamed: boolean): boolean {
     const { config, key, paths, role, state, token } = this.#parts
+    if (swarm === null && !isNamed && this.#promised === null) {
+      const open = `swarm ${swarmTag(membership.swarm)} admits every machine, so this node does not join it automatically`
+      const text = `${open}. To join: mcp-swarm stop, then mcp-swarm start --join ${placeOf(target)}`
+      this.#tell('warn', text, open)
+      this.#answer(text)
+      return false
+    }
     const authority = authorityOf(membership.swarm, this.#parts, membership)
     const judged = authority.judge(key.self, membership.certificate)
     const why =
@@ -406,10 +421,10 @@ export class SwarmEntry {
     this.#waiting = waiting
   }
 
-  /** Logs each message once, since the same happens every two seconds. */
-  #tell(level: 'info' | 'warn', text: string): void {
-    if (this.#logged.has(text) || this.#logged.size > 256) return
-    this.#logged.add(text)
+  /** Logs one message per `topic`, since the same happens every two seconds. */
+  #tell(level: 'info' | 'warn', text: string, topic = text): void {
+    if (this.#logged.has(topic) || this.#logged.size > 256) return
+    this.#logged.add(topic)
     this.#parts.remark(level, text)
   }
 }

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import {
   type Admission,
   JOIN_REQUEST_VERSION,
   type JoinRequest,
+  SAME_SWARM,
   words,
 } from '../../../src/cluster/admission/index.ts'
 import { Config } from '../../../src/node/config/index.ts'
@@ -100,10 +102,11 @@ test('a node does not join a swarm that admits it without being asked', async ()
   const eager = new Door()
   const open = eager.home.admission(generateNodeKey(), { policy: 'open' })
   Object.defineProperty(eager, 'admission', { value: open })
-  const { entering, remarks, swarm, founded } = joining({ eager })
-  assert.equal(await ask(entering, ['eager']), false)
+  const { entering, remarks, swarm, founded } = joining({ eager, other: eager })
+  assert.equal(await ask(entering, ['eager', 'other']), false)
   assert.equal(swarm(), founded)
-  assert.ok(remarks.some((text) => /the words of that swarm were not shown to a user/.test(text)))
+  assert.equal(remarks.length, 1, 'one warning for all addresses of the swarm')
+  assert.match(remarks.join(), /admits every machine.*mcp-swarm start --join eager$/)
 })
 
 test('if two swarms answer as one, it joins neither', async () => {
@@ -185,4 +188,25 @@ test('the addresses of --join are kept for later starts, also when another one l
   door.approve()
   assert.ok(await ask(entering, ['10.0.0.1:7801']))
   assert.deepEqual(ways(), ['10.0.0.1:7801', 'wss://swarm.example.org'])
+})
+
+test('a node stops asking an address that leads to its own swarm', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const pod = new Door()
+  const { entering, founded } = joining({ pods: pod }, ['pods'])
+  pod.answer = () => {
+    pod.asked += 1
+    return JSON.stringify({ is: 'refused', why: SAME_SWARM })
+  }
+  // Pods with the same swarm key have one owner, so each one counts as alone.
+  const authority = { swarm: founded, judge: () => ({ ok: true }) }
+  const own = { authority, certificate: { roles: ['auto'] }, founded: 0, isAlone: true } as unknown as Admission
+  const node = { isFresh: () => true, addresses: async () => [], unreached: async () => undefined }
+  t.after(entering.start(own, node, () => assert.fail('it joined another swarm')))
+  for (let round = 0; round < 4; round++) {
+    t.mock.timers.tick(3_000)
+    await setImmediate()
+  }
+  assert.equal(entering.waiting, null)
+  assert.equal(pod.asked, 1)
 })
