@@ -22,6 +22,7 @@ import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
 import { keepSlept, loadOrigin, loadSlept, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
 import {
   type Journal,
+  lockNode,
   newestLines,
   type NodePaths,
   nodePaths,
@@ -29,7 +30,6 @@ import {
   openJournal,
   stateError,
   type StatePaths,
-  takeLock,
 } from '../common/files/index.ts'
 import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync, unlinkSync } from 'node:fs'
@@ -125,7 +125,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   // Databases and logs are readable by this user only.
   process.umask(0o077)
   prepareFolders(state, paths)
-  begin(takeLock(paths.lock, name))
+  begin(await lockNode(paths, name))
   begin(noteStateDir(state.root))
   /** Asks the other nodes whether they are there, so that what a user sees is of this moment. */
   const look = (): void => void engine.accept({ kind: 'look' })

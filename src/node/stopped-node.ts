@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs'
 import { SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
-import { makeDirectory, type NodePaths, stateError, type StatePaths, takeLock } from '../common/files/index.ts'
+import { lockNode, makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
 import { type MemoryStore, type Moved, moveMemories } from '../memory/index.ts'
 import { memoryUrl } from './memory.ts'
 import { type Manifest, readBackup } from '../storage/index.ts'
@@ -45,7 +45,7 @@ export async function moveMemory({ config, name, paths, to: target, onProgress }
     )
   // A node without a memory does not load the databases.
   const { openMemoryStore } = await import('../storage/memory/index.ts')
-  const release = takeLock(paths.lock, name)
+  const release = await lockNode(paths, name)
   try {
     const from = await openMemoryStore({ url: source, file: paths.memory })
     try {
@@ -99,7 +99,7 @@ export async function restoreLater(
   const draft = `${paths.restore}.new`
   try {
     makeDirectory(paths.dir)
-    const release = takeLock(paths.lock, name)
+    const release = await lockNode(paths, name)
     try {
       copyFileSync(file, draft)
       renameSync(draft, paths.restore)

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
-import { takeLock } from '../../common/files/index.ts'
+import { lockNode } from '../../common/files/index.ts'
 import { type AuditAction, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
@@ -136,7 +136,7 @@ async function ask<Answer>(
 async function withFiles<Answer>({ name, paths }: Found, work: (ring: Keyring) => Done<Answer>): Promise<Answer> {
   const clock = { now: () => Date.now() }
   const { openKeyring } = await import('../../node/index.ts')
-  const release = takeLock(paths.lock, name)
+  const release = await lockNode(paths, name)
   try {
     const { auditEvent, reply } = work(openKeyring(paths, clock))
     if (auditEvent) {

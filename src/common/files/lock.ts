@@ -1,5 +1,7 @@
-import { linkSync, readFileSync, renameSync, unlinkSync } from 'node:fs'
-import { codeOf, SwarmError } from '../index.ts'
+import { linkSync, readFileSync, readlinkSync, renameSync, unlinkSync } from 'node:fs'
+import { codeOf, readJson, SwarmError } from '../index.ts'
+import type { NodePaths } from './paths.ts'
+import { readText } from './read.ts'
 import { createSecret } from './secret-file.ts'
 
 /** Content of a running node's lock file. */
@@ -72,6 +74,43 @@ export function takeLock(file: string, name: string): () => void {
   )
 }
 
+/**
+ * Takes the lock of a node's folder, like `takeLock`. The pid in a lock from another container says nothing here, so
+ * that node counts as running while its socket accepts connections.
+ */
+export async function lockNode(paths: Pick<NodePaths, 'lock' | 'socket'>, name: string): Promise<() => void> {
+  const written = (readJson(readText(paths.lock)) as { readonly namespace?: unknown } | undefined)?.namespace
+  if (written !== undefined && written !== pidNamespace() && (await accepts(paths.socket)))
+    throw new SwarmError(
+      'SWARM_ALREADY_RUNNING',
+      `node "${name}" runs in another container with the same state directory`,
+      'Run the command in that container (docker exec, kubectl exec), or stop it first.',
+    )
+  return takeLock(paths.lock, name)
+}
+
+/** Returns the id of this process's pid namespace; undefined outside Linux. */
+function pidNamespace(): string | undefined {
+  try {
+    return readlinkSync('/proc/self/ns/pid')
+  } catch {
+    return undefined
+  }
+}
+
+async function accepts(path: string): Promise<boolean> {
+  // Most commands that read a lock need no sockets.
+  const { connect } = await import('node:net')
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy()
+      resolve(true)
+    })
+    // EAGAIN: the node is too busy to accept.
+    socket.on('error', (error) => resolve(codeOf(error) === 'EAGAIN'))
+  })
+}
+
 /** Renames a dead lock away. Of two processes one succeeds; a slow one may rename the new lock, and puts it back. */
 function putAside(file: string): void {
   const aside = `${file}.${process.pid}.stale`
@@ -83,8 +122,10 @@ function putAside(file: string): void {
 }
 
 /** The file appears with its content, never empty: an empty one would look like a dead lock. */
-const create = (file: string): boolean =>
-  createSecret(file, Buffer.from(JSON.stringify({ pid: process.pid, started: startOf(process.pid) })), 'the lock')
+function create(file: string): boolean {
+  const holder = { pid: process.pid, started: startOf(process.pid), namespace: pidNamespace() }
+  return createSecret(file, Buffer.from(JSON.stringify(holder)), 'the lock')
+}
 
 function release(file: string): void {
   // The folder may have been removed under this process, and belong to another one by now.

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { holderOf, takeLock } from '../../../../src/common/files/index.ts'
+import { holderOf, lockNode, takeLock } from '../../../../src/common/files/index.ts'
 
 function lockFile(t: TestContext): string {
   const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-lock-'))
@@ -54,3 +55,24 @@ test('an empty or incomplete lock file holds nothing', (t) => {
     takeLock(file, 'atlas')()
   }
 })
+
+test(
+  'a node in another container holds the lock while its socket accepts connections',
+  { skip: process.platform === 'linux' ? false : 'needs pid namespaces' },
+  async (t) => {
+    const lock = lockFile(t)
+    const paths = { lock, socket: `${lock}.sock` }
+    takeLock(lock, 'atlas')
+    // Both are process 1 of their containers.
+    const foreign = readFileSync(lock, 'utf8').replace(/pid:\[\d+\]/, 'pid:[1]')
+    writeFileSync(lock, foreign)
+    const server = createServer().listen(paths.socket).unref()
+    await once(server, 'listening')
+    await assert.rejects(lockNode(paths, 'atlas'), { code: 'SWARM_ALREADY_RUNNING', message: /another container/ })
+    assert.equal(readFileSync(lock, 'utf8'), foreign)
+
+    await once(server.close(), 'close')
+    const release = await lockNode(paths, 'atlas')
+    release()
+  },
+)
