@@ -286,8 +286,14 @@ export function unitOf(pid: number): { readonly unit: string; readonly isUser: b
   return unit === undefined ? undefined : { unit, isUser: group.includes('/user@') }
 }
 
-/** systemd restarts its services itself, and would start a second node. */
-function refuseSupervised({ name }: Found, pid: number): void {
+/** systemd restarts its services itself, and would start a second node. A container ends with its first process. */
+export function refuseSupervised({ name }: Pick<Found, 'name'>, pid: number): void {
+  if (pid === 1)
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      `"${name}" is the main process of its container, which would end with it`,
+      'Restart the container. For other flags, create it again with them, or with their MCP_SWARM_ variables.',
+    )
   const service = unitOf(pid)
   if (service === undefined) return
   throw new SwarmError(

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { reportToSupervisor } from '../../../src/cli/verbs/start.ts'
+import { refuseSupervised, reportToSupervisor } from '../../../src/cli/verbs/start.ts'
 import { until } from '../../support/cli.ts'
 
 test('systemd hears that the node is ready, and then that it is alive', async (t) => {
@@ -18,4 +18,11 @@ test('systemd hears that the node is ready, and then that it is alive', async (t
   const lines = (): readonly string[] => (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : [])
   await until('it reports twice', () => lines().length > 2)
   assert.deepEqual(new Set(lines()), new Set(['/run/notify --ready', '/run/notify WATCHDOG=1']))
+})
+
+test('the main process of a container is not restarted, because the container would end', () => {
+  assert.throws(() => refuseSupervised({ name: 'atlas' }, 1), {
+    code: 'SWARM_CONFLICT',
+    next: /Restart the container/,
+  })
 })
