@@ -100,7 +100,7 @@ function wrongHost({ headers, socket }: FastifyRequest, kind: ListenerKind, { ho
   if (isLan ? given !== undefined && isLanHost(given, hosts, socket.localAddress) : isLocalHost(given))
     return undefined
   const next = isLan
-    ? 'Use its IP address, or add the name to the setting api.hosts.'
+    ? 'Use its own IP address, or add the name or address that you used to the setting api.hosts.'
     : 'Use http://127.0.0.1:PORT or localhost.'
   return new SwarmError('SWARM_FORBIDDEN', 'the Host header does not name this machine', next)
 }
