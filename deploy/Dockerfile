@@ -3,6 +3,8 @@ FROM node:24-bookworm-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts && node_modules/.bin/node scripts/build.ts && find dist -name '*.map' -delete
+# A clone that was made under umask 077 is closed to the user of the image.
+RUN chmod -R a+rX bin dist
 
 FROM node:24-bookworm-slim
 COPY --from=build /source/bin /opt/mcp-swarm/bin

@@ -188,3 +188,25 @@ test('the Dockerfile has no errors, and Compose files fit their schema', () => {
     assert.ok(check(project), `${file}: ${JSON.stringify(check.errors)}`)
   }
 })
+
+test('the image is readable by its user, whatever the modes in the clone', () => {
+  assert.match(readFileSync('deploy/Dockerfile', 'utf8'), /^RUN chmod -R a\+rX bin dist$/m)
+})
+
+test('Compose leaves a node on the host alone: it takes no port, and its open swarm is not announced', () => {
+  const settings = documents.filter(({ file }) => file.includes('compose')).flatMap(({ all }) => leaves(all))
+  const valuesOf = (name: string): unknown[] => [
+    ...new Set(settings.filter(({ key }) => key === name).map(({ value }) => value)),
+  ]
+  assert.deepEqual(valuesOf('ports'), [])
+  assert.deepEqual(valuesOf('MCP_SWARM_DISCOVERY_BEACON'), ['false'])
+  assert.deepEqual(valuesOf('MCP_SWARM_DISCOVERY_MDNS'), ['false'])
+})
+
+test('the memory node finds the pods of the swarm by their service, and may connect to them', () => {
+  const valuesIn = (file: string): ReturnType<typeof leaves> =>
+    leaves(documents.find((one) => one.file === `deploy/kubernetes/${file}`)?.all)
+  const address = valuesIn('memory/node.yaml').find(({ key }) => key === 'MCP_SWARM_DISCOVERY_BOOTSTRAP')
+  assert.equal(address?.value, 'mcp-swarm:7801')
+  assert.ok(valuesIn('swarm/network.yaml').some(({ value }) => value === 'memory-node'))
+})

@@ -44,10 +44,13 @@ services:
     volumes:
       - ../..:/opt/mcp-swarm:ro
       - state:/state
-    # Other nodes of the swarm.
-    ports:
-      - '7801:7801'
+    # No port is published: the node connects to the swarm, and 7801 stays free for a node on the host.
     networks: [database, swarm]
+    healthcheck:
+      test: [CMD, /opt/mcp-swarm/bin/mcp-swarm, status]
+      interval: 30s
+      timeout: 10s
+      start_period: 30s
     stop_grace_period: 20s
     depends_on:
       state:

@@ -17,9 +17,12 @@ x-node: &node
   networks: [swarm, database]
 
 x-settings: &settings
-  # Only these containers reach the nodes, so any of them may join.
+  # No port is published: only these containers and their host reach the nodes, and may join.
   MCP_SWARM_ADMISSION: open
   MCP_SWARM_DISCOVERY_BOOTSTRAP: node1:7801,node2:7801,node3:7801
+  # Otherwise a node on the host finds this swarm, and asks to join it.
+  MCP_SWARM_DISCOVERY_BEACON: 'false'
+  MCP_SWARM_DISCOVERY_MDNS: 'false'
   MCP_SWARM_WITH: memory
   MCP_SWARM_MEMORY_URL_FILE: /run/secrets/memory-url
 

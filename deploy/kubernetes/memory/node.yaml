@@ -59,6 +59,9 @@ spec:
             # A folder in the volume, which itself belongs to root.
             - name: MCP_SWARM_STATE_DIR
               value: /state/mcp-swarm
+            # The service of ../swarm; for another swarm, its address. The addresses in a token end with their pods.
+            - name: MCP_SWARM_DISCOVERY_BOOTSTRAP
+              value: mcp-swarm:7801
             - name: MCP_SWARM_MEMORY_URL_FILE
               value: /run/secrets/memory/memory-url
           ports:

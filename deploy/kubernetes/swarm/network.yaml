@@ -26,6 +26,10 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: mcp-swarm
+        # The node of ../memory.
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: memory-node
       ports:
         - port: 7801
     # API and metrics; both need a key.
