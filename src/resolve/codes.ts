@@ -43,8 +43,10 @@ const CALL_FIRST = /^([a-z][a-zA-Z0-9]{1,20}) (E[A-Z0-9]{3,20})\b/
 const CALL_LAST = /^(E[A-Z0-9]{3,20}): [^,\n]{1,200}, ([a-z]\w{1,20})\b/
 const SPAWN = /^spawn \S{1,300} (E[A-Z0-9]{3,20})\b/
 
-/** Reads code and failing call from a system error message of Node.js: `listen EADDRINUSE: ...`. */
+/** Reads code and failing call from a system error message of Node.js or Python: `listen EADDRINUSE: ...`, `[Errno 2] ...`. */
 export function systemCall(message: string): { readonly code?: string; readonly operation?: string } {
+  const errno = /^(?:Could not .{1,80}: )?\[(?:Errno|WinError) (\d+)\]/.exec(message)?.[1]
+  if (errno !== undefined) return { code: `errno:${errno}` }
   const spawn = SPAWN.exec(message)
   if (spawn?.[1] !== undefined) return { code: spawn[1], operation: 'spawn' }
   const first = CALL_FIRST.exec(message)

@@ -16,7 +16,7 @@ import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
 const TRIGGER =
-  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|would reformat|^! /i
+  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
 
 export interface Parsed {
   readonly cleaned: Cleaned
@@ -193,10 +193,13 @@ function readAt(lines: readonly string[], at: number, readers: LineReaders): Dra
   return undefined
 }
 
+/** The type of the driver's error, which SQLAlchemy puts before its message. */
+const DRIVER_TYPE = /^\([a-z]\w{1,40}(?:\.\w{1,60}){1,3}\) /
+
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
 export function occurrenceOf(draft: Draft, role: Role): Occurrence {
   // Redacted first: the same message of two people is the same, and nothing derived from it can hold a secret.
-  const message = redact(draft.message.slice(0, MESSAGE_CHARS_MAX)).text
+  const message = redact(draft.message.slice(0, MESSAGE_CHARS_MAX).replace(DRIVER_TYPE, '')).text
   const system = systemCall(message)
   const code = normalCode(draft.code ?? system.code, draft.tool)
   const { template, params } = mask(message, draft.tool)

@@ -116,12 +116,11 @@ function unfold(draft: Draft): (Chosen & { readonly root: boolean })[] {
 
 /** Least letters by which an error must say more than its cause to replace it. */
 const MORE_CHARS = 40
-/** Returns whether an error begins with what its cause says, and goes on with what it means. */
+/** Returns whether an error explains its cause: it begins with that message, or names the key that was not found. */
 function saysAll({ cause, message }: Draft): boolean {
-  const [said, inner] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
-  return (
-    inner !== '' && (said ?? '').startsWith(inner ?? '') && (said ?? '').length > (inner ?? '').length + MORE_CHARS
-  )
+  const [said = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
+  const isRepeated = cause?.type === 'KeyError' ? said.includes(inner) : said.startsWith(inner)
+  return inner !== '' && isRepeated && said.length > inner.length + MORE_CHARS
 }
 
 function weigh(chosen: Chosen & { readonly root: boolean }, position: number, { exitCode }: Run): number {

@@ -14,8 +14,6 @@ const BARE: readonly Wording[] = [
   [/\. Did you mean: '\w{1,100}'\?$/, ''],
   // Between services, each says where it got the error from.
   [/\b(?:rpc error: code = \w{1,20} desc = |Error response from daemon: )+/g, ''],
-  // SQLAlchemy names the type of the driver's error.
-  [/^\([a-z]\w{1,40}(?:\.\w{1,60}){1,3}\) /, ''],
   // urllib3 puts the reason into quotes, inside the types that it was wrapped in.
   [
     /\bHTTPS?ConnectionPool\(host='([^']{1,253})', port=(\d{1,5})\): Max retries exceeded with url: \S{1,800} \(Caused by (?:\w{1,60}\(){1,3}(?:\d{1,3}, )?['"]?(?:<[^>]{1,200}>[:,] ['"]?)?(.{1,600}?)['"]?\){2,4}$/,

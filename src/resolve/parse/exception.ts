@@ -15,9 +15,9 @@ const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp]
 ]
 const STACK = /^\s*(?:at |❯ |\.{3} \d|Suppressed: |--- End of )/
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |\[errors\]: \[ ?|\[cause\]:? |\[cause \d\]: |Caused by: |---> ){0,3})`
+const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |Caused by: |---> ){0,3})`
 const HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
+  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driverError: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
 )
 /** A type of any name, accepted when a stack frame follows. */
 const LOOSE = new RegExp(
@@ -137,7 +137,7 @@ function propertiesFrom(
     if (line !== '' && indent(line) <= depth) return { code, cause, end: line.trim() === '}' ? at + 1 : from }
     const inner: Draft | undefined = cause
       ? undefined
-      : (causeAt(at) ?? (/^\s*\w*Error: /.test(line) ? exception(lines, at, CAUSES_MAX) : undefined))
+      : (causeAt(at) ?? (/^\s*(?:\w*Error|cause|parent): /.test(line) ? exception(lines, at, CAUSES_MAX) : undefined))
     if (inner) at = (cause = inner).end - 1
     code ??= /^\s*'?code'?: '([^']{1,120})'/.exec(line)?.[1]
   }

@@ -44,8 +44,8 @@ export const KEYWORD =
   /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires)\b/i
 /** `Error syncing pod`: no label, but the subject. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
-/** A compiler's message about a place: `a.dart:3:1: Expected an identifier.` */
-const PLACED = /^\s*(?:[A-Za-z]:)?[^\s:]{1,300}\.\w{1,8}:\d{1,7}:\d{1,7}: ([A-Z].{8,})$/
+/** A compiler's message about a place: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title` */
+const PLACED = /^\s*(?:[A-Za-z]:)?[^\s:]{1,300}\.\w{1,8}:\d{1,7}(?::\d{1,7}: (?=[A-Z"])|(?::\d{1,7})? error )(.{9,})$/
 /** A place in a source file, beside the message or alone above it: a compiler's, whose first error is the one to fix. */
 const BESIDE = /\.\w{1,8}:\d{1,7}:\d{1,7}(?::|\b)/
 const PLACE_ALONE = /^\S{1,300}\.\w{1,8}:\d{1,7}:\d{1,7}:$/
@@ -53,7 +53,7 @@ const PLAIN = /^\s*(?<who>[\w./@-]{1,60}): (?<message>.{3,400})$/
 
 /** Lines that package managers, CI services and prompts print around a program's output. */
 const ANNOUNCED =
-  /^(?:> \S{1,100}@\d\S* \S|PS [A-Z]:\\[^>\n]{0,200}> ?|[A-Z]:\\[^>\n]{0,200}>|[❯➜] |[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\[\+\] Running |HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new |Prepare all required actions|Cache (?:is )?not found|Starting a Gradle Daemon|Calculating task graph |> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|\$ \S|\+ \S|\[Pipeline\]|Started by user|Running on |Run \S|#!\/|Task {2,}:|Generating script|={10}|Starting Command|Finished: |CircleCI received|Use --(?:sandbox_debug|verbose_failures)|INFO: |(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|\d+ actionable tasks?|\* Try:|\* What went wrong|> (?:Run with --|Task :|Process )|Executing "|[})]|\/\/ stage|\[?End of|Exited with|—{6}|Started |Attaching to| => |npm (?:error|ERR!)|[Oo]pen(?:jdk|JDK) |Hint: run the command|\(\d+ failures?\)$|-{6,}|#\d{1,4} \[)/
+  /^(?:> \S{1,100}@\d\S* \S|PS [A-Z]:\\[^>\n]{0,200}> ?|[A-Z]:\\[^>\n]{0,200}>|[❯➜] |[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\[\+\] Running |HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new |Prepare all required actions|Cache (?:is )?not found|Starting a Gradle Daemon|Calculating task graph |> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|\$ \S|\+ \S|\[Pipeline\]|Started by user|Running on |Run \S|#!\/|Task {2,}:|Generating script|={10}|Starting Command|Finished: |CircleCI received|Use --(?:sandbox_debug|verbose_failures)|INFO: |(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|\d+ actionable tasks?|\* Try:|\* What went wrong|> (?:Run with --|Task :|Process )|Executing "|[})]|\/\/ stage|\[?End of|Exited with|—{6}|Started |Attaching to|platform \w{1,20} -- Python |rootdir: |plugins: |asyncio: mode=| => |npm (?:error|ERR!)|[Oo]pen(?:jdk|JDK) |Hint: run the command|\(\d+ failures?\)$|-{6,}|#\d{1,4} \[)/
 
 /** Starts of sentences that explain an error. */
 const EXPLAINS =
@@ -141,7 +141,7 @@ export const generic: Reader = {
 
 /** Places of a browser's console, marks and labels before a message. */
 const MARK =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** Words of a program before the error of another one that it repeats. */
 const ANNOUNCES =
   /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):) *(?=\S)/i

@@ -29,7 +29,6 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     const isBoxed = /^\s*[|+]/.test(lines[next] ?? '')
     const more = isBoxed ? next + 1 : endOf(lines, next + 1, /^\s{2,}(?!\[end of output\]|File "|[~^]+\s*$)\S/, 5)
     const message = [said, ...lines.slice(next + 1, more).map((one) => one.trim())].join('\n').trim()
-    const errno = /^\[(?:Errno|WinError) (\d+)\]/.exec(said)?.[1]
     const isGroup = type.endsWith('ExceptionGroup')
     const inner = lines.slice(more, more + 6).findIndex((one) => HEAD.test(one))
     const found: Draft = {
@@ -37,8 +36,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       tool: 'python',
       language: 'python',
       type: shortType(type),
-      code:
-        errno === undefined ? /^An error occurred \(([\w.]{1,80})\) when calling/.exec(said)?.[1] : `errno:${errno}`,
+      code: /^An error occurred \(([\w.]{1,80})\) when calling/.exec(said)?.[1],
       message: isGroup ? said : message,
       weight: 95,
       start: at,

@@ -45,7 +45,7 @@ export const SHAPES: readonly Shape[] = [
   // Rows of a table end as they begin.
   shape('quote', String.raw`^\|(?: |$)`, { not: /^\|.{1,400}\|\s*$/ }),
   unique('flutter', String.raw`\[(?: {5,9}| {1,7}\+\d{1,6} ms)\] ?`),
-  unique('npm-debug', String.raw`\d{1,6} (?<level>silly|verbose|info|http|timing|notice|warn|error) `),
+  unique('npm-debug', String.raw`\d{1,6} (?<level>silly|verbose|info|http|timing|notice|warn|error) (?!in [\d.]+s)`),
   unique('gh-run', String.raw`[^\t]{1,120}\t[^\t]{1,120}\t\ufeff?${DAY}T${CLOCK}Z ?`),
   unique('k8s', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d+(?:Z|[+-]\d\d:\d\d) std(?:out|err) [FP] ?`),
   unique('gitlab', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{6}Z \d\d[OE][ +]?`),

@@ -154,6 +154,7 @@ export const compiled: readonly Tool[] = [
     names: 'cargo rustup',
     versions: { cargo: /^cargo <V>\b/ },
     errors: [
+      [/^Diff in (?<file>\S{1,300}\.rs)(?::| at line )(?<line>\d{1,7}):$/, 'Diff in $<file>'],
       [
         /^(?:error|Error): (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).+)$/,
         chained,

@@ -42,6 +42,11 @@ const oops: More = (draft, lines, at) => {
   const message = lines[next] ?? ''
   return next < 0 || /^\s+at /.test(lines[next + 1] ?? '') ? undefined : { ...draft, message, end: next + 1 }
 }
+/** Reads the reason below a heading of Nx that gives none. */
+const headed: More = (draft, lines, at) =>
+  draft.message.startsWith('Failed to process project graph')
+    ? { ...draft, message: findBelow(lines, at + 1, /\S.{0,600}/, 3)?.[0] ?? draft.message, end: at + 3 }
+    : draft
 /** Reads a thrown value that is no `Error`. */
 const thrown: More = (draft, lines, at) => {
   const caret = lines.slice(Math.max(0, at - 24), at).findLastIndex((line) => /^\s{0,40}\^+$/.test(line))
@@ -52,7 +57,7 @@ const thrown: More = (draft, lines, at) => {
     .join(' ')
   const value = (name: string): string | undefined =>
     new RegExp(String.raw`\b${name}: '([^'\n]{1,400})'`).exec(text)?.[1]
-  return caret < 0 || text === '' || /\sat |\(Use `node/.test(text)
+  return caret < 0 || text === '' || /\sat |\(Use `node|^\[\w{0,40}Error: /.test(text)
     ? undefined
     : { ...draft, type: 'thrown', message: value('message') ?? text.slice(0, 600), code: value('code') }
 }
@@ -60,7 +65,7 @@ const thrown: More = (draft, lines, at) => {
 const bullet: More = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
   const message = (lines[next] ?? '').trim().replace(/ \/\/ [\w. ]{1,60}$/, '')
-  if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: /.test(message)) return undefined
+  if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
   // Jest's own advice: the error it is about stands below it, with its stack.
   const weight = message.startsWith('Jest encountered an unexpected') ? 70 : 94
@@ -123,8 +128,8 @@ export const javascript: readonly Tool[] = [
     ...compiler,
     names: 'jest mocha ava tap playwright',
     errors: [
+      /^\s*(?:● {2})?(?<message>No tests? (?:files )?found, exiting with code 1|process\.exit called with .{1,20})/,
       [/^\s*● (?!Console|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/, bullet],
-      /^\s*(?<message>No tests? (?:files )?found, exiting with code 1)/,
     ],
   },
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
@@ -209,6 +214,15 @@ export const javascript: readonly Tool[] = [
       // These codes are headings and progress.
       /➤ (?<code>YN(?!0000|0007|0013|0050)\d{4}): (?:[│└┌] )?(?<message>.*)$/,
       /^(?:error |(?=\S{1,200}@\d\S{0,60}: The engine))(?<message>(?!Found incompatible)(?:Couldn't find|An unexpected error|Command "|Your lockfile|Error: |Incorrect integrity|Failed to|Received malformed|Package "|Workspaces can|Cannot find|No command|\S{1,200}@\S{1,80}: The engine|Found incompatible|Integrity check|Extracting tar|Outdated lockfile|Unexpected |https?:|\/\S{1,300}: Command failed|Missing |Did you mean|Invalid |This module).{0,400})/,
+    ],
+  },
+  {
+    ...compiler,
+    names: 'nx lerna',
+    errors: [/^(?<tool>lerna) ERR! (?<code>E[A-Z]{3,30}) (?<message>\S.{3,600})/],
+    weak: [
+      [/^ ?(?:> {1,2})?NX {3}(?!Running|Ran |Success|Generating|Falling)(?<message>\S.{3,600})/, headed],
+      /^(?:lerna )?ERR! [a-z-]{3,30} (?<message>[A-Z].{8,600})/,
     ],
   },
   {

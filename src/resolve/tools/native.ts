@@ -1,4 +1,4 @@
-import type { More, Tool } from '../parse/tool.ts'
+import { continued, type More, type Tool } from '../parse/tool.ts'
 
 /** Reads the indented message below the command's name. */
 const indented: More = (draft, lines, at) => {
@@ -7,12 +7,8 @@ const indented: More = (draft, lines, at) => {
   const below = end < 0 ? rest : rest.slice(0, end)
   const message = [draft.message, ...below.map((line) => line.trim())].filter((line) => line !== '').join(' ')
   // What follows from an error above.
-  return {
-    ...draft,
-    message,
-    weight: /^CMAKE_\w+ not set, after/.test(message) ? 40 : 90,
-    end: at + 1 + below.length,
-  }
+  const weight = /^CMAKE_\w+ not set, after/.test(message) ? 40 : 90
+  return continued({ ...draft, message, weight, end: at + 1 + below.length }, lines, at + below.length)
 }
 
 /** Build tools, linkers and loaders. */

@@ -32,15 +32,20 @@ const marked: More = (draft, lines, at) => {
     : (said[0] ?? '')
   const { message = head, type } = TYPED.exec(head)?.groups ?? {}
   const source = /^File "([^"\n]{1,300})", line (\d{1,7})/.exec(said[0] ?? '')
-  const errno = /^\[Errno (\d+)\]/.exec(message)?.[1]
   return {
     ...draft,
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
-    code: errno === undefined ? undefined : `errno:${errno}`,
-    message,
+    message: message.endsWith(':') && head === said[0] ? `${message} ${said[1] ?? ''}`.trim() : message,
     ...(source ? { file: source[1], line: Number(source[2]) } : {}),
     end,
   }
+}
+/** Reads a message that pytest's summary cuts short from the report above. */
+const uncut: More = (draft, lines, at) => {
+  if (!draft.message.endsWith('...')) return draft
+  const start = draft.message.slice(0, -3)
+  const whole = lines.slice(Math.max(0, at - 100), at).find((line) => line.startsWith(start))
+  return { ...draft, message: whole ?? draft.message }
 }
 
 /** Linters, test runners and package managers of Python; `traceback.ts` reads tracebacks. */
@@ -51,13 +56,7 @@ export const python: readonly Tool[] = [
     standalone: 'pip pip3',
     errors: [
       [/^error: externally-managed-environment/, 'externally-managed-environment'],
-      [
-        /^(?:ERROR: |(?=Could not (?:find a version|open requirements|install packages)|ResolutionImpossible|Cannot install .{1,200} because these|Directory '.{1,300} is not installable|Invalid requirement: |Package '.{1,200} requires a different Python))(?<message>(?!ResolutionImpossible: for help)(?:Could not (?:find a version|open requirements|install packages|detect requirement|fetch|resolve|parse)|Cannot (?:install|uninstall|find|determine|unpack|export)|ResolutionImpossible|Package '|Invalid requirement|Invalid wheel|unknown command|You must give|Directory '|File "|Double requirement|HTTP error|THESE PACKAGES|Hash|In --require-hashes|pip's dependency resolver|Exception:|Ignored the following|Can not (?:perform|execute)|Error (?:\[|while)|Requirements? |requirements|Wheel |.{1,100} (?:is not a supported wheel|is not a valid|does not appear to be a Python project|requires .{1,80}(?:but|, which))|Requested |Links are|Operation cancelled|To modify pip|Project |Neither).{0,600})/,
-        (draft) => {
-          const errno = /\[Errno (\d+)\]/.exec(draft.message)?.[1]
-          return errno === undefined ? draft : { ...draft, code: `errno:${errno}` }
-        },
-      ],
+      /^(?:ERROR: |(?=Could not (?:find a version|open requirements|install packages)|ResolutionImpossible|Cannot install .{1,200} because these|Directory '.{1,300} is not installable|Invalid requirement: |Package '.{1,200} requires a different Python))(?<message>(?!ResolutionImpossible: for help)(?:Could not (?:find a version|open requirements|install packages|detect requirement|fetch|resolve|parse)|Cannot (?:install|uninstall|find|determine|unpack|export)|ResolutionImpossible|Package '|Invalid requirement|Invalid wheel|unknown command|You must give|Directory '|File "|Double requirement|HTTP error|THESE PACKAGES|Hash|In --require-hashes|pip's dependency resolver|Exception:|Ignored the following|Can not (?:perform|execute)|Error (?:\[|while)|Requirements? |requirements|Wheel |.{1,100} (?:is not a supported wheel|is not a valid|does not appear to be a Python project|requires .{1,80}(?:but|, which))|Requested |Links are|Operation cancelled|To modify pip|Project |Neither).{0,600})/,
     ],
     wording: [[/(the requirement |No matching distribution found for )(?!')(\S{1,200}?)(?= \(from|$)/g, "$1'$2'"]],
   },
@@ -117,8 +116,8 @@ export const python: readonly Tool[] = [
     names: 'pylint',
     errors: [
       [
-        new RegExp(`${PLACE}\\d{1,5}: (?<code>[EF]\\d{4}): (?<message>.{3,600}?) \\([\\w-]{3,60}\\)$`),
-        (draft) => ({ ...draft, code: `pylint:${draft.code ?? ''}` }),
+        new RegExp(`${PLACE}\\d{1,5}: (?<code>[CEFRW]\\d{4}): (?<message>.{3,600}?) \\([\\w-]{3,60}\\)$`),
+        ({ code = '', ...draft }) => ({ ...draft, code: `pylint:${code}`, weight: /^[EF]/.test(code) ? 90 : 60 }),
       ],
     ],
   },
@@ -127,6 +126,7 @@ export const python: readonly Tool[] = [
     names: 'ruff flake8 isort pyflakes',
     standalone: 'ruff',
     errors: [
+      /^unformatted: (?<message>File would be reformatted)$/,
       new RegExp(`${PLACE}\\d{1,5}: (?<code>[A-Z]{1,4}\\d{3,4}):? (?:\\[\\*\\] )?(?<message>.{3,600})`),
       [
         /^(?<code>[A-Z]{1,4}\d{3,4}):? (?:\[\*\] )?(?<message>.{3,600})/,
@@ -144,6 +144,7 @@ export const python: readonly Tool[] = [
       ],
     ],
   },
+  { ...lint, names: 'django', errors: [/^\S.{0,200}?: \((?<code>\w{1,40}\.E\d{3})\) (?<message>.{3,600})/] },
   {
     ...lint,
     names: 'black',
@@ -156,7 +157,8 @@ export const python: readonly Tool[] = [
     ...lint,
     names: 'shellcheck',
     language: 'shell',
-    errors: [/^\s{0,40}(?:\^-*\^?(?:--)? )(?<code>SC\d{4}) \(error\): (?<message>.{3,400})/],
+    errors: [/^\s{0,200}\^-*\^? (?<code>SC\d{4}) \(error\): (?<message>.{3,400})/],
+    weak: [/^\s{0,200}\^-*\^? (?<code>SC\d{4}) \(\w{4,7}\): (?<message>.{3,400})/],
   },
   {
     ...py,
@@ -169,7 +171,10 @@ export const python: readonly Tool[] = [
       /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
     ],
     weak: [
-      /^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - (?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+      [
+        /^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - (?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+        uncut,
+      ],
     ],
   },
   {
