@@ -3,6 +3,7 @@ import type { Item } from '../knowledge/index.ts'
 import {
   asPrinted,
   type Candidate,
+  isTelling,
   levelOf,
   type Match,
   plainWords,
@@ -24,6 +25,8 @@ const SAME_MIN = 0.5
 const POSSIBLE_MIN = 0.2
 /** Least confidence of a fix that becomes known because the error repeats its message, and that of no other. */
 const QUOTED_MIN = 0.6
+/** Least confidence of a fix that shares only the text around the message: a tool prints the same around all its errors. */
+const AROUND_MIN = 0.8
 const CANDIDATES = 32
 
 /** Finds the built-in fixes for an error. */
@@ -51,8 +54,10 @@ export class Matcher {
     const [named, open, others] = [those('named'), those('open'), those('other')]
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
+    const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
     const same =
-      [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ?? this.#forAnyName(problem)
+      [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ??
+      this.#forAnyName(problem, hasCase)
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
       const least = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
@@ -67,25 +72,29 @@ export class Matcher {
       best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
     // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
-    const isGood = ({ confidence, why }: Match): boolean =>
-      confidence >= SAME_MIN || why.some((reason) => reason.startsWith('same message'))
+    const isGood = ({ confidence, why }: Match): boolean => confidence >= SAME_MIN || why.some(isSameMessage)
     const hasBetter = best.values().some((match) => !isWeak(match) && isGood(match))
+    const hasKnown = best.values().some(({ confidence }) => confidence >= KNOWN_MIN)
     const shown = [...best.values()].flatMap((match) => {
-      if (isWeak(match) && hasBetter && !exact.includes(match.item)) return []
+      const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
+      const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
+      if (isNeedless && !exact.includes(match.item)) return []
       const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, most) }]
     })
     return this.#inOrder(problem, shown, same)
   }
 
-  /** Returns the fixes for the same message with other names that apply to any name. */
-  #forAnyName({ detail, query }: Problem): readonly ItemId[] {
-    const { by, code, tool, type } = detail.primary ?? {}
-    const isTyped = code !== undefined || (!tool && !type)
+  /** Returns the fixes for the same message with other names that apply to any name. `hasCase`: a special case may fit. */
+  #forAnyName({ detail, query }: Problem, hasCase: boolean): readonly ItemId[] {
+    const { by, code, template = '', tool, type } = detail.primary ?? {}
+    // A message of enough words is the same problem, whichever client prints it.
+    const isEnough = !hasCase && isTelling(template)
+    const isTyped = isEnough || code !== undefined || (!tool && !type)
     return (
       generalPrints(query.fingerprints, () => type)
         .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
-        .map((ids) => ids.filter((id) => by !== 'tool' || this.#isFor(id, tool ?? '')))
+        .map((ids) => ids.filter((id) => by !== 'tool' || isEnough || this.#isFor(id, tool ?? '')))
         .find((ids) => ids.length > 0) ?? []
     )
   }
@@ -111,15 +120,24 @@ export class Matcher {
   }
 }
 
+const isQuestion = ({ detail: { excerpt } }: Problem): boolean =>
+  [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
+
 /** Returns the best match of each fix that comes near. */
 function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId, Match> {
-  const { excerpt } = problem.detail
-  const isQuestion = [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
+  const { vague } = problem.detail
+  const isAsked = isQuestion(problem)
   const best = new Map<ItemId, Match>()
   // All together, because the lead over the next candidate matters.
-  for (const match of rank(problem, candidates)) {
+  const matches = rank(problem, candidates)
+  const isRelated = ({ confidence, isAround, isQuoted, level }: Match): boolean =>
+    vague || !isAround || isQuoted === true || level !== 'lexical' || confidence >= AROUND_MIN
+  const near = matches.filter(({ confidence }) => confidence >= POSSIBLE_MIN)
+  // For lack of others, a fix for another line of the text will do.
+  const shown = near.some(isRelated) ? matches.filter(isRelated) : near.filter(({ isStated }) => isStated)
+  for (const match of matches) {
     const first = best.get(match.item) ?? match
-    if (isQuestion || first.confidence >= POSSIBLE_MIN)
+    if (isAsked || (first.confidence >= POSSIBLE_MIN && shown.some(({ item }) => item === match.item)))
       best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
   }
   return best
@@ -131,6 +149,8 @@ function onlyQuoted(matches: readonly Match[], excluded: readonly ItemId[]): Mat
   const least = Math.max(QUOTED_MIN, ...matches.map(({ confidence }) => confidence))
   return only && !second && only.confidence >= least ? only : undefined
 }
+
+const isSameMessage = (reason: string): boolean => reason.startsWith('same message')
 
 /** Returns whether a candidate has the message of the error with the same names. */
 const isExact = ({ fingerprints }: Candidate): boolean =>

@@ -17,7 +17,7 @@ export const Entry = z.strictObject({
   tool: z.string().min(1).max(40).optional(),
   /** Messages as the tool prints them; the first is shown as the error of the fix. */
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
-  /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*"]` for all with this start. */
+  /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*", "*.map"]` for all with this start or end. */
   names: z.array(z.string().min(1)).min(1).optional(),
   /** The fix applies to its message with any name, though its text mentions the name in its error. */
   anyName: z.literal(true).optional(),

@@ -45,5 +45,8 @@ const templatesOf = ({ detail }: Problem): readonly string[] =>
 /** The first value of a message is its subject; later ones say where it was needed. */
 function hasName({ detail }: Problem, names: readonly string[] = []): boolean {
   const value = detail.primary?.params[0]?.value ?? ''
-  return names.some((name) => (name.endsWith('*') ? value.startsWith(name.slice(0, -1)) : value === name))
+  return names.some((name) => {
+    if (name.startsWith('*')) return value.endsWith(name.slice(1))
+    return name.endsWith('*') ? value.startsWith(name.slice(0, -1)) : value === name
+  })
 }

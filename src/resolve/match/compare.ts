@@ -35,6 +35,8 @@ export interface Comparison {
   readonly isPart: boolean
   /** The message repeats that of the item, with other text around it: see `quote.ts`. */
   readonly isQuoted: boolean
+  /** The item has words of the text around the error, and few of its message. */
+  readonly isAround: boolean
   /** Share of the libraries in the problem's text that the item names. */
   readonly libraries: number
   /** What each weight is multiplied with, see `weights.ts`. */
@@ -68,6 +70,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const { detail } = problem
   const { primary, program, said } = detail
   const template = templateWords(primary?.template ?? '')
+  const own = hashesOf(detail.message)
   const key = primary === null ? undefined : codeKeyOf(primary)
   const params = primary?.params ?? []
   const isLookAlike = lookAlikeTest(detail)
@@ -79,9 +82,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const service = primary === null ? undefined : unreachedService(primary)
   const isSpecific = hasNames(params) || saysMuch || (service !== undefined && service !== 'web')
   // With its names, and without them. Of a longer text the other words tell more.
-  const asked = [hashesOf(detail.message), template].filter(
-    (words) => massOf(words) >= Math.max(PART_MASS, massOf(detail.hashes) / 2),
-  )
+  const asked = [own, template].filter((words) => massOf(words) >= Math.max(PART_MASS, massOf(detail.hashes) / 2))
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
@@ -92,6 +93,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const around = shareIn(detail.hashes, words)
     const libraries = shareIn(detail.libraries, words)
     const isPart = asked.some((said) => shareIn(said, words) >= PART_MIN)
+    const isAround = massOf(own.filter((word) => words.has(word))) < Math.min(SHARED_MASS, massOf(template) / 2)
     return meta.faces.map((face, nth): Comparison => {
       const isShown = nth === 0 && shown !== undefined
       const isSameTemplate = face.template !== '' && face.template === primary?.template
@@ -127,6 +129,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isElsewhere,
         isPart: isPart && isShown,
         isQuoted: isShown && repeats(face.template),
+        isAround,
         libraries,
         signs: {
           bias: 1,
@@ -180,6 +183,8 @@ const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 /** Least weight of a message, and share of its words, by which it counts as a part of the item's output. */
 const PART_MASS = 15
 const PART_MIN = 0.9
+/** Least weight of the message's words in an item that is about it: two rare ones. */
+const SHARED_MASS = 10
 /** Share of the text's words from which an item with the same message shows the same output. */
 const WHOLE_MIN = 0.99
 

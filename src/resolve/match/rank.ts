@@ -27,6 +27,10 @@ export interface Match {
   readonly differs: readonly string[]
   /** The error repeats the message of the item. */
   readonly isQuoted?: boolean
+  /** The item has words of the text around the error, and few of its message. */
+  readonly isAround?: boolean
+  /** The text has all words of the item's message. */
+  readonly isStated?: boolean
 }
 
 /** Least confidence of a known fix. */
@@ -165,6 +169,8 @@ export const rank = (problem: Problem, candidates: readonly Candidate[]): readon
       confidence: one.confidence < ORDERED_MIN ? UNSURE : rounded(one.confidence),
       band: one.confidence >= KNOWN_MIN ? 'known' : 'similar',
       isQuoted: one.best.isQuoted,
+      isAround: one.best.isAround,
+      isStated: one.best.signs.missing === 0,
       ...reasonsFor(problem, one.best),
     }))
 const UNSURE = 0.001

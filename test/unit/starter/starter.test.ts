@@ -87,10 +87,10 @@ test('a command for one of several errors is shown for that one alone', () => {
 test('a fix with names is first for each of them, and is not offered for another name', () => {
   for (const { errors, names = [], title } of entries) {
     if (names.length === 0) continue
-    const starts = names.map((name) => name.replace('*', ''))
+    const parts = names.map((name) => name.replace('*', ''))
     const [own, sample] = errors.flatMap((text) => {
       const value = understand({ text }).detail.primary?.params[0]?.value ?? ''
-      return starts.some((start) => value.startsWith(start)) ? [value, text] : []
+      return parts.some((part) => value.startsWith(part) || value.endsWith(part)) ? [value, text] : []
     })
     assert.ok(own && sample, `${title}: no error has one of its names`)
     const titles = (name: string): readonly string[] =>
@@ -266,9 +266,79 @@ test('the general fix for a message comes before those for its special cases', (
   const text = `TypeError: Cannot read properties of undefined (reading 'total')
     at Object.<anonymous> (/srv/shop/a.js:1:16)
     at Module._compile (node:internal/modules/cjs/loader:1903:14)`
-  const titles = starter.answer(understand({ text }), 3).fixes.map(({ title }) => title)
+  const titles = titlesOf(text)
   assert.match(titles[0] ?? '', /a property of undefined is read/)
   assert.doesNotMatch(titles.join(), /SlowBuffer/)
+})
+
+const titlesOf = (text: string): readonly string[] =>
+  starter.answer(understand({ text }), 3).fixes.map(({ title }) => title)
+
+test('a fix for one library is not offered for the same message about another name', () => {
+  for (const text of [
+    "TypeError: Cannot read properties of undefined (reading 'total')",
+    "TypeError: null is not an object (evaluating 'van.seats')",
+  ])
+    assert.deepEqual(titlesOf(text), ['JavaScript: a property of undefined is read'], text)
+  assert.deepEqual(titlesOf('No configuration provided for /srv/shop/a.css'), [])
+})
+
+test('an undeclared name has one known fix in C and C++', () => {
+  for (const text of [
+    'a.c:1:19: error: ‘tariff’ undeclared (first use in this function)',
+    'a.cpp:1:19: error: ‘levy’ was not declared in this scope',
+  ])
+    assert.equal(firstOf(text)?.band, 'known', text)
+})
+
+test('the message of a database has its known fix, whichever client prints it', () => {
+  const fix = firstOf(`Traceback (most recent call last):
+  File "/srv/shop/a.py", line 9, in <module>
+sqlalchemy.exc.IntegrityError: (psycopg.errors.UniqueViolation) duplicate key value violates unique constraint "vans_key"`)
+  assert.deepEqual([fix?.title, fix?.band], ['PostgreSQL: a value must be unique', 'known'])
+})
+
+test('a fix that shares only the text around an error is not offered', () => {
+  const text = `/srv/shop/node_modules/fastify/lib/route.js:382
+            throw new FST_ERR_DUPLICATED_ROUTE(opts.method, opts.url)
+                  ^
+FastifyError: Method 'GET' already declared for route '/a'
+    at Object.addNewRoute (/srv/shop/node_modules/fastify/lib/route.js:382:19)
+    at Object.route (/srv/shop/node_modules/fastify/lib/route.js:282:19)
+    at Object.prepareRoute (/srv/shop/node_modules/fastify/lib/route.js:179:18)
+    at Object._get [as get] (/srv/shop/node_modules/fastify/fastify.js:202:34)
+    at /srv/shop/a.cjs:1:118
+    at Object.<anonymous> (/srv/shop/a.cjs:1:135)
+    at Module._compile (node:internal/modules/cjs/loader:1929:14)
+    at Object..js (node:internal/modules/cjs/loader:2060:10)
+    at Module.load (node:internal/modules/cjs/loader:1651:32)
+    at Module._load (node:internal/modules/cjs/loader:1443:12) {
+  code: 'FST_ERR_DUPLICATED_ROUTE',
+  statusCode: 500
+}
+
+Node.js v24.21.0`
+  assert.deepEqual(titlesOf(text), [])
+})
+
+test('unlikely fixes do not follow a known one', () => {
+  const text = `Traceback (most recent call last):
+  File "/srv/shop/a.py", line 1, in <module>
+ZeroDivisionError: division by zero`
+  assert.equal(titlesOf(text).length, 1)
+})
+
+test('a fix is known for the end of a name', () => {
+  assert.match(firstOf('TypeError: van.load.mockReturnValue is not a function')?.title ?? '', /is not a mock/)
+})
+
+test('Vitest without jsdom is told to install it', () => {
+  const text = `Error: Cannot find package 'jsdom' imported from /srv/van/node_modules/vitest/dist/chunks/a.js
+ ❯ packageResolve node:internal/modules/esm/resolve:784:25
+
+ Test Files  no tests
+      Tests  no tests`
+  assert.deepEqual(firstOf(text)?.solution?.commands?.[0]?.run, 'npm install -D jsdom')
 })
 
 test('a node that runs from the sources makes the same fixes', () => {
