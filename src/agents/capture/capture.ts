@@ -5,7 +5,7 @@ import { Failures, type Failure as OpenFailure, withLaterSteps } from './failure
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import type { Command, Period } from './steps.ts'
-import { secretsWrittenAt, type Workspace } from './workspace.ts'
+import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface Ran extends Command {
@@ -186,7 +186,7 @@ export class Capture {
 
   #past(cwd: string): readonly Past[] {
     const root = this.#parts.workspace.rootOf(cwd)
-    return root === undefined ? [] : this.#parts.history.of(root)
+    return root === undefined ? [] : this.#parts.history.of(mainFolderOf(root))
   }
 
   async #keep(failure: Failure, cause: Cause): Promise<Captured> {
@@ -245,7 +245,7 @@ export class Capture {
     what: Pick<Past, 'fixed' | 'instead' | 'isCaptured' | 'item' | 'took'>,
   ): void {
     this.#parts.history.add({
-      root,
+      root: mainFolderOf(root),
       command: ran.command,
       problem: short(problem),
       at: this.#parts.clock.now(),
@@ -254,7 +254,7 @@ export class Capture {
   }
 
   async #forgetLeast(root: string): Promise<void> {
-    const kept = this.#parts.history.captured(root)
+    const kept = this.#parts.history.captured(mainFolderOf(root))
     for (const item of kept.slice(KEPT_MAX)) {
       await this.#parts.ask('delete', { id: item, source: 'api' })
       this.#parts.history.drop(item)

@@ -54,6 +54,12 @@ export function repositoryOf(cwd: string): string {
   return existsSync(join(root, '.git')) ? root : cwd
 }
 
+/** Returns the repository that a worktree was made from; any other folder as it is. */
+export function mainFolderOf(root: string): string {
+  const main = /^gitdir: (.+)\/\.git\/worktrees\/[^/]+$/m.exec(readText(join(root, '.git')))?.[1]
+  return main === undefined ? root : resolve(root, main)
+}
+
 export class Workspace {
   readonly #folder: string
   /** The last snapshot of each project: when it was asked for, milliseconds since 1970, and its result. */

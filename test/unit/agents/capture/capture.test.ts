@@ -356,6 +356,18 @@ test('before a command that failed here, the form that worked is shown', async (
   assert.equal(capture.warning({ cwd: tmpdir(), command: 'python -m pytest' }), undefined, 'another project')
 })
 
+test('the worktrees of a repository share what was learned in it', async (t) => {
+  const { capture, cwd, ran } = bench(t)
+  const [one, other] = ['one', 'other'].map((name) => {
+    mkdirSync(`${cwd}-${name}`)
+    writeFileSync(join(`${cwd}-${name}`, '.git'), `gitdir: ${cwd}/.git/worktrees/${name}\n`)
+    return `${cwd}-${name}`
+  }) as [string, string]
+  await capture.failed({ ...ran('npm test'), cwd: one }, 'Error: it is broken', answer())
+  for (const command of ['npm run generate', 'npm test']) await capture.passed({ ...ran(command), cwd: one })
+  for (const folder of [other, cwd]) assert.match(capture.briefing(folder) ?? '', /fixed by: `npm run generate`/)
+})
+
 test('capture asks or is off, as configured for the project', async (t) => {
   const asking = bench(t, 'ask')
   await asking.capture.failed(asking.ran('make'), 'Error', answer())
