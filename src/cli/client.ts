@@ -7,6 +7,7 @@ import { codeOf, type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmErr
 import {
   type Holder,
   holderOf,
+  isOfOtherContainer,
   namesIn,
   type NodePaths,
   nodePaths,
@@ -86,10 +87,14 @@ export const nameFlag = ({ name }: Found): readonly string[] => (name === defaul
 
 export const startCommand = (node: Found): string => ['mcp-swarm start', ...nameFlag(node)].join(' ')
 
+const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
+
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
 export function runningNode(common: Common): Found & { readonly holder: Holder } {
   const node = pickNode(common)
   if (node.holder) return { ...node, holder: node.holder }
+  if (isOfOtherContainer(node.paths.lock))
+    throw new SwarmError('SWARM_NO_NODE', `"${node.name}" was started outside this sandbox or container`, OUTSIDE)
   throw new SwarmError(
     'SWARM_NO_NODE',
     `"${node.name}" is not running in ${stateOf(common).root}`,
@@ -252,6 +257,8 @@ export function unreachable(error: unknown, { name, paths }: Found): unknown {
       `${paths.socket} belongs to another user`,
       'Use your own node, or the TCP port with a key.',
     )
+  if (code === 'EPERM')
+    return new SwarmError('SWARM_FORBIDDEN', `this sandbox forbids connections to ${paths.socket}`, OUTSIDE)
   if (code === 'ETIMEDOUT')
     return new SwarmError(
       'SWARM_TIMEOUT',

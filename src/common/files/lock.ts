@@ -79,14 +79,19 @@ export function takeLock(file: string, name: string): () => void {
  * that node counts as running while its socket accepts connections.
  */
 export async function lockNode(paths: Pick<NodePaths, 'lock' | 'socket'>, name: string): Promise<() => void> {
-  const written = (readJson(readText(paths.lock)) as { readonly namespace?: unknown } | undefined)?.namespace
-  if (written !== undefined && written !== pidNamespace() && (await accepts(paths.socket)))
+  if (isOfOtherContainer(paths.lock) && (await accepts(paths.socket)))
     throw new SwarmError(
       'SWARM_ALREADY_RUNNING',
       `node "${name}" runs in another container with the same state directory`,
       'Run the command in that container (docker exec, kubectl exec), or stop it first.',
     )
   return takeLock(paths.lock, name)
+}
+
+/** Returns whether a lock was taken by a process that this one cannot see: one of them is in a container or a sandbox. */
+export function isOfOtherContainer(file: string): boolean {
+  const written = (readJson(readText(file)) as { readonly namespace?: unknown } | undefined)?.namespace
+  return written !== undefined && written !== pidNamespace()
 }
 
 /** Returns the id of this process's pid namespace; undefined outside Linux. */

@@ -36,3 +36,11 @@ test('without a running node, commands mean the only node of this machine, whate
   create('borealis')
   assert.equal(pickNode({ stateDir }).name, defaultName())
 })
+
+test('in a sandbox that hides the node, commands do not advise to start one', () => {
+  const stateDir = scratch()
+  const paths = nodePaths(statePaths({}, stateDir), 'atlas')
+  makeDirectory(paths.dir)
+  writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
+  assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
+})
