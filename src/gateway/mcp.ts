@@ -49,7 +49,7 @@ import {
   StoreBody,
 } from './schema.ts'
 import { Speech } from './personality.ts'
-import { againText, answerText, guideText, memoriesText, reportedText, sharedText } from './text.ts'
+import { againText, answerText, guideText, itemText, memoriesText, reportedText, sharedText } from './text.ts'
 import { budgetedGuide, budgetedView, statusView } from './views.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
@@ -223,6 +223,12 @@ function createServer(
   }
 
   offer('resolve_error', async (given, context) => {
+    // An agent in a sandbox cannot use the command line for this.
+    const id = typeof given.error === 'string' ? given.error.trim() : ''
+    if (isItemId(id)) {
+      const item = await ask('get', id)
+      return { structuredContent: { ...item, error: undefined }, text: itemText(item) }
+    }
     const asked = { ...given, project: given.project ?? project }
     const input = await withEnvironment({ ...resolveInput(asked, 'mcp'), trace }, folder)
     const found = await withProgress(context, ask('resolve', input))

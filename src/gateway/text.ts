@@ -1,5 +1,14 @@
 import { ago, counted, dayText, joinLines, joinParagraphs } from '../common/index.ts'
-import type { Answer, DraftedGuide, Fix, FoundGuide, GuideAnswer, Reported, Shared } from '../engine/index.ts'
+import type {
+  Answer,
+  DraftedGuide,
+  Fix,
+  FoundGuide,
+  GuideAnswer,
+  ItemView,
+  Reported,
+  Shared,
+} from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import {
@@ -40,7 +49,7 @@ export function answerText(answer: Answer, tokensMax = Infinity): string {
   const ends = [
     more > 0 && `(${more} more)`,
     omitted && `(Left out to fit: ${omitted.join(', ')}.)`,
-    omitted?.includes('patch') && `Read the patch with: mcp-swarm knowledge get ${fixes[0]?.id}.`,
+    omitted?.includes('patch') && `For the patch call resolve_error with ${fixes[0]?.id}.`,
     late,
     nodes && `(Looked up on ${nodes.map(({ name }) => name).join(', ')}.)`,
     // Fixes that come with the program collect no outcomes.
@@ -96,7 +105,7 @@ function possibleText(
       isAlone ? 'No known fix. Possible matches, if one is about your error:' : 'Possible matches:',
       framed('this network', fixes.map((fix, at) => briefText(brief(fix, fixTokens), at + 1)).join('\n')),
       ...warnings,
-      `Read more with mcp-swarm knowledge get ID: ${items}`,
+      `To read one, call resolve_error with its id: ${items}`,
     ].join('\n')
   const max = Math.min(tokensMax, possibleTokens(fixes.length))
   return written(fixTokensWithin(max, (fixTokens) => [written(fixTokens), ...ends].join('\n')))
@@ -157,6 +166,18 @@ function fixText(fix: Fix): string {
     framed(sourceOf(fix), body.join('\n')),
   )
 }
+
+/** Renders all that an item says about what to do, for an agent that asked for it by its id. */
+export const itemText = (item: ItemView): string =>
+  joinLines(
+    `Item ${item.id}`,
+    ...suspiciousText(item.suspicious),
+    item.trust.evidence.text !== null && `Evidence: ${item.trust.evidence.text}`,
+    framed(
+      `node ${item.provenance.node}`,
+      joinLines(item.title, adviceText(item, FOR_AGENTS), ...destructiveText(item.destructive)),
+    ),
+  )
 
 /** The author, named in the frame. */
 const sourceOf = ({ from, starter }: Pick<Fix, 'from' | 'starter'>): string =>

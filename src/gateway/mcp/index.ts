@@ -42,7 +42,7 @@ export const TOOLS = {
     description:
       'Call this first when a command, build or test fails: returns the fix that worked for others, or "Nothing known". Costs few tokens.',
     inputSchema: object({
-      error: text('Whole output of the failed command'),
+      error: text('Whole output of the failed command, or an id to read'),
       command: text('The command that failed'),
     }),
     annotations: READS,

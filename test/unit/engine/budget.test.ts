@@ -177,5 +177,5 @@ test('a long patch loses its unchanged lines first, and an agent is told where t
   const written = (lines: number): string =>
     forms.text(ANSWER_TOKENS, answer(fix(0, { solution: { action: 'Change a.c', patch: patch(lines) } })))
   assert.match(written(1), /^\+\+\+ b\/a\.c\n\+long a;$/m)
-  assert.match(written(500), new RegExp(`Read the patch with: mcp-swarm knowledge get ${id(0)}`))
+  assert.match(written(500), new RegExp(`For the patch call resolve_error with ${id(0)}`))
 })

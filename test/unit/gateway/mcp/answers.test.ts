@@ -5,7 +5,7 @@ import { realGateway } from '../../../support/real-gateway.ts'
 const WORDS = 'the file is written by the generator of the schema, which reads the settings first, and then '
 
 interface Reply {
-  readonly result?: { readonly content: readonly [{ readonly text: string }] }
+  readonly result?: { readonly content: readonly [{ readonly text: string }]; readonly structuredContent?: object }
   readonly error?: { readonly code: number; readonly message: string }
 }
 async function send(
@@ -63,4 +63,18 @@ test('one step of a guide is named as one', async () => {
   const { id } = (await bench.send('POST', '/v1/items', guide)).json<{ readonly id: string }>()
   const params = { name: 'guide_feature', arguments: { guide: id, step: 2 } }
   assert.match((await send(bench, 'tools/call', params)).result?.content[0].text ?? '', /^Step 2 of 2$/m)
+})
+
+test('the id of a possible match gives all of it', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const action = `${WORDS.repeat(10)}Then restart the mixer.`
+  await bench.send('POST', '/v1/items', { error: 'Error: the quux mixer is out of range', action })
+  const asked = async (error: string) =>
+    (await send(bench, 'tools/call', { name: 'resolve_error', arguments: { error } })).result
+  const short = (await asked('quux mixer'))?.content[0].text ?? ''
+  assert.doesNotMatch(short, /restart the mixer/)
+  const whole = await asked(/call resolve_error with its id: 1 (k_\w+)/.exec(short)?.[1] ?? '')
+  assert.match(whole?.content[0].text ?? '', /⟦data from .*restart the mixer\.\n⟦end of data⟧/s)
+  assert.match(JSON.stringify(whole?.structuredContent), /restart the mixer/)
+  assert.match((await asked('k_aaaaaaaaaaaaaaaa'))?.content[0].text ?? '', /^SWARM_NOT_FOUND/)
 })
