@@ -59,6 +59,7 @@ test('one command connects agents, and disconnect restores their files', async (
 
   const connected = await run('connect', '--all')
   assert.equal(connected.code, 0, connected.stderr)
+  assert.match(connected.stdout, /Codex skips new hooks until you trust them/)
   assert.match(connected.stdout, /tested: the server answers after \d+ ms, with \d+ tools/)
   assert.match(
     readFileSync(join(user, '.codex/config.toml'), 'utf8'),

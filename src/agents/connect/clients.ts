@@ -54,6 +54,8 @@ export interface Client {
   entry(scope: Scope, place: Place, server: Server): EntryTarget | undefined
   /** Returns the hooks for commands and for the start of a session. */
   hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
+  /** What the user must do before the client runs new hooks. */
+  readonly afterHooks?: string
   /** Returns the instructions file that the client reads at the start of a session. */
   instructions(scope: Scope, place: Place): string | undefined
 }
@@ -213,6 +215,7 @@ export const CLIENTS: readonly Client[] = [
         command: hook(),
         timeout: 1,
       }),
+    afterHooks: 'Codex skips new hooks until you trust them: start `codex`, and confirm when it asks.',
     instructions: (scope, place) => topFileOf('codex', scope, place, 'AGENTS.md'),
   },
   {

@@ -128,7 +128,7 @@ const changeView = (change: Change): object => ({
   changed: isChanged(change),
 })
 
-function report(changes: readonly Change[], tried: Tried | Error | undefined, { dryRun }: ConnectFlags): void {
+function report(changes: readonly Change[], tried: Tried | Error | undefined, { dryRun, hooks }: ConnectFlags): void {
   if (dryRun === true) {
     // Several agents may read one file.
     for (const change of new Map(changes.filter(isChanged).map((one) => [one.file, one])).values())
@@ -149,6 +149,8 @@ function report(changes: readonly Change[], tried: Tried | Error | undefined, { 
     for (const line of plain(tried.answer).split('\n').slice(0, 4)) out(`  ${line}`)
     if (tried.hook !== '') out(`after a failed command the agent sees:\n  ${plain(tried.hook).split('\n')[0]}`)
   }
+  for (const { afterHooks, id } of hooks ? CLIENTS : [])
+    if (afterHooks && changes.some((one) => one.client === id && isChanged(one))) out(afterHooks)
   if (changes.some(isChanged)) out('Restart agents that are running. To undo: mcp-swarm disconnect')
 }
 
