@@ -115,8 +115,15 @@ const WRAPPING =
 /** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
 const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
 /** Answers of clients to a command that runs in the background, that they have stopped, or whose end they do not show. */
-const UNFINISHED =
-  /^(?:(?:Note: )?Command (?:(?:is )?running in (?:background|terminal)|moved to background|did not complete|timed out|was (?:automatically )?cancelled)|Note: (?:.* (?:is|now) running in terminal|This terminal execution was moved)|Large tool result|Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>)/m
+const UNFINISHED = new RegExp(
+  `^(?:${[
+    '(?:Note: )?Command (?:running in background|moved to background|did not complete|timed out)',
+    'Command was (?:automatically )?cancelled',
+    'Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>',
+    '(?:Command|Note: .*) is (?:now )?running in terminal|Note: This terminal execution was moved|Large tool result',
+  ].join('|')})`,
+  'm',
+)
 /** Words of failures, for clients that do not report an exit code. */
 const LOOKS_FAILED =
   /(?:error|exception)\b|\b(?:failed|failure|fatal|panic|cannot|can't|denied|not found|no such|undefined|refused)\b/i
