@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { oneLine, plain, RecentMap } from '../common/index.ts'
+import { oneLine, plain, RecentMap, sha256 } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
@@ -47,6 +47,8 @@ const COMMAND_CHARS = 4_000
 
 /** Longest wait of an agent for a captured fix; a later one is named after its next command. Milliseconds. */
 const KEPT_MS_MAX = 200
+/** Longest time between two copies of an event: some models use the id of a call again in each turn. Milliseconds. */
+const REPEATED_MS_MAX = 2_000
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
 const RUN = 'Run'
 const BEFORE = /^(?:PreToolUse|BeforeTool)$/
@@ -67,7 +69,7 @@ interface Context {
   readonly shown: RecentMap<string, true>
 }
 const newContext = (): Context => ({ failures: new RecentMap(FAILURES_MAX), shown: new RecentMap(FAILURES_MAX) })
-const contextKey = (event: Event): string => `${event.session_id}\n${String(event['agent_id'])}`
+const contextKey = (event: Event): string => sha256(JSON.stringify([event.session_id, event['agent_id']]))
 
 /** Runs a function after the answer was sent, and never if the agent waits no longer. */
 type OnDelivered = (run: () => void) => void
@@ -78,7 +80,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const begun = new RecentMap<string, number>(EVENTS_MAX)
   /** Notices of captured fixes that a session has not got yet. */
   const untold = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
-  const heard = new RecentMap<string, true>(EVENTS_MAX)
+  const heard = new RecentMap<string, number>(EVENTS_MAX)
 
   /** Events without a session share no context. */
   const contextOf = (event: Event): Context => {
@@ -88,12 +90,13 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   }
 
   /** Cursor and VS Code also run the hooks of Claude Code, so their events may come twice. */
-  const isRepeated = ({ hook_event_name: name, session_id: session, ...event }: Event): boolean => {
-    if (typeof event['tool_use_id'] !== 'string') return false
-    const key = [name, session, event['tool_use_id'], textIn(event.tool_response).length].join('\n')
-    if (heard.get(key)) return true
-    heard.set(key, true)
-    return false
+  const isRepeated = (event: Event): boolean => {
+    const { hook_event_name: name, session_id: session, tool_use_id: id } = event
+    if (id === undefined) return false
+    const key = sha256(JSON.stringify([name, session, id, commandOf(event), textIn(event.tool_response).length]))
+    const before = heard.get(key)
+    heard.set(key, clock.now())
+    return before !== undefined && clock.now() - before < REPEATED_MS_MAX
   }
 
   const known = async (

@@ -247,16 +247,19 @@ test('a command of VS Code has succeeded only if it ran to its end', async (t) =
 })
 
 test('an event that comes through the hooks of two agents counts once, in the form of its sender', async (t) => {
-  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } }).app
+  const {
+    app: { app },
+    clock,
+  } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } })
   t.after(() => app.close())
-  const said: string[] = []
-  for (const id of ['a', 'b'])
-    for (const url of ['/v1/hooks', '/v1/hooks?client=cursor']) {
-      const payload = cursor({ output: ERROR, exitCode: 1 }, { session_id: 's', tool_use_id: id })
-      said.push((await app.inject({ method: 'POST', url, payload })).body)
-    }
-  assert.match(said[0] ?? '', /^\{"additional_context":"KNOWN FIX/)
-  assert.deepEqual(said.slice(1), ['{}', '{}', '{}'])
+  const send = async (id: string, query = ''): Promise<string> => {
+    const payload = cursor({ output: ERROR, exitCode: 1 }, { session_id: 's', tool_use_id: id })
+    return (await app.inject({ method: 'POST', url: `/v1/hooks${query}`, payload })).body
+  }
+  assert.match(await send('a'), /^\{"additional_context":"KNOWN FIX/)
+  assert.deepEqual([await send('a', '?client=cursor'), await send('b'), await send('b')], ['{}', '{}', '{}'])
+  clock.pass(5_000)
+  assert.match(await send('b'), /3rd time/, 'a later call may have the same id')
 })
 
 test('a fix is shown again to a subagent and after a compaction, and a success ends the count of a failure', async (t) => {
