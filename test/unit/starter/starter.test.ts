@@ -365,3 +365,12 @@ test('a fix is known when the error repeats its message inside other text, and t
     'similar',
   )
 })
+
+test('a common reason alone gets its general fix, not that of one program', () => {
+  for (const [text, title] of [
+    ['address already in use', /^The port is taken/],
+    ['connection refused', /^Connection refused/],
+    ['command not found', /^A command was not found/],
+  ] as const)
+    assert.match(starter.answer(understand({ text }), 3).fixes[0]?.title ?? '', title)
+})
