@@ -47,6 +47,8 @@ const COMMAND_CHARS = 4_000
 
 /** Longest wait of an agent for a captured fix; a later one is named after its next command. Milliseconds. */
 const KEPT_MS_MAX = 200
+/** Usual time from the end of a command to its event. Milliseconds. */
+const HOOK_MS = 40
 /** Longest time between two copies of an event: some models use the id of a call again in each turn. Milliseconds. */
 const REPEATED_MS_MAX = 2_000
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
@@ -164,7 +166,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     const ran = watched && {
       ...watched,
-      startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration),
+      startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration - HOOK_MS),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       session: event.session_id,
       project: event.project,

@@ -22,8 +22,8 @@ const STEPS_MAX = 3
 const FILES_MAX = 5
 const LINES_MAX = 30
 const PATCH_CHARS_MAX = 8_000
-/** Tolerance for the time stamps of file systems. Milliseconds. */
-const CLOCK_SLACK_MS = 50
+/** Tolerance for the time stamps of files, milliseconds. Small before a command: agents run one right after an edit. */
+const SLACK_MS = { before: 10, after: 50 } as const
 
 const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
 
@@ -32,7 +32,7 @@ const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.com
 
 /** Returns whether one of these commands ran when a file was written. */
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
-  commands.some(({ from, to }) => at >= from - CLOCK_SLACK_MS && at <= to + CLOCK_SLACK_MS)
+  commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
 export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {

@@ -52,7 +52,7 @@ function bench(t: TestContext, mode: CaptureMode = 'on') {
     utimesSync(join(cwd, name), clock.now() / 1000, clock.now() / 1000)
   }
   const shared = (): Call['input'] | undefined => calls.find(({ kind }) => kind === 'share')?.input
-  return { calls, capture: open(), cwd, open, ran, shared, write }
+  return { calls, capture: open(), clock, cwd, open, ran, shared, write }
 }
 
 test('commands between a failure and its success are kept as a verified fix', async (t) => {
@@ -354,6 +354,15 @@ test('before a command that failed here, the form that worked is shown', async (
   )
   assert.equal(capture.warning({ cwd, command: 'python3 -m pytest' }), undefined)
   assert.equal(capture.warning({ cwd: tmpdir(), command: 'python -m pytest' }), undefined, 'another project')
+})
+
+test('an edit right before the command that succeeds is not taken for its output', async (t) => {
+  const { capture, clock, cwd, ran, shared, write } = bench(t)
+  await capture.failed(ran('make'), 'Error: it is broken', answer())
+  write('a.c', 'int a;\n')
+  clock.pass(20)
+  await capture.passed({ cwd, command: 'make', startedAt: clock.now(), agent: 'test' })
+  assert.match(String(shared()?.['patch']), /^\+int a;/m)
 })
 
 test('the worktrees of a repository share what was learned in it', async (t) => {
