@@ -69,6 +69,7 @@ test('one command connects agents, and disconnect restores their files', async (
   for (const file of ['.cursor/hooks.json', '.cline/hooks/PreToolUse', '.config/opencode/plugins/mcp-swarm.js'])
     assert.match(readFileSync(join(user, file), 'utf8'), /\/v1\/hooks/, file)
   assert.doesNotMatch(readFileSync(join(user, '.cline/hooks/PostToolUse'), 'utf8'), /v1/, "a user's own script stays")
+  assert.match((await run('doctor')).stdout, /✓ Codex +connected, with hooks/)
   const once = contents(user)
   assert.doesNotMatch((await run('connect', '--all', '--no-test')).stdout, /written/)
   assert.deepEqual(contents(user), once, 'a second time changes nothing')

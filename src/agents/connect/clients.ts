@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { agentHomes } from '../../common/files/index.ts'
 
@@ -11,6 +12,9 @@ export interface Server {
   /** Undefined if no hooks are wanted. */
   readonly hook: HookCommand | undefined
 }
+
+/** Stands for a server where only the place of its entry matters. */
+export const NO_SERVER: Server = { command: '', args: [], env: {}, hook: undefined }
 
 /**
  * Returns the command line that hands an event from standard input to the node. `form`: the form of the answer, see
@@ -27,6 +31,13 @@ export interface Place {
   readonly env: Readonly<NodeJS.ProcessEnv>
   readonly platform: NodeJS.Platform
 }
+
+export const placeHere = (): Place => ({
+  home: process.env['HOME'] || homedir(),
+  project: process.cwd(),
+  env: process.env,
+  platform: process.platform,
+})
 
 /** An entry in a settings file of a client. */
 export interface EntryTarget {

@@ -26,8 +26,18 @@ export const withEntry = (text: string, target: EntryTarget): string =>
 export const withoutEntry = (text: string, target: Target): string =>
   target.format === 'json' ? jsonWithout(text, target) : tomlWithout(text, target)
 
+/** Returns the value of an entry; undefined if there is none. Throws like `withEntry`. */
+export function entryIn(text: string, { file, format, path }: Target): unknown {
+  if (text.trim() === '') return undefined
+  if (format === 'toml') return at(tomlOf(text, file), path)
+  const found = findNodeAtLocation(jsonTree(text, file), [...path])
+  return found && getNodeValue(found)
+}
+
 /** Recognises our entry in a list, wherever the program is installed. */
 const HOOK = /\/v1\/hooks\b|mcp-swarm\S* hook\b/
+
+export const hasHook = (text: string): boolean => HOOK.test(text)
 
 /** Returns `own` as the content of the file, unless the file is the user's. */
 export const withFile = (text: string, own: string): string => (text === '' || HOOK.test(text) ? own : text)

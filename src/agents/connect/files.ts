@@ -12,7 +12,7 @@ import {
 import { basename, dirname, extname, join } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
-import { type Client, CLIENTS, type Place, type Scope, type Server } from './clients.ts'
+import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
 import { withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
 import { withBlock, withoutBlock } from './instructions.ts'
 
@@ -95,6 +95,10 @@ export class Connections {
     return [...new Set(this.#written.flatMap(({ clients }) => clients))]
   }
 
+  filesOf({ id }: Client): readonly string[] {
+    return this.#written.filter(({ clients }) => clients.includes(id)).map(({ file }) => file)
+  }
+
   /** Writes a change, and keeps what the file was before its first one. */
   apply(change: Change): void {
     const { after = '', client, file } = change
@@ -160,7 +164,7 @@ export class Connections {
 /** Returns the text without the entry, the hooks and the instructions of mcp-swarm. */
 function cleaned(text: string, file: string, client: Client, place: Place): string | undefined {
   if (file.endsWith('.md')) return withoutBlock(text)
-  const target = client.entry('user', place, { command: '', args: [], env: {}, hook: undefined })
+  const target = client.entry('user', place, NO_SERVER)
   const hooks = (client.hooks?.('user', place, () => '') ?? []).filter(
     (hook) => basename(hook.file) === basename(file),
   )
@@ -170,7 +174,8 @@ function cleaned(text: string, file: string, client: Client, place: Place): stri
   return isServers ? withoutEntry(left, { ...target, file }) : left
 }
 
-function textOf(file: string): string | undefined {
+/** Returns undefined if there is no such file. Throws SWARM_BAD_CONFIG for an unreadable one. */
+export function textOf(file: string): string | undefined {
   let bytes: Buffer
   try {
     bytes = readFileSync(file)

@@ -4,8 +4,10 @@ export {
   type HookCommand,
   isInstalled,
   type Place,
+  placeHere,
   type Scope,
   type Server,
 } from './clients.ts'
 export { type Change, clientsNamed, connecting, Connections, isChanged } from './files.ts'
+export { inspect } from './inspect.ts'
 export { type Tried, tryServer } from './self-test.ts'

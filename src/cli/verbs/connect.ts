@@ -1,4 +1,3 @@
-import { homedir } from 'node:os'
 import { resolve } from 'node:path'
 import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
@@ -12,6 +11,7 @@ import {
   isChanged,
   isInstalled,
   type Place,
+  placeHere,
   type Scope,
   type Server,
   type Tried,
@@ -29,13 +29,6 @@ interface ConnectFlags extends Common {
   readonly test: boolean
   readonly hooks: boolean
 }
-
-const here = (): Place => ({
-  home: process.env['HOME'] || homedir(),
-  project: process.cwd(),
-  env: process.env,
-  platform: process.platform,
-})
 
 /** Returns the hook command. It uses curl if possible: Node.js starts 70 ms slower, and the agent waits for the hook. */
 function hookHere(launcher: string, flags: Common): HookCommand {
@@ -70,7 +63,7 @@ function serverHere(flags: ConnectFlags): Server {
 }
 
 export async function connect(names: readonly string[], flags: ConnectFlags): Promise<number> {
-  const place = here()
+  const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
   if (names.length === 0 && flags.all !== true) return offer(found, flags)
   const clients = flags.all === true ? found : clientsNamed(names)
@@ -163,7 +156,7 @@ const diffText = ({ after = '', before = '', file }: Change): string =>
   )
 
 export function disconnect(names: readonly string[], flags: ConnectFlags): number {
-  const place = here()
+  const place = placeHere()
   const connections = new Connections(stateOf(flags).root)
   const clients = clientsNamed(names.length > 0 ? names : connections.clients)
   const done: Change[] = []

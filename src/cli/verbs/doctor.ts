@@ -5,30 +5,14 @@ import { asSwarmError, DAY_MS } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
+import { type Check, ok, problem, warning } from '../check.ts'
 import { call, type Common, type Found, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { configHere, lackingForStart } from './config.ts'
+import { agentChecks, projectChecks } from './doctor-setup.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
 import { CLOCK_TELL_MS, clockText, type Status, vectorsText } from './status.ts'
-
-/** One line of `mcp-swarm doctor`. */
-interface Check {
-  readonly name: string
-  readonly result: 'ok' | 'warning' | 'problem'
-  readonly detail: string
-  /** The next step for the user. */
-  readonly next?: string | undefined
-}
-
-type Make = (name: string, detail: string, next?: string | false | null) => Check
-
-const made =
-  (result: Check['result']): Make =>
-  (name, detail, next) => ({ name, result, detail, ...(next ? { next } : {}) })
-const ok = made('ok')
-const warning = made('warning')
-const problem = made('problem')
 
 type Members = Reply<'GET /v1/nodes'>['nodes']
 
@@ -48,6 +32,8 @@ export async function doctor(flags: Common): Promise<number> {
     ...(await embeddings()),
     ...folder(stateOf(flags).root),
     ...(await running(node)),
+    ...agentChecks(node, flags),
+    ...(await projectChecks()),
   ]
   const problems = checks.filter(({ result }) => result === 'problem').length
   const warnings = checks.filter(({ result }) => result === 'warning').length

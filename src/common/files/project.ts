@@ -1,25 +1,54 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { projectName } from '../index.ts'
+import { readText } from './read.ts'
 
 /** Git usually answers in milliseconds; the result is not worth a longer wait. */
 const GIT_MS_MAX = 1_000
+/** Git setting that names the project of a clone: a remote, or a URL. */
+export const PROJECT_SETTING = 'mcp-swarm.project'
 
-/** Returns the project of this folder by its Git remote (`origin`, else the first). Undefined without one or Git. */
-export async function projectHere(cwd = process.cwd()): Promise<string | undefined> {
-  // To start Git takes a fifth of the time of a short command.
-  if (process.env['GIT_DIR'] === undefined && !isInRepository(resolve(cwd))) return undefined
-  const { promise, resolve: answer } = Promise.withResolvers<string>()
-  const { execFile } = process.getBuiltinModule('node:child_process')
-  const options = { timeout: GIT_MS_MAX, maxBuffer: 65_536, encoding: 'utf8' } as const
-  execFile('git', ['-C', cwd, 'remote', '-v'], options, (error, remotes) => answer(error ? '' : remotes))
-  const urls = new Map(Array.from((await promise).matchAll(REMOTE), ([, name = '', url = '']) => [name, url]))
-  const url = urls.get('origin') ?? urls.values().next().value
-  return url === undefined ? undefined : projectName(url)
+export interface Clone {
+  /** URLs of the remotes by name. */
+  readonly remotes: ReadonlyMap<string, string>
+  /** Value of `PROJECT_SETTING`; empty if it is not set. */
+  readonly chosen: string
+  /** Name of the project by that setting, else by `origin`, else by the first remote. */
+  readonly project: string | undefined
+}
+
+/** Returns the project of this folder. Undefined without a remote or Git. */
+export const projectHere = async (cwd = process.cwd()): Promise<string | undefined> => (await cloneHere(cwd))?.project
+
+/** Returns undefined outside a repository. */
+export async function cloneHere(cwd = process.cwd()): Promise<Clone | undefined> {
+  // To start Git takes a tenth of the time of a short command, so it is asked only what it may know.
+  const folder = process.env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
+  if (folder === undefined) return undefined
+  const settings = readText(join(folder, 'config'))
+  const mayBeChosen = settings === '' || /\[mcp-swarm\]/i.test(settings)
+  const [listed, chosen] = await Promise.all([
+    git(cwd, 'remote', '-v'),
+    mayBeChosen ? git(cwd, 'config', '--local', PROJECT_SETTING) : '',
+  ])
+  const remotes = new Map(Array.from(listed.matchAll(REMOTE), ([, name = '', url = '']) => [name, url]))
+  const usual = remotes.get('origin') ?? remotes.values().next().value ?? ''
+  return { remotes, chosen, project: projectName(remotes.get(chosen) ?? (chosen || usual)) }
 }
 /** A line of `git remote -v`. */
 const REMOTE = /^(.+)\t(.+) \(fetch\)/gm
 
-/** `.git` is a file in worktrees and submodules. */
-const isInRepository = (folder: string): boolean =>
-  existsSync(join(folder, '.git')) || (dirname(folder) !== folder && isInRepository(dirname(folder)))
+/** Returns the output of Git; empty if it fails. */
+function git(cwd: string, ...args: readonly string[]): Promise<string> {
+  const { execFile } = process.getBuiltinModule('node:child_process')
+  const options = { timeout: GIT_MS_MAX, maxBuffer: 65_536, encoding: 'utf8' } as const
+  return new Promise((answer) => {
+    execFile('git', ['-C', cwd, ...args], options, (error, output) => answer(error ? '' : output.trim()))
+  })
+}
+
+/** Returns the nearest `.git`, which is a file in worktrees and submodules. */
+function gitFolderOf(folder: string): string | undefined {
+  if (existsSync(join(folder, '.git'))) return join(folder, '.git')
+  return dirname(folder) === folder ? undefined : gitFolderOf(dirname(folder))
+}

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
+import { projectChecks } from '../../../src/cli/verbs/doctor-setup.ts'
 import { connections, memoryChecks } from '../../../src/cli/verbs/doctor.ts'
 import { generateNodeKey } from '../../../src/network/index.ts'
 import { realMemory } from '../../support/real-memory.ts'
@@ -26,4 +31,29 @@ test('doctor does not advise to check a server when the file of the memory is da
   const memory = await (await realMemory(t, 'not a database '.repeat(100))).status()
   assert.ok(memory)
   assert.match(JSON.stringify(memoryChecks({ ...memory, reason: 'in other words' })), /move the file away/)
+})
+
+test('doctor warns of a fork and an SSH alias until the project is chosen, and names no project', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-doctor-'))
+  const path = process.env['PATH']
+  t.after(() => {
+    process.env['PATH'] = path
+    rmSync(dir, { recursive: true })
+  })
+  // SSH has no variable for its settings file, and may not be installed.
+  writeFileSync(join(dir, 'ssh'), '#!/bin/sh\necho hostname github.com\n', { mode: 0o755 })
+  process.env['PATH'] = `${dir}:${path}`
+  const after = async (...args: string[]): Promise<string> => {
+    execFileSync('git', ['-C', dir, ...args])
+    const text = (await projectChecks(dir)).map(({ detail, next }) => `${detail}: ${next}`).join()
+    assert.doesNotMatch(text, /shop/)
+    return text
+  }
+  assert.equal(await after('init', '-q'), '')
+  assert.equal(await after('remote', 'add', 'origin', 'git@github.com:ana/shop.git'), '')
+  assert.equal(await after('remote', 'set-url', 'origin', 'git@git.example.org:ana/shop.git'), '')
+  assert.match(await after('remote', 'set-url', 'origin', 'git@github.com-work:ana/shop.git'), /SSH alias/)
+  assert.match(await after('remote', 'add', 'upstream', 'https://github.com/acme/shop'), /fork.*project upstream/)
+  assert.match(await after('config', 'mcp-swarm.project', 'upstraem'), /neither a remote nor/)
+  assert.equal(await after('config', 'mcp-swarm.project', 'upstream'), '')
 })

@@ -34,6 +34,22 @@ test('origin is used first, else the first remote', async (t) => {
   assert.equal(await projectHere(repository(t, [['upstream', 'git@github.com:acme/x.git']])), 'github.com/acme/x')
 })
 
+test('a setting of Git names the project by a remote or a URL', async (t) => {
+  const fork = repository(t, [
+    ['origin', 'git@work:ana/shop.git'],
+    ['upstream', 'git@github.com:acme/shop.git'],
+  ])
+  assert.equal(await projectHere(fork), 'work/ana/shop')
+  for (const [value, project] of [
+    ['upstream', 'github.com/acme/shop'],
+    ['https://github.com/ana/shop.git', 'github.com/ana/shop'],
+    ['misspelt', undefined],
+  ] as const) {
+    execFileSync('git', ['-C', fork, 'config', 'mcp-swarm.project', value])
+    assert.equal(await projectHere(fork), project)
+  }
+})
+
 test('without a remote, repository or folder there is no project, and no error', async (t) => {
   assert.equal(await projectHere(repository(t, [])), undefined)
   assert.equal(await projectHere(repository(t, [['origin', '/srv/git/shop.git']])), undefined)
