@@ -389,7 +389,7 @@ export const COMMANDS: readonly CommandRow[] = [
     'make a private or project item visible to the whole swarm',
     knowledge('knowledgePublish'),
     {
-      '--project': 'only in clones of this project',
+      '--project': 'only in clones of this project; moves an item of another project here',
     },
   ),
   sub('knowledge get <id>', 'show one item', knowledge('knowledgeGet')),

@@ -5,7 +5,7 @@ import { type Problem, rank, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { Exported, NewItem, Shared, SimilarItem, Widen } from './exchange.ts'
-import { hasSameScope, isWider, readItem, visibilityOf } from './item-view.ts'
+import { hasSameScope, isOffered, isWider, readItem, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type Written } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
 import { noItem } from './versions.ts'
@@ -145,7 +145,7 @@ function* record(
   return { row, reply: { id: draft.item, duplicate: false, visibility: visibilityOf(item), ...report } }
 }
 
-/** Lets more people see an item than see it now. */
+/** Lets more people see an item than see it now, or moves it from one project to another. */
 export const publish = (node: RequestContext, input: Widen): Steps<Shared> =>
   changing(node, input.id, () => widen(node, input))
 
@@ -157,7 +157,9 @@ function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
   if (!head || !known) throw noItem()
   const { scope: _narrower, ...rest } = known
   const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
-  if (!isWider(item, known))
+  // A project gets another name when its repository is renamed or moved.
+  const isMoved = visibilityOf(item) === 'project' && !isOffered(known, node.scopes.audience(input))
+  if (!isWider(item, known) && !isMoved)
     return { reply: { id: input.id, duplicate: true, visibility: visibilityOf(known), redacted: [] } }
   const draft = {
     item: input.id,

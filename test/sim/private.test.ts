@@ -133,3 +133,14 @@ test('fixes of other projects take no place in an answer', () => {
   assert.deepEqual([answer.fixes.length, answer.more], [1, 0])
   assert.equal(answer.fixes[0]?.solution?.action, 'ours')
 })
+
+test('publishing moves an item from one project to another, and leaves one for all as it is', () => {
+  const world = simulate({ seed: 6, nodes: 2 })
+  const { id } = world.run(20).share('a', { error: ERROR, action: 'only here', visibility: 'project', project: HERE })
+  const open = world.share('a', { error: 'TypeError: x is not a function', action: 'everywhere' })
+  const isMoved = (item: typeof id): boolean =>
+    !world.run(20).widen('b', { id: item, visibility: 'project', project: THERE }).duplicate
+  assert.deepEqual([isMoved(id), isMoved(id), isMoved(open.id)], [true, false, false])
+  assert.equal(world.run(20).resolve('a', ERROR, THERE).fixes[0]?.id, id)
+  assert.deepEqual(world.resolve('a', ERROR, HERE).fixes, [])
+})
