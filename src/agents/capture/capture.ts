@@ -4,7 +4,8 @@ import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted } from '.
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
-import type { Command, Period } from './steps.ts'
+import { addsOptions } from './options.ts'
+import { type Command, isSafeToRepeat, type Period } from './steps.ts'
 import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
@@ -116,20 +117,20 @@ export class Capture {
   async passed(line: Ran): Promise<Captured | undefined> {
     const success = this.#periodOf(line)
     const ran = this.#failures.afterFix(line, success)
-    const failure = this.#failures.of(ran)
+    const failure = this.#failures.of(ran) ?? (await this.#fixedByOptions(ran, success))
     if (!failure) {
       for (const one of this.#failures.all())
         if (one.ran.cwd === ran.cwd && isOtherForm(one, ran.command)) this.#keepForm(one, ran.command)
       this.stepped(ran)
       return undefined
     }
-    this.#failures.close(ran)
+    this.#failures.close(failure.ran)
     const isOn = (await this.#parts.modeOf(failure.root)) === 'on'
     const cause = await this.#causeOf(failure, success)
     if (cause && !isOn) {
       const draft = `d${success.to.toString(36)}`
       this.#drafts.set(draft, { failure, cause })
-      return { text: `Save what fixed \`${ran.command}\` (${causeInWords(cause)})?`, draft }
+      return { text: `Save what fixed \`${failure.ran.command}\` (${causeInWords(cause)})?`, draft }
     }
     const kept = cause ? [await this.#keep(failure, cause)] : []
     for (const one of withLaterSteps(failure)) {
@@ -138,6 +139,17 @@ export class Capture {
       if (isOn && before?.files.length === 0) kept.push(await this.#keep(one, before))
     }
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
+  }
+
+  /** Returns the failure of the same command with fewer options, if nothing else changed since. `ran` is its only step. */
+  async #fixedByOptions({ command, cwd }: Ran, success: Period): Promise<Failure | undefined> {
+    const failure = this.#failures
+      .all()
+      .findLast(({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && addsOptions(ran.command, command))
+    if (!failure) return undefined
+    const fixed = { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...success }] }
+    const cause = await this.#causeOf({ ...fixed, shown: undefined }, success)
+    return cause?.files.length === 0 ? fixed : undefined
   }
 
   /** Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome instead. */

@@ -1,6 +1,7 @@
 import { basename } from 'node:path/posix'
 import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
+import { addsOptions } from './options.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
@@ -60,13 +61,18 @@ export function causeOf(changes: readonly Changed[], steps: readonly Step[], suc
 export function fixOf(cause: Cause, { command, output }: { readonly command: string; readonly output: string }) {
   const isPrivate = cause.files.length > 0 && cause.lines.length === 0
   const commands = cause.steps.length > 0 ? ', and run the commands' : ''
+  // The history of a project does not say which command failed. One that needs options goes on failing without them.
+  const isCheck =
+    command !== '' &&
+    !isTooLong(command) &&
+    !mayHoldSecret(command) &&
+    !cause.steps.some((step) => addsOptions(command, step))
   return {
     kind: 'fix' as const,
     error: output,
     action: isPrivate ? `Change ${cause.files.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
-    // The history of a project does not say which command failed.
-    ...(command === '' || isTooLong(command) || mayHoldSecret(command) ? {} : { verify: command }),
+    ...(isCheck ? { verify: command } : {}),
     // Source code stays on this machine until a person shares it.
     ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
   }

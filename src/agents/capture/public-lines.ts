@@ -59,6 +59,12 @@ const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
     /^(?:target_link_libraries|find_package|cmake_minimum_required|enable_language)\([\w:.+ -]+\)$/,
     /^set\(CMAKE_\w+ (?:ON|OFF|\d+)\)$/,
   ],
+  [/^go\.mod$/, /^(?:go |toolchain go)\d[\d.]*$/],
+  [/^[jt]sconfig.*\.json$/, /^"(?:lib|types)": \[(?:"[\w@/.-]+"(?:, ?|(?=\])))+\]$/],
+  [
+    /^(?:pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini)$/,
+    /^\[(?:pytest|tool[.:](?:pytest|mypy|ruff|setuptools)[\w.]*)\]$/,
+  ],
   [/^Gemfile$/, /^gem ["'][\w-]+["'](?:, ["'][~<>= \d.]+["'])*$/],
   [/^Cargo\.toml$/, /^[\w-]+ = \{ version = "[\d.]+"(?:, default-features = false|, features = \[[\w", /-]*\])* \}$/],
   [

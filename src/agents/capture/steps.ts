@@ -29,6 +29,9 @@ const CHECKS =
   /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
 /** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
 const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install|add|i) )/
+/** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
+const SETS_UP =
+  /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
 /** Commands that look for the cause or record the work. They have private text, and seldom fix anything. */
 const BESIDE = new RegExp(
   [
@@ -107,15 +110,20 @@ function useOfPart(command: string): Use | 'aside' {
     const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
-  if (BESIDE.test(command) || (CHECKS.test(command) && !PREPARES.test(command))) return 'aside'
-  // Readers see a mark at every command with `sudo`.
-  const risk = riskOf(command.replace(/^sudo /, ''))
+  if (BESIDE.test(command) || (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)))
+    return 'aside'
   const isChange = command.startsWith('export ')
     ? variablesOf(command).some(([, name = '']) => !FOR_OUTPUT.test(name))
-    : risk !== 'none'
+    : riskWithoutSudo(command) !== 'none'
   if (!isChange) return 'none'
-  return risk === 'destructive' || mayHoldSecret(command) ? 'unrepeatable' : 'repeatable'
+  return isSafeToRepeat(command) ? 'repeatable' : 'unrepeatable'
 }
+
+/** Readers see a mark at every command with `sudo`. */
+const riskWithoutSudo = (command: string): string => riskOf(command.replace(/^sudo /, ''))
+
+export const isSafeToRepeat = (command: string): boolean =>
+  riskWithoutSudo(command) !== 'destructive' && !mayHoldSecret(command)
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line

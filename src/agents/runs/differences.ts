@@ -216,11 +216,11 @@ export function differenceText({ also, fails, kind, name, passes }: Difference, 
   const isClear = fails.count === fails.of && passes.count === passes.of
   const machines = ({ count, of }: Side): string =>
     `${isClear ? count : `${count} of ${of}`} ${of === 1 ? 'machine' : 'machines'}`
-  const side = (one: Side): string => `on ${machines(one)} ${valuesText(kind, name, one)}`
+  const [failing, passing] = [valuesText(kind, name, fails), valuesText(kind, name, passes)]
   const others = also.length > 0 ? ` (also different: ${also.join(', ')})` : ''
   const own = here[`${kind} ${name}`]
   const isShown = kind === 'system' || kind === 'runtime' || kind === 'package'
-  return `fails ${side(fails)}, passes ${side(passes)}${others}${isShown && own !== undefined ? `; this machine has ${own}` : ''}`
+  return `fails on ${machines(fails)} ${failing}, passes on ${machines(passes)} ${passing === failing ? 'with another' : passing}${others}${isShown && own !== undefined ? `; this machine has ${own}` : ''}`
 }
 
 const VALUES_MAX = 3
@@ -229,7 +229,7 @@ function valuesText(kind: FactKind, name: string, { values }: Side): string {
   if (present.length === 0) return `without ${name}`
   if (kind === 'variable') return `with ${name}`
   // The hash of a file says nothing to a reader.
-  if (kind === 'file') return `with ${present.length === 1 ? 'one version' : 'other versions'} of ${name}`
+  if (kind === 'file') return `with ${present.length === 1 ? 'one version' : 'several versions'} of ${name}`
   const more = present.length > VALUES_MAX ? ' …' : ''
   return `with ${kind === 'system' ? '' : `${name} `}${present.slice(0, VALUES_MAX).join(', ')}${more}`
 }

@@ -176,8 +176,57 @@ test('what an agent runs to find the cause or to record its work is no part of t
   assert.deepEqual(shared()?.['commands'], [{ run: 'make schema' }])
 })
 
+test('options that configure a command are its fix, and those that may hide the error are not', async (t) => {
+  for (const [failed, passed, isKept] of [
+    ['go test ./...', 'go test -tags integration ./...', true],
+    ['npm test', 'npm test -- --runInBand', true],
+    ['cargo run --features a', 'cargo run --features a,b', true],
+    ['php a.php', 'php -d memory_limit=-1 a.php', true],
+    ['cargo run --features a', 'cargo run', false],
+    ['go test ./...', 'go test -tags integration ./cart', false],
+    ['npm test', 'npm test -- --runInBand -t cart', false],
+    ['npm install', 'npm install --force', false],
+    ['docker run shop', 'docker run --env PW=hunter2 shop', false],
+    ['PW=hunter2 go test', 'PW=hunter2 go test -tags a', false],
+  ] as const) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran(failed), 'Error', answer())
+    await capture.passed(ran(passed))
+    assert.deepEqual(
+      [shared()?.['commands'], shared()?.['verify']],
+      [isKept ? [{ run: passed }] : undefined, undefined],
+    )
+  }
+})
+
+test('after an edit, options are not taken for the fix', async (t) => {
+  const { capture, ran, shared, write } = bench(t)
+  await capture.failed(ran('npm test'), 'Error', answer())
+  write('a.js', 'start()\n')
+  assert.equal(await capture.passed(ran('npm test -- --runInBand')), undefined)
+  await capture.passed(ran('npm test'))
+  assert.equal(shared()?.['action'], 'Change a.js as in the patch.')
+})
+
+test('a known fix with options gets its outcome', async (t) => {
+  const { calls, capture, ran } = bench(t)
+  const run = 'cargo run --features cli'
+  await capture.failed(
+    ran('cargo run'),
+    'Error',
+    answer('no cli', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }]),
+  )
+  await capture.passed(ran(run))
+  assert.deepEqual(
+    calls.map(({ input, kind }) => [kind, input['result']]),
+    [['outcome', 'worked']],
+  )
+})
+
 test('a fix may name a test tool, a test file or a range of versions', async (t) => {
   for (const run of [
+    'npm run db:test:prepare',
+    'make test-fixtures',
     'pip install pytest',
     'npm install -D @types/jest',
     'rustup component add clippy',
@@ -268,6 +317,14 @@ test('settings and standard imports are shared, source code stays on this machin
       'Add `a = { version = "1", features = ["b"] }` in Cargo.toml.',
     ],
     ['a.csproj', '', '<LangVersion>12</LangVersion>\n', 'Add `<LangVersion>12</LangVersion>` in a.csproj.'],
+    ['go.mod', 'go 1.21\n', 'go 1.22\n', 'Add `go 1.22` in go.mod instead of `go 1.21`.'],
+    ['tsconfig.json', '', '"lib": ["es2022", "dom"],\n', 'Add `"lib": ["es2022", "dom"]` in tsconfig.json.'],
+    [
+      'pytest.ini',
+      '',
+      '[pytest]\npythonpath = src\n',
+      'Add `[pytest]` in pytest.ini and `pythonpath = src` in pytest.ini.',
+    ],
     ['Gemfile', '', "gem 'csv', '~> 3.3'\n", "Add `gem 'csv', '~> 3.3'` in Gemfile."],
     [
       'pom.xml',

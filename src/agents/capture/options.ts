@@ -1,0 +1,39 @@
+/* Recognises a failed command that is run again with options that fix it. */
+
+/** A name, number or relative path as the value of an option. */
+const VALUE = String.raw`[= ]\w[\w.,:/@=+-]{0,80}`
+const FILE = String.raw`[= ][\w.@][\w./@-]{0,80}`
+
+/**
+ * Options that configure a build or a runtime. Other options may only hide the error: they select fewer tests, skip a
+ * check, or print the help.
+ */
+const CONFIGURING = new RegExp(
+  ` (?:${[
+    // Node.js, Deno and their test runners
+    String.raw`--(?:max-old-space-size|dns-result-order|maxWorkers)${VALUE}|--env(?:ironment)?[= ](?:jsdom|happy-dom)`,
+    String.raw`--(?:import|require|loader|env-file)${FILE}`,
+    String.raw`--(?:experimental-[a-z-]+|openssl-legacy-provider|runInBand|include=(?:dev|optional))`,
+    String.raw`--allow-(?:env|net|read|sys|write)(?:=[\w.,:/-]+)?`,
+    // Python
+    String.raw`--(?:extra|with|import-mode|only-binary|no-binary)${VALUE}`,
+    String.raw`--(?:all-extras|no-build-isolation|prefer-binary|use-pep517)`,
+    // Rust, Go, C and CMake
+    String.raw`(?:--features|-tags|-mod|-std|-DCMAKE_\w+)${VALUE}|--all-features|-buildvcs=false`,
+    String.raw`-(?:pthread|fPIC|l(?:m|z|dl|rt|pthread|ssl|crypto|stdc\+\+))`,
+    // Java and PHP
+    String.raw`(?:--add-opens|-d memory_limit)(?:${VALUE}|=-1)|-Xmx\d+[gGmM]|--(?:enable-preview|refresh-dependencies|also-make)`,
+    // Docker and Terraform
+    String.raw`--platform${VALUE}|--(?:build|no-cache)|-(?:upgrade|reconfigure)`,
+  ].join('|')})(?!\\S)`,
+  'g',
+)
+
+/** `npm run` passes on the options after `--`. */
+const withoutOptions = (command: string): string => command.replaceAll(CONFIGURING, '').replace(/ --$/, '')
+
+const optionsOf = (command: string): readonly string[] => command.match(CONFIGURING) ?? []
+
+/** Returns whether `later` is the command `failed` with further options that configure it, or other values for them. */
+export const addsOptions = (failed: string, later: string): boolean =>
+  withoutOptions(failed) === withoutOptions(later) && optionsOf(later).some((one) => !optionsOf(failed).includes(one))
