@@ -93,6 +93,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/folders',
       'agents/runs',
       'common',
+      'common/files',
       'engine',
       'engine/answers',
       'gateway/access',

@@ -20,6 +20,7 @@ import {
 } from '../agents/capture/index.ts'
 import type { Answer, Fix } from '../engine/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
+import { projectHere } from '../common/files/index.ts'
 import { OWNER, placeOf, readBody } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import { differencesText, leaseText } from './text.ts'
@@ -114,7 +115,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
-    const answer = await ask('resolve', { ...question, env })
+    const answer = await ask('resolve', { ...question, env, project: event.project })
     const { failures, shown } = contextOf(event)
     const [fix] = answer.fixes
     const failure = `${answer.problem?.tool}\n${answer.problem?.message}`
@@ -169,7 +170,6 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration - HOOK_MS),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       session: event.session_id,
-      project: event.project,
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
       return NOTHING
@@ -207,8 +207,10 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       output,
       isSure: end === 'failed' || Boolean(event.exit_code || event.error || exitCodeIn(printed)),
     }
+    // Only `run` names the project; agents send their folder.
+    const project = event.project ?? (ran ? await projectHere(ran.cwd) : undefined)
     const [answer, text] = await known(
-      event,
+      { ...event, project },
       failure,
       isOwner ? cwd : undefined,
       ran ? place : undefined,
@@ -217,7 +219,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (!ran) return { text }
     const item = answer.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(place, { failure: { problem: answer.problem, output }, item })
-    const looked = capture.failed(ran, output, answer).catch(logError)
+    const looked = capture.failed({ ...ran, project }, output, answer).catch(logError)
     if (name === RUN) await Promise.all([looked, recorded])
     return { text }
   }

@@ -220,6 +220,17 @@ test('an agent sees the known fix after a failed command, and a warning after th
     /`npm install left-pad`.*Call resolve_error/s,
     'its commands are only a part',
   )
+
+  const [clone, ledger] = [join(user, 'shop'), 'Error: the ledger of the shop is out of balance']
+  execFileSync('sh', ['-c', 'git init -q shop && git -C shop remote add origin https://example.org/acme/shop'], {
+    cwd: user,
+  })
+  await home.cli(['share', '--project', '--error', ledger, '--action', 'a', '--run', 'make ledger'], { cwd: clone })
+  const failIn = (cwd: string): string => said(event(ledger, { cwd, session_id: `s${sessions}` }))
+  assert.match(await inNewSession(() => failIn(clone)), /`make ledger`/, 'a fix of the project')
+  sessions++
+  assert.doesNotMatch(failIn(user), /make ledger/)
+
   await home.cli(['stop'])
   assert.deepEqual(
     [run(event(THERE)), (await home.cli(['hook'], { input: 'x' })).code],
