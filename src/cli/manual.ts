@@ -46,7 +46,7 @@ Start a Fastify API with tests: 3 of 5 steps done`,
 $ mcp-swarm explain build.log`,
   run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command gets a terminal of its own.
 
-If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, or an added option that configures the build, such as --features or -tags. Commands, plain settings and the dependencies in build files are shared like other items; a variable only if it is on or off, or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits. Nothing is saved if the cause is unclear. Set capture to ask or off to change this; it needs git.
+If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Commands, plain settings and the dependencies in build files are shared like other items; a variable only if it is on or off, or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits. Nothing is saved if the cause is unclear. Set capture to ask or off to change this; it needs git.
 
 Flags of run stand before the command.
 $ mcp-swarm run -- npm test

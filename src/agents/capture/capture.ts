@@ -4,7 +4,7 @@ import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted } from '.
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
-import { addsOptions } from './options.ts'
+import { addsRunner, isOtherCall } from './other-call.ts'
 import { type Command, isSafeToRepeat, type Period } from './steps.ts'
 import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
 
@@ -117,7 +117,7 @@ export class Capture {
   async passed(line: Ran): Promise<Captured | undefined> {
     const success = this.#periodOf(line)
     const ran = this.#failures.afterFix(line, success)
-    const failure = this.#failures.of(ran) ?? (await this.#fixedByOptions(ran, success))
+    const failure = this.#failures.of(ran) ?? (await this.#fixedByCall(ran, success))
     if (!failure) {
       for (const one of this.#failures.all())
         if (one.ran.cwd === ran.cwd && isOtherForm(one, ran.command)) this.#keepForm(one, ran.command)
@@ -141,13 +141,15 @@ export class Capture {
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
   }
 
-  /** Returns the failure of the same command with fewer options, if nothing else changed since. `ran` is its only step. */
-  async #fixedByOptions({ command, cwd }: Ran, success: Period): Promise<Failure | undefined> {
+  /** Returns the failure that another call of its command fixed, if nothing else changed since. That call is its only step. */
+  async #fixedByCall({ command, cwd }: Ran, success: Period): Promise<Failure | undefined> {
     const failure = this.#failures
       .all()
-      .findLast(({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && addsOptions(ran.command, command))
+      .findLast(({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isOtherCall(ran.command, command))
     if (!failure) return undefined
     const fixed = { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...success }] }
+    // The known fix may be the same call with other arguments.
+    if (failure.shown && !isApplied(fixed)) return undefined
     const cause = await this.#causeOf({ ...fixed, shown: undefined }, success)
     return cause?.files.length === 0 ? fixed : undefined
   }
@@ -253,14 +255,17 @@ export class Capture {
   }
 
   #remember(
-    { problem, ran, root }: Failure,
+    { problem, ran, root, steps }: Failure,
     what: Pick<Past, 'fixed' | 'instead' | 'isCaptured' | 'item' | 'took'>,
   ): void {
+    // A command that needs a runner will need it again.
+    const instead = steps.find(({ command }) => addsRunner(ran.command, command))?.command
     this.#parts.history.add({
       root: mainFolderOf(root),
       command: ran.command,
       problem: short(problem),
       at: this.#parts.clock.now(),
+      ...(instead === undefined ? {} : { instead }),
       ...what,
     })
   }

@@ -1,7 +1,7 @@
 import { basename } from 'node:path/posix'
 import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
-import { addsOptions } from './options.ts'
+import { isOtherCall } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
@@ -61,12 +61,12 @@ export function causeOf(changes: readonly Changed[], steps: readonly Step[], suc
 export function fixOf(cause: Cause, { command, output }: { readonly command: string; readonly output: string }) {
   const isPrivate = cause.files.length > 0 && cause.lines.length === 0
   const commands = cause.steps.length > 0 ? ', and run the commands' : ''
-  // The history of a project does not say which command failed. One that needs options goes on failing without them.
+  // The history of a project does not say which command failed. One that needs another call goes on failing.
   const isCheck =
     command !== '' &&
     !isTooLong(command) &&
     !mayHoldSecret(command) &&
-    !cause.steps.some((step) => addsOptions(command, step))
+    !cause.steps.some((step) => isOtherCall(command, step))
   return {
     kind: 'fix' as const,
     error: output,

@@ -56,7 +56,7 @@ const PERSONAL =
 
 /** Folders that tools write again, or anything inside them. */
 const GENERATED =
-  /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|__pycache__|\.?venv|\.(?:next|nuxt|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
+  /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
 const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
 
 /** `NAME=value` before a command or after `export`. */

@@ -115,6 +115,7 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
       ['rm -rf node_modules', 'npm ci'],
     ],
     [['rm -rf .next web/node_modules/.vite && make'], ['rm -rf .next web/node_modules/.vite']],
+    [['rm tsconfig.tsbuildinfo', 'make'], ['rm tsconfig.tsbuildinfo']],
     [['rm /tmp/try.js', 'npm ci', 'make'], ['npm ci']],
     [['NODE_OPTIONS=--max-old-space-size=4096 make'], ['export NODE_OPTIONS=--max-old-space-size=4096']],
     [['export CGO_ENABLED=0 && make'], ['export CGO_ENABLED=0']],
@@ -176,12 +177,16 @@ test('what an agent runs to find the cause or to record its work is no part of t
   assert.deepEqual(shared()?.['commands'], [{ run: 'make schema' }])
 })
 
-test('options that configure a command are its fix, and those that may hide the error are not', async (t) => {
+test('a runner, or options that configure a command, are its fix; options that may hide the error are not', async (t) => {
   for (const [failed, passed, isKept] of [
     ['go test ./...', 'go test -tags integration ./...', true],
     ['npm test', 'npm test -- --runInBand', true],
     ['cargo run --features a', 'cargo run --features a,b', true],
     ['php a.php', 'php -d memory_limit=-1 a.php', true],
+    ['pytest -q', 'uv run python -m pytest -q', true],
+    ['python3 app.py', '.venv/bin/python app.py', true],
+    ['pytest -q', 'uv run pytest -q tests/cart', false],
+    ['uv run pytest', 'pytest', false],
     ['cargo run --features a', 'cargo run', false],
     ['go test ./...', 'go test -tags integration ./cart', false],
     ['npm test', 'npm test -- --runInBand -t cart', false],
@@ -208,15 +213,15 @@ test('after an edit, options are not taken for the fix', async (t) => {
   assert.equal(shared()?.['action'], 'Change a.js as in the patch.')
 })
 
-test('a known fix with options gets its outcome', async (t) => {
+test('a known fix with a runner gets its outcome, and is not saved again with other arguments', async (t) => {
   const { calls, capture, ran } = bench(t)
-  const run = 'cargo run --features cli'
-  await capture.failed(
-    ran('cargo run'),
-    'Error',
-    answer('no cli', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }]),
-  )
-  await capture.passed(ran(run))
+  const run = 'uv run pytest'
+  const known = answer('no django', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }])
+  for (const command of ['pytest -x', 'pytest']) {
+    await capture.failed(ran(command), 'Error', known)
+    await capture.passed(ran(`uv run ${command}`))
+  }
+  assert.equal(capture.warning(ran('pytest')), '`pytest` failed here before (no django); `uv run pytest` worked.')
   assert.deepEqual(
     calls.map(({ input, kind }) => [kind, input['result']]),
     [['outcome', 'worked']],

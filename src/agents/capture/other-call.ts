@@ -1,4 +1,4 @@
-/* Recognises a failed command that is run again with options that fix it. */
+/* Recognises a failed command that is called again in a way that fixes it: with options, or in the project's environment. */
 
 /** A name, number or relative path as the value of an option. */
 const VALUE = String.raw`[= ]\w[\w.,:/@=+-]{0,80}`
@@ -35,5 +35,20 @@ const withoutOptions = (command: string): string => command.replaceAll(CONFIGURI
 const optionsOf = (command: string): readonly string[] => command.match(CONFIGURING) ?? []
 
 /** Returns whether `later` is the command `failed` with further options that configure it, or other values for them. */
-export const addsOptions = (failed: string, later: string): boolean =>
+const addsOptions = (failed: string, later: string): boolean =>
   withoutOptions(failed) === withoutOptions(later) && optionsOf(later).some((one) => !optionsOf(failed).includes(one))
+
+/** Ways to start a program with the packages of the project. */
+const RUNNER =
+  /^(?:(?:uv|poetry|pipenv|pdm|hatch|pixi) run |(?:bundle|npm|pnpm|yarn) exec |(?:npx|bunx|python[\d.]* -m) |(?:\.\/)?(?:\.?venv\/bin|node_modules\/\.bin|vendor\/bin)\/)/
+
+const withoutVersion = (command: string): string => command.replace(/^python[\d.]* /, 'python ')
+
+/** Returns whether `later` starts the command `failed` with the packages of the project: `uv run pytest`. */
+export function addsRunner(failed: string, later: string): boolean {
+  const inner = later.replace(RUNNER, '')
+  return inner !== later && (withoutVersion(inner) === withoutVersion(failed) || addsRunner(failed, inner))
+}
+
+export const isOtherCall = (failed: string, later: string): boolean =>
+  addsOptions(failed, later) || addsRunner(failed, later)
