@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, extname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { readText } from '../common/files/index.ts'
+import { projectHere, readText } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
 import { call, type Found } from './client.ts'
 import { HeadAndTail } from './input.ts'
@@ -340,7 +340,8 @@ export async function withProject(answer: string, node: Found): Promise<string> 
   const guide = message.result?.structuredContent?.guide
   if (!guide) return answer
   // The shown guide is shortened for the agent; the files and checks of all steps are needed here.
-  const body = { guide: guide.id, ...(guide.steps.length === 1 ? { step: guide.steps[0]?.n } : {}) }
+  const step = guide.steps.length === 1 ? guide.steps[0]?.n : undefined
+  const body = { guide: guide.id, step, project: await projectHere() }
   const whole = await call(node, 'POST /v1/guide', { body })
   const text = whole.guide ? fittedText(await fitGuide(whole.guide, node)) : ''
   if (text === '') return answer

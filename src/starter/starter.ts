@@ -228,7 +228,11 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
       const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(input.id) : undefined
       if (!item) throw error
       const copy = { ...asShared({ ...item }), source: input.source, agent: input.agent } as NewItem
-      const { id } = await ask('share', copy)
+      // An edit names no project, so the copy stays here where items are shared by project.
+      const { id } = await ask('share', copy).catch((refusal: unknown) => {
+        if (asSwarmError(refusal).code !== 'SWARM_BAD_INPUT') throw refusal
+        return ask('share', { ...copy, visibility: 'private' })
+      })
       return ask('edit', { ...input, id, expected: undefined })
     })
   /** Asks about one item, and explains what cannot be done with a built-in one. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
@@ -69,6 +69,38 @@ test('a project without an address is an error, and so are contradicting flags',
   assert.match(both.stderr, /cannot be combined/)
   const missing = await home.cli(['knowledge', 'publish', 'k_aaaaaaaaaaaaaaaa'])
   assert.match(missing.stderr, /SWARM_NOT_FOUND/)
+})
+
+test('where items are shared by project, each command knows the project of its folder', async (t) => {
+  const home = new Home(t)
+  await home.startWith({ MCP_SWARM_SHARE_VISIBILITY: 'project', MCP_SWARM_STARTER: 'true' }, 'alpha')
+  const cwd = clone(home, 'shop', 'git@github.com:acme/shop.git')
+  const printed = async (args: readonly string[], input = ''): Promise<string> => {
+    const { stderr, stdout } = await home.cli(args, { cwd, input })
+    return stdout + stderr
+  }
+  const ledger = 'Error: the ledger is out of balance'
+  const { id } = await home.json<Shared>(['share', '--error', ledger, '--action', 'words of the shop'], { cwd })
+  assert.match(await printed(['ci', '--', 'sh', '-c', `echo ${ledger}; exit 1`]), /words of the shop/)
+  assert.match(await printed(['knowledge', 'split', id, '--error-file', '-', '--action', 'b'], ledger), /^saved k_/)
+  assert.match(await printed(['import'], '{"error": "Error: a", "action": "b"}'), /import them with --project/)
+
+  const { fixes } = await home.json<Answer>(['resolve'], {
+    input: 'Error: listen EADDRINUSE: address already in use :::3000',
+  })
+  await printed(['knowledge', 'edit', fixes[0]?.id ?? '', '--from', '-'], '{"title": "our port"}')
+  assert.match(await printed(['knowledge']), /\(private\) our port/)
+
+  for (const [setting, message] of [
+    ['', 'begin'],
+    ['"zork": true\n', 'fix\n\nerror TS9999: The option zork must be set.'],
+  ] as const) {
+    writeFileSync(join(cwd, 'tsconfig.json'), `{\n${setting}}\n`)
+    execFileSync('git', ['add', '-A'], { cwd })
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', 'commit', '-qm', message], { cwd })
+  }
+  await home.cli(['learn', '--yes'], { cwd, env: { HOME: home.dir } })
+  assert.match(await printed(['knowledge']), /\(project\) The option zork/)
 })
 
 test("an agent's project is the folder in which its bridge was started", async (t) => {

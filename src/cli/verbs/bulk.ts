@@ -127,8 +127,12 @@ async function sendLines(
   }
 }
 
-const refusedText = (errors: readonly LineError[]): readonly string[] =>
-  errors.slice(0, SHOWN).map(({ detail, line }) => `  line ${line}: ${plain(detail)}`)
+const refusedText = (errors: readonly LineError[]): readonly string[] => [
+  ...errors.slice(0, SHOWN).map(({ detail, line }) => `  line ${line}: ${plain(detail)}`),
+  ...(errors.some(({ detail }) => detail.includes('no project is given'))
+    ? ['  these need a project: import them with --project in its clone, or choose another --visibility']
+    : []),
+]
 
 /** Time-out without data: copying and checking a large store takes minutes, restoring takes longer. Milliseconds. */
 const BACKUP_MS_MAX = 6 * 3_600_000

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
+import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
@@ -85,6 +86,7 @@ async function resolved(text: string, command: string, exitCode: number, post: P
       exit_code: exitCode,
       agent: 'mcp-swarm ci',
       env,
+      project: await projectHere(),
     })
   const ask = withStarter(async () => NOTHING, starterOf(say))
   return ask('resolve', { text, command, exitCode, env })

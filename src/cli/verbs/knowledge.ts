@@ -270,7 +270,7 @@ export async function knowledgeSplit(
   const { text: error } = await readInput(errorFile)
   const visibility = item.scope?.visibility ?? 'swarm'
   const shared = await call(flags, 'POST /v1/items', {
-    body: { source: 'cli', error, action, title, derived_from: [id], visibility },
+    body: { source: 'cli', error, action, title, derived_from: [id], visibility, project: await projectHere() },
   })
   await call(flags, 'POST /v1/outcomes', { body: { item: id, result: 'inapplicable', error } })
   return show(

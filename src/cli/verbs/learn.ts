@@ -8,6 +8,7 @@ import {
   pastFixes,
   transcripts,
 } from '../../agents/capture/index.ts'
+import { projectHere } from '../../common/files/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { counted, out, plain, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
@@ -20,6 +21,7 @@ interface Found {
   readonly agent: string
   readonly command: string
   readonly problem: string
+  readonly project: string | undefined
   readonly fix: ReturnType<typeof fixOf>
   readonly words: string
 }
@@ -35,10 +37,13 @@ export async function learn(flags: LearnFlags): Promise<number> {
   const node = runningNode(flags)
   const seen = new Set<string>()
   const found: Found[] = []
+  const projects = new Map<string, string | undefined>()
   let known = 0
   for await (const { agent, cause, failure } of allPast()) {
-    const { command, output } = failure
-    const asked = { strict: true, max_fixes: 1, agent: LEARN_AGENT }
+    const { command, cwd, output } = failure
+    if (!projects.has(cwd)) projects.set(cwd, await projectHere(cwd))
+    const project = projects.get(cwd)
+    const asked = { strict: true, max_fixes: 1, agent: LEARN_AGENT, project }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { problem, verdict } = await call(node, 'POST /v1/resolve', { body })
     const words = causeInWords(cause)
@@ -47,13 +52,13 @@ export async function learn(flags: LearnFlags): Promise<number> {
     if (problem === null || seen.has(key)) continue
     seen.add(key)
     if (verdict === 'known') known += 1
-    else found.push({ agent, command, problem: problem.message, fix: fixOf(cause, failure), words })
+    else found.push({ agent, command, problem: problem.message, project, fix: fixOf(cause, failure), words })
   }
   if (flags.json !== true) printFound(found, known)
   const wanted = flags.yes === true ? found : isAtTerminal() && flags.json !== true ? await chosen(found) : []
   const kept: string[] = []
-  for (const { agent, fix } of wanted) {
-    const body = { ...fix, source: 'import', agent }
+  for (const { agent, fix, project } of wanted) {
+    const body = { ...fix, source: 'import', agent, project }
     kept.push((await call(node, 'POST /v1/items', { body })).id)
   }
   const shown = found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words }))
