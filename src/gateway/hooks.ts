@@ -197,7 +197,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       const recorded = record(place, { item: captured.then((kept) => kept?.item) })
       if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
       const noted = captured.then((kept) => {
-        if (!kept?.item) return kept
+        if (!kept?.item) return kept && { ...kept, text: `${kept.text} ${ASK_USER}` }
         untold.set(event.session_id, [...(untold.get(event.session_id) ?? []), kept.text])
         return undefined
       })
@@ -250,11 +250,13 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))
     const said = [...notices, ...(text === undefined ? [] : [text])]
     const answer = said.length === 0 ? {} : hookAnswer(isOfCursor(event) ? 'cursor' : client, name, said.join('\n'))
-    // In the form of the agent's program, without `schema`.
-    return reply.send(draft === undefined ? answer : { ...answer, draft })
+    // In the form of the agent's program, without `schema`. Codex, whose events have a turn, refuses further fields.
+    return reply.send(draft === undefined || 'turn_id' in event ? answer : { ...answer, draft })
   })
 }
 
+/** Follows the question whether to save a fix: an agent cannot answer a hook. */
+const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the error and this fix.'
 const NOTHING: HookOutput = { text: undefined }
 const commandOf = ({ tool_input: input }: Event): string | undefined =>
   input?.command?.trim().slice(0, COMMAND_CHARS) || undefined

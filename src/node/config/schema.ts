@@ -169,7 +169,7 @@ export const Config = z.strictObject({
   capture: choice(
     ['off', 'ask', 'on'],
     'on',
-    "Save fixes that were seen to work: a command that failed under `mcp-swarm run` or an agent's hooks, and succeeds after a change. `on` saves them, `ask` asks at the terminal, `off` disables it. `.mcp-swarm.yaml` can set it for one project.",
+    "Save fixes that were seen to work: a command that failed under `mcp-swarm run` or an agent's hooks, and succeeds after a change. `on` saves them, `ask` asks at the terminal or through the agent, `off` disables it. `.mcp-swarm.yaml` can set it for one project.",
   ),
   starter: flag(true, 'Use built-in fixes and guides if no shared one is known.'),
   share: group({

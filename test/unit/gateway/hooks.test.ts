@@ -133,6 +133,16 @@ test('a fix that was saved too late for the hook is named once, after the next c
   assert.equal(await after('a', 'ls'), '{}')
 })
 
+test('an agent is told how to save a fix that needs the consent of its user', async (t) => {
+  const capture = { ...gatewayBench().parts.capture, passed: async () => ({ text: 'Save it?', draft: 'd1' }) }
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  t.after(() => app.close())
+  const payload = { hook_event_name: 'PostToolUse', turn_id: '1', cwd: '/shop', tool_input: { command: 'make' } }
+  const { body } = await app.inject({ method: 'POST', url: '/v1/hooks', payload })
+  assert.match(body, /Save it\? Ask the user.*share_knowledge/)
+  assert.doesNotMatch(body, /draft/)
+})
+
 /** Returns what capture learns from the end of `make` in /shop. The forms of the events are recorded from the agents. */
 async function captured(t: TestContext, event: object): Promise<string> {
   const calls: string[] = []
