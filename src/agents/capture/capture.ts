@@ -4,8 +4,8 @@ import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted } from '.
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
-import { addsRunner, isOtherCall } from './other-call.ts'
-import { type Command, isSafeToRepeat, type Period } from './steps.ts'
+import { addsRunner } from './other-call.ts'
+import type { Command, Period } from './steps.ts'
 import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
@@ -141,15 +141,11 @@ export class Capture {
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
   }
 
-  /** Returns the failure that another call of its command fixed, if nothing else changed since. That call is its only step. */
-  async #fixedByCall({ command, cwd }: Ran, success: Period): Promise<Failure | undefined> {
-    const failure = this.#failures
-      .all()
-      .findLast(({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isOtherCall(ran.command, command))
-    if (!failure) return undefined
-    const fixed = { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...success }] }
-    // The known fix may be the same call with other arguments.
-    if (failure.shown && !isApplied(fixed)) return undefined
+  /** Returns the failure that another call of its command fixed, if no file was edited since. */
+  async #fixedByCall(ran: Ran, success: Period): Promise<Failure | undefined> {
+    const fixed = this.#failures.beforeCall(ran, success)
+    // A known fix that was shown may be the same call with other arguments.
+    if (!fixed || (fixed.shown && !isApplied(fixed))) return undefined
     const cause = await this.#causeOf({ ...fixed, shown: undefined }, success)
     return cause?.files.length === 0 ? fixed : undefined
   }

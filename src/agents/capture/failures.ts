@@ -1,5 +1,6 @@
 import { join, sep } from 'node:path'
-import { type Command, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
+import { isOtherCall } from './other-call.ts'
+import { type Command, isSafeToRepeat, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
@@ -47,6 +48,16 @@ export class Failures<One extends Failure> {
     for (const one of this.#open.values())
       if (keyOf(one.ran) !== keyOf(ran) && `${ran.cwd}${sep}`.startsWith(join(one.root, sep)))
         one.steps.push(...stepsIn(one.ran.cwd, ran, period))
+  }
+
+  /** Returns a failure without steps whose command `ran` calls in another way, with `ran` as its only step. */
+  beforeCall({ command, cwd }: Command, period: Period): One | undefined {
+    const failure = this.all().findLast(
+      ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isOtherCall(ran.command, command),
+    )
+    return (
+      failure && { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...period }] }
+    )
   }
 
   /**

@@ -259,14 +259,15 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       return []
     }
     const ran = failures.afterFix(line, period)
-    const failure = failures.of(ran)
+    const called = failures.beforeCall(ran, period)
+    const failure = failures.of(ran) ?? (called?.editsBefore === edits.length ? called : undefined)
     if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
       failures.stepped(ran, period)
       // A session does not record what such a command changed, so the cause of a later success is unclear.
       if (isEditing(ran.command)) for (const one of failures.all()) failures.close(one.ran)
       return []
     }
-    failures.close(ran)
+    failures.close(failure.ran)
     return [failure, ...withLaterSteps(failure)].flatMap((one) => {
       const cause = causeOf(edits.slice(one.editsBefore), one.steps, period)
       // It is unclear which of several errors an edit was for.
