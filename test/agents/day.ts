@@ -1,5 +1,5 @@
 /**
- * A working day: thirty small projects break and are repaired under `mcp-swarm run` on one node. Then other projects
+ * A working day: some thirty small projects break and are repaired under `mcp-swarm run` on one node. Then other projects
  * with the same faults break on a second node. Prints what was captured, what was answered, and what was stored by
  * mistake.
  *
@@ -58,7 +58,7 @@ function repaired(fault: Fault, project: string): string | undefined {
   if (broken.code === 0) throw new Error(`${fault.name}: it is not broken`)
   for (const step of fault.run ?? []) run('alpha', project, step)
   write(project, fault.edit ?? {})
-  const { code, stderr } = run('alpha', project, fault.command)
+  const { code, stderr } = run('alpha', project, fault.instead ?? fault.command)
   if (code !== 0) throw new Error(`${fault.name}: the repair does not work: ${stderr}`)
   return /mcp-swarm kept what fixed .*/.exec(stderr)?.[0]
 }
