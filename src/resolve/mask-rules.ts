@@ -68,6 +68,8 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
     'path',
     String.raw`(?<![\w/.-])${NO_PACKAGE}[\w@+-][\w.@+-]{0,80}(?:\/[\w.@+-]{1,120}){0,40}\.${EXTENSIONS}\b(?!\.\w|\()(?::\d{1,7}){0,2}`,
   ],
+  // A size or a time is a number, however many digits it has.
+  ['number', String.raw`(?<![\w.,-])\d{7,20} (?:bytes|[mun]s)\b`],
   [
     'id',
     String.raw`\b0x[0-9a-fA-F]{1,32}\b|\b[a-z]{1,8}-[0-9a-f]{8,17}\b|\bsha(?:1|256|512)[:-][\w+/=]{8,128}|(?<![\w-])(?=[0-9a-fA-F]{0,64}\d)[0-9a-fA-F]{7,64}(?![\w-])|\b[0-9A-F]{8,64}\b`,
