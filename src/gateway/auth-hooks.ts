@@ -101,7 +101,7 @@ function wrongHost({ headers, socket }: FastifyRequest, kind: ListenerKind, { ho
     return undefined
   const next = isLan
     ? 'Use its own IP address, or add the name or address that you used to the setting api.hosts.'
-    : 'Use http://127.0.0.1:PORT or localhost.'
+    : 'Use http://127.0.0.1:PORT or localhost. A reverse proxy must use an address of api.listen: see docs/proxies.md.'
   return new SwarmError('SWARM_FORBIDDEN', 'the Host header does not name this machine', next)
 }
 

@@ -32,6 +32,8 @@ test('the Host header must name this machine', async () => {
     'localhost:x',
   ])
     assert.equal(await status(name), 403, name)
+  const proxied = await app.app.inject({ url: '/v1/settings', headers: { host: 'fixes.example.org', authorization } })
+  assert.match(proxied.body, /reverse proxy must use an address of api\.listen/)
 })
 
 test('pages of other sites are refused, also with a valid key', async () => {
