@@ -103,6 +103,15 @@ export function codeOf(thrown: unknown): string {
   return typeof code === 'string' ? code : ''
 }
 
+/** Returns the next step for the code of a failed HTTP connection, if an office network is a likely cause. */
+export function connectionHint(code: string): string | undefined {
+  if (/^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/.test(code))
+    return 'Set NODE_EXTRA_CA_CERTS to the file with the certificate of its authority.'
+  if (/^(?:ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH|ETIMEDOUT|UND_ERR_CONNECT_TIMEOUT)$/.test(code))
+    return 'Check the address. Behind a proxy, set HTTPS_PROXY and NODE_USE_ENV_PROXY=1.'
+  return undefined
+}
+
 /** Returns the message of any thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown))
 

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { type SwarmError, cosineOf } from '../../src/common/index.ts'
+import { selfSigned } from '../../src/gateway/tls/self-signed.ts'
 import { outbound } from '../../src/safety/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../src/memory/embeddings/index.ts'
 import type { Embedded } from '../../src/resolve/index.ts'
@@ -17,7 +21,7 @@ type Urgency = 'question' | 'background'
 
 async function opened(
   t: Scope,
-  more: { readonly timeoutMs?: number } = {},
+  more: { readonly timeoutMs?: number; readonly url?: string } = {},
 ): Promise<{
   readonly server: EmbeddingServer
   readonly endpoint: EmbeddingEndpoint
@@ -178,4 +182,12 @@ test('the key is read from its file, and an invalid one is a clear error', (t) =
   assert.throws(() => endpointOf(settings), /does not contain a key/)
   assert.throws(() => endpointOf({ ...settings, keyFile: `${file}.none` }), /cannot be read \(ENOENT\)/)
   assert.equal(endpointOf({ ...settings, url: '' }), undefined)
+})
+
+test('a certificate that is not trusted leads to NODE_EXTRA_CA_CERTS', async (t) => {
+  const server = createServer(selfSigned({ subject: 'model', hosts: ['127.0.0.1'] }, Date.now()))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close())
+  const { refused } = await opened(t, { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}/v1` })
+  assert.match((await refused(['port in use'])).next ?? '', /NODE_EXTRA_CA_CERTS/)
 })

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { asSwarmError, failed, ok, type Result, SwarmError } from '../../common/index.ts'
+import { asSwarmError, connectionHint, failed, ok, type Result, SwarmError } from '../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../resolve/index.ts'
 import { broken, Passing, refusal, retryAfter, vectorsIn } from './answer.ts'
 
@@ -133,7 +133,7 @@ async function reached<T>(url: string, waitMs: number, run: () => Promise<T>): P
     throw new Passing(
       'SWARM_EMBEDDINGS',
       `${url} cannot be reached (${cause?.code ?? (thrown as Error).message})`,
-      'Start the endpoint, or check embeddings.url.',
+      connectionHint(cause?.code ?? '') ?? 'Start the endpoint, or check embeddings.url.',
     )
   }
 }

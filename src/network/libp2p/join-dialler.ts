@@ -89,7 +89,7 @@ async function ipsOf(name: string, port: number): Promise<readonly { readonly ip
 export function explainDial(thrown: unknown): string {
   // The WebSocket of Node.js fails with an event that has no reason.
   if (thrown instanceof Event)
-    return 'no WebSocket was opened; check the address, the web server and its certificate (NODE_EXTRA_CA_CERTS)'
+    return 'no WebSocket was opened; check the address, the web server and its certificate (NODE_EXTRA_CA_CERTS); behind a proxy set NODE_USE_ENV_PROXY=1'
   const errors = flatten(thrown)
   // libp2p wraps the handshake's own message in its own error.
   const refusal = errors.find(({ message }) => REFUSAL.test(message))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { asSwarmError, plainDeep, SwarmError } from '../../common/index.ts'
+import { asSwarmError, codeOf, connectionHint, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
 import type { DraftedGuide, Exchange } from '../../engine/index.ts'
 
@@ -53,7 +53,12 @@ export class Adviser {
     const { key, model, timeoutMs, url } = this.#options
     const failed = (error: Error): never => {
       if (error instanceof SwarmError) throw error
-      throw unusable(error.name === 'TimeoutError' ? `no answer within ${timeoutMs} ms` : 'it cannot be reached')
+      if (error.name === 'TimeoutError') throw unusable(`no answer within ${timeoutMs} ms`)
+      const code = codeOf(error.cause)
+      // The log shows only the reason.
+      throw unusable(
+        `it cannot be reached (${code || error.message}). ${connectionHint(code) ?? 'Check adviser.url.'}`,
+      )
     }
     const response = await fetch(`${url.replace(/\/+$/, '')}/chat/completions`, {
       method: 'POST',

@@ -67,3 +67,7 @@ test('a handshake that fails does not blame another swarm', () => {
 test('a WebSocket that fails says what to check', () => {
   assert.match(explainDial(new Event('error')), /web server and its certificate/)
 })
+
+test('a WebSocket that does not open names the variables for certificates and proxies', () => {
+  assert.match(explainDial(new Event('error')), /NODE_EXTRA_CA_CERTS.*NODE_USE_ENV_PROXY/)
+})

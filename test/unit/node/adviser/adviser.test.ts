@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { Adviser, withAdviser } from '../../../../src/node/adviser/index.ts'
 import type { GuideAnswer } from '../../../../src/engine/index.ts'
+import { selfSigned } from '../../../../src/gateway/tls/self-signed.ts'
 
 interface Asked {
   readonly authorization: string | undefined
@@ -98,4 +100,13 @@ test('no draft is made if a guide is known', async (t) => {
   )
   assert.deepEqual(await ask('guide', { goal: 'x' }), known)
   assert.equal(asked.length, 0)
+})
+
+test('the log names a certificate that is not trusted, and NODE_EXTRA_CA_CERTS', async (t) => {
+  const server = createTlsServer(selfSigned({ subject: 'model', hosts: ['127.0.0.1'] }, Date.now()))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close())
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/v1`
+  const { notes } = await drafted(new Adviser({ url, model: 'small', key: undefined, timeoutMs: 5_000 }), 'build')
+  assert.match(notes.join(), /SELF_SIGNED_CERT.*NODE_EXTRA_CA_CERTS/)
 })
