@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
-import { codeOf, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
+import { codeOf, connectionHint, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
 import { type Common, fromProblem, httpCall, pickNode, type Problem, type Reply, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
@@ -42,13 +42,20 @@ export function postTo(flags: CiFlags): Post | undefined {
           `${address} has a certificate that this machine does not trust`,
           "Copy tls.crt from the node's folder, and set NODE_EXTRA_CA_CERTS to its path.",
         )
-      throw new SwarmError('SWARM_NO_NODE', `${address ?? 'the node of this machine'} does not answer: ${why}`)
+      throw new SwarmError(
+        'SWARM_NO_NODE',
+        `${address ?? 'the node of this machine'} does not answer: ${why}`,
+        address && connectionHint(codeOf(error)),
+      )
     })
     const answer = readJson(await textOf(reply))
     if (answer === undefined)
       throw new SwarmError(
         'SWARM_NO_NODE',
         `${address} answered with status ${reply.statusCode}, but not like a node`,
+        reply.statusCode === 413
+          ? 'Let the reverse proxy accept bodies of 20 MiB (nginx: client_max_body_size 20m).'
+          : 'Check the address, whose path is not used, and the reverse proxy: see docs/proxies.md.',
       )
     if (reply.statusCode === 401)
       throw new SwarmError(

@@ -301,7 +301,8 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
   const lasting = agent ? {} : { connection: 'keep-alive' }
   const isFar = socketPath instanceof URL
   const far = isFar
-    ? { protocol: socketPath.protocol, hostname: socketPath.hostname, port: socketPath.port }
+    ? // An IPv6 address has brackets only in a URL.
+      { protocol: socketPath.protocol, hostname: socketPath.hostname.replace(/^\[|\]$/g, ''), port: socketPath.port }
     : // Without a server name Node.js tests whether the host is an IPv6 address, which takes 4 ms the first time.
       { socketPath, servername: '' }
   const { request } = isFar && socketPath.protocol === 'https:' ? process.getBuiltinModule('node:https') : http()
@@ -311,7 +312,8 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
       method,
       path,
       headers: { host: isFar ? socketPath.host : 'localhost', ...lasting, ...headers, ...length },
-      agent: agent ?? false,
+      // Only the global agent follows NODE_USE_ENV_PROXY, and limits the time to connect (5 s).
+      agent: agent ?? (isFar ? undefined : false),
       ...(signal ? { signal } : {}),
     },
     (response) => {

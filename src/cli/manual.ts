@@ -73,7 +73,7 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node, set NODE_EXTRA_CA_CERTS. If the command succeeds later on this machine with changed files, the fix is reported as working.
+  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine with changed files, the fix is reported as working.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
   learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed.
 $ mcp-swarm learn

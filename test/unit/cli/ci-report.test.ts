@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { createServer as createPlainServer } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
@@ -12,4 +13,21 @@ test('a certificate that a node made leads to NODE_EXTRA_CA_CERTS', async (t) =>
   t.after(() => server.close())
   const post = postTo({ node: `https://127.0.0.1:${(server.address() as AddressInfo).port}` })
   await assert.rejects(async () => post?.('/v1/resolve', {}), { next: /tls\.crt.*NODE_EXTRA_CA_CERTS/ })
+})
+
+test('a node is reached at an IPv6 address', async (t) => {
+  const server = createPlainServer(({ headers }, reply) => reply.end(JSON.stringify(headers.host)))
+  t.after(() => server.close())
+  const isListening = await once(server.listen(0, '::1'), 'listening').catch(() => false)
+  if (!isListening) return t.skip('needs IPv6')
+  const host = `[::1]:${(server.address() as AddressInfo).port}`
+  assert.equal(await postTo({ node: `http://${host}` })?.('/v1/resolve', {}), host)
+})
+
+test('the body limit of a reverse proxy leads to its setting', async (t) => {
+  const server = createPlainServer((_request, reply) => reply.writeHead(413).end('<html>Too Large</html>'))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close())
+  const post = postTo({ node: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+  await assert.rejects(async () => post?.('/v1/resolve', {}), { next: /client_max_body_size/ })
 })
