@@ -75,7 +75,7 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(face.params))) ||
       (isVerdict && around < AROUND_MIN) ||
-      (isFault && shown.thrower !== thrower))
+      (shown.thrower !== thrower && (isFault || shown.fix === 'edit' || (shown.fix === 'seen' && !hasNames(params)))))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
   const hasOtherValues = ({ face, isConfirmed, own, shown }: Known): boolean => {

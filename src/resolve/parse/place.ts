@@ -1,11 +1,13 @@
 import type { Draft } from '../occurrence.ts'
 
-/** Files of runtimes and installed packages. */
-const INSTALLED =
-  /node_modules|^node:|^internal\/|site-packages|dist-packages|lib\/python\d|\/rustc\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|^<|libsanitizer|sysdeps|csu\//
+/** Files of runtimes, standard libraries and test runners, which report the faults of any code. */
+const RUNTIME =
+  /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|libsanitizer|sysdeps|csu\//
+/** Files of installed packages. */
+const INSTALLED = /node_modules|site-packages|dist-packages|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)/
 /** `File "a.py", line 3`, `a.js:3:1`, `(Cart.java:12)`, `in /srv/Cart.cs:line 14`, `at a.pl line 2`. */
 const PLACE =
-  /\bFile "(?<file>[^"\n]{1,300})", line (?<line>\d{1,7})|(?:^|[\s("'])(?:file:\/\/)?(?<file>(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.\w{1,8}|\[worker eval\]):(?:line )?(?<line>\d{1,7})(?=[:)\s]|$)| (?:on|at) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})/
+  /\bFile "(?<file>[^"\n]{1,300})", line (?<line>\d{1,7})|(?:^|[\s("'])(?:file:\/\/)?(?<file>(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.[A-Za-z]\w{0,7}|\[worker eval\]):(?:line )?(?<line>\d{1,7})(?=[:)\s]|$)| (?:on|at) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})/
 const LINES_MAX = 200
 /** Lines above an error that may name its file. */
 const ABOVE = 8
@@ -15,14 +17,15 @@ interface Place {
   readonly file: string
   readonly line: number
 }
+/** Leaves out places in the runtime. */
 const placesIn = (lines: readonly string[]): readonly Place[] =>
   lines.flatMap((line) => {
     const { file, line: row } = PLACE.exec(line.slice(0, 600))?.groups ?? {}
-    return file === undefined ? [] : [{ file, line: Number(row) }]
+    return file === undefined || RUNTIME.test(file) ? [] : [{ file, line: Number(row) }]
   })
 const nameOf = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 
-/** Returns the name of the file that threw an error, of an installed package or not; undefined when none is named. */
+/** Returns the name of the file that threw an error, of the user or of an installed package; undefined when none is named. */
 export function throwerOf(
   lines: readonly string[],
   { end, file = '', language, start }: Pick<Draft, 'end' | 'file' | 'language' | 'start'>,

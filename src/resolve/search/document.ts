@@ -149,16 +149,30 @@ const isGiven = (part: string | undefined): part is string => part !== undefined
 const column = (parts: readonly (string | undefined)[]): string =>
   terms(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX), COLUMN_TERMS_MAX).join(' ')
 
-function shownOf({ error, solution, title }: Item, { detail }: Problem): Shown {
+const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
+/** Files that configure a whole project, and so fix an error wherever it is reported. */
+const SETTINGS =
+  /config|settings|conftest|setup|(?:^|\/)\.[^/]+$|file$|\.(?:cfg|gradle|kts|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i
+
+function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
+  const { commands = [], patch = '' } = solution ?? {}
+  if (patch.matchAll(PATCHED).some(([, file = '']) => !SETTINGS.test(file))) return 'edit'
+  // `learn` imports what it finds.
+  return commands.length > 0 && (source === 'capture' || source === 'import') ? 'seen' : undefined
+}
+
+function shownOf(item: Item, { detail }: Problem): Shown {
+  const { error, solution, title } = item
   // A long message is cut, and a short one gets its type in front.
   const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
-  const texts = [error?.message, detail.primary?.message, error?.sample?.trimStart()]
+  const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
   const words = hashesOf(distinctTerms(title))
   return {
     message: packWords(hashesOf(detail.message), MESSAGE_WORDS_MAX),
     notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
+    fix: kindOfFix(item),
     titled: Math.round(shareIn(words, detail.said) * 100) / 100,
     isUntitled: texts.some((text) => text?.startsWith(start)),
     ...boundTo(detail, solution),

@@ -37,6 +37,11 @@ export interface Shown {
   readonly title: string
   /** The file that threw it, see `throwerOf`. */
   readonly thrower?: string | undefined
+  /**
+   * A fix that may be for the file that threw its error alone. `edit`: a patch of source code. `seen`: commands that
+   * were captured, which no person has judged.
+   */
+  readonly fix?: 'edit' | 'seen' | undefined
   /** How much of the title stands in the error, 0 to 1. */
   readonly titled: number
   /** The title is the message or a line of the error, as a node makes it for a fix that has none. */

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, unwrap } from '../../../src/common/index.ts'
-import { draftItem } from '../../../src/engine/index.ts'
+import { draftItem, type NewItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
 import { type Match, rank, sampleOf, toDocument, understand } from '../../../src/resolve/index.ts'
 import { openMemorySearch } from '../../../src/storage/index.ts'
 
 /** Shares a fix as `mcp-swarm share` does, and returns its match for another error. `helped`, `failed`: errors of outcomes. */
 function matchOf(
-  shared: { error: string; action: string; title?: string },
+  shared: Omit<NewItem, 'source'> & Partial<Pick<NewItem, 'source'>>,
   asked: string,
   helped: readonly string[] = [],
   failed: readonly string[] = [],
 ): Match | undefined {
-  const item = Item.parse(draftItem({ ...shared, source: 'cli' }, { node: 'a', at: 0 }).item)
+  const item = Item.parse(draftItem({ source: 'cli', ...shared }, { node: 'a', at: 0 }).item)
   const index = openMemorySearch({ defer: (run) => run() })
   const problem = understand({ text: asked })
   let matches: readonly Match[] = []
@@ -221,6 +221,51 @@ for (const [what, errorWith, own, other, action] of CASES)
 test('a fix for any conflict of packages is known for others too', () => {
   const shared = { error: conflict('react', 'react-dates@21.8.0'), action: 'npm install --legacy-peer-deps' }
   assert.equal(bandOf(shared, conflict('vue', 'vue-router@4.1.6')), 'known')
+})
+
+const failedIn = (file: string, error = 'AssertionError'): string =>
+  `Traceback (most recent call last):\n  File "/srv/${file}", line 2, in <module>\n    check()\n${error}`
+
+test('a patch of source code is known only where the same file throws, and one of settings anywhere', () => {
+  const bands = (file: string): readonly unknown[] => {
+    const shared = {
+      error: failedIn('a/cart.py'),
+      action: 'Apply the patch.',
+      patch: `--- a/${file}\n+++ b/${file}\n-a\n+b\n`,
+    }
+    return ['b/cart.py', 'a/feed.py'].map((other) => bandOf(shared, failedIn(other)))
+  }
+  assert.deepEqual(bands('prices.py'), ['known', 'similar'])
+  assert.deepEqual(bands('pytest.ini'), ['known', 'known'])
+})
+
+test('a captured command is known in another file only for a message with names', () => {
+  const bandFor = (error: string, source: 'capture' | 'cli'): Match['band'] | undefined =>
+    bandOf(
+      { error: failedIn('cart.py', error), action: 'Run `make db`.', commands: [{ run: 'make db' }], source },
+      failedIn('feed.py', error),
+    )
+  const nameless = 'RuntimeError: dictionary changed size during iteration'
+  assert.deepEqual([bandFor(nameless, 'capture'), bandFor(nameless, 'cli')], ['similar', 'known'])
+  assert.equal(bandFor("ModuleNotFoundError: No module named 'schema'", 'capture'), 'known')
+})
+
+test('a panic in a test of Go is thrown by the test, not by the runtime', () => {
+  const panicIn = (file: string): string =>
+    [
+      'panic: runtime error: invalid memory address or nil pointer dereference [recovered]',
+      '',
+      'goroutine 18 [running]:',
+      'testing.tRunner.func1()',
+      '\t/usr/local/go/src/testing/testing.go:1977 +0x349',
+      'example.org/shop.TestIt(0x0?)',
+      `\t/srv/shop/${file}:4 +0x10`,
+    ].join('\n')
+  const shared = { error: panicIn('cart_test.go'), action: 'Create the cart first.' }
+  assert.deepEqual(
+    [bandOf(shared, panicIn('cart_test.go')), bandOf(shared, panicIn('feed_test.go'))],
+    ['known', 'similar'],
+  )
 })
 
 const noColumn = (name: string): string => `django.db.utils.ProgrammingError: column ${name} does not exist`
