@@ -95,6 +95,8 @@ const API_PORT = 7700
 const API_PORTS = 100
 /** Time-out for closing a part; its files are consistent at any moment. Milliseconds. */
 const PART_STOP_MS = 4_000
+/** The same for the memory, whose server may be gone; new questions wait on disk. Milliseconds. */
+const MEMORY_STOP_MS = 1_000
 
 /** A transfer takes two round trips and two writes; otherwise the group elects a leader itself. Milliseconds. */
 const HAND_OVER_MS = 300
@@ -116,7 +118,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, name, onEvent, state, version } = options
   const paths = nodePaths(state, name)
   await using parts = new AsyncDisposableStack()
-  const begin = (close: () => unknown): void => parts.defer(() => bounded(close))
+  const begin = (close: () => unknown, msMax = PART_STOP_MS): void => parts.defer(() => bounded(close, msMax))
   const opened = <Part extends { close(): unknown } | undefined>(part: Part): Part => {
     begin(() => part?.close())
     return part
@@ -260,7 +262,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (drafts) remark('info', `goals without a guide are sent to ${drafts.url}, redacted, for a draft`)
   const sharing = { ...config.share, projectSalt: encodeGroupKey(group), formerSalts: membership.formerGroups }
   const memory = await openMemory(context, identity.self, embedder)
-  if (memory) begin(keepMemory(memory))
+  if (memory) begin(keepMemory(memory), MEMORY_STOP_MS)
   const timing = timings[config.coordination.timing]
   let beats: Beats | undefined
   const fault = Promise.withResolvers<unknown>()
@@ -603,9 +605,9 @@ function openOwnLog(
   }
 }
 
-async function bounded(close: () => unknown): Promise<void> {
+async function bounded(close: () => unknown, msMax: number): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>()
-  const timer = setTimeout(resolve, PART_STOP_MS)
+  const timer = setTimeout(resolve, msMax)
   await Promise.race([promise, Promise.resolve(close())])
   clearTimeout(timer)
 }

@@ -56,6 +56,10 @@ export async function start(flags: StartFlags): Promise<number> {
   const state = stateOf(flags)
   if (flags.detach) return detach({ name, paths: nodePaths(state, name), holder: undefined }, flags)
   keepHeapSmall()
+  process.once('exit', abandonLookups)
+  // The main process of a container ignores a signal without a handler, such as one during the start.
+  const endAtOnce = (): never => process.exit(0)
+  if (process.pid === 1) process.once('SIGTERM', endAtOnce)
   const { startNode } = await import('../../node/index.ts')
   // The node starts again in this process when it joins another swarm. The warnings of a start are printed once.
   const printed = new Set<string>()
@@ -73,6 +77,7 @@ export async function start(flags: StartFlags): Promise<number> {
   }
   const began = performance.now()
   const node = await run()
+  process.off('SIGTERM', endAtOnce)
   out(
     `${paint('green', '●')} ${paint('bold', name)} started in ${((performance.now() - began) / 1000).toFixed(1)} s  role ${node.role} · ${node.url} · ${node.id.slice(0, 6)}…${node.id.slice(-6)}`,
   )
@@ -84,6 +89,15 @@ export async function start(flags: StartFlags): Promise<number> {
   )
   reportToSupervisor()
   return untilStopped(node, run, { verbose: flags.verbose ?? false, restarts: flags.restartAfterFault ?? false })
+}
+
+/**
+ * Node.js waits at its exit for every name lookup, and cannot cancel one: 10 s when the name server is silent, as for
+ * containers that have just stopped. Replacing the process ends them, and keeps the exit code.
+ */
+function abandonLookups(code: number): void {
+  if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap') && existsSync('/bin/sh'))
+    process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})
 }
 
 /** The setting that each of these flags sets. */

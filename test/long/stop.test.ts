@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { Home, until } from '../support/cli.ts'
+import { openNetwork, whyNoNetwork } from '../support/netns.ts'
+
+const skip = whyNoNetwork() ?? (spawnSync('unshare', ['-mpf', 'true']).status !== 0 && 'unshare is not allowed')
+
+/** Reads questions and answers none. */
+const SILENT_DNS = `require('node:dgram').createSocket('udp4').on('message', () => console.log('asked')).bind(53, '127.0.0.1')`
+
+test('a stop does not wait for a silent name server', { skip }, async (t) => {
+  const host = openNetwork(t, { hosts: 1 }).on(0)
+  const dns = spawn('env', [
+    ...host,
+    process.execPath,
+    '-e',
+    `${SILENT_DNS}.on('listening', () => console.log('up'))`,
+  ])
+  t.after(() => dns.kill())
+  await once(dns.stdout, 'data')
+  // A lookup then takes longer than this test waits.
+  const settings = join(new Home(t).dir, 'resolv.conf')
+  writeFileSync(settings, 'nameserver 127.0.0.1\noptions timeout:30 attempts:5\n')
+  const mounted = ['unshare', '-m', 'sh', '-c', 'mount --bind "$0" /etc/resolv.conf && exec "$@"', settings]
+  const home = new Home(t, [...host, ...mounted])
+  const asked = once(dns.stdout, 'data')
+  const node = home.spawn(['start', '--join', 'node2:7801'])
+  await asked
+  await until('it runs', () => node.output().includes('started in'))
+  node.kill('SIGTERM')
+  await until('it has ended', () => node.exitCode !== null, 20_000)
+  assert.equal(node.exitCode, 0)
+})
+
+test('the main process of a container ends on SIGTERM while it starts', { skip }, async (t) => {
+  const home = new Home(t, ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'])
+  const container = home.spawn(['start', '--name', 'a', '--no-beacon', '--no-mdns'])
+  await until('it is starting', () => existsSync(join(home.dir, 'nodes/a/lock')))
+  const main = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, 'utf8')
+  process.kill(Number(main), 'SIGTERM')
+  await until('it has ended', () => container.exitCode !== null, 20_000)
+  assert.equal(container.exitCode, 0)
+})
+
+test("a stop does not wait for the memory's server when it hangs", async (t) => {
+  const server = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1')
+  t.after(() => server.close())
+  await once(server, 'listening')
+  const url = `postgres://swarm@127.0.0.1:${(server.address() as AddressInfo).port}/swarm`
+  const flags = ['--with', 'memory', '--no-beacon', '--no-mdns']
+  const node = new Home(t).spawn(['start', ...flags], { MCP_SWARM_MEMORY_URL: url })
+  await until('it runs', () => node.output().includes('started in'))
+  const began = performance.now()
+  node.kill('SIGTERM')
+  await once(node, 'exit')
+  assert.equal(node.exitCode, 0)
+  assert.ok(performance.now() - began < 3_000)
+})
