@@ -696,6 +696,7 @@ export class Engine {
       case 'audit':
         return onEvent({ type: 'audit', ...plainDeep(effect.auditEvent) })
       case 'forget':
+        if (effect.addresses) transport.forget?.(effect.node)
         return this.#members.forget(effect.node)
       case 'joined':
         return onEvent({ type: 'joined', member: effect.member })

@@ -36,6 +36,10 @@ export class AddressBook {
     return [...mixed]
   }
 
+  forget(peer: NodeId): void {
+    this.#book.delete(peer)
+  }
+
   peers(): NodeId[] {
     return [...this.#book.keys()]
   }

@@ -3,8 +3,8 @@ import type { NodeId, Random } from '../common/index.ts'
 /*
  * Decides which peers to dial, and when. Pure: monotonic time (milliseconds) and randomness are passed in.
  *
- * 1. A target is never given up: every failure is followed by another attempt, at most BACKOFF_MS_MAX after the start
- *    of the last one.
+ * 1. A target is given up only by `forget`: every failure is followed by another attempt, at most BACKOFF_MS_MAX
+ *    after the start of the last one.
  * 2. Of two nodes that found each other the one with the lower id dials at once, the other a little later if nothing
  *    happened: one connection per pair.
  * 3. A peer that a discovery source names anew is dialled at once, whatever the back-off.
@@ -117,6 +117,8 @@ export function createRedial(self: NodeId, random: Random) {
       if (target.dialling) target.renamed = true
       else freshStart(now, target)
     },
+
+    forget: (peer: NodeId): void => void targets.delete(peer),
 
     /** Adds a join address: dialled until all of its addresses answer, and again when their peers are lost. */
     joinAt(now: number, address: string): void {

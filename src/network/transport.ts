@@ -86,6 +86,8 @@ export interface Transport {
   disconnect(peer: NodeId, why: string): void
   /** Disconnects a peer if its connection turns out to be dead. Missing where every connection ends for both sides. */
   check?(peer: NodeId): void
+  /** Stops dialling a peer until it is found again. Missing where no addresses are kept. */
+  forget?(peer: NodeId): void
   peers(): readonly NodeId[]
   report(): Promise<TransportReport>
   /** May be called twice. No event follows. */

@@ -1,5 +1,6 @@
 import { type Clock, type Done, type NodeId, type Random, type Result, shortHash } from '../../common/index.ts'
 import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raft/index.ts'
+import { Absences } from './absences.ts'
 import { LeaderRequests } from './leader-requests.ts'
 import type { Command, Legacy } from './commands.ts'
 import { LeaderDuties } from './leader-duties.ts'
@@ -64,6 +65,7 @@ const SLEEP_MS_MIN = 3_600_000
 const AWAKE_MS = 7 * 86_400_000
 /** Interval at which the time is noted, ticks. */
 const NOTE_TIME_EVERY = 100
+const SECOND = 100
 
 /** Returns whether a machine that last woke up at `sleptAt` is likely to sleep again. A clock may have been set back since. */
 export const sleepsAtTimes = (sleptAt: number | undefined, now: number): boolean =>
@@ -87,6 +89,7 @@ export class Coordinator {
   readonly #parts: CoordinatorParts
   readonly #peers = new Peers()
   readonly #asks = new LeaderRequests()
+  readonly #absences = new Absences()
   readonly #tieBreaker: string
   #out: CoordinationEffect[] = []
   /** Actions that follow from an event inside the group member, run after it because it must not be re-entered. */
@@ -183,6 +186,7 @@ export class Coordinator {
     if (this.#member?.kind !== 'observer' || this.#tick % 10 === 0) this.#watch(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
     this.#dropFormer()
+    if (this.#tick % SECOND === 0) this.#dropAbsent()
     this.#asks.tick(
       () => this.reason,
       () => this.recoverer && this.#nameOf(this.recoverer),
@@ -195,6 +199,15 @@ export class Coordinator {
     }
     for (const to of this.#presenceSender.now(this.#tick, this.#member, this.#peers, this.#parts.random))
       this.#send(to, this.#presence())
+  }
+
+  #dropAbsent(): void {
+    const seat = this.#member
+    if (!seat || seat.state.frozen || this.leader === null) return
+    for (const member of this.#absences.overdue(seat.state, (one) => one === seat.member || this.#answers(one)))
+      this.#duties?.propose(`drop ${serialOf(member)}`, { do: 'drop', member })
+    for (const node of this.#absences.removedWorkers(seat.state, (one) => this.#peers.isUp(one)))
+      this.#out.push({ do: 'forget', node, addresses: true })
   }
 
   /** Removes the earlier identity from the roster, where it would keep this node's name and delay deletions for days. */
@@ -416,6 +429,7 @@ export class Coordinator {
       state,
     )
     this.#member = seat
+    for (const entry of Object.values(seat.state.roster)) this.#absences.enrolled(entry)
     this.#server = new Server(seat, () => this.#parts.clock.now())
     this.#duties = null
     this.#led = this.#tick
@@ -489,6 +503,7 @@ export class Coordinator {
     this.#server?.applied(key, outcome)
     this.#audit(key, command, outcome)
     this.#duties?.wake()
+    if (command.do === 'enrol') this.#absences.enrolled(command)
     // Also for a node that was no member any more, as after the swarm continued without it.
     if (command.do === 'drop') this.#out.push({ do: 'forget', node: nodeOfMember(command.member) })
     if (command.do === 'freeze' && outcome.ok) this.#note('info', 'this part of the swarm merges into another one')

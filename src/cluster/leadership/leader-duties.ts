@@ -44,8 +44,6 @@ const SOON = 10
 const MEET = 30
 const HAND_OVER_EVERY = 20
 const MATURE_AFTER = 360_000
-/** Laptops return after a weekend. */
-const FORGET_AFTER = 72 * 360_000
 /** Minimum time between two transfers started by the autopilot. */
 const TRANSFER_EVERY = 30_000
 
@@ -94,7 +92,7 @@ export class LeaderDuties {
     this.#next = this.#tick + ROUND
     if (seat.state.frozen) return
     this.#voters()
-    this.#roster()
+    if (!seat.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
     this.#changed()
     this.#topics()
     this.#jobs()
@@ -150,13 +148,6 @@ export class LeaderDuties {
     const better = preferred(config, candidates, seat.member)
     if (better && !target && this.#tick - this.#transferred >= TRANSFER_EVERY && seat.transfer(better))
       this.#transferred = this.#tick
-  }
-
-  #roster(): void {
-    const { seat } = this.#parts
-    if (!seat.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
-    for (const { healthy, member, since } of this.candidates)
-      if (!healthy && since >= FORGET_AFTER) this.propose(`drop ${serialOf(member)}`, { do: 'drop', member })
   }
 
   /** Connected members with their roster entries and presence messages. */

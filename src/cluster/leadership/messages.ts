@@ -208,5 +208,6 @@ export type CoordinationEffect =
   | { readonly do: 'slept'; readonly at: number }
   /** A change to the swarm that another node asked for. */
   | { readonly do: 'audit'; readonly auditEvent: AuditEvent }
-  | { readonly do: 'forget'; readonly node: NodeId }
+  /** A node was removed. `addresses`: it is not dialled again. Only for workers, which dial the others when they return. */
+  | { readonly do: 'forget'; readonly node: NodeId; readonly addresses?: true }
   | { readonly do: 'note'; readonly level: 'debug' | 'info' | 'warn'; readonly text: string }

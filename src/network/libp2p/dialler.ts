@@ -1,5 +1,6 @@
 import type { Connection } from '@libp2p/interface'
 import { BoundedMap, type NodeId, nodeId, type Random, RecentMap } from '../../common/index.ts'
+import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { AddressBook } from '../addresses.ts'
 import { type JoinAddress, parseJoin } from '../join.ts'
@@ -252,6 +253,13 @@ export function createDialler(parts: DiallerParts) {
       near.delete(peer)
       redial.disconnected(timers.monotonic(), peer, announced)
       turn()
+    },
+    forget(peer: NodeId): void {
+      redial.forget(peer)
+      book.forget(peer)
+      behindRelay.delete(peer)
+      // If this fails, the next run dials it until its addresses are too old.
+      node.peerStore.delete(peerIdFromString(peer)).catch(() => {})
     },
     failed: fail,
     lastError: (peer: NodeId): string | undefined => errors.get(peer),

@@ -1,4 +1,4 @@
-import { assert, GOSSIP_BYTES_MAX, isNodeId, type NodeId, nodeId, SwarmError } from '../../common/index.ts'
+import { assert, GOSSIP_BYTES_MAX, isNodeId, nodeId, SwarmError } from '../../common/index.ts'
 import {
   discovery,
   type DiscoveryReport,
@@ -57,6 +57,7 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
     },
     disconnect: (peer, why) => live()?.links.disconnect(peer, why),
     check: (peer) => live()?.links.check(peer),
+    forget: (peer) => live()?.dialler.forget(peer),
     peers: () => live()?.links.peers() ?? [],
     report: () => report(options, live()),
     stop() {
@@ -99,16 +100,14 @@ async function report(options: Libp2pTransportOptions, running: Running | undefi
   return {
     listening: directOnes(node.getMultiaddrs()),
     discovery: reports,
-    peers: await peerReports(options, running),
+    peers: peerReports(options, running),
     copies: running.copies.list,
   }
 }
 
-async function peerReports(options: Libp2pTransportOptions, running: Running): Promise<PeerReport[]> {
-  const { node, links, book, dialler } = running
-  const ids = new Set<NodeId>(links.peers())
-  for (const { id } of await node.peerStore.all()) ids.add(nodeId(id.toString()))
-  for (const id of book.peers()) ids.add(id)
+function peerReports(options: Libp2pTransportOptions, running: Running): PeerReport[] {
+  const { links, book, dialler } = running
+  const ids = new Set([...links.peers(), ...book.peers()])
   ids.delete(options.key.self)
   return [...ids]
     .filter(isNodeId)

@@ -1,0 +1,39 @@
+import type { NodeId } from '../../common/index.ts'
+import type { MemberId } from '../../raft/index.ts'
+import type { Enrolled } from './commands.ts'
+import type { SwarmState } from './state.ts'
+
+/** Laptops return after a weekend. Seconds. */
+const AWAY_S_MAX = 72 * 3_600
+/** Workers come and go with the load, often with a new identity each time. A drained one is in maintenance. Seconds. */
+const WORKER_AWAY_S_MAX = 3_600
+
+/** Counts how long members are away. Every node counts, so that a new leader does not begin at zero. */
+export class Absences {
+  #seconds = new Map<MemberId, number>()
+  readonly #workers = new Set<NodeId>()
+
+  enrolled({ node, role }: Pick<Enrolled, 'node' | 'role'>): void {
+    if (role === 'worker') this.#workers.add(node)
+    else this.#workers.delete(node)
+  }
+
+  /** Called once a second while there is a leader. Returns the members to remove. */
+  overdue({ roster }: SwarmState, isHere: (member: MemberId) => boolean): readonly MemberId[] {
+    const away = Object.values(roster).filter(({ member }) => !isHere(member))
+    this.#seconds = new Map(away.map(({ member }) => [member, (this.#seconds.get(member) ?? 0) + 1]))
+    return away.flatMap(({ draining, member, role }) => {
+      const limit = role === 'worker' && !draining ? WORKER_AWAY_S_MAX : AWAY_S_MAX
+      return (this.#seconds.get(member) ?? 0) >= limit ? [member] : []
+    })
+  }
+
+  /** Returns each removed worker once. Compares rosters, because a node that was off may get a snapshot. */
+  removedWorkers({ roster }: SwarmState, isUp: (node: NodeId) => boolean): readonly NodeId[] {
+    for (const entry of Object.values(roster)) this.enrolled(entry)
+    const members = new Set(Object.values(roster).map(({ node }) => node))
+    const removed = [...this.#workers].filter((node) => !members.has(node) && !isUp(node))
+    for (const node of removed) this.#workers.delete(node)
+    return removed
+  }
+}
