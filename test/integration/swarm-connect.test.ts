@@ -249,10 +249,13 @@ test("a peer's reason for a refusal stays when it resets later connections", asy
   const key = generateNodeKey()
   const { gate } = home.of(key)
   let why: string | null = null
-  const peer = await member(t, quiet({ home, key, gate: { ...gate, judge: () => why } }))
-  const address = await addressOf(peer)
-  const { saw, transport } = await member(t, quiet({ home, join: [address] }))
-  await saw.until('they are connected', () => saw.ups.length > 0)
+  let resets = false
+  const judge = (): string | null => (resets ? assert.fail('ends the handshake without a reason') : why)
+  const peer = await member(t, quiet({ home, key, gate: { ...gate, judge } }))
+  const own = await member(t, quiet({ home, join: [await addressOf(peer)] }))
+  const { saw, transport } = own
+  await connected(own, peer)
+  await until('the peer can dial', async () => (await peer.transport.report()).peers[0]?.addresses[0] !== undefined)
   why = 'its certificate expired'
   peer.transport.disconnect(transport.self, why)
   const reasons = async (): Promise<string> => {
@@ -261,13 +264,14 @@ test("a peer's reason for a refusal stays when it resets later connections", asy
   }
   const refused = `it refused this node: ${why},it refused this node: ${why}`
   await until('it is refused', async () => (await reasons()) === refused)
-  await peer.transport.stop()
-  let resets = 0
-  const server = createServer((socket) => {
-    resets += 1
-    socket.once('data', () => socket.resetAndDestroy())
-  }).listen(Number(address.split(':')[1]), '127.0.0.1')
-  t.after(() => server.close())
-  await until('both dials were reset', () => resets >= 3, 30_000)
+  const failed = async (how: string): Promise<void> => {
+    const from = saw.notes.length
+    await saw.until(how, () => saw.notes.slice(from).some((note) => note.includes(`could not be reached: ${how}`)))
+  }
+  // The peer dials too, and resets its connection when it sees the certificate.
+  await failed('the connection')
+  assert.equal(await reasons(), refused)
+  resets = true
+  await failed('it closed the connection')
   assert.equal(await reasons(), refused)
 })

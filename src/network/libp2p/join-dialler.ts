@@ -29,9 +29,17 @@ const RESET = 'it closed the connection; check that this is the port for nodes'
 export const NOT_ADMITTED = 'its swarm has not admitted this node'
 const REFUSAL = /^(?:it refused this node|this node refused it): /
 
-/** Returns the reason to show after another dial. A peer resets connections of a node that it has refused many times. */
+/** Matches the reasons for a connection that ended without a word. */
+const ENDED = /^the (?:last )?connection /
+
+/**
+ * Returns the reason to show after another dial. A peer resets connections of a node that it has refused many times,
+ * and those that it has dialled itself.
+ */
 export const latestReason = (before: string | undefined, now: string): string =>
-  before !== undefined && (REFUSAL.test(before) || before === NOT_ADMITTED) && (now === RESET || now === CLOSED)
+  before !== undefined &&
+  (REFUSAL.test(before) || before === NOT_ADMITTED) &&
+  (now === RESET || now === CLOSED || ENDED.test(now))
     ? before
     : now
 
