@@ -66,6 +66,8 @@ const AWAKE_MS = 7 * 86_400_000
 /** Interval at which the time is noted, ticks. */
 const NOTE_TIME_EVERY = 100
 const SECOND = 100
+/** A pause of this length is logged: it explains the lost connections that follow. Milliseconds. */
+const PAUSE_MS_MIN = 10_000
 
 /** Returns whether a machine that last woke up at `sleptAt` is likely to sleep again. A clock may have been set back since. */
 export const sleepsAtTimes = (sleptAt: number | undefined, now: number): boolean =>
@@ -226,7 +228,9 @@ export class Coordinator {
   resumed(): readonly CoordinationEffect[] {
     return this.#run(() => {
       const [now, uptime] = [this.#parts.clock.now(), this.#parts.uptime()]
-      if (uptime - this.#ranAt >= SLEEP_MS_MIN) {
+      const pausedMs = uptime - this.#ranAt
+      if (pausedMs >= PAUSE_MS_MIN) this.#note('info', `this node was suspended for ${Math.round(pausedMs / 1000)} s`)
+      if (pausedMs >= SLEEP_MS_MIN) {
         this.#sleptAt = now
         this.#out.push({ do: 'slept', at: now })
         this.#presenceSender.mark()
