@@ -795,7 +795,8 @@ export class Engine {
   }
 
   #nameOf(peer: NodeId): string {
-    return this.#members.list().find(({ id }) => id === peer)?.name ?? peer
+    const met = this.#members.list().find(({ id }) => id === peer)
+    return (met ?? this.#roster.find(({ node }) => node === peer))?.name ?? peer
   }
 
   get #guests(): readonly NodeId[] {

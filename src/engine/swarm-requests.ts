@@ -110,8 +110,11 @@ export function* removeNode(node: RequestContext, { node: name }: { readonly nod
       },
     ]
   })
-  const { member } = memberNamed(name, gone.length > 0 ? gone : roster)
-  if (node.coordinator.peers.hasMember(member) || member.startsWith(`${node.self}.`))
+  const isRunning = (member: MemberId): boolean =>
+    node.coordinator.peers.hasMember(member) || member.startsWith(`${node.self}.`)
+  const away = roster.filter((one) => one.name === name && !isRunning(one.member))
+  const { member } = memberNamed(name, [gone, away].find(({ length }) => length > 0) ?? roster)
+  if (isRunning(member))
     throw new SwarmError(
       'SWARM_CONFLICT',
       `"${name}" is running, so it would return at once`,
@@ -244,6 +247,9 @@ const memberNamed = <One extends Called>(name: string, all: readonly One[]): One
     (called) => new SwarmError('SWARM_NOT_FOUND', `no member is called ${called}`, 'See `mcp-swarm nodes`.'),
   )
 
+/** Ids that an error lists. */
+const IDS_MAX = 5
+
 /** memberCalled returns the one member with this name, id, or start of an id. */
 export function memberCalled<One extends Called>(
   all: readonly One[],
@@ -256,9 +262,10 @@ export function memberCalled<One extends Called>(
   const called = `"${name.slice(0, 80)}"`
   if (!one) throw unknown(called)
   if (more.length === 0) return one
+  const ids = found.slice(0, IDS_MAX).map(({ node }) => node)
   throw new SwarmError(
     'SWARM_BAD_INPUT',
     `${found.length} members are called ${called}`,
-    'Use the id: `mcp-swarm nodes --json`.',
+    `Use the id, whose end \`mcp-swarm nodes\` shows: ${ids.join(', ')}`,
   )
 }

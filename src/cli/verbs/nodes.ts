@@ -16,9 +16,27 @@ export async function nodes(flags: Common): Promise<number> {
   const reply = await call(asked, 'GET /v1/nodes')
   const waiting = flags.json ? undefined : await pendingText(asked)
   return show(flags, reply, () =>
-    joinLines(nodesTable(reply), waiting, ...unreachedLines(reply).map((line) => paint('dim', line))),
+    joinLines(
+      nodesTable(reply),
+      waiting,
+      ...[...formerLines(reply), ...unreachedLines(reply)].map((line) => paint('dim', line)),
+    ),
   )
 }
+
+const isGone = ({ health }: Nodes['nodes'][number]): boolean => health === 'dead' || health === 'left'
+
+/** Returns a line for each node that is gone and has the name of a running one. Workers are removed automatically. */
+const formerLines = ({ nodes: listed }: Nodes): readonly string[] =>
+  listed
+    .filter(
+      (one) =>
+        isGone(one) && one.role !== 'worker' && listed.some((other) => !isGone(other) && other.name === one.name),
+    )
+    .map(
+      ({ id, name }) =>
+        `if ${plain(name)} was set up again, remove its former identity: mcp-swarm nodes remove ${plain(id)}`,
+    )
 
 /**
  * Returns a line for each place where a known node does not answer. A machine that was set up again has several ids, and
@@ -49,21 +67,20 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
   const slow = view.health_score > 1 ? `, which is itself slow (health score ${view.health_score} of 8)` : ''
   const names = 'NAME,ROLE,STANDING,STAGE,HEALTH,RTT,LAST CONTACT,ITEMS,LAG,UP,VERSION,ID'.split(',')
   const rows = listed.map((node) => {
-    const isGone = node.health === 'dead' || node.health === 'left'
     return [
       `${plain(node.name)}${node.self ? ' (this)' : ''}`,
       node.role,
       // Missing from a node of 0.1.0 that runs on after an update.
       node.standing ?? '-',
-      isGone ? '-' : (node.stage ?? '-'),
+      isGone(node) ? '-' : (node.stage ?? '-'),
       paint(COLOURS[node.health], node.health),
-      isGone || node.rtt_ms === null
+      isGone(node) || node.rtt_ms === null
         ? '-'
         : `${node.rtt_ms} ms${node.through ? ` through ${plain(node.through)}` : ''}`,
       node.heard === null ? '-' : `${since(node.heard)} ago`,
       String(node.items),
       lagText(node),
-      isGone ? '-' : since(node.since),
+      isGone(node) ? '-' : since(node.since),
       plain(node.version),
       shortId(node.id),
     ]

@@ -403,7 +403,9 @@ export class Coordinator {
   }
 
   #nameOf(member: MemberId): string {
-    return this.nameOf(member) ?? shortOf(nodeOfMember(member))
+    const [name, node] = [this.nameOf(member), nodeOfMember(member)]
+    const isShared = Object.values(this.state?.roster ?? {}).some((one) => one.name === name && one.node !== node)
+    return name === null ? shortOf(node) : isShared ? `${name} (${shortOf(node)})` : name
   }
   nameOf(member: MemberId): string | null {
     const node = nodeOfMember(member)

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Home, until } from '../support/cli.ts'
+import { ACTION, HERE } from '../support/errors.ts'
+
+const QUIET = ['--no-beacon', '--no-mdns']
+
+test('a machine that was set up again is told from its former identity', async (t) => {
+  const [server, former, present, worker] = [new Home(t), new Home(t), new Home(t), new Home(t)]
+  await server.start('server', ...QUIET)
+  const { token } = await server.json<{ token: string }>(['token', 'new', '--uses', '3'])
+  const leader = (home: Home): Promise<{ members: number; seat: string }> => home.ask('/v1/leader')
+  const members = async (home = server): Promise<number> => (await leader(home)).members
+  const logged = (home: Home, line: RegExp): Promise<void> =>
+    until(String(line), async () => line.test((await home.cli(['logs'])).stdout))
+  const old = await former.startWith({ MCP_SWARM_TOKEN: token }, 'laptop', ...QUIET)
+  await until('it is a member', async () => (await members()) === 2)
+  await worker.startWith({ MCP_SWARM_TOKEN: token }, 'worker', '--role', 'worker', ...QUIET)
+  await until('the worker is a member', async () => (await members(worker)) === 3)
+  await worker.cli(['stop'])
+  await former.cli(['share', '--action', ACTION], { input: HERE })
+  await until('its item arrived', async () => (await server.status()).knowledge.items === 1)
+  await former.cli(['stop'])
+  // The author has not been connected since this start.
+  await worker.start('worker', '--role', 'worker', ...QUIET)
+  await logged(worker, /learned 1 item from laptop/)
+  const { node } = await present.startWith({ MCP_SWARM_TOKEN: token }, 'laptop', ...QUIET)
+  await until('both are members', async () => (await members()) === 4)
+
+  const { stdout } = await server.cli(['nodes'])
+  assert.match(stdout, new RegExp(`set up again.*mcp-swarm nodes remove ${old.node.id}`))
+  const { code, stderr } = await server.cli(['nodes', 'drain', 'laptop'])
+  assert.notEqual(code, 0)
+  for (const id of [old.node.id, node.id]) assert.ok(stderr.includes(id), stderr)
+
+  await until('it can take over', async () => (await leader(present)).seat === 'standby')
+  await server.cli(['stop'])
+  await logged(worker, new RegExp(`laptop \\(\\w+…${node.id.slice(-6)}\\)`))
+
+  // This node has never met the former one.
+  assert.equal((await present.cli(['nodes', 'remove', 'laptop'])).code, 0)
+  await until('the former one is removed', async () => (await members(present)) === 3)
+})
