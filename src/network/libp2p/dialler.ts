@@ -255,6 +255,8 @@ export function createDialler(parts: DiallerParts) {
       turn()
     },
     forget(peer: NodeId): void {
+      // libp2p needs this node's own entry in the peer store.
+      if (peer === self) return
       redial.forget(peer)
       book.forget(peer)
       behindRelay.delete(peer)
