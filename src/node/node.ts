@@ -184,6 +184,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { admission, membership } = await admit(joining, entering)
   const { group, role, swarm } = membership
   const tag = swarmTag(swarm)
+  if (admission.certificate.name !== name)
+    remark(
+      'warn',
+      `the certificate of this node names ${admission.certificate.name}, so other nodes do not list it. To keep the name ${name}: mcp-swarm stop --name ${name}, then mcp-swarm nodes new-identity --name ${name}`,
+    )
   const isOpen = config.admission === 'open'
   if (isOpen)
     remark(

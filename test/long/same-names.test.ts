@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { renameSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
 import { ACTION, HERE } from '../support/errors.ts'
@@ -40,4 +42,9 @@ test('a machine that was set up again is told from its former identity', async (
   // This node has never met the former one.
   assert.equal((await present.cli(['nodes', 'remove', 'laptop'])).code, 0)
   await until('the former one is removed', async () => (await members(present)) === 3)
+
+  await present.cli(['stop'])
+  renameSync(join(present.dir, 'nodes/laptop'), join(present.dir, 'nodes/anna'))
+  await present.start('anna', ...QUIET)
+  await logged(present, /the certificate of this node names laptop.*new-identity/)
 })
