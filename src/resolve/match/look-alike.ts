@@ -69,13 +69,19 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const mark = markOf(template)
   const isSummary = SUMMARY.test(template)
 
+  /** One patch is for one line: the next failed test of that file has the same message, and another cause. */
+  const isOfOtherPlace = ({ fix, line, thrower: theirs }: Shown): boolean =>
+    fix === 'edit'
+      ? theirs !== thrower || line !== primary?.line
+      : theirs !== thrower && (isFault || (fix === 'seen' && !hasNames(params)))
+
   /** The message has many causes, and what stands with it differs. */
   const hasOtherCause = ({ around, face, isConfirmed, isExact, shown }: Known): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(face.params))) ||
       (isVerdict && around < AROUND_MIN) ||
-      (shown.thrower !== thrower && (isFault || shown.fix === 'edit' || (shown.fix === 'seen' && !hasNames(params)))))
+      isOfOtherPlace(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
   const hasOtherValues = ({ face, isConfirmed, own, shown }: Known): boolean => {

@@ -163,6 +163,7 @@ function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
 
 function shownOf(item: Item, { detail }: Problem): Shown {
   const { error, solution, title } = item
+  const fix = kindOfFix(item)
   // A long message is cut, and a short one gets its type in front.
   const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
   const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
@@ -172,7 +173,8 @@ function shownOf(item: Item, { detail }: Problem): Shown {
     notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
-    fix: kindOfFix(item),
+    fix,
+    line: fix === 'edit' ? detail.primary?.line : undefined,
     titled: Math.round(shareIn(words, detail.said) * 100) / 100,
     isUntitled: texts.some((text) => text?.startsWith(start)),
     ...boundTo(detail, solution),

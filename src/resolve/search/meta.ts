@@ -42,6 +42,8 @@ export interface Shown {
    * were captured, which no person has judged.
    */
   readonly fix?: 'edit' | 'seen' | undefined
+  /** The line of the error, for an `edit`. */
+  readonly line?: number | undefined
   /** How much of the title stands in the error, 0 to 1. */
   readonly titled: number
   /** The title is the message or a line of the error, as a node makes it for a fix that has none. */

@@ -226,17 +226,18 @@ test('a fix for any conflict of packages is known for others too', () => {
 const failedIn = (file: string, error = 'AssertionError'): string =>
   `Traceback (most recent call last):\n  File "/srv/${file}", line 2, in <module>\n    check()\n${error}`
 
-test('a patch of source code is known only where the same file throws, and one of settings anywhere', () => {
+test('a patch of source code is known only where the same line throws, and one of settings anywhere', () => {
   const bands = (file: string): readonly unknown[] => {
     const shared = {
       error: failedIn('a/cart.py'),
       action: 'Apply the patch.',
       patch: `--- a/${file}\n+++ b/${file}\n-a\n+b\n`,
     }
-    return ['b/cart.py', 'a/feed.py'].map((other) => bandOf(shared, failedIn(other)))
+    const others = [failedIn('b/cart.py'), failedIn('a/feed.py'), failedIn('a/cart.py').replace('line 2', 'line 9')]
+    return others.map((other) => bandOf(shared, other))
   }
-  assert.deepEqual(bands('prices.py'), ['known', 'similar'])
-  assert.deepEqual(bands('pytest.ini'), ['known', 'known'])
+  assert.deepEqual(bands('prices.py'), ['known', 'similar', 'similar'])
+  assert.deepEqual(bands('pytest.ini'), ['known', 'known', 'known'])
 })
 
 test('a captured command is known in another file only for a message with names', () => {
