@@ -14,6 +14,7 @@ import {
   isStillRunning,
   isTrivial,
   looksFailed,
+  placeOfError,
   ranUntilTimeout,
   textIn,
   withoutWrapping,
@@ -118,7 +119,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const answer = await ask('resolve', { ...question, env, project: event.project })
     const { failures, shown } = contextOf(event)
     const [fix] = answer.fixes
-    const failure = `${answer.problem?.tool}\n${answer.problem?.message}`
+    const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(output)}`
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
     failures.set(failure, { times, command })
     const isNew = fix !== undefined && !shown.get(fix.id)

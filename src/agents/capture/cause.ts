@@ -17,6 +17,8 @@ export interface Cause {
   /** Edits by hand; empty when there were none. */
   readonly patch: string
   readonly files: readonly string[]
+  /** The files, each with its first changed line if that is known. */
+  readonly places: readonly string[]
 }
 
 const STEPS_MAX = 3
@@ -54,7 +56,13 @@ export function causeOf(changes: readonly Changed[], steps: readonly Step[], suc
   if (commands.length > STEPS_MAX || edited.length > FILES_MAX || lines > LINES_MAX) return undefined
   const patch = edited.map((one) => one.patch).join('')
   if (patch.length > PATCH_CHARS_MAX) return undefined
-  return { steps: commands, lines: publicLines(edited), patch, files: edited.map(({ file }) => file) }
+  const files = edited.map(({ file }) => file)
+  return { steps: commands, lines: publicLines(edited), patch, files, places: edited.map(placeOf) }
+}
+
+function placeOf({ file, patch }: Changed): string {
+  const [, start, unchanged = ''] = /^@@ -(\d+).*\n((?: .*\n)*)/m.exec(patch) ?? []
+  return start === undefined || start === '0' ? file : `${file}:${Number(start) + unchanged.split('\n').length - 1}`
 }
 
 /** Builds the item to keep for a failure and its cause. */
@@ -70,7 +78,8 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
   return {
     kind: 'fix' as const,
     error: output,
-    action: isPrivate ? `Change ${cause.files.join(', ')} as in the patch${commands}.` : actionOf(cause),
+    // Fixes with the same error and action are one item, so the action names the lines.
+    action: isPrivate ? `Change ${cause.places.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
     ...(isCheck ? { verify: command } : {}),
     // Source code stays on this machine until a person shares it.

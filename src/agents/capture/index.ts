@@ -18,5 +18,5 @@ export {
   withoutWrapping,
 } from './hook-forms.ts'
 export { environmentOf, installedIn, lockedPackages, lockfileNames, type Versions } from './installed.ts'
-export { bareCommand, endByOutput, isLooking, isTrivial } from './shell-line.ts'
+export { bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'
 export { LEARN_AGENT, type PastFix, pastFixes, transcripts } from './transcripts.ts'

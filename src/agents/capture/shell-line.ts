@@ -1,5 +1,5 @@
 import { join, resolve, sep } from 'node:path'
-import { isPassed, showsError } from '../../resolve/index.ts'
+import { isPassed, showsError, understand } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
 import { NONE_FAILED, TIMED_OUT, withoutWrapping } from './hook-forms.ts'
 import type { Command } from './steps.ts'
@@ -92,4 +92,12 @@ function linesKeptBy(filter: string): number {
   if (/^\s*(?:cat|tee)\b/.test(filter)) return Infinity
   const cut = /^\s*(?:head|tail)(?:\s+-(?:n\s*)?(\d+))?\s*$/.exec(filter)
   return cut ? Number(cut[1] ?? LINES_BY_DEFAULT) : 0
+}
+
+const ERROR_CHARS = 64 * 1024
+
+/** Returns the place of an error whose message has no values, as that of many failed tests; otherwise an empty text. */
+export function placeOfError(output: string): string {
+  const { primary } = understand({ text: output.slice(-ERROR_CHARS), exitCode: 1 }).detail
+  return primary?.params.length === 0 ? `${primary.file}:${primary.line}` : ''
 }

@@ -296,6 +296,18 @@ test('a fix is shown again to a subagent and after a compaction, and a success e
   assert.match(await send({ error: ERROR }), /KNOWN FIX/)
 })
 
+test('tests that fail one after the other with the same message are not the same failure', async (t) => {
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ({ ...ANSWER, fixes: [] }) } }).app
+  t.after(() => app.close())
+  const said: boolean[] = []
+  for (const line of [2, 5, 9, 9, 9]) {
+    const error = `Traceback (most recent call last):\n  File "/shop/test_cart.py", line ${line}, in test\nAssertionError`
+    const payload = { hook_event_name: 'PostToolUse', session_id: 's', tool_input: { command: 'make' }, error }
+    said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('3rd time'))
+  }
+  assert.deepEqual(said, [false, false, false, false, true])
+})
+
 test('a command runs in the folder that its arguments name', async (t) => {
   for (const folder of [{ dir_path: 'web' }, { workdir: 'web' }, { directory: '/shop/web' }])
     assert.equal(await captured(t, { tool_input: { command: 'make', ...folder } }), 'passed /shop/web')

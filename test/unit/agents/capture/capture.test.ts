@@ -281,6 +281,7 @@ test('settings and standard imports are shared, source code stays on this machin
   )
   const source = await edited('a.py', 'price = 1\n', 'price = 2\n')
   assert.equal(source?.['visibility'], 'private')
+  assert.equal((await edited('d.py', 'a\nb\nc\n', 'a\nb\nd\n'))?.['action'], 'Change d.py:3 as in the patch.')
   assert.match(String(source?.['patch']), /^-price = 1\n\+price = 2$/m)
   const secret = await edited('.npmrc', 'a=1\n', 'a=1\n//registry.example.org/:_authToken=abcdefgh12345678abcdefgh\n')
   assert.equal(secret?.['visibility'], 'private')
