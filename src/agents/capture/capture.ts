@@ -28,7 +28,7 @@ export interface Captured {
 export type CaptureMode = 'off' | 'ask' | 'on'
 
 interface Parts {
-  readonly ask: <Kind extends 'delete' | 'outcome' | 'share'>(
+  readonly ask: <Kind extends 'delete' | 'get' | 'outcome' | 'share'>(
     kind: Kind,
     input: Exchange[Kind]['input'],
   ) => Promise<Exchange[Kind]['reply']>
@@ -54,7 +54,10 @@ interface Failure extends OpenFailure {
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session. */
 const BRIEFING_MAX = 4
-/** Captured fixes per project. Those that helped least and longest ago are deleted first. */
+/**
+ * Captured fixes per project, of shared and of private ones each: the many patches of a day must not displace what
+ * colleagues need. Those that helped least and longest ago are deleted first.
+ */
 const KEPT_MAX = 50
 /** Errors about how the command was written. Another form of the command fixes them, without a change of the project. */
 const WRONG_FORM =
@@ -210,12 +213,14 @@ export class Capture {
       agent: ran.agent,
     })
     await this.#parts.ask('outcome', { of: id, result: 'worked', verified: true, agent: ran.agent })
-    this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, took: this.#tookFor(failure) })
-    await this.#forgetLeast(root)
+    const isPatch = fix.visibility === 'private'
+    const took = this.#tookFor(failure)
+    this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, isPatch, took })
+    await this.#forgetLeast(root, isPatch)
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`
     return {
       item: id,
-      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${fix.visibility === 'private' ? ' (on this machine only)' : ''}.${undo}`,
+      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${isPatch ? ' (on this machine only)' : ''}.${undo}`,
     }
   }
 
@@ -252,7 +257,7 @@ export class Capture {
 
   #remember(
     { problem, ran, root, steps }: Failure,
-    what: Pick<Past, 'fixed' | 'instead' | 'isCaptured' | 'item' | 'took'>,
+    what: Pick<Past, 'fixed' | 'instead' | 'isCaptured' | 'isPatch' | 'item' | 'took'>,
   ): void {
     // A command that needs a runner will need it again.
     const instead = steps.find(({ command }) => addsRunner(ran.command, command))?.command
@@ -266,11 +271,15 @@ export class Capture {
     })
   }
 
-  async #forgetLeast(root: string): Promise<void> {
-    const kept = this.#parts.history.captured(mainFolderOf(root))
-    for (const item of kept.slice(KEPT_MAX)) {
-      await this.#parts.ask('delete', { id: item, source: 'api' })
-      this.#parts.history.drop(item)
+  /** A fix stays if it has helped a colleague too, or if a person has published it. */
+  async #forgetLeast(root: string, isPatch: boolean): Promise<void> {
+    const { ask, history } = this.#parts
+    for (const id of history.captured(mainFolderOf(root), isPatch).slice(KEPT_MAX)) {
+      // A person may have deleted it.
+      const item = await ask('get', id).catch(() => undefined)
+      const isPublished = isPatch && item?.scope?.visibility !== 'private'
+      if (item && item.trust.evidence.worked <= 1 && !isPublished) await ask('delete', { id, source: 'api' })
+      history.drop(id)
     }
   }
 }

@@ -18,6 +18,8 @@ export interface Past {
   readonly took?: number
   /** True if the item was captured here, false if it was a known fix that helped. */
   readonly isCaptured?: boolean
+  /** True if it was captured as a private patch. */
+  readonly isPatch?: boolean
 }
 
 /** Entries of all projects of this user. */
@@ -48,9 +50,9 @@ export class History {
     return { known: those(false), own: those(true) }
   }
 
-  /** Returns the items captured in a project; those that helped most often and most recently come first. */
-  captured(root: string): readonly ItemId[] {
-    const here = this.#past.filter((one) => one.root === root)
+  /** Returns the patches, or the other items, captured in a project; those that helped most often and most recently come first. */
+  captured(root: string, arePatches: boolean): readonly ItemId[] {
+    const here = this.#past.filter((one) => one.root === root && (one.isPatch ?? false) === arePatches)
     const helped = (id: ItemId): readonly Past[] => this.#past.filter(({ item }) => item === id)
     return [...new Set(here.flatMap(({ isCaptured, item }) => (isCaptured && item ? [item] : [])))]
       .map((item) => ({ item, times: helped(item).length, last: helped(item).at(-1)?.at ?? 0 }))

@@ -21,7 +21,8 @@ const answer = (message = 'it is broken', fixes: readonly object[] = []): Answer
   }) as never
 const KNOWN = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run: 'make schema' }] } }])
 
-function bench(t: TestContext, mode: CaptureMode = 'on') {
+/** `items`: those that the node has, by id. */
+function bench(t: TestContext, mode: CaptureMode = 'on', items: Readonly<Record<string, object>> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'capture-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   const cwd = join(folder, 'shop')
@@ -33,6 +34,7 @@ function bench(t: TestContext, mode: CaptureMode = 'on') {
   const open = (): Capture =>
     new Capture({
       ask: (async (kind: string, input: Call['input']) => {
+        if (kind === 'get') return items[input as never] ?? assert.fail('no such item')
         calls.push({ kind, input })
         return { id: ITEM, duplicate: false }
       }) as never,
@@ -52,7 +54,7 @@ function bench(t: TestContext, mode: CaptureMode = 'on') {
     utimesSync(join(cwd, name), clock.now() / 1000, clock.now() / 1000)
   }
   const shared = (): Call['input'] | undefined => calls.find(({ kind }) => kind === 'share')?.input
-  return { calls, capture: open(), clock, cwd, open, ran, shared, write }
+  return { calls, capture: open(), clock, cwd, lines, open, ran, shared, write }
 }
 
 test('commands between a failure and its success are kept as a verified fix', async (t) => {
@@ -452,4 +454,32 @@ test('capture asks or is off, as configured for the project', async (t) => {
   await off.capture.failed(off.ran('make'), 'Error', answer())
   await off.capture.passed(off.ran('make schema'))
   assert.equal(await off.capture.passed(off.ran('make')), undefined)
+})
+
+test('over the limit, old fixes are deleted unless they helped a colleague; patches displace only patches', async (t) => {
+  const idOf = (name: string, at: number): string =>
+    `k_${name}${String.fromCodePoint(97 + (at % 26), 97 + Math.floor(at / 26))}`.padEnd(18, 'a')
+  const once = { trust: { evidence: { worked: 1 } } }
+  const items: Readonly<Record<string, object>> = {
+    [idOf('shared', 0)]: { trust: { evidence: { worked: 2 } } },
+    [idOf('shared', 1)]: once,
+    [idOf('patch', 0)]: once,
+    [idOf('patch', 1)]: { ...once, scope: { visibility: 'private' } },
+  }
+  const { calls, cwd, lines, open, ran, write } = bench(t, 'on', items)
+  for (const name of ['shared', 'patch'])
+    for (let at = 0; at < 52; at++) {
+      const past = { root: cwd, command: 'make', problem: '', at, item: idOf(name, at), isCaptured: true }
+      lines.push(JSON.stringify({ ...past, isPatch: name === 'patch' }))
+    }
+  const capture = open()
+  const deletedAfter = async (repair: () => unknown): Promise<readonly unknown[]> => {
+    calls.length = 0
+    await capture.failed(ran('make'), 'Error', answer())
+    await repair()
+    assert.ok(await capture.passed(ran('make')))
+    return calls.flatMap(({ input, kind }) => (kind === 'delete' ? [input['id']] : []))
+  }
+  assert.deepEqual(await deletedAfter(() => write('a.js', 'start()\n')), [idOf('patch', 1)])
+  assert.deepEqual(await deletedAfter(() => capture.passed(ran('make schema'))), [idOf('shared', 1)])
 })
