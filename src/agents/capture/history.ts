@@ -36,9 +36,10 @@ export class History {
     for (const line of journal.lines) this.#take(line)
   }
 
-  /** Returns the newest entry of each command of a project, newest first. */
+  /** Returns the newest entry of each command of a project, newest first. Patches are left out: once applied, they teach nothing. */
   of(root: string): readonly Past[] {
-    const newest = new Map(this.#past.filter((one) => one.root === root).map((one) => [one.command, one]))
+    const here = this.#past.filter((one) => one.root === root && one.isPatch !== true)
+    const newest = new Map(here.map((one) => [one.command, one]))
     return [...newest.values()].toSorted((a, b) => b.at - a.at)
   }
 

@@ -74,6 +74,16 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.match(open().briefing(cwd) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
+test('a later patch does not displace a command from the briefing', async (t) => {
+  const { capture, cwd, ran, write } = bench(t)
+  await capture.failed(ran('npm test'), 'Error', answer('no client'))
+  await capture.passed(ran('npm run generate && npm test'))
+  await capture.failed(ran('npm test'), 'Error', answer('wrong sum'))
+  write('a.js', 'sum()\n')
+  assert.ok(await capture.passed(ran('npm test')))
+  assert.match(capture.briefing(cwd) ?? '', /:\n- `npm test` failed \(no client\); fixed by: `npm run generate`$/)
+})
+
 test('a fix in one line with the command is kept, and one in another folder names it', async (t) => {
   const { calls, capture, cwd, ran } = bench(t)
   await capture.failed(ran('npm test'), 'no client', answer('no client'))
