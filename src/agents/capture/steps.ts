@@ -24,22 +24,30 @@ export interface Step extends Period {
   readonly isRepeatable: boolean
 }
 
-/** Commands that only check the project. They are never part of a fix. */
-const CHECKS =
-  /(?:^|[\s/:])(?:tests?|lint|check|pytest|jest|vitest|mocha|eslint|ruff|mypy|tsc|clippy|vet|fmt|format|status)\b/
+/**
+ * Commands that only check or format the project. They are never part of a fix: a formatter writes the file that was just
+ * edited, so it would be taken for the fix.
+ */
+const CHECKS = new RegExp(
+  String.raw`(?:^|[\s/:])(?:${[
+    'tests?|test[A-Z]\\w*|e2e|verify|pytest|jest|vitest|mocha|cypress|rspec|phpunit|nextest|ctest|tox',
+    'lint|check|type-?check|eslint|oxlint|golangci-lint|ruff|flake8|pylint|mypy|pyright|tsc|clippy|vet|pre-commit|status',
+    'fmt|format|(?<=run |cargo |fixer )fix(?!\\S)|prettier|biome|dprint|black|isort|(?:go|rust|ox|sh)fmt|goimports|clang-format|rubocop|pint|spotless\\w*',
+  ].join('|')})\b`,
+)
 /** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
-const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install|add|i) )/
+const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install|add|i)(?!\S))/
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
 /** Commands that look for the cause or record the work. They have private text, and seldom fix anything. */
 const BESIDE = new RegExp(
   [
-    String.raw`^git (?:add|commit|push)\b|^gh (?:pr|issue|run) `,
+    String.raw`^git (?:add|branch|commit|push)\b|^gh (?:api|pr|issue|run) `,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
-    String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["']select `,
-    String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/)`,
+    String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)| \.(?:schema|tables)\b| showmigrations\b`,
+    String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
 )

@@ -74,6 +74,17 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.match(open().briefing(cwd) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
+test('a formatter that writes the edited file is not taken for the fix', async (t) => {
+  for (const formatter of ['npx prettier --write .', 'uv run black src', 'gofmt -w .', 'pre-commit run -a']) {
+    const { capture, clock, ran, shared, write } = bench(t)
+    await capture.failed(ran('make'), 'Error', answer())
+    write('a.js', 'start()\n')
+    await capture.passed({ ...ran(formatter), startedAt: clock.now() - 61_000 })
+    await capture.passed(ran('make'))
+    assert.deepEqual([shared()?.['commands'], shared()?.['visibility']], [[], 'private'], formatter)
+  }
+})
+
 test('a later patch does not displace a command from the briefing', async (t) => {
   const { capture, cwd, ran, write } = bench(t)
   await capture.failed(ran('npm test'), 'Error', answer('no client'))
@@ -243,6 +254,10 @@ test('a known fix with a runner gets its outcome, and is not saved again with ot
 test('a fix may name a test tool, a test file or a range of versions', async (t) => {
   for (const run of [
     'npm run db:test:prepare',
+    'npm audit fix',
+    'npx cypress install',
+    'sh scripts/fix-permissions.sh',
+    'npx expo install --fix',
     'make test-fixtures',
     'pip install pytest',
     'npm install -D @types/jest',
