@@ -89,7 +89,7 @@ const questionIn = ({ goal, report, text }: Asked): string =>
 function pairOf(asked: Asked, answer: Answer | GuideAnswer): Pick<GivenMemory, 'question' | 'response'> | null {
   if ('guide' in answer) {
     const { guide } = answer
-    if (!guide || guide.band === 'similar' || !asked.goal) return null
+    if (!guide || guide.band !== 'known' || !asked.goal) return null
     const steps = guide.steps.map((step, at) => `${at + 1}. ${step.do}`)
     return {
       question: asked.goal.slice(0, QUESTION_CHARS),
@@ -98,8 +98,8 @@ function pairOf(asked: Asked, answer: Answer | GuideAnswer): Pick<GivenMemory, '
   }
   const { fixes, problem } = answer
   const [fix] = fixes
-  // A possible match is no answer to remember.
-  if (!fix || fix.band === 'similar' || !problem) return null
+  // A memory would show a possible match, or a guest's unconfirmed fix, as this node's own answer.
+  if (fix?.band !== 'known' || !problem) return null
   const commands = (fix.solution?.commands ?? []).map(({ run }) => `$ ${run}`)
   const said = [fix.solution?.action ?? fix.text ?? fix.title, ...commands, `(${fix.id})`]
   return { question: lineOf(problem), response: cut(said.join('\n')) }

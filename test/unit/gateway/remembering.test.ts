@@ -7,10 +7,18 @@ import type { GivenMemory } from '../../../src/memory/index.ts'
 
 type Shown = NonNullable<Answer['fixes'][number]['visibility']>
 
-/** Returns what is stored about an answer whose fix has this visibility, when all members may read memories. */
-async function keptOf(visibility: Shown | undefined): Promise<GivenMemory | undefined> {
+/** Returns what is stored about an answer whose fix has this visibility. */
+async function keptOf(
+  visibility: Shown | undefined,
+  {
+    agent = 'test',
+    band = 'known',
+    requests = 'swarm',
+  }: { agent?: string; band?: string; requests?: Shown | 'swarm' } = {},
+): Promise<GivenMemory | undefined> {
   const fix = {
     id: 'i_1',
+    band,
     title: 'quiet',
     solution: { action: 'quiet words' },
     ...(visibility ? { visibility } : {}),
@@ -21,16 +29,16 @@ async function keptOf(visibility: Shown | undefined): Promise<GivenMemory | unde
     recall: () => Promise.resolve([]),
     keep: (memory) => Promise.resolve(void (kept = memory)),
     projects: () => ['p_1'],
-    visibilityFor: () => 'swarm',
+    visibilityFor: () => requests,
     after: () => Promise.resolve(),
   })
-  await ask('resolve', { text: 'it fails' })
+  await ask('resolve', { text: 'it fails', agent })
   return kept
 }
 
-test('a guide for a similar goal is not remembered as the answer', async () => {
+test('a guide for a similar goal, or of a guest, is not remembered as the answer', async () => {
   const kept: GivenMemory[] = []
-  for (const band of ['similar', 'known']) {
+  for (const band of ['similar', 'unconfirmed', 'known']) {
     const answer = { guide: { id: 'k_1', title: band, band, steps: [] }, others: [] }
     const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
       recall: () => Promise.resolve([]),
@@ -51,4 +59,8 @@ test('a remembered answer is visible to no more users than its fix', async () =>
   assert.equal((await keptOf(undefined))?.visibility, 'swarm')
   assert.equal((await keptOf('project'))?.visibility, 'project')
   assert.equal(await keptOf('private'), undefined)
+})
+
+test("a guest's unconfirmed fix is not remembered as the answer", async () => {
+  assert.equal(await keptOf(undefined, { band: 'unconfirmed' }), undefined)
 })
