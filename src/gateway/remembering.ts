@@ -35,7 +35,10 @@ export function remembering(ask: Ask, memory: Remembering): Ask {
     const [answer, past] = await Promise.all([ask(kind, asked), recalling])
     const shown = 'guide' in answer ? answer.guide : answer.fixes[0]
     // A private item is on this node already; its memory could reach a database that other nodes read.
-    const pair = shown?.visibility === 'private' ? null : pairOf(asked, answer)
+    // A private memory of a project's item would be recalled in every project.
+    const isNarrower =
+      shown?.visibility === 'private' || (shown?.visibility === 'project' && visibility === 'private')
+    const pair = isNarrower ? null : pairOf(asked, answer)
     // A stored line does not resemble a whole log, so the search is repeated with the extracted line.
     const tidy = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
     const known = past.length > 0 || tidy === '' ? past : await recalled(memory, tidy, projects)

@@ -59,6 +59,8 @@ test('a remembered answer is visible to no more users than its fix', async () =>
   assert.equal((await keptOf(undefined))?.visibility, 'swarm')
   assert.equal((await keptOf('project'))?.visibility, 'project')
   assert.equal(await keptOf('private'), undefined)
+  assert.equal((await keptOf(undefined, { requests: 'private' }))?.visibility, 'private')
+  assert.equal(await keptOf('project', { requests: 'private' }), undefined, 'it would be recalled in every project')
 })
 
 test("a guest's unconfirmed fix is not remembered as the answer", async () => {
