@@ -265,7 +265,8 @@ export class AwaitedFixes {
     (ask: Ask): Ask =>
     async (kind, input) => {
       const reply = await ask(kind, input)
-      if (kind === 'resolve') this.#note(input as ResolveInput, reply as Answer)
+      if (kind === 'resolve' && (input as ResolveInput).agent !== LEARN_AGENT)
+        this.#note(input as ResolveInput, reply as Answer)
       return reply
     }
 

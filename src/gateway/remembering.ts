@@ -1,3 +1,4 @@
+import { LEARN_AGENT } from '../agents/capture/index.ts'
 import type { Answer, Exchange, GuideAnswer } from '../engine/index.ts'
 import type { GivenMemory, Recalled } from '../memory/index.ts'
 import type { Ask } from './traffic.ts'
@@ -28,7 +29,7 @@ const RESPONSE_CHARS = 8_000
 export function remembering(ask: Ask, memory: Remembering): Ask {
   const around = async (kind: 'resolve' | 'guide', asked: Asked): Promise<Answer | GuideAnswer> => {
     const visibility = memory.visibilityFor(asked.project)
-    if (visibility === null) return ask(kind, asked)
+    if (visibility === null || asked.agent === LEARN_AGENT) return ask(kind, asked)
     const projects = memory.projects(asked.project)
     const question = questionIn(asked)
     const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)

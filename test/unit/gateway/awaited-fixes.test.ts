@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LEARN_AGENT } from '../../../src/agents/capture/index.ts'
 import type { NodeEvent } from '../../../src/engine/index.ts'
 import { AwaitedFixes } from '../../../src/gateway/open-errors.ts'
 import type { Ask } from '../../../src/gateway/traffic.ts'
@@ -27,4 +28,8 @@ test('a fix that arrives for an open error is reported, but no built-in one', as
   fixes = [{ id: 'k_shared', band: 'known', from: { node: 'beta' } }]
   await awaited.learned()
   assert.deepEqual(told, [{ type: 'fixed', item: 'k_shared', from: 'beta', error: 'it broke' }])
+
+  await awaited.noting(ask)('resolve', { text: 'it broke', agent: LEARN_AGENT })
+  await awaited.learned()
+  assert.equal(told.length, 1, 'the past errors that `learn` looks up are not open')
 })

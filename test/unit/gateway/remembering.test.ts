@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LEARN_AGENT } from '../../../src/agents/capture/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import type { GatewayParts } from '../../../src/gateway/parts.ts'
 import { remembering } from '../../../src/gateway/remembering.ts'
@@ -65,4 +66,8 @@ test('a remembered answer is visible to no more users than its fix', async () =>
 
 test("a guest's unconfirmed fix is not remembered as the answer", async () => {
   assert.equal(await keptOf(undefined, { band: 'unconfirmed' }), undefined)
+})
+
+test('the past errors that `learn` looks up are not remembered', async () => {
+  assert.equal(await keptOf(undefined, { agent: LEARN_AGENT }), undefined)
 })
