@@ -1,19 +1,22 @@
-import type { CaptureMode } from '../agents/capture/index.ts'
+import { type CaptureMode, repositoryOf } from '../agents/capture/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
 
 /** Ordered from the least to the most that is kept. */
 const MODES: readonly CaptureMode[] = ['off', 'ask', 'on']
 
 /**
- * Returns the user's setting, or less if the project says so, because others write the project's file. Unreadable
- * settings disable capture.
+ * Returns the user's setting, or less if the folder or its repository says so, because others write their files.
+ * Unreadable settings disable capture.
  */
-export async function modeOf(root: string): Promise<CaptureMode> {
+export async function modeOf(folder: string): Promise<CaptureMode> {
   try {
-    const sources = await readSources({}, process.env, root)
-    const own = loadConfig(sources.filter(({ origin }) => origin !== 'project')).config.capture
-    const project = loadConfig(sources).config.capture
-    return MODES.find((mode) => mode === own || mode === project) ?? 'off'
+    const modes: CaptureMode[] = []
+    for (const one of new Set([folder, repositoryOf(folder)])) {
+      const sources = await readSources({}, process.env, one)
+      const own = sources.filter(({ origin }) => origin !== 'project')
+      modes.push(loadConfig(own).config.capture, loadConfig(sources).config.capture)
+    }
+    return MODES.find((mode) => modes.includes(mode)) ?? 'off'
   } catch {
     return 'off'
   }

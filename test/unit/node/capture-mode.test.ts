@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -13,13 +13,13 @@ test('a project can reduce capturing, never extend it', async (t) => {
     if (before === undefined) delete process.env['MCP_SWARM_CAPTURE']
     else process.env['MCP_SWARM_CAPTURE'] = before
   })
-  const set = async (user: string, project: string): Promise<string> => {
+  const set = async (user: string, project: string, cwd = folder): Promise<string> => {
     // Environment variables take precedence over files, so the user's own file is used here.
     const config = join(folder, 'config.yaml')
     writeFileSync(config, `capture: ${user}\n`)
     writeFileSync(join(folder, '.mcp-swarm.yaml'), project === '' ? '' : `capture: ${project}\n`)
     process.env['MCP_SWARM_CONFIG'] = config
-    const mode = await modeOf(folder)
+    const mode = await modeOf(cwd)
     delete process.env['MCP_SWARM_CONFIG']
     return mode
   }
@@ -29,4 +29,10 @@ test('a project can reduce capturing, never extend it', async (t) => {
   assert.equal(await set('off', 'on'), 'off')
   assert.equal(await set('ask', 'on'), 'ask')
   assert.equal(await set('on', '[]'), 'off', 'it cannot be read')
+
+  const below = join(folder, 'packages', 'shop')
+  for (const one of [below, join(folder, '.git')]) mkdirSync(one, { recursive: true })
+  assert.equal(await set('on', 'off', below), 'off', 'it applies to the folders of the repository')
+  writeFileSync(join(below, '.mcp-swarm.yaml'), 'capture: off\n')
+  assert.equal(await set('on', '', below), 'off')
 })
