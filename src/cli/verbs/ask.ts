@@ -68,8 +68,10 @@ async function answersTo(node: Found, text: string): Promise<Answers> {
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
 
-/** Returns nothing when no node has a memory. */
+/** Returns nothing when no node has a memory, or the question may not go to the one that has. */
 async function recall(node: Found, text: string, project: string | undefined): Promise<readonly Memory[]> {
+  const { memory, questions } = await call(node, 'GET /v1/status')
+  if (questions === 'local' && !memory) return []
   try {
     const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: 5, project } })
     return memories.filter(({ score = 0 }) => score >= MEMORY_LIKE)
