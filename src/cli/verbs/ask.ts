@@ -45,8 +45,11 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
 
-const remembered = (memory: Memory): string =>
-  `${isSame(memory) ? paint('green', '✓ remembered answer') : paint('yellow', '~ remembered answer to a similar question')}\n${renderMemory(memory, MEMORY_CHARS)}`
+function remembered(memory: Memory): string {
+  const doubt = isSame(memory) ? '? unconfirmed remembered answer' : '~ remembered answer to a similar question'
+  const head = isKnown(memory) ? paint('green', '✓ remembered answer') : paint('yellow', doubt)
+  return `${head}\n${renderMemory(memory, MEMORY_CHARS)}`
+}
 
 async function answersTo(node: Found, text: string): Promise<Answers> {
   const isQuestion = text.length <= QUESTION_CHARS_MAX && text.split('\n').length <= QUESTION_LINES_MAX
@@ -82,9 +85,10 @@ async function recall(node: Found, text: string, project: string | undefined): P
 }
 
 const isSame = ({ score = 0 }: Memory): boolean => score >= MEMORY_SAME
+const isKnown = (memory: Memory): boolean => isSame(memory) && !memory.by_guest && !memory.suspicious?.length
 
 function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
-  if (resolve.verdict === 'known' || guide?.guide?.band === 'known' || memories.some(isSame)) return 'known'
+  if (resolve.verdict === 'known' || guide?.guide?.band === 'known' || memories.some(isKnown)) return 'known'
   return resolve.verdict === 'possible' || guide?.guide || memories.length > 0 ? 'possible' : 'nothing'
 }
 
@@ -96,6 +100,6 @@ function bestOf(all: Answers): Answers {
   return {
     resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...none },
     guide: guide?.guide?.band === 'known' ? guide : null,
-    memories: memories.filter(isSame),
+    memories: memories.filter(isKnown),
   }
 }
