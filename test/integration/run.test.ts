@@ -93,15 +93,17 @@ test('run saves what made a failed command succeed', async (t) => {
   }
 })
 
+const BUILT_IN = { MCP_SWARM_STARTER: 'true' }
+
 test('ci works without a node, and annotates the failure with a built-in fix', async (t) => {
   const home = new Home(t)
-  const env = { GITHUB_ACTIONS: 'true', RUNNER_TEMP: home.dir }
+  const env = { ...BUILT_IN, GITHUB_ACTIONS: 'true', RUNNER_TEMP: home.dir }
   const failed = await home.cli(['ci', '--', process.execPath, '-e', "require('express')"], { env })
   assert.equal(failed.code, 1)
   assert.match(failed.stdout, /^::error title=Known fix%3A .*::.*npm install express$/m)
   const report = join(home.dir, 'quality.json')
   writeFileSync(join(home.dir, 'app.js'), "\nrequire('express')\n")
-  await home.cli(['ci', '--code-quality', report, '--', process.execPath, 'app.js'], { cwd: home.dir })
+  await home.cli(['ci', '--code-quality', report, '--', process.execPath, 'app.js'], { cwd: home.dir, env: BUILT_IN })
   const [issue] = JSON.parse(readFileSync(report, 'utf8')) as [{ description: string; location: object }]
   assert.match(issue.description, /^Known fix: [\s\S]*npm install express/)
   assert.deepEqual(issue.location, { path: 'app.js', lines: { begin: 2 } })
@@ -112,6 +114,7 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
   })
   assert.equal(readFileSync(report, 'utf8'), '[]\n', 'the fixed failure is no longer reported')
   const lost = await home.cli(['ci', '--code-quality', 'none/q.json', '--', process.execPath, 'app.js'], {
+    env: BUILT_IN,
     cwd: home.dir,
   })
   assert.match(lost.stderr, /npm install express[^]*cannot be written: none\/q\.json: the folder none does not exist/)
@@ -153,7 +156,7 @@ test('ci reads an error behind an unfinished line, and reports it where GitHub a
   const cwd = join(home.dir, 'web')
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'app.js'), "require('express')")
-  const env = { GITHUB_ACTIONS: 'true', CI_PROJECT_DIR: home.dir }
+  const env = { ...BUILT_IN, GITHUB_ACTIONS: 'true', CI_PROJECT_DIR: home.dir }
   const line = ['sh', '-c', 'printf building; node app.js']
   const { stdout } = await home.cli(['ci', '--code-quality', 'q.json', '--', ...line], { cwd, env })
   assert.match(stdout, /^building\n::error /)

@@ -33,3 +33,12 @@ test("`ask` shows neither a guest's memory nor a suspicious one as the known ans
   await home.json(['nodes', 'guest', 'beta', '--name', 'alpha'])
   await until('it is unconfirmed', async () => (await verdictOf('how do we deploy the shop')) === 'possible', 10_000)
 })
+
+test('`ci` without a node uses the built-in fixes, unless `starter` is false', async (t) => {
+  const home = new Home(t)
+  const failing = ['ci', '--', 'sh', '-c', 'echo Error: listen EADDRINUSE: address already in use :::3000; exit 1']
+  const printed = async (starter: string): Promise<string> =>
+    (await home.cli(failing, { env: { MCP_SWARM_STARTER: starter } })).stderr
+  assert.match(await printed('true'), /known fix/)
+  assert.match(await printed('false'), /nothing known about: listen EADDRINUSE/)
+})

@@ -6,6 +6,7 @@ import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
+import { loadConfig, readSources } from '../../node/config/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { annotate, type CiFlags, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -89,8 +90,15 @@ async function resolved(text: string, command: string, exitCode: number, post: P
       project: await projectHere(),
     })
   const ask = withStarter(async () => NOTHING, starterOf(say))
-  return ask('resolve', { text, command, exitCode, env })
+  const answer = await ask('resolve', { text, command, exitCode, env })
+  return (await usesStarter()) ? answer : { ...NOTHING, problem: answer.problem }
 }
+
+/** Returns the setting `starter`. Invalid settings are reported by `start`, not by a build. */
+const usesStarter = (): Promise<boolean> =>
+  readSources({}, process.env, process.cwd())
+    .then((sources) => loadConfig(sources).config.starter)
+    .catch(() => true)
 
 /** A report needs a place: the first file of the project that the output names with a line. */
 function issueOf({ id, title }: Fix, text: string, output: string): Issue {
