@@ -352,3 +352,9 @@ export function environmentHeader(): Readonly<Record<string, string>> {
   const text = Buffer.from(JSON.stringify({ path, variables: Object.keys(process.env) })).toString('base64url')
   return text.length > HEADER_CHARS_MAX ? {} : { 'mcp-swarm-environment': text }
 }
+
+/** Returns the header that names a project. Letters that a header cannot contain are percent-encoded. */
+export function projectHeader(project: string | undefined): Readonly<Record<string, string>> {
+  const encoded = (text: string): string => Buffer.from(text).toString('hex').replaceAll(/../g, '%$&')
+  return project === undefined ? {} : { 'mcp-swarm-project': project.replaceAll(/[^\w.~%:/@+-]+/g, encoded) }
+}

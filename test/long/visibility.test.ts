@@ -112,12 +112,18 @@ test("an agent's project is the folder in which its bridge was started", async (
     const client = new Client({ name: 'test', version: '1' }, root ? { capabilities: { roots: {} } } : {})
     if (root) client.setRequestHandler('roots/list', () => ({ roots: [{ uri: pathToFileURL(root).href }] }))
     const env = { ...home.env, ...more } as Record<string, string>
+    t.after(() => client.close())
     await client.connect(new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], cwd, env }))
     const { content } = await client.callTool({ name: 'resolve_error', arguments: { error: THERE } })
     await client.close()
     return JSON.stringify(content)
   }
   assert.match(await ask(shop), /words of the shop/)
+  for (const [at, path] of ['%E5%BA%97', 'gr%C3%B6%C3%9Fe', 'shop(old)'].entries()) {
+    const cwd = clone(home, `other-${at}`, `https://dev.azure.com/acme/${path}/_git/web`)
+    await home.json(['share', '--action', `words of clone ${at}`, '--project'], { input: HERE, cwd })
+    assert.match(await ask(cwd), new RegExp(`words of clone ${at}`), path)
+  }
   assert.match(await ask(home.dir), /Nothing known/)
   // Editors start their servers elsewhere.
   assert.match(await ask('/', { root: shop }), /words of the shop/)
