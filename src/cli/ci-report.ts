@@ -16,7 +16,11 @@ export interface CiFlags extends Common {
   readonly codeQuality?: string
 }
 
-export type Post = <Path extends string>(path: Path, body: object) => Promise<Reply<`POST ${Path}`>>
+export type Post = <Path extends string>(
+  path: Path,
+  body: object,
+  headers?: Readonly<Record<string, string>>,
+) => Promise<Reply<`POST ${Path}`>>
 
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: CiFlags): Post | undefined {
@@ -26,12 +30,12 @@ export function postTo(flags: CiFlags): Post | undefined {
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
   const key = process.env['SWARM_API_KEY']
-  return async <Path extends string>(path: Path, body: object) => {
+  return async <Path extends string>(path: Path, body: object, headers = {}) => {
     const reply = await httpCall({
       socketPath: address === undefined ? (here?.paths.socket ?? '') : new URL(address),
       method: 'POST',
       path,
-      headers: { 'content-type': 'application/json', ...(key ? { authorization: `Bearer ${key}` } : {}) },
+      headers: { ...headers, 'content-type': 'application/json', ...(key ? { authorization: `Bearer ${key}` } : {}) },
       body: JSON.stringify(body),
       silenceMsMax: ASK_MS_MAX,
     }).catch((error: unknown) => {

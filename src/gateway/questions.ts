@@ -2,9 +2,9 @@ import type { z } from 'zod'
 import { environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
 import { isItemId, SwarmError } from '../common/index.ts'
-import type { Answer, GuideInput, ListInput, ResolveInput } from '../engine/index.ts'
+import type { Answer, Exchange, GuideInput, ListInput, ResolveInput } from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
-import { badInput, folderOf, placeOf } from './http.ts'
+import { badInput, folderOf, placeOf, projectIn } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { GatewayParts } from './parts.ts'
@@ -44,9 +44,10 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Speech
       'Run `mcp-swarm compare -- COMMAND` on the machine of the node.',
     )
   })
-  mount('POST /v1/forecast', ({ body: { packages } }) =>
-    forecast(parts, Object.fromEntries(Object.entries(packages).map(([name, { from, to }]) => [name, [from, to]]))),
-  )
+  mount('POST /v1/forecast', ({ body: { packages }, request }) => {
+    const changes = Object.entries(packages).map(([name, { from, to }]) => [name, [from, to]] as const)
+    return forecast(parts, Object.fromEntries(changes), parts.memory.projects(projectIn(request.headers)))
+  })
 }
 
 /** Adds to an answer without a known fix what other nodes know about the error, all at once. */
@@ -116,12 +117,20 @@ const FIXES_MAX = 3
 
 type KnownFix = ReplyOf<'POST /v1/forecast'>['packages'][number]['fixes'][number]
 
-/** Returns what upgrades of packages did to projects, and the fixes for it. */
-async function forecast({ ask, comparison }: GatewayParts, changes: Changes): Promise<object> {
+/** Returns what upgrades of packages did to projects, and the fixes for it. `projects`: keys of the caller's project. */
+async function forecast(
+  { ask, comparison }: GatewayParts,
+  changes: Changes,
+  projects: readonly string[],
+): Promise<object> {
+  const offered = (item: Exchange['list']['reply']['items'][number] | undefined): readonly KnownFix[] =>
+    !item || item.newer || (item.scope?.visibility === 'project' && !projects.includes(item.scope.project ?? ''))
+      ? []
+      : [{ id: item.id, title: item.title }]
   const list = async (query: Partial<ListInput>): Promise<readonly KnownFix[]> => {
     // A package that no item names is an error of the list.
     const { items } = await ask('list', { kind: 'fix', limit: 10, ...query }).catch(() => ({ items: [] }))
-    return items.flatMap((item) => (item.newer ? [] : [{ id: item.id, title: item.title }]))
+    return items.flatMap(offered)
   }
   /** Returns fixes for the version after the upgrade that do not apply to the one before. */
   const fixesFor = async (name: string, [from, to]: Changes[string] & object): Promise<readonly KnownFix[]> => {
@@ -133,9 +142,7 @@ async function forecast({ ask, comparison }: GatewayParts, changes: Changes): Pr
   /** Leaves out items that were deleted or that this node does not have. */
   const named = async (items: readonly string[]): Promise<readonly KnownFix[]> => {
     const found = items.filter(isItemId).map((id) => ask('get', id).catch(() => undefined))
-    return (await Promise.all(found)).flatMap((item) =>
-      item && !item.newer ? [{ id: item.id, title: item.title }] : [],
-    )
+    return (await Promise.all(found)).flatMap(offered)
   }
   const { missing, packages: broken } = await comparison.forecast(changes)
   const byName = new Map<string, Pick<Forecast, 'broke' | 'items' | 'of'>>(broken.map((one) => [one.name, one]))

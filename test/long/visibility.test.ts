@@ -131,3 +131,21 @@ test("an agent's project is the folder in which its bridge was started", async (
   assert.match(await ask('/', { root: join(shop, 'gone') }), /Nothing known/)
   assert.match(await ask(shop, { root: home.dir }), /words of the shop/)
 })
+
+test("`forecast` names a project's fix only in its clones", async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const shop = clone(home, 'shop', 'git@github.com:acme/shop.git')
+  const blog = clone(home, 'blog', 'git@github.com:acme/blog.git')
+  const fix = { error: 'Error: zod broke the shop', action: 'pin it', applies: { packages: { zod: '>=4' } } }
+  await home.json(['share', '--project'], { cwd: shop, input: JSON.stringify(fix) })
+  const files = ['3.0.0', '4.0.0'].map((version) => {
+    const file = join(home.dir, version, 'package-lock.json')
+    mkdirSync(join(home.dir, version))
+    writeFileSync(file, JSON.stringify({ lockfileVersion: 3, packages: { 'node_modules/zod': { version } } }))
+    return file
+  })
+  const printed = async (cwd: string): Promise<string> => (await home.cli(['forecast', ...files], { cwd })).stdout
+  await until('it is named in the shop', async () => (await printed(shop)).includes('zod broke the shop'))
+  assert.match(await printed(blog), /none of them is known to break anything/)
+})

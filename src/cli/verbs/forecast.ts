@@ -3,9 +3,10 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { lockedPackages, lockfileNames, type Versions } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
+import { projectHere } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
-import type { Reply } from '../client.ts'
+import { projectHeader, type Reply } from '../client.ts'
 import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from '../print.ts'
 
 type Upgrade = Reply<'POST /v1/forecast'>['packages'][number]
@@ -42,7 +43,9 @@ export async function forecast(from: string | undefined, to: string | undefined,
       'no node is running on this machine',
       'Start one with `mcp-swarm start`, or name another with --node URL.',
     )
-  const reply = post ? await post('/v1/forecast', { packages }) : { packages: [], missing: [] }
+  const reply = post
+    ? await post('/v1/forecast', { packages }, projectHeader(await projectHere()))
+    : { packages: [], missing: [] }
   const found = reply.packages.map((one) => ({ ...one, ...placeOf(files, one), text: textOf(one) }))
   const text = joinLines(
     `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,

@@ -70,7 +70,9 @@ export const knowledgeContracts = {
       to: z.string(),
       broke: count.describe('Projects in which a command failed after such an upgrade.'),
       projects: count.describe('Projects that made such an upgrade.'),
-      fixes: list({ id: itemId, title: z.string() }),
+      fixes: list({ id: itemId, title: z.string() }).describe(
+        'Those of a project only if the header `mcp-swarm-project` has the URL of its git remote.',
+      ),
     }).describe('Only packages that broke something, or have fixes for the version after the upgrade.'),
     missing: z.array(z.string()).describe('Nodes that did not answer.'),
   }),
