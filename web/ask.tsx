@@ -101,7 +101,8 @@ export function Ask(): JSX.Element {
           {answer.fixes?.length === 0 && (
             <Empty>
               Nothing is known about it. When you found out what helps, keep it for the others:{' '}
-              <code>mcp-swarm share</code>
+              <code>mcp-swarm share</code>. This page does not search the fixes of a project: run{' '}
+              <code>mcp-swarm resolve</code> in its clone.
             </Empty>
           )}
           {answer.guide === null && <Empty>No guide for this goal.</Empty>}
