@@ -35,8 +35,8 @@ interface Parts {
   readonly workspace: Workspace
   readonly history: History
   readonly clock: Clock
-  /** Returns the setting `capture` of a project. */
-  readonly modeOf: (root: string) => Promise<CaptureMode>
+  /** Returns the setting `capture` for a folder. */
+  readonly modeOf: (folder: string) => Promise<CaptureMode>
 }
 
 interface Failure extends OpenFailure {
@@ -76,7 +76,7 @@ export class Capture {
   async failed(line: Ran, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
-    if ((await this.#parts.modeOf(root)) === 'off') return
+    if ((await this.#parts.modeOf(line.cwd)) === 'off') return
     const ran = this.#failures.afterFix(line, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
     const shown =
@@ -128,7 +128,7 @@ export class Capture {
       return undefined
     }
     this.#failures.close(failure.ran)
-    const isOn = (await this.#parts.modeOf(failure.root)) === 'on'
+    const isOn = (await this.#parts.modeOf(failure.ran.cwd)) === 'on'
     const cause = await this.#causeOf(failure, success)
     if (cause && !isOn) {
       const draft = `d${success.to.toString(36)}`
