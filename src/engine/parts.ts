@@ -2,9 +2,8 @@ import type { NodeEvent } from './node-status.ts'
 import type { Admission, AdmissionEffect } from '../cluster/admission/index.ts'
 import { type Clock, type Done, type Identity, type OriginId, type Random, SwarmError } from '../common/index.ts'
 import type { CoordinatorParts } from '../cluster/leadership/index.ts'
-import type { StoredTask, TaskStore } from '../router/tasks/index.ts'
+import type { StoredTask, TaskKind, TaskStore } from '../router/tasks/index.ts'
 import type { KnowledgeStore } from '../knowledge/index.ts'
-import type { Answer } from './answers/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
@@ -32,8 +31,8 @@ export interface EngineParts {
   readonly embedder?: Embedder
   /** The store of durable tasks, and what it contained. */
   readonly tasks: { readonly store: TaskStore; readonly found: readonly StoredTask[] }
-  /** Called with this node's answer to a durable question about an error. */
-  readonly onTaskResolved?: (answer: Answer) => void
+  /** Returns the final answer to a durable question that this node has looked up. */
+  readonly finishTask?: (kind: TaskKind, input: unknown, reply: unknown) => unknown
   readonly raft: RaftStore
   /** The Raft log as it was opened. */
   readonly found: CoordinatorParts['found']

@@ -12,7 +12,6 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
-import type { Answer } from './answers/index.ts'
 import type { Called, NewTaskRequest } from './exchange.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
@@ -56,11 +55,14 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
         texts: (id, done) => store.texts(id, queued(done)),
       },
       send,
-      run: (kind, input, done) =>
-        request({ kind, input: JSON.parse(input) as unknown }, (result) => {
-          if (result.ok && kind === 'resolve') node.onTaskResolved?.(result.value as Answer)
-          queued(done)(result.ok ? ok(outboundJson(outbound('peers', 'swarm', result.value).value)) : result)
-        }),
+      run: (kind, json, done) => {
+        const input: unknown = JSON.parse(json)
+        request({ kind, input }, (result) => {
+          if (!result.ok) return queued(done)(result)
+          const reply = node.finishTask?.(kind, input, result.value) ?? result.value
+          queued(done)(ok(outboundJson(outbound('peers', 'swarm', reply).value)))
+        })
+      },
       // Watchers of this node see no copies for other owners.
       onChange: ({ answer, asker, id, node: worker, state }) => {
         const owner = ownerOf({ admission })

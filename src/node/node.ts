@@ -17,7 +17,7 @@ import {
   tablesOf,
   Traffic,
 } from '../gateway/index.ts'
-import { Beats, Engine, SHOWN_MAX } from '../engine/index.ts'
+import { type Answer, Beats, Engine, SHOWN_MAX } from '../engine/index.ts'
 import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
 import { keepSlept, loadOrigin, loadSlept, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
 import {
@@ -43,7 +43,7 @@ import type { NodeContext } from './context.ts'
 import { Adviser, withAdviser } from './adviser/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../memory/embeddings/index.ts'
 import { timings } from '../raft/index.ts'
-import { starterOf, withStarter } from '../starter/index.ts'
+import { orBuiltIn, starterOf, withStarter } from '../starter/index.ts'
 import { openRaftStore } from '../storage/index.ts'
 import {
   createIdentity,
@@ -269,6 +269,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const memory = await openMemory(context, identity.self, embedder)
   if (memory) begin(keepMemory(memory), MEMORY_STOP_MS)
   const timing = timings[config.coordination.timing]
+  const starter = config.starter ? starterOf((text) => remark('warn', text)) : () => undefined
   let beats: Beats | undefined
   const fault = Promise.withResolvers<unknown>()
   void fault.promise.then((error) =>
@@ -297,7 +298,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       search,
       ...(embedder ? { embedder } : {}),
       tasks: { store: tasks.store, found: tasks.tasks },
-      onTaskResolved: (answer) => errors.count(answer),
+      finishTask: (kind, input, reply) => {
+        const answer = orBuiltIn(starter, kind, input, reply)
+        if (kind === 'resolve') errors.count(answer as Answer)
+        return answer
+      },
       raft,
       found,
       reopen: (done) => answered(raft.open(), done),
@@ -422,10 +427,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   })
   const sessions = openSessions(context, (id) => keys.isValid(id))
   const { memory: questions, remembered } = memoryFor(identity.self, sharing, { service: memory, engine, config })
-  const starting = withStarter(
-    engine.ask.bind(engine),
-    config.starter ? starterOf((text) => remark('warn', text)) : () => undefined,
-  )
+  const starting = withStarter(engine.ask.bind(engine), starter)
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
   const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))
   const capture = new Capture({ ask, clock, workspace: new Workspace(paths.workspaces), history, modeOf })

@@ -267,6 +267,23 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
   return either as Ask
 }
 
+/**
+ * Returns the reply to a durable request, or the built-in one if that is known or the only one. The two are not joined:
+ * the outcome may be reported on another node, which would count it for the shared fix.
+ */
+export function orBuiltIn(starter: () => Starter | undefined, kind: string, input: unknown, reply: unknown): unknown {
+  if (kind === 'guide') {
+    const { guide } = reply as GuideAnswer
+    const own = guide && guide.band !== 'similar' ? undefined : starter()?.guide(input as GuideInput)
+    return own?.guide && (!guide || own.guide.band === 'known') ? own : reply
+  }
+  if (kind !== 'resolve') return reply
+  const [question, { fixes }] = [input as ResolveInput, reply as Answer]
+  if (fixes.some(({ band }) => band !== 'similar')) return reply
+  const own = starter()?.answer(understand(question), question.limit ?? LIMIT, question.strict)
+  return own?.fixes.length && (fixes.length === 0 || own.verdict === 'known') ? own : reply
+}
+
 function joined(shared: Answer, own: Answer, limit: number): Answer {
   const isKnown = ({ band }: Fix): boolean => band !== 'similar'
   // A copy that was edited here replaces the original.

@@ -42,3 +42,19 @@ test('`ci` without a node uses the built-in fixes, unless `starter` is false', a
   assert.match(await printed('true'), /known fix/)
   assert.match(await printed('false'), /nothing known about: listen EADDRINUSE/)
 })
+
+test('durable requests get built-in fixes and guides', async (t) => {
+  const home = new Home(t)
+  await home.startWith({ MCP_SWARM_STARTER: 'true' }, 'alpha')
+  const answerTo = async (kind: string, input: object): Promise<string> => {
+    const { id } = await home.ask<{ id: string }>('/v1/requests', { body: { kind, input } })
+    let answer: unknown
+    await until('it is answered', async () =>
+      Boolean(({ answer } = await home.ask<{ answer: unknown }>(`/v1/requests/${id}`)).answer),
+    )
+    return JSON.stringify(answer)
+  }
+  const error = 'Error: listen EADDRINUSE: address already in use :::3000'
+  assert.match(await answerTo('resolve', { error }), /"verdict":"known".*"starter":true/)
+  assert.match(await answerTo('guide', { goal: 'add rate limiting to the API' }), /"starter":true/)
+})
