@@ -1,7 +1,7 @@
 import type { Param } from '../occurrence.ts'
 import type { Face, Shown } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { hasNames, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
+import { hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
 import { hasWord, massOf, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
 
@@ -73,7 +73,7 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const isOfOtherPlace = ({ fix, line, thrower: theirs }: Shown): boolean =>
     fix === 'edit'
       ? theirs !== thrower || line !== primary?.line
-      : theirs !== thrower && (isFault || (fix === 'seen' && !hasNames(params)))
+      : theirs !== thrower && (isFault || (fix === 'seen' && namesChecksum(params) === undefined))
 
   /** The message has many causes, and what stands with it differs. */
   const hasOtherCause = ({ around, face, isConfirmed, isExact, shown }: Known): boolean =>
