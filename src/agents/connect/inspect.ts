@@ -21,7 +21,7 @@ export interface Fault {
   readonly next?: string | undefined
 }
 
-/** What works on this machine. */
+/** Sockets and programs of this machine that an agent's settings may name. */
 export interface Working {
   /** Sockets at which a hook reaches a node. */
   readonly sockets: readonly string[]
