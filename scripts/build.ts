@@ -6,8 +6,9 @@ import { copyFileSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSy
 import { isBuiltin } from 'node:module'
 import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { setFlagsFromString } from 'node:v8'
 import { build, type BuildOptions, type Plugin } from 'esbuild'
-import { FREQUENT, FREQUENT_FILE } from '../src/cli/frequent.ts'
+import { FREQUENT, FREQUENT_CACHE, FREQUENT_FILE, loadFrequent } from '../src/cli/frequent.ts'
 import { sha256 } from '../src/common/index.ts'
 import { packOf, readEntries, readGuides } from '../src/starter/index.ts'
 
@@ -104,12 +105,20 @@ const frequentOnly: Plugin = {
 }
 await build({
   ...forNode,
-  entryPoints: { [FREQUENT_FILE]: 'src/cli/command-line.ts' },
+  entryPoints: { [basename(FREQUENT_FILE, '.js')]: 'src/cli/command-line.ts' },
+  format: 'iife',
+  banner: { js: "'use strict';" },
   plugins: [usedBuiltins, frequentOnly],
 })
+const dist = fileURLToPath(outdir)
+// V8 would leave each function until its first call.
+setFlagsFromString('--no-lazy')
+const compiled = loadFrequent(dist)
+// Bytecode is accepted only with the flags that were set when it was saved.
+setFlagsFromString('--lazy')
+writeFileSync(join(dist, FREQUENT_CACHE), compiled.createCachedData())
 
 const packages = fileURLToPath(new URL('../node_modules/', import.meta.url))
-const dist = fileURLToPath(outdir)
 cpSync(join(packages, 'better-sqlite3/prebuilds'), join(dist, 'prebuilds'), { recursive: true })
 for (const system of ['darwin-x64+arm64', 'linux-arm64', 'linux-x64', 'win32-x64'])
   cpSync(join(packages, 'classic-level/prebuilds', system), join(dist, 'level/prebuilds', system), {
@@ -160,5 +169,8 @@ const files = globSync('**/*', { cwd: dist })
   .filter((file) => !file.endsWith('.map') && statSync(join(dist, file)).isFile())
   .map((file) => file.replaceAll('\\', '/'))
   .sort()
-const hashes = files.map((file) => `${file} ${sha256(readFileSync(join(dist, file)))}`)
+// The bytecode of one source differs from build to build.
+const hashes = files
+  .filter((file) => file !== FREQUENT_CACHE)
+  .map((file) => `${file} ${sha256(readFileSync(join(dist, file)))}`)
 writeFileSync(join(dist, 'build.json'), JSON.stringify({ build: sha256(hashes.join('\n')).slice(0, 16), files }))

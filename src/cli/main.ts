@@ -1,4 +1,4 @@
-import { FREQUENT, FREQUENT_FILE } from './frequent.ts'
+import { FREQUENT, loadFrequent } from './frequent.ts'
 
 const [, , verb = '', ...rest] = process.argv
 
@@ -18,7 +18,7 @@ async function main(): Promise<void> {
     if (copy !== undefined) return void (await import(copy))
   }
   const isBuilt = import.meta.url.endsWith('.js')
-  if (isBuilt && FREQUENT.includes(verb)) await import(new URL(`${FREQUENT_FILE}.js`, import.meta.url).href)
+  if (isBuilt && FREQUENT.includes(verb)) loadFrequent(import.meta.dirname).runInThisContext()
   else await import('./command-line.ts')
 }
 

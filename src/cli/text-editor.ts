@@ -15,7 +15,7 @@ export function requireTerminal(missing: string, next: string): void {
 
 /** Asks the user; undefined after Ctrl-D and Ctrl-C. */
 export async function answerTo(question: string): Promise<string | undefined> {
-  const { createInterface } = await import('node:readline')
+  const { createInterface } = process.getBuiltinModule('node:readline')
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   const { promise, resolve } = Promise.withResolvers<string | undefined>()
   terminal.once('close', () => resolve(undefined))

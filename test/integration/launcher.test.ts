@@ -4,16 +4,19 @@ import { once } from 'node:events'
 import {
   chmodSync,
   copyFileSync,
+  cpSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { FREQUENT_CACHE, FREQUENT_FILE, loadFrequent } from '../../src/cli/frequent.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 
 function folder(t: TestContext): string {
@@ -101,6 +104,18 @@ test('a bundle older than the sources is not used', (t) => {
   // As installed: the bundle without sources.
   rmSync(join(root, 'src'), { recursive: true })
   assert.equal(uses(), 'dist/main.js')
+})
+
+test('the frequent commands come with bytecode that V8 accepts, and run without it', (t) => {
+  const dist = join(dirname(LAUNCHER), '../dist')
+  assert.equal(loadFrequent(dist).cachedDataRejected, false)
+  assert.doesNotMatch(readFileSync(join(dist, FREQUENT_FILE), 'utf8'), /\b_*require\(|\bimport\((?!"\.\/verbs\/)/)
+  const copy = folder(t)
+  cpSync(dist, copy, { recursive: true, filter: (file) => file === dist || /\.js$|package\.json$/.test(file) })
+  for (const cache of [undefined, 'from another version']) {
+    if (cache) writeFileSync(join(copy, FREQUENT_CACHE), cache)
+    assert.match(run(process.execPath, [join(copy, 'main.js'), 'run', '--help'], '').out, /^Usage: mcp-swarm run/)
+  }
 })
 
 test('works through symbolic links, with a relative path, and from another folder', (t) => {
