@@ -42,13 +42,14 @@ export function searchFinder(
   writer: SearchWriter,
   vectors: SearchVectors,
 ): (query: SearchQuery) => readonly Candidate[] {
+  // With a bare parameter as its limit, SQLite would plan a statement again at each call.
   const sharing = db
-    .prepare<[string, number], number>('SELECT doc FROM fp WHERE hash = ? ORDER BY doc DESC LIMIT ?')
+    .prepare<[string, number], number>('SELECT doc FROM fp WHERE hash = ? ORDER BY doc DESC LIMIT ? + 0')
     .pluck()
   // One pass over the postings scores the given documents (a JSON list) and the best others.
   const bestOf = db.prepare<[string, string, number], { id: number; score: number }>(
     `SELECT rowid AS id, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ?
-     ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ?`,
+     ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
   )
   const docsOf = db
     .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
