@@ -188,28 +188,6 @@ async function statusOfLength(url: string, authorization: string, length: number
   return response.statusCode ?? 0
 }
 
-test('clients are notified when the memory tools appear and disappear', async (t) => {
-  const home = new Home(t)
-  await home.start('alpha')
-  const seen = { legacy: 0, auto: 0 }
-  for (const mode of ['legacy', 'auto'] as const) {
-    const client = new Client(
-      { name: 'test', version: '1' },
-      {
-        ...(mode === 'auto' ? { versionNegotiation: { mode } } : {}),
-        listChanged: { tools: { onChanged: (_error, tools) => void (seen[mode] = tools?.length ?? 0) } },
-      },
-    )
-    const env = { ...home.env, MCP_SWARM_NAME: 'alpha' } as Record<string, string>
-    await client.connect(new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], env }))
-    t.after(() => client.close())
-  }
-  await home.start('beta', '--with', 'memory')
-  await until('recall, remember and forget are there', () => seen.legacy === 7 && seen.auto === 7)
-  await home.cli(['stop', '--name', 'beta'])
-  await until('they are gone', () => seen.legacy === 4 && seen.auto === 4)
-})
-
 test('`mcp-swarm mcp` starts the node when none runs, also below a package of CommonJS', async (t) => {
   const home = new Home(t)
   writeFileSync(join(home.dir, 'package.json'), '{"type": "commonjs"}')

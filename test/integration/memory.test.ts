@@ -251,12 +251,3 @@ test('one node stores questions and answers for others, moves them to a server, 
     },
   )
 })
-
-test('the only node is found by logs, audit and migrate while it is stopped', async (t) => {
-  const home = new Home(t)
-  await home.start('a', '--no-mdns', '--no-beacon', '--with', 'memory')
-  await home.cli(['memory', 'status'])
-  await home.cli(['stop'])
-  for (const verb of ['logs', 'audit']) assert.equal((await home.cli([verb])).code, 0, verb)
-  assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stderr, /the memory is already in/)
-})

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../src/common/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { write } from '../../src/simulation/trouble.ts'
+import { effort } from '../support/effort.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination
 
@@ -17,7 +18,7 @@ const formed = (seed: number, nodes: number): World => {
 }
 
 test('stalls of half a second in any node, again and again, change the leader once at most', () => {
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 1; seed <= effort(2, 5); seed++) {
     const world = formed(seed, 5)
     const random = seededRandom(seed)
     const { term } = view(world, 'a')

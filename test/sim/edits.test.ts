@@ -5,6 +5,7 @@ import type { Changed, Exchange, Request } from '../../src/engine/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import { answerText } from '../../src/gateway/text.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
 
 const ERROR =
   "Error: ENOSPC: no space left on device, write\n    at writeSync (/srv/app/log.js:12:3) {\n  code: 'ENOSPC'\n}\n"
@@ -267,7 +268,7 @@ test("a guest's change of another node's item is a proposal, until a member acce
 })
 
 test('all nodes show the same after random edits, deletions and imports in a divided swarm', () => {
-  for (let seed = 100; seed < 112; seed++) {
+  for (let seed = 100; seed < effort(103, 112); seed++) {
     const world = office(seed, 4)
     const random = seededRandom(seed)
     const names = ['a', 'b', 'c', 'd'] as const

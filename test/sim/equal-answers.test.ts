@@ -4,6 +4,7 @@ import type { Answer, GuideAnswer } from '../../src/engine/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { goals, guides } from '../support/guides.ts'
 import { fixtures } from '../support/resolve-fixtures.ts'
+import { effort } from '../support/effort.ts'
 
 const settle = (world: World): World =>
   world
@@ -29,10 +30,10 @@ const alike = ({ fixes, match, problem }: Answer): object => ({
 test('every node gives the same answer with the same confidence, also after absences and restarts', () => {
   const world = simulate({ seed: 11, nodes: 3 })
   world.run(20)
-  const learnt = fixtures().slice(0, 60)
+  const learnt = fixtures().slice(0, effort(21, 60))
   for (const [at, { text }] of learnt.entries()) {
-    if (at === 20) world.cut(['c'])
-    if (at === 40) world.heal()
+    if (at === learnt.length / 3) world.cut(['c'])
+    if (at === (2 * learnt.length) / 3) world.heal()
     world.wait('a', 'share', { source: 'cli', error: text, action: `do what helped ${at}` })
   }
   for (const guide of guides()) world.wait('a', 'share', { source: 'cli', kind: 'guide', ...guide })

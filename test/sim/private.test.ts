@@ -3,8 +3,9 @@ import { test } from 'node:test'
 import { seededRandom } from '../../src/common/index.ts'
 import type { Answer } from '../../src/engine/index.ts'
 import { calm, simulate, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
 
-const SEEDS = 20
+const SEEDS = effort(4, 20)
 const ERROR = 'Error: ENOSPC: no space left on device, write'
 const rough = { ...calm, frameLoss: 0.05, gossipLoss: 0.3, frameTwice: 0.05, delayMsMax: 80 }
 const HERE = 'git@github.com:acme/shop.git'

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { calm, simulate, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
 
-const SEEDS = 20
+const SEEDS = effort(4, 20)
 const PROJECT = 'https://mia:hunter2hunter2@git.example/orchard/plum.git'
 const OTHER = 'https://git.example/orchard/pear.git'
 const ERROR = 'Error: listen EADDRINUSE: address already in use 0.0.0.0:3000'

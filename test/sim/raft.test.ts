@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../src/common/index.ts'
 import { calmRaft, drawRaftFaults, RaftWorld } from '../support/raft-world.ts'
+import { effort } from '../support/effort.ts'
 
 /** Runs faults, then a repair: there must be one leader, progress, and every acknowledged entry on all nodes. */
 export function life(seed: number, ticks = 6000): RaftWorld {
@@ -55,5 +56,5 @@ test('a group elects one leader, and another one when it dies', () => {
 })
 
 test('a group loses nothing under the faults that each seed draws', () => {
-  for (let seed = 1; seed <= 40; seed++) life(seed, 3000)
+  for (let seed = 1; seed <= effort(12, 40); seed++) life(seed, 3000)
 })

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { finding, node, onWire, RouterWorld } from '../support/router-world.ts'
+import { effort } from '../support/effort.ts'
 
-const SEEDS = 200
+const SEEDS = effort(50, 200)
 /** Nodes may be gone or refuse for a second, and the last one may stay silent. */
 const ANSWER_MS_MAX = 3_600
 

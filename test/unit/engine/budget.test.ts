@@ -5,6 +5,7 @@ import { type Answer, ANSWER_TOKENS, type Fix, withinBudget } from '../../../src
 import { answerText } from '../../../src/gateway/text.ts'
 import { budgetedView } from '../../../src/gateway/views.ts'
 import { possibleTokens } from '../../../src/safety/shown/index.ts'
+import { effort } from '../../support/effort.ts'
 
 const WORDS =
   'Install the missing module with the package manager and run all of the tests again because it was moved'
@@ -74,7 +75,7 @@ for (const [form, written] of Object.entries(forms))
 
 test('a smaller form never costs more, and removed fixes are counted', () => {
   const random = seededRandom(7)
-  for (let run = 0; run < 200; run++) {
+  for (let run = 0; run < effort(40, 200); run++) {
     const max = 50 + Math.floor(random.next() * 2_000)
     const cost = (one: Answer): number => tokenBound(JSON.stringify(one))
     const cut = withinBudget(long, max, cost)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { type Client, type Frame, type Line, Live, type Subscription } from '../../../src/gateway/live.ts'
 import { HandClock } from '../../support/gateway.ts'
+import { effort } from '../../support/effort.ts'
 
 const USER = { key: 'a', isAdmin: false }
 const ADMIN = { key: 'owner', isAdmin: true }
@@ -244,7 +245,7 @@ test('some invalid messages are explained, the next one ends the connection', (t
 test('a client gets every entry or a gap, however it reads', async (t) => {
   const topics = ['events', 'knowledge'] as const
   t.mock.timers.enable({ apis: ['setInterval'] })
-  for (let seed = 1; seed <= 60; seed++) {
+  for (let seed = 1; seed <= effort(15, 60); seed++) {
     let state = seed
     const below = (bound: number): number => {
       state = (state * 1_103_515_245 + 12_345) % 2_147_483_648

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Home } from '../support/cli.ts'
+
+test('a running node: its flags are shown, other ones refused, and restart keeps them and adds new ones', async (t) => {
+  const home = new Home(t)
+  const variables = { env: { MCP_SWARM_SPECIALIZE: 'postgres,typescript' } }
+  const start = ['start', '-d', '--name', 'alpha', '--role', 'worker', '--no-mdns']
+  assert.equal((await home.cli(start, variables)).code, 0)
+  interface Settings {
+    readonly settings: readonly { readonly key: string; readonly value: unknown; readonly from: string }[]
+  }
+  const settings = async (): Promise<Settings['settings']> => (await home.json<Settings>(['config'])).settings
+  const role = (await settings()).find(({ key }) => key === 'role')
+  assert.deepEqual([role?.value, role?.from], ['worker', 'the command line'])
+  assert.equal((await home.cli(['start', '--detach', '--name', 'alpha', '--role', 'worker'])).code, 0)
+  const other = await home.cli(['start', '--detach', '--name', 'alpha', '--join', '127.0.0.1:9'])
+  assert.equal(other.code, 1)
+  assert.match(
+    other.stderr,
+    /runs with other settings: discovery\.bootstrap\n {2}next: .*mcp-swarm restart --name alpha --join /,
+  )
+
+  const pid = async (): Promise<number> => (await home.status()).node.pid
+  const before = await pid()
+  const wrong = await home.cli(['restart', '--listen', 'nowhere'])
+  assert.deepEqual([wrong.code, await pid()], [2, before], 'a wrong flag stops nothing')
+  const typo = await home.cli(['restart'], { env: { MCP_SWARM_LOG_LEVEL: 'loud' } })
+  assert.deepEqual([typo.code, await pid()], [78, before], 'a wrong setting stops nothing')
+  const noToken = await home.cli(['restart', '--token-file', 'none'])
+  assert.deepEqual([noToken.code, await pid()], [5, before], 'a wrong token stops nothing')
+  const { code, stderr } = await home.cli(['restart', '--with', 'memory'])
+  assert.equal(code, 0, stderr)
+  assert.notEqual(await pid(), before)
+  const after = await settings()
+  assert.deepEqual(
+    ['role', 'discovery.mdns', 'with', 'specialize'].map((name) => after.find(({ key }) => key === name)?.value),
+    ['worker', false, ['memory'], ['postgres', 'typescript']],
+  )
+  const keyless = await home.cli(['restart', '--listen', '0.0.0.0'])
+  assert.match(
+    keyless.stderr,
+    /no valid API key[^]*The node is stopped; start it with: mcp-swarm start .*--role worker/,
+  )
+})
