@@ -151,12 +151,18 @@ const column = (parts: readonly (string | undefined)[]): string =>
 
 const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
 /** Files that configure a whole project, and so fix an error wherever it is reported. */
-const SETTINGS =
-  /config|settings|conftest|setup|(?:^|\/)\.[^/]+$|file$|\.(?:cfg|gradle|kts|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i
+const SETTINGS = [
+  /(?:^|\/)\.[^/]+$|file$|\.(?:cfg|conf|gradle|kts|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i,
+  // Code that is named as settings: `vite.config.ts`, but not `config/parser.ts` or `user_settings_view.py`.
+  /(?:^|[/.-])(?:config|conf|conftest|(?:local_)?settings|setup(?:Tests)?)\.[\w.]{1,40}$/i,
+  // Folders of settings: at the top of a project, as in Rails and Laravel, and that of Django.
+  /^(?:[ab]\/)?config\/|(?:^|\/)settings\/(?:__init__|base|common|dev|local|prod|staging|test)[a-z]*\.py$/,
+]
+const isSettings = (file: string): boolean => SETTINGS.some((pattern) => pattern.test(file))
 
 function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
   const { commands = [], patch = '' } = solution ?? {}
-  if (patch.matchAll(PATCHED).some(([, file = '']) => !SETTINGS.test(file))) return 'edit'
+  if (patch.matchAll(PATCHED).some(([, file = '']) => !isSettings(file))) return 'edit'
   // `learn` imports what it finds.
   return commands.length > 0 && (source === 'capture' || source === 'import') ? 'seen' : undefined
 }

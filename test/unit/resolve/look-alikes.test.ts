@@ -236,8 +236,12 @@ test('a patch of source code is known only where the same line throws, and one o
     const others = [failedIn('b/cart.py'), failedIn('a/feed.py'), failedIn('a/cart.py').replace('line 2', 'line 9')]
     return others.map((other) => bandOf(shared, other))
   }
-  assert.deepEqual(bands('prices.py'), ['known', 'similar', 'similar'])
-  assert.deepEqual(bands('pytest.ini'), ['known', 'known', 'known'])
+  const sources = 'prices.py src/config/parser.ts app/user_settings_view.py app/settings/views.py setup_db.py'
+  for (const file of sources.split(' ')) assert.deepEqual(bands(file), ['known', 'similar', 'similar'], file)
+  const settings = `pytest.ini Dockerfile .env.test web/vite.config.ts webpack.config.prod.js shop/settings.py
+    shop/settings/base.py local_settings.py tests/conftest.py setup.py jest.setup.js src/setupTests.ts
+    config/database.yml config/initializers/cors.rb`
+  for (const file of settings.split(/\s+/)) assert.deepEqual(bands(file), ['known', 'known', 'known'], file)
 })
 
 test('a captured command is known in another file only for a message with names', () => {
