@@ -19,7 +19,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import type { Answer, Fix } from '../engine/index.ts'
+import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { OWNER, placeOf, readBody } from './http.ts'
@@ -134,7 +134,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       ...(isNew ? fixText(answer) : []),
       ...leaseText(compared),
       ...differencesText(compared),
-      ...(isStuck ? [againText(times, fix !== undefined)] : []),
+      ...(isStuck ? [againText(times, answer)] : []),
     ]
     return [answer, said.join('\n') || undefined]
   }
@@ -308,5 +308,9 @@ function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
 const reportText = ({ id }: Fix, receipt: string | null): readonly string[] =>
   receipt === null ? [] : [`When you have tried it, call report_outcome with ${receipt} (${id}).`]
 
-const againText = (times: number, hasFix: boolean): string =>
-  `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried.${hasFix ? ' Apply the known fix.' : ' Call resolve_error for possible matches, or ask the user.'}`
+function againText(times: number, { fixes: [fix], problem }: Answer): string {
+  // The built-in fix of a generic message only says where to look.
+  const hasFix = fix !== undefined && !(fix.starter && problem && isGeneric(problem))
+  const next = hasFix ? 'Apply the known fix.' : 'Call resolve_error for possible matches, or ask the user.'
+  return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`
+}

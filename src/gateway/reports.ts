@@ -3,7 +3,7 @@ import { ago, asSwarmError, BoundedMap, type Clock } from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
-import type { Answer } from '../engine/index.ts'
+import { type Answer, isGeneric } from '../engine/index.ts'
 import { Limiter, type Policy } from './limits.ts'
 import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './open-errors.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
@@ -242,7 +242,7 @@ export class Reports {
 
   /**
    * Adds to an answer without a known fix who solved the error or met it first and works on it; to one without any fix also
-   * on how many other nodes it was asked about.
+   * on how many other nodes it was asked about. A generic message names no node: it may have had any other cause there.
    */
   async withElsewhere(answer: Answer, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
     const { problem, verdict } = answer
@@ -250,7 +250,7 @@ export class Reports {
     const [own, ...others] = await this.#askAbout(formOf(problem), msMax)
     const ages = others.flatMap(({ reply }) => reply?.agoMs ?? [])
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
-    const lease = leaseOf(others, own?.reply?.metMs ?? 0)
+    const lease = isGeneric(problem) ? undefined : leaseOf(others, own?.reply?.metMs ?? 0)
     return {
       ...answer,
       ...(verdict === 'nothing' && ages.length > 0 ? { elsewhere } : {}),

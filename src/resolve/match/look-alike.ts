@@ -1,9 +1,20 @@
+import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import type { Face, Shown } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
-import { hasWord, massOf, otherReason, otherWord, shareIn, templateWords, unpackWords } from './words.ts'
+import {
+  hashesOf,
+  hasWord,
+  isRare,
+  massOf,
+  otherReason,
+  otherWord,
+  shareIn,
+  templateWords,
+  unpackWords,
+} from './words.ts'
 
 /** An error of an item, with what the item's output says. */
 export interface Known {
@@ -54,10 +65,25 @@ export const isTelling = (template: string): boolean =>
 export const isAboutAnyPlace = (template: string): boolean =>
   isTelling(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
 
+/** Returns whether a message has many unrelated causes, so that two projects with it hardly have the same problem. */
+export function isGeneric({ message, tool, type }: Said): boolean {
+  const { params, template } = mask(message)
+  if (FAULT.test(`${type}: ${message}`) || VERDICT.test(template)) return true
+  const isNamed = namesChecksum(params) !== undefined || unreachedService({ params, template }) !== undefined
+  // One rare word is enough in a project's own message: "schema check failed".
+  const isOwn = !tool && !REASON.test(template) && templateWords(template).some(isRare)
+  return !(isNamed || isOwn || isTelling(template))
+}
+interface Said {
+  readonly message: string
+  readonly tool: string | null | undefined
+  readonly type: string | null | undefined
+}
+
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const { context, notes, primary, said, thrower } = detail
-  const { message = '', params = [], template = '', type } = primary ?? {}
+  const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${context}`.toLowerCase()
   const asked = templateWords(template)
   const version = highestVersion(detail)
@@ -68,6 +94,9 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const isFault = FAULT.test(`${type}: ${message}`)
   const mark = markOf(template)
   const isSummary = SUMMARY.test(template)
+  // Without a file, only the text around a generic message tells which problem it is.
+  const needsContext = thrower === undefined && isGeneric({ message, tool, type })
+  const hasContext = massOf([...said]) - massOf(hashesOf(detail.message)) >= TELLING_MIN
 
   /** One patch is for one line: the next failed test of that file has the same message, and another cause. */
   const isOfOtherPlace = ({ fix, line, thrower: theirs }: Shown): boolean =>
@@ -81,6 +110,7 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(face.params))) ||
       (isVerdict && around < AROUND_MIN) ||
+      (shown.fix === 'seen' && needsContext && (!hasContext || around < AROUND_MIN)) ||
       isOfOtherPlace(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */

@@ -61,6 +61,8 @@ const WEIGHTS = new Map(
 )
 const RARE_WEIGHT = weightFor(RARE)
 
+export const isRare = (word: number): boolean => !WEIGHTS.has(word)
+
 /** Sums the weights of words. */
 export function massOf(words: readonly number[]): number {
   let sum = 0

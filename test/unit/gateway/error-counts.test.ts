@@ -123,6 +123,17 @@ test('an answer without a fix says on how many other nodes the error was asked a
   assert.deepEqual(await elsewhere('ana'), { nodes: 1, ago_s: 5 }, 'a node of an earlier version counts too')
 })
 
+test('no node is named as the one that solved a generic error', async () => {
+  const { join, swarm } = reportingNodes()
+  const [, ben] = [join('ana'), join('ben')]
+  for (const message of ['Killed', 'exit status 1', "Cannot read properties of undefined (reading 'id')"]) {
+    ben.count(answer(message))
+    ben.solved(formOf(answer(message).problem))
+    const { elsewhere, lease } = (await swarm.get('ana')?.withElsewhere(unknown(message))) ?? {}
+    assert.deepEqual([elsewhere?.nodes, lease], [1, undefined], message)
+  }
+})
+
 test('a node with many unknown errors asks the others at a steady rate, and repeats recent replies in between', async () => {
   for (const others of [2, 30, 100]) {
     const { clock, join, sent, swarm } = reportingNodes()

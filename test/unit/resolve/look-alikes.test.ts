@@ -255,6 +255,25 @@ test('a captured command is known in another file only for a message with names'
   assert.equal(bandFor("ModuleNotFoundError: No module named 'schema'", 'capture'), 'known')
 })
 
+test('a captured command is known for a generic message only with the same text around it', () => {
+  const bandFor = (error: string, asked = error): Match['band'] | undefined =>
+    bandOf({ error, action: 'Run `make db`.', commands: [{ run: 'make db' }], source: 'capture' }, asked)
+  for (const bare of [
+    'Killed',
+    'Segmentation fault',
+    'Aborted (core dumped)',
+    'Bus error',
+    'exit status 1',
+    'Build failed',
+  ])
+    assert.equal(bandFor(bare), 'similar', bare)
+  assert.equal(bandFor('schema check failed'), 'known')
+  const crashOf = (name: string): string => `loading the ${name} catalogue from sqlite\nSegmentation fault`
+  assert.equal(bandFor(crashOf('shop')), 'known')
+  assert.equal(bandFor(crashOf('shop'), crashOf('blog')), 'similar')
+  assert.equal(bandFor('curl: (7) Failed to connect to localhost port 5432: Connection refused'), 'known')
+})
+
 test('a panic in a test of Go is thrown by the test, not by the runtime', () => {
   const panicIn = (file: string): string =>
     [
