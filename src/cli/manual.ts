@@ -75,7 +75,7 @@ $ mcp-swarm forecast
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
   ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine with changed files, the fix is reported as working.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
-  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed.
+  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project".
 $ mcp-swarm learn
 1 fix found in past sessions of agents
   1  npm test: Cannot find module '../generated/prices'

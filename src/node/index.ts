@@ -1,3 +1,4 @@
+export { modeOf } from './capture.ts'
 export { openKeyring } from './keys.ts'
 export { noLanKey } from './lan.ts'
 export { moveMemory, restoreLater } from './stopped-node.ts'

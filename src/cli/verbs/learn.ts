@@ -9,8 +9,10 @@ import {
   transcripts,
 } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
+import { asSwarmError } from '../../common/index.ts'
+import { modeOf } from '../../node/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
-import { counted, out, plain, show } from '../print.ts'
+import { counted, out, plain, say, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
 
 interface LearnFlags extends Common {
@@ -20,6 +22,7 @@ interface LearnFlags extends Common {
 interface Found {
   readonly agent: string
   readonly command: string
+  readonly cwd: string
   readonly problem: string
   readonly project: string | undefined
   readonly fix: ReturnType<typeof fixOf>
@@ -37,12 +40,18 @@ export async function learn(flags: LearnFlags): Promise<number> {
   const node = runningNode(flags)
   const seen = new Set<string>()
   const found: Found[] = []
-  const projects = new Map<string, string | undefined>()
+  const folders = new Map<string, { readonly isOff: boolean; readonly project: string | undefined }>()
+  const skipped = new Set<string>()
   let known = 0
   for await (const { agent, cause, failure } of allPast()) {
     const { command, cwd, output } = failure
-    if (!projects.has(cwd)) projects.set(cwd, await projectHere(cwd))
-    const project = projects.get(cwd)
+    const folder = folders.get(cwd) ?? { isOff: (await modeOf(cwd)) === 'off', project: await projectHere(cwd) }
+    folders.set(cwd, folder)
+    const { isOff, project } = folder
+    if (isOff) {
+      skipped.add(`${cwd}: capture is off there, or its settings are not valid`)
+      continue
+    }
     const asked = { strict: true, max_fixes: 1, agent: LEARN_AGENT, project }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { problem, verdict } = await call(node, 'POST /v1/resolve', { body })
@@ -52,18 +61,27 @@ export async function learn(flags: LearnFlags): Promise<number> {
     if (problem === null || seen.has(key)) continue
     seen.add(key)
     if (verdict === 'known') known += 1
-    else found.push({ agent, command, problem: problem.message, project, fix: fixOf(cause, failure), words })
+    else found.push({ agent, command, cwd, problem: problem.message, project, fix: fixOf(cause, failure), words })
   }
   if (flags.json !== true) printFound(found, known)
   const wanted = flags.yes === true ? found : isAtTerminal() && flags.json !== true ? await chosen(found) : []
   const kept: string[] = []
-  for (const { agent, fix, project } of wanted) {
+  for (const { agent, cwd, fix, project } of wanted) {
     const body = { ...fix, source: 'import', agent, project }
-    kept.push((await call(node, 'POST /v1/items', { body })).id)
+    try {
+      kept.push((await call(node, 'POST /v1/items', { body })).id)
+    } catch (error) {
+      // With `share.visibility: project`, the node refuses the fixes of a folder without a project.
+      const { code, why } = asSwarmError(error)
+      if (code !== 'SWARM_BAD_INPUT') throw error
+      skipped.add(`${cwd}: ${why}`)
+    }
   }
+  for (const line of skipped) say(`skipped ${plain(line)}`)
   const shown = found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words }))
   return show(flags, { schema: 1, found: shown, known, kept }, () => {
     if (kept.length > 0) return `kept ${fixes(kept.length)}: ${kept.join(', ')}`
+    if (wanted.length > 0) return 'nothing was saved'
     return found.length > 0 ? 'nothing was saved; to save all: mcp-swarm learn --yes' : ''
   })
 }

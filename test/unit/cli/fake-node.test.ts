@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { createServer, type RequestListener } from 'node:http'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
+import { Home } from '../../support/cli.ts'
+
+/** Returns a home in which a function answers in place of a node. */
+async function homeWith(t: TestContext, answer: RequestListener): Promise<Home> {
+  const home = new Home(t)
+  const paths = nodePaths(statePaths({}, join(home.dir, 'state')), 'atlas')
+  makeDirectory(paths.dir)
+  writeFileSync(paths.lock, JSON.stringify({ pid: process.pid }))
+  const server = createServer(answer).listen(paths.socket)
+  t.after(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  return home
+}
+const NODE = ['--state-dir', 'state', '--name', 'atlas']
+
+/** Runs `learn --yes` in a repository with one fix, beside a node that refuses to save it. */
+async function learnt(t: TestContext, settings: string) {
+  const home = await homeWith(t, ({ url }, reply) => {
+    if (url === '/v1/resolve') return reply.end('{"verdict":"nothing","problem":{"message":"zork"}}')
+    return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"no project is given"}')
+  })
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
+  git('init', '-q')
+  for (const setting of ['', '"zork": true\n']) {
+    writeFileSync(join(home.dir, 'tsconfig.json'), `{\n${setting}}\n`)
+    git('add', 'tsconfig.json')
+    git('commit', '-qm', 'fix\n\nerror TS9999: The option zork must be set.')
+  }
+  writeFileSync(join(home.dir, '.mcp-swarm.yaml'), settings)
+  return home.cli(['learn', '--yes', ...NODE], { env: { HOME: home.dir } })
+}
+
+test('learn skips a folder in which capture is off', async (t) => {
+  const { code, stderr, stdout } = await learnt(t, 'capture: off')
+  assert.equal(code, 0)
+  assert.match(stdout, /^0 fixes found/)
+  assert.match(stderr, /^skipped .*: capture is off/)
+})
+
+test('learn names a folder whose fix cannot be saved, and goes on', async (t) => {
+  const { code, stderr } = await learnt(t, '')
+  assert.equal(code, 0)
+  assert.match(stderr, /^skipped .*: no project is given/)
+})
