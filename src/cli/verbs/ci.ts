@@ -27,13 +27,14 @@ interface Shown {
 export async function ci(words: readonly string[], flags: CiFlags): Promise<number> {
   const [command = '', ...rest] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
-  const code = await runBare(command, rest, { pty: false }, kept)
+  const { code, isStopped } = await runBare(command, rest, { pty: false }, kept)
   const note = join(
     process.env['RUNNER_TEMP'] || tmpdir(),
     `mcp-swarm-ci-${shortHash(`${process.cwd()}\n${words.join(' ')}`, 16)}.json`,
   )
   const issues: Issue[] = []
   try {
+    if (isStopped) return code
     const post = postTo(flags)
     if (code === 0) await reportSuccess(note, post)
     else {

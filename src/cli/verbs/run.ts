@@ -39,10 +39,8 @@ export async function run(words: readonly string[], flags: RunFlags): Promise<nu
   const [command = '', ...rest] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const started = Date.now()
-  let isStopped = false
-  for (const signal of ['SIGHUP', 'SIGTERM']) process.once(signal, () => (isStopped = true))
-  const code = await runBare(command, rest, flags, kept)
-  if (isStopped || code === 128 + os.signals.SIGINT) return code
+  const { code, isStopped } = await runBare(command, rest, flags, kept)
+  if (isStopped) return code
   let output = code === 0 ? '' : kept.end().bytes.toString('utf8')
   const crash = CRASHES[code]
   if (crash !== undefined && !output.includes(crash)) {
@@ -93,13 +91,24 @@ async function isWanted(question: string): Promise<boolean> {
   return answer !== undefined && !/^\s*n/i.test(answer)
 }
 
-/** Starts the command. On a terminal it gets a terminal of its own (`script` of util-linux), so that colours and prompts work. */
-export function runBare(
+/**
+ * Runs the command. On a terminal it gets a terminal of its own (`script` of util-linux), so that colours and prompts work.
+ * A signal after its end ends this process at once, with the command's exit code.
+ */
+export async function runBare(
   command: string,
   rest: readonly string[],
   flags: Pick<RunFlags, 'pty'>,
   kept: HeadAndTail,
-): Promise<number> {
+): Promise<{ readonly code: number; readonly isStopped: boolean }> {
+  // The terminal sends Ctrl-C to the command too. This process waits for it to end.
+  process.on('SIGINT', () => {})
+  let isStopped = false
+  const pass = (signal: NodeJS.Signals): void => {
+    isStopped = true
+    child.kill(signal)
+  }
+  process.on('SIGTERM', pass).on('SIGHUP', pass)
   const terminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   const script = terminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   const child = script
@@ -130,11 +139,6 @@ export function runBare(
     keep('stderr', chunk)
     forward(chunk, process.stderr, child.stderr)
   })
-  // The terminal sends Ctrl-C to the command too. This process waits for it to end.
-  const ignore = (): void => {}
-  process.on('SIGINT', ignore)
-  const pass = (signal: NodeJS.Signals): boolean => child.kill(signal)
-  process.on('SIGTERM', pass).on('SIGHUP', pass)
   child.once('error', (error: NodeJS.ErrnoException) => {
     const missing = error.code === 'ENOENT' || (error.code === 'EACCES' && isNowhere(command))
     const why = missing ? 'command not found' : error.code === 'EACCES' ? 'permission denied' : error.message
@@ -151,7 +155,9 @@ export function runBare(
       resolve(signal ? 128 + os.signals[signal] : (code ?? 1))
     })
   })
-  return promise
+  const code = await promise
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
+  return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT }
 }
 
 /**

@@ -51,3 +51,14 @@ test('learn names a folder whose fix cannot be saved, and goes on', async (t) =>
   assert.equal(code, 0)
   assert.match(stderr, /^skipped .*: no project is given/)
 })
+
+for (const verb of ['run', 'ci'])
+  test(`${verb} ends at SIGTERM while it waits for the fix, with the exit code of its command`, async (t) => {
+    const asked = Promise.withResolvers<void>()
+    const home = await homeWith(t, () => asked.resolve())
+    const child = home.spawn([verb, ...NODE, '--', 'sh', '-c', 'echo "Error: boom"; exit 3'])
+    await asked.promise
+    child.kill('SIGTERM')
+    assert.deepEqual(await once(child, 'close'), [3, null])
+    assert.equal(child.output(), 'Error: boom\n')
+  })
