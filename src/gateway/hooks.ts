@@ -35,7 +35,7 @@ import { HookBody } from './schema.ts'
  */
 
 type Event = z.output<typeof HookBody>
-type HookParts = Pick<GatewayParts, 'ask' | 'capture' | 'clock' | 'comparison' | 'log' | 'reports'>
+type HookParts = Pick<GatewayParts, 'ask' | 'askAgain' | 'capture' | 'clock' | 'comparison' | 'log' | 'reports'>
 
 /** Repetitions of one failure in a session after which the agent is asked to stop. */
 const AGAIN = 3
@@ -79,7 +79,7 @@ const contextKey = (event: Event): string => sha256(JSON.stringify([event.sessio
 type OnDelivered = (run: () => void) => void
 
 export function mountHooks(mount: Mount, parts: HookParts): void {
-  const { ask, capture, clock, comparison, log } = parts
+  const { ask, askAgain, capture, clock, comparison, log } = parts
   const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
   const begun = new RecentMap<string, number>(EVENTS_MAX)
   /** Notices of captured fixes that a session has not got yet. */
@@ -116,7 +116,9 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
-    const answer = await ask('resolve', { ...question, env, project: event.project })
+    // `run` has asked about its failure already, for its user.
+    const asking = event.hook_event_name === RUN ? askAgain : ask
+    const answer = await asking('resolve', { ...question, env, project: event.project })
     const { failures, shown } = contextOf(event)
     const [fix] = answer.fixes
     const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(output)}`

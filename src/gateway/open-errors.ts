@@ -13,7 +13,7 @@ const DAYS_KEPT = 14
 /** Kinds of errors kept; the rarest go first. */
 const ERRORS_MAX = 2_000
 const MESSAGE_CHARS = 200
-/** `mcp-swarm run` asks twice about one failure: for its user, and for what can be learnt. Milliseconds. */
+/** Questions within this time are about one failure: an agent's hook asks, and then the agent. Milliseconds. */
 const REPEAT_MS = 2_000
 /** A longer pause between two failures is not counted as lost: no one worked on the error. Milliseconds. */
 const PAUSE_MS_MAX = 15 * 60_000

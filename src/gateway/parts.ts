@@ -87,6 +87,8 @@ export class NotKnown extends SwarmError {
 /** Everything that the gateway needs from the node. */
 export interface GatewayParts {
   readonly ask: Ask
+  /** Like `ask`, for a question that was counted and remembered before. */
+  readonly askAgain: Ask
   readonly facts: () => Promise<StatusFacts>
   readonly audit: AuditPort
   readonly swarmKeys: SwarmKeys

@@ -475,6 +475,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       isRecorded: async (folder) => (await modeOf(folder)) !== 'off',
     }),
     ask: awaited.noting(traffic.counted(countingErrors(remembered ? remembering(ask, remembered) : ask, errors))),
+    askAgain: ask,
     memory: questions,
     facts,
     audit,

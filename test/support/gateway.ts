@@ -114,6 +114,7 @@ export function gatewayBench({
       const failure = fails()
       return failure ? Promise.reject(failure) : Promise.resolve(NOTHING)
     },
+    askAgain: () => Promise.resolve(NOTHING),
     facts,
     settings: [],
     settingsFile: {

@@ -109,6 +109,17 @@ test('an agent that is stuck is not sent back to the built-in fix of a generic e
   assert.match(await third(ERROR, true), /Apply the known fix/)
 })
 
+test('the failure that run reports is not counted as another question', async (t) => {
+  const asked: string[] = []
+  const noting = (name: string) => async () => (asked.push(name), ANSWER)
+  const behind = { ask: noting('counted'), askAgain: noting('not counted') }
+  const { app } = gatewayBench({ kind: 'socket', behind }).app
+  t.after(() => app.close())
+  for (const name of ['Run', 'PostToolUseFailure'])
+    await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, error: ERROR } })
+  assert.deepEqual(asked, ['not counted', 'counted'])
+})
+
 test('the built-in fixes are loaded when a session starts, before its first failure', async (t) => {
   const asked = Promise.withResolvers<unknown>()
   const ask = (...what: unknown[]): Promise<unknown> => {
