@@ -10,6 +10,7 @@ interface Nodes {
   readonly nodes: readonly NodeView[]
   readonly unreached: readonly {
     readonly id: string
+    readonly name: string
     readonly addresses: readonly string[]
     readonly last_error: string | null
   }[]
@@ -75,11 +76,12 @@ export function Nodes(): JSX.Element {
       )}
       {data.unreached.length > 0 && (
         <>
-          <h2>Heard of, never connected</h2>
+          <h2>Not reached</h2>
           <ul class="plain">
-            {data.unreached.map(({ addresses, id, last_error }) => (
+            {data.unreached.map(({ addresses, id, last_error, name }) => (
               <li key={id}>
-                {id.slice(-8)} at {addresses[0] ?? 'no address'} <small>{last_error}</small>
+                {name !== id && name} <code>{id.slice(-8)}</code> at {addresses[0] ?? 'no address'}{' '}
+                <small>{last_error}</small>
               </li>
             ))}
           </ul>

@@ -94,13 +94,18 @@ const RISING_MIN = 3
 /** Fewer repairs have no meaningful median. */
 const REPAIRS_MIN = 3
 
-/** Names the nodes that answered, and all other members: those that are away or too old are not even asked. */
-function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, roster }: StatusFacts): object {
+/**
+ * Names the nodes that answered, and all other members: those that are away or too old are not even asked. A member that is
+ * gone and has the name of one that answered is the former identity of that machine.
+ */
+export function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, roster }: StatusFacts): object {
   const answered = all.filter(({ reply }) => reply)
   const staying = members.filter(({ health }) => health !== 'left')
   const others = new Map<string, string>([...roster, ...staying].map(({ id, name }) => [id, name]))
   for (const { node } of answered) others.delete(node)
-  return { nodes: answered.map(({ name }) => name), missing: [...others.values()] }
+  const nodes = answered.map(({ name }) => name)
+  const isGone = (id: string): boolean => !staying.some((one) => one.id === id && one.health !== 'dead')
+  return { nodes, missing: [...others].flatMap(([id, name]) => (nodes.includes(name) && isGone(id) ? [] : name)) }
 }
 
 /** `since`: the first day that counts; as many days before it are compared. */

@@ -4,7 +4,7 @@ import type { Answer } from '../../../src/engine/index.ts'
 import { countingErrors, dayOf, ErrorCounts, formOf } from '../../../src/gateway/open-errors.ts'
 import { Reports } from '../../../src/gateway/reports.ts'
 import { Traffic } from '../../../src/gateway/traffic.ts'
-import { errorsOf, repairsOf } from '../../../src/gateway/activity.ts'
+import { errorsOf, nodesOf, repairsOf } from '../../../src/gateway/activity.ts'
 import { HandClock } from '../../support/gateway.ts'
 
 const DAY = 86_400_000
@@ -219,4 +219,17 @@ test('past errors that `learn` asks about are not counted', async () => {
   assert.equal(errors.since(0, 10).length, 0)
   await ask('resolve', { text: 'no schema', via: 'api' })
   assert.equal(errors.since(0, 10).length, 1)
+})
+
+test('the former identity of a machine that answered is not named as missing', () => {
+  const answered = [{ node: 'new', name: 'ben', reply: { lines: [] } }]
+  const roster = [
+    { id: 'new', name: 'ben' },
+    { id: 'old', name: 'ben' },
+    { id: 'away', name: 'cleo' },
+  ]
+  const beside = (health: string): object =>
+    nodesOf(answered, { roster, members: [{ ...roster[1], health }] } as never)
+  for (const health of ['left', 'dead']) assert.deepEqual(beside(health), { nodes: ['ben'], missing: ['cleo'] })
+  assert.deepEqual(beside('healthy'), { nodes: ['ben'], missing: ['ben', 'cleo'] })
 })
