@@ -41,7 +41,7 @@ export const errorTable = {
   SWARM_OVERLOADED: { http: 503, exit: 69, retry: true, title: 'The node is overloaded' },
   SWARM_STOPPING: { http: 503, exit: 69, retry: true, title: 'The node is starting or stopping' },
   SWARM_TIMEOUT: { http: 504, exit: 7, retry: true, title: 'No answer in time' },
-  SWARM_NO_NODE: { http: 503, exit: 3, retry: true, title: 'No node is running' },
+  SWARM_NO_NODE: { http: 503, exit: 3, retry: true, title: 'No node can answer' },
   SWARM_ALREADY_RUNNING: { http: 409, exit: 1, retry: false, title: 'A node with this name is already running' },
   SWARM_PORT_IN_USE: { http: 500, exit: 1, retry: false, title: 'The port is in use' },
   SWARM_STATE_DIR: { http: 500, exit: 1, retry: false, title: 'The state directory cannot be used' },

@@ -166,7 +166,7 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
         throw new SwarmError(
           'SWARM_NO_NODE',
           'private memories stay on this node, but it has no memory',
-          'Start it with --with memory, or choose the visibility swarm.',
+          `Start it with --with memory, ${share.visibility === 'project' ? 'store it from a clone of a project, ' : ''}or choose the visibility swarm.`,
         )
       if (asked.op === 'store' && asked.memory.answered !== undefined)
         return importedThere(this, asked.memory) as never

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
-import { call, defaultName, pickNode, runningNode } from '../../../src/cli/client.ts'
+import { call, defaultName, fromProblem, pickNode, runningNode } from '../../../src/cli/client.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { scratch } from '../../support/swarm.ts'
 
@@ -43,4 +43,9 @@ test('in a sandbox that hides the node, commands do not advise to start one', ()
   makeDirectory(paths.dir)
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
   assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
+})
+
+test('the refusal of a running node does not say that no node runs', () => {
+  const { message } = fromProblem({ code: 'SWARM_NO_NODE', detail: 'it has no memory' })
+  assert.equal(message, 'No node can answer: it has no memory')
 })
