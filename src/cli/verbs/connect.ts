@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { stateHome } from '../../common/files/index.ts'
 import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
   type Change,
@@ -49,7 +50,7 @@ function serverHere(flags: ConnectFlags): Server {
   const isUsual = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
   const env = {
     ...(isUsual ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
-    ...(process.env['XDG_STATE_HOME'] && isUsual ? { XDG_STATE_HOME: process.env['XDG_STATE_HOME'] } : {}),
+    ...(process.env['XDG_STATE_HOME'] && isUsual ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
   }
   const name = flags.name === undefined ? [] : ['--name', flags.name]
   return launcher !== undefined

@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs'
 import { homedir, tmpdir, userInfo } from 'node:os'
-import { join, resolve } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import { shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
@@ -16,11 +17,17 @@ export type StatePaths = Readonly<ReturnType<typeof statePaths>>
 /** The files of one node. */
 export type NodePaths = Readonly<ReturnType<typeof nodePaths>>
 
+/** Returns XDG_STATE_HOME or its default. A relative one is ignored, as XDG says, unless it leads to existing nodes. */
+export function stateHome({ XDG_STATE_HOME: given = '' }: NodeJS.ProcessEnv): string {
+  const isUsed = isAbsolute(given) || (given !== '' && existsSync(join(given, 'mcp-swarm', 'nodes')))
+  return isUsed ? resolve(given) : join(homedir(), '.local', 'state')
+}
+
 /** Uses `--state-dir`, MCP_SWARM_STATE_DIR, systemd's STATE_DIRECTORY, or the XDG default, in this order. */
 export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
-  const xdg = env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state')
   const root = resolve(
-    flag ?? (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(xdg, 'mcp-swarm')),
+    flag ??
+      (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(stateHome(env), 'mcp-swarm')),
   )
   return {
     root,

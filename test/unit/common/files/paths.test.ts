@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict'
+import { join, relative } from 'node:path'
+import { test } from 'node:test'
+import { makeDirectory, statePaths } from '../../../../src/common/files/index.ts'
+import { scratch } from '../../../support/swarm.ts'
+
+test('a relative XDG_STATE_HOME is ignored, unless nodes are there already', () => {
+  const folder = scratch()
+  const rootFor = (given: string): string => statePaths({ XDG_STATE_HOME: given }).root
+  assert.equal(rootFor(folder), join(folder, 'mcp-swarm'))
+  assert.equal(rootFor(relative('.', folder)), statePaths({}).root)
+  makeDirectory(join(folder, 'mcp-swarm', 'nodes'))
+  assert.equal(rootFor(relative('.', folder)), join(folder, 'mcp-swarm'))
+})
