@@ -24,13 +24,19 @@ const linked: More = (draft, lines, at) => {
     )?.[1]
   const isNamed = code !== undefined || lines[at]?.startsWith('Error: ') || /^Error: [a-z-]+$/.test(above)
   if (links.length === 1 && !place && !isNamed) return undefined
-  const tool = code?.startsWith('ERR_PNPM_')
-    ? 'pnpm'
-    : /requirement|resolving|[^`]build|distribution|wheel|`pyproject|Python|registry/.test(links.join(' '))
-      ? 'uv'
-      : place && !place[1]?.endsWith('.json')
-        ? 'swc'
-        : ''
+  // oxlint names its rule, `eslint(no-debugger): `, and has a summary below a syntax error.
+  const isOxlint =
+    /^[a-z][\w-]{1,40}\([\w/-]{1,60}\): /.test(draft.message) ||
+    findBelow(lines, at + 1, /^Found \d+ warnings? and \d+ errors?\.$/, 12)
+  const tool = isOxlint
+    ? 'oxlint'
+    : code?.startsWith('ERR_PNPM_')
+      ? 'pnpm'
+      : /requirement|resolving|[^`]build|distribution|wheel|`pyproject|Python|registry/.test(links.join(' '))
+        ? 'uv'
+        : place && !place[1]?.endsWith('.json')
+          ? 'swc'
+          : ''
   return {
     ...draft,
     tool,
@@ -152,7 +158,7 @@ const block: More = (draft, lines, at) => {
   return { ...found, code, operation, weight: code === undefined ? 82 : 90 }
 }
 
-/** Tools that print errors as blocks: npm, Terraform, and pnpm, uv and swc. */
+/** Tools that print errors as blocks: npm, Terraform, and pnpm, uv, swc and oxlint. */
 export const boxes: readonly Tool[] = [
   {
     names: 'npm npx',
