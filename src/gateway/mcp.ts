@@ -254,7 +254,8 @@ function createServer(
     const tokensMax = given.max_tokens ?? GUIDE_TOKENS
     const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideText(one)))
     return {
-      structuredContent: budgetedGuide(answer, tokensMax),
+      // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
+      structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
       text: await speech.before(guideText(shown), { agent, ...asked }, occasionOf(answer.guide), tokensMax),
     }
   })

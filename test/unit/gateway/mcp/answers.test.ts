@@ -65,6 +65,16 @@ test('one step of a guide is named as one', async () => {
   assert.match((await send(bench, 'tools/call', params)).result?.content[0].text ?? '', /^Step 2 of 2$/m)
 })
 
+test('a guide has the same pitfalls as JSON and as text', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const step = { do: WORDS, verify: 'npm run generate -- --check', pitfalls: ['The generator overwrites edits.'] }
+  const guide = { title: 'Add a florb', guide: { steps: Array.from({ length: 7 }, () => step) } }
+  await bench.send('POST', '/v1/items', guide)
+  const { result } = await send(bench, 'tools/call', { name: 'guide_feature', arguments: { goal: guide.title } })
+  for (const form of [result?.content[0].text, JSON.stringify(result?.structuredContent)])
+    assert.equal(form?.match(/overwrites edits/g)?.length, 7)
+})
+
 test('the id of a possible match gives all of it', async () => {
   const bench = realGateway({ nodes: 1 })
   const action = `${WORDS.repeat(10)}Then restart the mixer.`
