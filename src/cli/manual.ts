@@ -42,7 +42,7 @@ $ mcp-swarm guide "support a dark theme in our frontend"
 
 $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
-  explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Built-in fixes are not listed. Exit code 4: no error in the text.
+  explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Of the built-in fixes it lists the best three that match. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
   run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command gets a terminal of its own.
 

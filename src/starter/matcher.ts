@@ -11,6 +11,8 @@ import {
   rank,
   related,
   understand,
+  type Why,
+  whyEach,
 } from '../resolve/index.ts'
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalPrints, type Pack } from './pack.ts'
@@ -83,6 +85,11 @@ export class Matcher {
       return [{ ...match, confidence: Math.min(match.confidence, most) }]
     })
     return this.#inOrder(problem, shown, same)
+  }
+
+  /** Returns how the candidates were ranked, before the rules of `matches`. */
+  why(problem: Problem): readonly Why[] {
+    return whyEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
   }
 
   /** Returns the fixes for the same message with other names that apply to any name. `hasCase`: a special case may fit. */

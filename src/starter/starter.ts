@@ -15,6 +15,7 @@ import {
   type Engine,
   type Edit,
   type Exchange,
+  type Explanation,
   type Fix,
   type GuideAnswer,
   guideAnswer,
@@ -109,6 +110,39 @@ export class Starter {
         ...(this.#matcher.verified.has(fix.id) ? { evidence: { ...fix.evidence, text: TRIED } } : {}),
       })),
     }
+  }
+
+  /** Returns the fixes of its answer as candidates. `held`: why they are not offered. */
+  explain(problem: Problem, held: string | null): Explanation['candidates'] {
+    const ranked = this.#matcher.why(problem)
+    return this.answer(problem, LIMIT).fixes.map(({ band, confidence, differs, id, match, title, why }) => {
+      const {
+        capped = false,
+        fingerprints = [],
+        score = 0,
+        weights = [],
+      } = ranked.find(({ item }) => item === id) ?? {}
+      return {
+        item: id,
+        title,
+        kind: 'fix',
+        level: match,
+        confidence,
+        band: band === 'known' ? band : 'similar',
+        belief: 1,
+        believed: confidence,
+        score,
+        fingerprints,
+        weights,
+        reading: null,
+        capped: capped && band !== 'known',
+        why,
+        differs,
+        state: 'offered',
+        held,
+        starter: true,
+      }
+    })
   }
 
   #solutionFor({ detail }: Problem, { id, solution }: Fix): Pick<Fix, 'solution'> {
@@ -206,6 +240,12 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     if (both.receipt !== null && both.fixes[0]?.starter) firstOf.set(both.receipt, both.fixes[0].id)
     return both
   }
+  const explain = async (input: ResolveInput): Promise<Explanation> => {
+    const shared = await ask('explain', input)
+    const isKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
+    const own = starter()?.explain(understand(input), isKnown ? 'a shared fix is known' : null) ?? []
+    return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
+  }
   const get = (id: ItemId): Promise<Exchange['get']['reply']> =>
     ask('get', id).catch((error: unknown) => {
       const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(id) : undefined
@@ -247,6 +287,7 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     })
   const either = async (kind: keyof Exchange, input: unknown): Promise<unknown> => {
     if (kind === 'resolve') return resolve(input as ResolveInput)
+    if (kind === 'explain') return explain(input as ResolveInput)
     if (kind === 'guide') return guide(input as GuideInput)
     if (kind === 'edit') return edit(input as Edit)
     if (kind === 'outcome') {

@@ -94,10 +94,11 @@ function candidateRow(candidate: Candidate): readonly string[] {
   ]
 }
 
-function weightsText({ capped, confidence, differs, held, item, score, weights, why }: Candidate): string {
+function weightsText({ capped, confidence, differs, held, item, score, starter, weights, why }: Candidate): string {
   return joinLines(
     `${item}  ${partsText(weights)}`,
     dim(`  why: ${why.join(', ')}; BM25 ${score.toFixed(2)}`),
+    starter && dim('  built into mcp-swarm: further rules set its confidence, and it is known from 0.97'),
     capped && dim(`  lowered to ${confidence.toFixed(2)}: it was saved for other values than those in this text`),
     differs.length > 0 && dim(`  different here: ${plain(differs.join(', '))}`),
     held !== null && dim(`  not offered: ${plain(held)}`),

@@ -363,6 +363,7 @@ export const Explanation = z.object({
     differs: texts,
     state: z.enum(ITEM_STATES),
     held: z.string().nullable().describe('Why the item is not offered; null when it is.'),
+    starter: z.literal(true).optional().describe('Built into the program; further rules set its confidence.'),
   }).describe('Best first.'),
 })
 export type Explanation = Returned<z.output<typeof Explanation>>

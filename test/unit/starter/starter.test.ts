@@ -187,6 +187,21 @@ test('fixes of users come first, and a known one is shown alone', async () => {
   await assert.rejects(asks(NOTHING)('get', itemId('k_bbbbbbbbbbbbbbbb')), /none/)
 })
 
+test('explain lists the built-in fix of an answer, and says when a shared one replaces it', async () => {
+  const explained = async (candidates: readonly object[]) => {
+    const ask = withStarter(
+      async () => ({ candidates }),
+      () => starter,
+    )
+    return (await ask('explain', { text: TEXT })).candidates.find((one) => one.starter)
+  }
+  const [fix] = (await asks(NOTHING)('resolve', { text: TEXT })).fixes
+  const own = await explained([])
+  assert.deepEqual([own?.item, own?.band, own?.confidence, own?.held], [fix?.id, 'known', fix?.confidence, null])
+  assert.ok(own?.weights.length)
+  assert.equal((await explained([{ band: 'known', held: null, confidence: 1 }]))?.held, 'a shared fix is known')
+})
+
 test('a likely built-in match comes before an unlikely one of a colleague, which is still shown', async () => {
   const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
   const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
