@@ -47,7 +47,7 @@ export function draftItem(
     solution: clean.action === undefined ? undefined : solutionOf(clean, clean.action),
     text,
     slug,
-    guide: clean.guide && guideOf(clean.guide, title),
+    guide: clean.guide && guideOf(withAvoided(clean.guide, clean), title),
     qa,
     applies,
     scope: by.scope,
@@ -112,6 +112,17 @@ const solutionOf = ({ avoid, cause, commands, patch, verify }: DraftInput, actio
 /** A check may be given as its command alone. */
 export const withCheck = (part: Fields): Fields =>
   typeof part['verify'] === 'string' ? { ...part, verify: { run: part['verify'] } } : part
+
+/** Without an action, an item has no place for `avoid` but the pitfalls of its first step. */
+function withAvoided(guide: NewGuide, { action, avoid = [] }: DraftInput): NewGuide {
+  const [first, ...later] = guide.steps
+  if (!first || action !== undefined || avoid.length === 0) return guide
+  const added = avoid.map(({ tried, why }) =>
+    `Does not help: ${tried}${why ? ` (${why})` : ''}`.slice(0, ITEM_LIMITS.stepPitfallMax),
+  )
+  const pitfalls = [...(first.pitfalls ?? []), ...added].slice(0, ITEM_LIMITS.stepPitfallEntriesMax)
+  return { ...guide, steps: [{ ...first, pitfalls }, ...later] }
+}
 
 const guideOf = ({ goal = '', steps, ...rest }: NewGuide, title: string): object => ({
   goal: goal === '' ? title : goal,

@@ -137,3 +137,12 @@ test('fields of an item never replace those of this node', () => {
   assert.deepEqual([view?.id, view?.newer, view?.writtenBy], ['k_aaaaaaaaaaaaaaaa', undefined, 'other'])
   assert.equal(JSON.stringify(view).startsWith('{"id":"k_aaaa'), true)
 })
+
+test('what a guide says to avoid is kept as pitfalls of its first step', () => {
+  const guide = { steps: [{ do: 'Add the switch.', pitfalls: ['It flashes.'] }] }
+  const { item } = draftItem(
+    { source: 'cli', guide, avoid: [{ tried: 'a filter', why: 'slow' }] },
+    { node: 'a', at: 0 },
+  )
+  assert.match(JSON.stringify(item), /"pitfalls":\["It flashes.","Does not help: a filter \(slow\)"\]/)
+})
