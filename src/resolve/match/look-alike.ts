@@ -71,7 +71,7 @@ export function isGeneric({ message, tool, type }: Said): boolean {
   if (FAULT.test(`${type}: ${message}`) || VERDICT.test(template)) return true
   const isNamed = namesChecksum(params) !== undefined || unreachedService({ params, template }) !== undefined
   // One rare word is enough in a project's own message: "schema check failed".
-  const isOwn = !tool && !REASON.test(template) && templateWords(template).some(isRare)
+  const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)
   return !(isNamed || isOwn || isTelling(template))
 }
 interface Said {
