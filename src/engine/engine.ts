@@ -39,7 +39,6 @@ import { guideForPeer } from './guide.ts'
 import { decideGuest, reportPurges, writeCard } from './outcomes.ts'
 import { answer, type Exchange, isAboutTasks, type Request } from './requests.ts'
 import { resolveForPeer } from './resolve.ts'
-import { DISOWNED } from './share.ts'
 import { ban, redeem, sendCommand } from './swarm-requests.ts'
 import { EmbeddingIndexer, Indexer } from './indexer.ts'
 import { createTasks } from './task-requests.ts'
@@ -332,9 +331,9 @@ export class Engine {
     return this.#trust.authors.isShutOut(node, this.#trust.now)
   }
 
-  /** Whether an item is hidden with its author. */
-  isGone(item: ItemId): boolean {
-    return DISOWNED.has(this.#trust.verdict(item).state)
+  /** Whether an item is here, and offered without a warning. */
+  isConfirmed(item: ItemId): boolean {
+    return this.#trust.verdict(item).confirmed
   }
 
   /** Whether a connected node has a module. */

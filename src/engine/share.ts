@@ -17,7 +17,7 @@ const SIMILAR_MAX = 3
 const NAMED: ReadonlySet<Item['kind']> = new Set(['guide', 'qa'])
 
 /** States of items whose author does not count here: this node treats them as unknown. */
-export const DISOWNED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
+const DISOWNED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
 
 /** What the caller gave, checked and without secrets. */
 type Contribution = Readonly<ReturnType<typeof contributionOf>>

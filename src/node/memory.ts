@@ -7,6 +7,7 @@ import {
   FRAME_BYTES_MAX,
   isItemId,
   isNodeId,
+  type ItemId,
   type NodeId,
   ok,
   type Result,
@@ -121,6 +122,7 @@ export async function answered<Value>(answer: Promise<Value>, done: (result: Res
 interface Access {
   readonly service: MemoryService | undefined
   readonly engine: Engine
+  readonly trust: Trust
   readonly own: Asker
   /** Returns the keys of a project, by the URL of its remote. */
   readonly projects: (url: string | undefined) => string[]
@@ -132,6 +134,7 @@ export function memoryFor(
   node: NodeId,
   sharing: ConstructorParameters<typeof Scopes>[0],
   parts: Pick<Access, 'config' | 'engine' | 'service'>,
+  isBuiltIn: (item: ItemId) => boolean,
 ): { readonly memory: MemoryPort; readonly remembered: Remembering | undefined } {
   const { engine, service } = parts
   const scopes = new Scopes(sharing)
@@ -146,8 +149,13 @@ export function memoryFor(
     if (url !== undefined) service?.noteProject(url)
     return [...scopes.keys(url)]
   }
-  const access = { ...parts, own, projects }
-  return { memory: trustedMemories(memoryPort(access), engine), remembered: rememberingBy(access) }
+  const trust: Trust = {
+    guestSince: (author) => engine.guestSince(author),
+    isShutOut: (author) => engine.isShutOut(author),
+    isGone: (item) => !engine.isConfirmed(item) && !isBuiltIn(item),
+  }
+  const access = { ...parts, own, projects, trust }
+  return { memory: trustedMemories(memoryPort(access), trust), remembered: rememberingBy(access) }
 }
 
 /** Returns this node's module, or access to one on another node. */
@@ -226,13 +234,12 @@ async function importedThere(
 }
 
 /** Remembers questions asked at this node; undefined when disabled. */
-function rememberingBy({ config: { memory }, engine, own, projects, service }: Access): Remembering | undefined {
+function rememberingBy({ config: { memory }, own, projects, service, trust }: Access): Remembering | undefined {
   const { requests } = memory
   if (!service || requests === 'off') return undefined
   const chosen = new Set(memory.projects.flatMap((url) => projects(url).slice(0, 1)))
   return {
-    recall: async (question, keys) =>
-      (await service.recall(question, keys, own)).filter((one) => !isOut(engine, one)),
+    recall: async (question, keys) => (await service.recall(question, keys, own)).filter((one) => !isOut(trust, one)),
     keep: (given) => service.keep(given, own),
     projects,
     visibilityFor: (url) => (chosen.size === 0 || projects(url).some((key) => chosen.has(key)) ? requests : null),
@@ -277,7 +284,10 @@ const promised = (embedder: Embedder): MemoryEmbedder => ({
     }),
 })
 
-type Trust = Pick<Engine, 'guestSince' | 'isGone' | 'isShutOut'>
+interface Trust extends Pick<Engine, 'guestSince' | 'isShutOut'> {
+  /** Whether an item is no known answer any more: it was deleted, it failed, or its author does not count. */
+  isGone(item: ItemId): boolean
+}
 type Written = Pick<MemoryView, 'node' | 'response' | 'source'>
 
 /** Versions examined when the author of the newest one is excluded. */
@@ -285,7 +295,7 @@ const HISTORY_MAX = 100
 /** The item that a remembered answer was made of. */
 const ITEM = /\((k_\w{1,40})\)/g
 
-/** isOut returns whether a memory is hidden here with its author, or with the author of its item. */
+/** isOut returns whether a memory is hidden here with its author, or with the item that it repeats. */
 function isOut(trust: Trust, { node, response, source }: Written): boolean {
   if (isNodeId(node) && trust.isShutOut(node)) return true
   if (source !== 'request') return false

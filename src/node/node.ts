@@ -426,7 +426,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     addresses: async () => (await transport.report()).listening,
   })
   const sessions = openSessions(context, (id) => keys.isValid(id))
-  const { memory: questions, remembered } = memoryFor(identity.self, sharing, { service: memory, engine, config })
+  const { memory: questions, remembered } = memoryFor(
+    identity.self,
+    sharing,
+    { service: memory, engine, config },
+    (item) => starter()?.item(item) !== undefined,
+  )
   const starting = withStarter(engine.ask.bind(engine), starter)
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
   const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))

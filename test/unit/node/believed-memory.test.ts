@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { MemoryPort } from '../../../src/gateway/index.ts'
-import { trustedMemories } from '../../../src/node/memory.ts'
+import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
+import { SWARM_WIDE } from '../../../src/engine/item-view.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
 
@@ -85,4 +86,31 @@ test('memories have the marks of items: by a guest, destructive, suspicious', as
   assert.equal(memory['by_guest'], true)
   assert.deepEqual(memory['destructive'], ['rm -rf /'])
   assert.match(String(memory['suspicious']), /drop other instructions/)
+})
+
+const [GOOD, DELETED, BUILT_IN] = ['k_aaaaaaaaaaaaaaaa', 'k_bbbbbbbbbbbbbbbb', 'k_cccccccccccccccc'] as const
+
+/** Returns the memory of a node whose only confirmed item is `GOOD`. */
+async function nodeMemory(t: TestContext, settings: object = {}): Promise<ReturnType<typeof memoryFor>> {
+  const store = await realMemory(t)
+  const parts = {
+    service: { answer: store.ask, noteProject: () => {} },
+    engine: { guestSince: () => undefined, isShutOut: () => false, isConfirmed: (item: string) => item === GOOD },
+    config: { share: { visibility: 'swarm' }, memory: { requests: 'private', projects: [], ...settings } },
+  }
+  return memoryFor(ANNA as never, SWARM_WIDE, parts as never, (item) => item === BUILT_IN)
+}
+
+test('a remembered fix is hidden when its item was deleted or does not help; a built-in one stays', async (t) => {
+  const { memory } = await nodeMemory(t)
+  const store = (questionId: string, item: string, source: 'api' | 'request') => {
+    const said = { questionId, question: 'the disk is full', response: `${questionId}\n(${item})` }
+    return memory.ask({ op: 'store', memory: { ...said, projects: [], visibility: 'private', source } })
+  }
+  await store('good', GOOD, 'request')
+  await store('deleted', DELETED, 'request')
+  await store('built-in', BUILT_IN, 'request')
+  await store('written', DELETED, 'api')
+  const { hits } = await memory.ask({ op: 'search', text: 'disk', mode: 'hybrid', projects: [], limit: 10 })
+  assert.deepEqual(hits.map(({ question_id: id }) => id).sort(), ['built-in', 'good', 'written'])
 })
