@@ -1,6 +1,6 @@
 import { LEARN_AGENT } from '../agents/capture/index.ts'
-import type { Answer, Exchange, GuideAnswer } from '../engine/index.ts'
-import type { GivenMemory, Recalled } from '../memory/index.ts'
+import { type Answer, type Exchange, type Fix, type GuideAnswer, type ItemView, proseOf } from '../engine/index.ts'
+import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
 import type { Ask } from './traffic.ts'
 
 /** Where this node's questions are remembered. */
@@ -94,19 +94,35 @@ function pairOf(asked: Asked, answer: Answer | GuideAnswer): Pick<GivenMemory, '
   if ('guide' in answer) {
     const { guide } = answer
     if (!guide || guide.band !== 'known' || !asked.goal) return null
-    const steps = guide.steps.map((step, at) => `${at + 1}. ${step.do}`)
-    return {
-      question: asked.goal.slice(0, QUESTION_CHARS),
-      response: cut(`${guide.title} (${guide.id})\n${steps.join('\n')}`),
-    }
+    return { question: asked.goal.slice(0, QUESTION_CHARS), response: guideResponse(guide) }
   }
   const { fixes, problem } = answer
   const [fix] = fixes
   // A memory would show a possible match, or a guest's unconfirmed fix, as this node's own answer.
   if (fix?.band !== 'known' || !problem) return null
-  const commands = (fix.solution?.commands ?? []).map(({ run }) => `$ ${run}`)
-  const said = [fix.solution?.action ?? fix.text ?? fix.title, ...commands, `(${fix.id})`]
-  return { question: lineOf(problem), response: cut(said.join('\n')) }
+  return { question: lineOf(problem), response: fixResponse(fix) }
+}
+
+type Named = Pick<Fix, 'id' | 'title'>
+
+const guideResponse = ({
+  id,
+  steps,
+  title,
+}: Named & { readonly steps: readonly { readonly do: string }[] }): string =>
+  cut(`${title} (${id})\n${steps.map((step, at) => `${at + 1}. ${step.do}`).join('\n')}`)
+
+function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution' | 'text'>): string {
+  const commands = (solution?.commands ?? []).map(({ run }) => `$ ${run}`)
+  // The id is never cut: the memory is hidden with its item.
+  return `${cut([solution?.action ?? text ?? title, ...commands].join('\n'))}\n(${id})`
+}
+
+/** Returns whether an item was changed after it was remembered, and says something else. */
+export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 'updated'>, item: ItemView): boolean {
+  if (item.newer || item.provenance.at <= updated) return false
+  const asGuide = guideResponse({ ...item, steps: (item.kind === 'guide' && item.guide?.steps) || [] })
+  return response !== asGuide && response !== fixResponse({ ...item, text: proseOf(item) })
 }
 
 /** Describes a problem in one line. */

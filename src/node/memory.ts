@@ -16,9 +16,9 @@ import {
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { outbound, type Redacted } from '../safety/index.ts'
-import { type Engine, type EngineParts, Scopes } from '../engine/index.ts'
+import { type Engine, type EngineParts, type ItemView, Scopes } from '../engine/index.ts'
 import { OutboxFile } from '../common/files/index.ts'
-import type { MemoryPort, Remembering } from '../gateway/index.ts'
+import { isOutdated, type MemoryPort, type Remembering } from '../gateway/index.ts'
 import {
   type Asker,
   type Draft,
@@ -153,6 +153,7 @@ export function memoryFor(
     guestSince: (author) => engine.guestSince(author),
     isShutOut: (author) => engine.isShutOut(author),
     isGone: (item) => !engine.isConfirmed(item) && !isBuiltIn(item),
+    item: (id) => engine.ask('get', id).catch(() => undefined),
   }
   const access = { ...parts, own, projects, trust }
   return { memory: trustedMemories(memoryPort(access), trust), remembered: rememberingBy(access) }
@@ -287,6 +288,8 @@ const promised = (embedder: Embedder): MemoryEmbedder => ({
 interface Trust extends Pick<Engine, 'guestSince' | 'isShutOut'> {
   /** Whether an item is no known answer any more: it was deleted, it failed, or its author does not count. */
   isGone(item: ItemId): boolean
+  /** Returns the present version of a shared item. */
+  item(id: ItemId): Promise<ItemView | undefined>
 }
 type Written = Pick<MemoryView, 'node' | 'response' | 'source'>
 
@@ -295,11 +298,17 @@ const HISTORY_MAX = 100
 /** The item that a remembered answer was made of. */
 const ITEM = /\((k_\w{1,40})\)/g
 
+const itemsIn = ({ response, source }: Written): readonly ItemId[] =>
+  source === 'request' ? Array.from(response.matchAll(ITEM), ([, id = '']) => id).filter(isItemId) : []
+
 /** isOut returns whether a memory is hidden here with its author, or with the item that it repeats. */
-function isOut(trust: Trust, { node, response, source }: Written): boolean {
-  if (isNodeId(node) && trust.isShutOut(node)) return true
-  if (source !== 'request') return false
-  return Array.from(response.matchAll(ITEM), ([, id = '']) => id).some((id) => isItemId(id) && trust.isGone(id))
+const isOut = (trust: Trust, memory: Written): boolean =>
+  (isNodeId(memory.node) && trust.isShutOut(memory.node)) || itemsIn(memory).some((id) => trust.isGone(id))
+
+/** Returns whether a memory has a text that was replaced in its item. */
+async function isReplaced(trust: Trust, memory: MemoryView): Promise<boolean> {
+  const items = await Promise.all(itemsIn(memory).map((id) => trust.item(id)))
+  return items.some((item) => item && isOutdated(memory, item))
 }
 
 /** trustedMemories returns the memories of a port as this node trusts them, wherever they are stored. */
@@ -331,8 +340,11 @@ export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
         return { memories: all((reply as MemoryReplies['history']).memories) }
       case 'list':
         return { ...reply, memories: all((reply as MemoryReplies['list']).memories) }
-      case 'search':
-        return { hits: all((reply as MemoryReplies['search']).hits) }
+      case 'search': {
+        const hits = all((reply as MemoryReplies['search']).hits)
+        const replaced = await Promise.all(hits.map((one) => isReplaced(trust, one)))
+        return { hits: hits.filter((_, at) => !replaced[at]) }
+      }
       default:
         return reply
     }

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { MemoryPort } from '../../../src/gateway/index.ts'
+import { remembering } from '../../../src/gateway/remembering.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
 import { SWARM_WIDE } from '../../../src/engine/item-view.ts'
-import { realGateway } from '../../support/real-gateway.ts'
+import { asker, realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
 
 const [ANNA, EVE] = [
   '12D3KooWEqBMAovgJoc7QSXMvFuXAV1yUH2qxHoTLzzw6fR8ZQvd',
   '12D3KooWSgQmQHk4yZ7Xn8r8uJpXyJ3qkBzTq1cW2nUjYw5hVb6K',
 ] as const
+
+const NO_ITEMS = { isGone: () => false, item: async () => undefined }
 
 /** A memory whose newest answer is by Eve, and the previous one by Anna. */
 async function memoryBy(t: TestContext): Promise<MemoryPort> {
@@ -49,7 +52,7 @@ async function memoryBy(t: TestContext): Promise<MemoryPort> {
 }
 
 test('memories of withdrawn and blocked authors are not shown', async (t) => {
-  const trust = { guestSince: () => undefined, isGone: () => false, isShutOut: (node: string) => node === EVE }
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: (node: string) => node === EVE }
   const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
   const get = async (url: string): Promise<string> => (await send('GET', url)).body
   assert.match(await get('/v1/memories/disk'), /by Anna/)
@@ -65,7 +68,7 @@ test('memories of withdrawn and blocked authors are not shown', async (t) => {
 
 test('similar questions are named, except those of such authors', async (t) => {
   const similarWhen = async (isShutOut: (node: string) => boolean): Promise<string> => {
-    const trust = { guestSince: () => undefined, isGone: () => false, isShutOut }
+    const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut }
     const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
     const { body, statusCode } = await send('GET', '/v1/memories/what-about-disk')
     assert.equal(statusCode, 404)
@@ -78,7 +81,7 @@ test('similar questions are named, except those of such authors', async (t) => {
 test('memories have the marks of items: by a guest, destructive, suspicious', async (t) => {
   const trust = {
     guestSince: (node: string) => (node === EVE ? 1 : undefined),
-    isGone: () => false,
+    ...NO_ITEMS,
     isShutOut: () => false,
   }
   const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
@@ -95,7 +98,12 @@ async function nodeMemory(t: TestContext, settings: object = {}): Promise<Return
   const store = await realMemory(t)
   const parts = {
     service: { answer: store.ask, noteProject: () => {} },
-    engine: { guestSince: () => undefined, isShutOut: () => false, isConfirmed: (item: string) => item === GOOD },
+    engine: {
+      guestSince: () => undefined,
+      isShutOut: () => false,
+      isConfirmed: (item: string) => item === GOOD,
+      ask: async () => undefined,
+    },
     config: { share: { visibility: 'swarm' }, memory: { requests: 'private', projects: [], ...settings } },
   }
   return memoryFor(ANNA as never, SWARM_WIDE, parts as never, (item) => item === BUILT_IN)
@@ -113,4 +121,41 @@ test('a remembered fix is hidden when its item was deleted or does not help; a b
   await store('written', DELETED, 'api')
   const { hits } = await memory.ask({ op: 'search', text: 'disk', mode: 'hybrid', projects: [], limit: 10 })
   assert.deepEqual(hits.map(({ question_id: id }) => id).sort(), ['built-in', 'good', 'written'])
+})
+
+test('a search does not find the text that a remembered fix or guide had before an edit', async (t) => {
+  const { send, world } = realGateway()
+  const ask = asker(world, 'a')
+  const memory = trustedMemories(await realMemory(t), {
+    ...NO_ITEMS,
+    guestSince: () => undefined,
+    isShutOut: () => false,
+    // The clock of the memory is not that of the simulation.
+    item: (id) =>
+      ask('get', id).then((item) => ({ ...item, provenance: { ...item.provenance, at: Infinity } }) as never),
+  })
+  const kept: Promise<unknown>[] = []
+  const asking = remembering(ask, {
+    recall: async () => [],
+    keep: async (given) => void kept.push(memory.ask({ op: 'store', memory: given })),
+    projects: () => [],
+    visibilityFor: () => 'private',
+    after: async () => {},
+  })
+  const error = 'Error: the mixer is out of range'
+  const share = async (item: object): Promise<string> =>
+    `/v1/items/${(await send('POST', '/v1/items', item)).json<{ readonly id: string }>().id}`
+  const fix = await share({ error, action: 'reset it', commands: [{ run: 'mixer stop' }, { run: 'mixer wipe' }] })
+  const guide = await share({ title: 'Install the mixer', guide: { steps: [{ do: 'plug it in' }] } })
+  await asking('resolve', { text: error })
+  await asking('guide', { goal: 'Install the mixer' })
+  await Promise.all(kept)
+  const found = async (): Promise<number> =>
+    (await memory.ask({ op: 'search', text: 'mixer', mode: 'hybrid', projects: [], limit: 10 })).hits.length
+  for (const item of [fix, guide]) await send('PATCH', item, { tags: ['audio'] })
+  assert.equal(await found(), 2, 'a tag changes no text')
+  await send('PATCH', fix, { solution: { commands: [{ run: 'mixer stop' }] } })
+  assert.equal(await found(), 1)
+  await send('PATCH', guide, { guide: { steps: [{ id: 'one', do: 'switch it off first' }] } })
+  assert.equal(await found(), 0)
 })
