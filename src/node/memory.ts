@@ -10,6 +10,7 @@ import {
   type ItemId,
   type NodeId,
   ok,
+  projectName,
   type Result,
   SwarmError,
 } from '../common/index.ts'
@@ -49,6 +50,8 @@ export async function openMemory(
 ): Promise<MemoryService | undefined> {
   if (!config.with.includes('memory')) return undefined
   const url = memoryUrl(config)
+  if (config.memory.projects.some((one) => projectName(one) === undefined))
+    note('warn', 'memory.projects has an entry that matches no project: use the URL of `git remote get-url origin`')
   const { openMemoryStore } = await import('../storage/memory/index.ts')
   const outbox = await OutboxFile.open<Draft>({
     file: paths.memoryOutbox,
@@ -243,7 +246,8 @@ function rememberingBy({ config: { memory }, own, projects, service, trust }: Ac
     recall: async (question, keys) => (await service.recall(question, keys, own)).filter((one) => !isOut(trust, one)),
     keep: (given) => service.keep(given, own),
     projects,
-    visibilityFor: (url) => (chosen.size === 0 || projects(url).some((key) => chosen.has(key)) ? requests : null),
+    visibilityFor: (url) =>
+      memory.projects.length === 0 || projects(url).some((key) => chosen.has(key)) ? requests : null,
     after: (ms) => sleep(ms, undefined, { ref: false }),
   }
 }

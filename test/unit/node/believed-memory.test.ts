@@ -159,3 +159,11 @@ test('a search does not find the text that a remembered fix or guide had before 
   await send('PATCH', guide, { guide: { steps: [{ id: 'one', do: 'switch it off first' }] } })
   assert.equal(await found(), 0)
 })
+
+test('only questions of `memory.projects` are remembered, also if no entry is the URL of a remote', async (t) => {
+  const shop = 'https://git.example/acme/shop'
+  const visibility = async (projects: readonly string[], asked: string) =>
+    (await nodeMemory(t, { projects })).remembered?.visibilityFor(asked)
+  assert.equal(await visibility([shop], 'git@git.example:acme/shop.git'), 'private')
+  assert.equal(await visibility(['shop'], 'https://git.example/acme/payroll'), null)
+})
