@@ -1,13 +1,14 @@
 import { ago, counted, dayText, joinLines, joinParagraphs } from '../common/index.ts'
-import type {
-  Answer,
-  DraftedGuide,
-  Fix,
-  FoundGuide,
-  GuideAnswer,
-  ItemView,
-  Reported,
-  Shared,
+import {
+  type Answer,
+  type DraftedGuide,
+  type Fix,
+  type FoundGuide,
+  type GuideAnswer,
+  type ItemView,
+  proseOf,
+  type Reported,
+  type Shared,
 } from '../engine/index.ts'
 import type { MemoryView } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
@@ -175,7 +176,11 @@ export const itemText = (item: ItemView): string =>
     item.trust.evidence.text !== null && `Evidence: ${item.trust.evidence.text}`,
     framed(
       `node ${item.provenance.node}`,
-      joinLines(item.title, adviceText(item, FOR_AGENTS), ...destructiveText(item.destructive)),
+      joinLines(
+        item.title,
+        !item.newer && adviceText({ ...item, text: proseOf(item) }, FOR_AGENTS),
+        ...destructiveText(item.destructive),
+      ),
     ),
   )
 

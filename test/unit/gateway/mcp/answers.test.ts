@@ -88,3 +88,18 @@ test('the id of a possible match gives all of it', async () => {
   assert.match(JSON.stringify(whole?.structuredContent), /restart the mixer/)
   assert.match((await asked('k_aaaaaaaaaaaaaaaa'))?.content[0].text ?? '', /^SWARM_NOT_FOUND/)
 })
+
+const share = async (bench: ReturnType<typeof realGateway>, item: object): Promise<string> =>
+  (await bench.send('POST', '/v1/items', item)).json<{ readonly id: string }>().id
+const textOf = async (bench: ReturnType<typeof realGateway>, error: string): Promise<string> =>
+  (await send(bench, 'tools/call', { name: 'resolve_error', arguments: { error } })).result?.content[0].text ?? ''
+
+test('the id of an answer or a guide gives its text too', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const answer = await share(bench, {
+    qa: { question: 'Which port has the mixer?', response: 'It listens on 9911.' },
+  })
+  assert.match(await textOf(bench, answer), /It listens on 9911/)
+  const guide = await share(bench, { title: 'Add a florb', guide: { steps: [{ do: 'create florb.ts' }] } })
+  assert.match(await textOf(bench, guide), /1\. create florb\.ts/)
+})
