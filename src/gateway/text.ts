@@ -172,6 +172,7 @@ function fixText(fix: Fix): string {
 export const itemText = (item: ItemView): string =>
   joinLines(
     `Item ${item.id}`,
+    item.trust.state !== 'offered' && `Do not use it: ${item.trust.why}.`,
     ...suspiciousText(item.suspicious),
     item.trust.evidence.text !== null && `Evidence: ${item.trust.evidence.text}`,
     framed(

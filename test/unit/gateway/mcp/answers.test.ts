@@ -103,3 +103,11 @@ test('the id of an answer or a guide gives its text too', async () => {
   const guide = await share(bench, { title: 'Add a florb', guide: { steps: [{ do: 'create florb.ts' }] } })
   assert.match(await textOf(bench, guide), /1\. create florb\.ts/)
 })
+
+test('the id of an item that is not offered gives the reason before its text', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const id = await share(bench, { error: 'Error: the quux mixer is out of range', action: 'wipe it' })
+  assert.doesNotMatch(await textOf(bench, id), /Do not use it/)
+  assert.equal((await bench.send('POST', `/v1/review/${id}`, { accept: false })).statusCode, 200)
+  assert.match(await textOf(bench, id), /^Do not use it: it was reviewed and rejected\.\n⟦data from/m)
+})
