@@ -2,7 +2,14 @@ import type { z } from 'zod'
 import { environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
 import { isItemId, SwarmError } from '../common/index.ts'
-import type { Answer, Exchange, GuideInput, ListInput, ResolveInput } from '../engine/index.ts'
+import {
+  type Answer,
+  type GuideInput,
+  isOffered,
+  type ItemView,
+  type ListInput,
+  type ResolveInput,
+} from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import { badInput, folderOf, placeOf, projectIn } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
@@ -111,6 +118,10 @@ export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp')
   agent: body.agent,
 })
 
+/** Returns whether an item may be named to a caller in these projects who did not ask for it. */
+export const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
+  !item.newer && item.trust.state === 'offered' && isOffered(item, { projects, others: false })
+
 /** Changed packages for which fixes are searched, the largest steps first. */
 const SEARCHED_MAX = 50
 const FIXES_MAX = 3
@@ -123,10 +134,8 @@ async function forecast(
   changes: Changes,
   projects: readonly string[],
 ): Promise<object> {
-  const offered = (item: Exchange['list']['reply']['items'][number] | undefined): readonly KnownFix[] =>
-    !item || item.newer || (item.scope?.visibility === 'project' && !projects.includes(item.scope.project ?? ''))
-      ? []
-      : [{ id: item.id, title: item.title }]
+  const offered = (item: ItemView | undefined): readonly KnownFix[] =>
+    item && isSuggested(item, projects) ? [{ id: item.id, title: item.title }] : []
   const list = async (query: Partial<ListInput>): Promise<readonly KnownFix[]> => {
     // A package that no item names is an error of the list.
     const { items } = await ask('list', { kind: 'fix', limit: 10, ...query }).catch(() => ({ items: [] }))
@@ -139,7 +148,7 @@ async function forecast(
     const before = new Set((await list({ package: [`${name}@${from}`], limit: 100 })).map(({ id }) => id))
     return after.filter(({ id }) => !before.has(id))
   }
-  /** Leaves out items that were deleted or that this node does not have. */
+  /** Leaves out items that this node does not have or offer. */
   const named = async (items: readonly string[]): Promise<readonly KnownFix[]> => {
     const found = items.filter(isItemId).map((id) => ask('get', id).catch(() => undefined))
     return (await Promise.all(found)).flatMap(offered)

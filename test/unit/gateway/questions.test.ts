@@ -68,3 +68,14 @@ test('a known fix stays known if only its check names another port', async () =>
   const { fixes, verdict } = (await bench.send('POST', '/v1/resolve', { error: error(8080) })).json<Answer>()
   assert.deepEqual([verdict, fixes[0]?.solution?.verify?.run], ['known', 'nc -z localhost 8080'])
 })
+
+test('a forecast names no fix that is not offered', async () => {
+  const { send } = realGateway()
+  const fix = { error: 'Error: the mixer is gone', action: 'wipe it', applies: { packages: { mixer: '^5' } } }
+  const { id } = (await send('POST', '/v1/items', fix)).json<{ readonly id: string }>()
+  const forecast = async (): Promise<string> =>
+    (await send('POST', '/v1/forecast', { packages: { mixer: { from: '2.1.0', to: '5.0.0' } } })).body
+  assert.match(await forecast(), new RegExp(id))
+  await send('POST', `/v1/review/${id}`, { accept: false })
+  assert.doesNotMatch(await forecast(), new RegExp(id))
+})
