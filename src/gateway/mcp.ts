@@ -16,7 +16,14 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
 import { asSwarmError, isItemId, RecentMap, tokenBound } from '../common/index.ts'
-import { type Answer, ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from '../engine/index.ts'
+import {
+  type Answer,
+  ANSWER_TOKENS,
+  GUIDE_TOKENS,
+  guideWithinBudget,
+  type ItemView,
+  withinBudget,
+} from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import { covers } from './access/index.ts'
 import type { AuthHookParts } from './auth-hooks.ts'
@@ -36,7 +43,7 @@ import {
 } from './mcp/index.ts'
 import { givenOf, shown } from './memories.ts'
 import type { GatewayParts } from './parts.ts'
-import { aboutUnknown, guideInput, resolveInput, withEnvironment } from './questions.ts'
+import { aboutUnknown, guideInput, isSuggested, resolveInput, withEnvironment } from './questions.ts'
 import { type ToolName, toolScopes } from './routes.ts'
 import {
   ForgetInput,
@@ -304,7 +311,7 @@ function createServer(
       return { structuredContent: { question_id: questionId, forgotten: done }, text }
     })
   }
-  offerContext(server, parts, folder, () => take('read'))
+  offerContext(server, parts, { folder, project }, () => take('read'))
   if (speech.isOn)
     server.registerPrompt(
       'speak_as',
@@ -347,18 +354,21 @@ export async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promi
  */
 function offerContext(
   server: McpServer,
-  { ask, capture, facts }: GatewayParts,
-  folder: string | undefined,
+  { ask, capture, facts, memory }: GatewayParts,
+  { folder, project }: Pick<Call, 'folder' | 'project'>,
   take: () => void,
 ): void {
-  const guides = async (start: string): Promise<string[]> => {
-    const { items } = await ask('list', { kind: 'guide', limit: COMPLETIONS_MAX })
-    return items.map(({ title }) => title).filter((title) => title.toLowerCase().startsWith(start.toLowerCase()))
+  const suggested = async (kind?: 'guide'): Promise<readonly ItemView[]> => {
+    const { items } = await ask('list', { kind, limit: COMPLETIONS_MAX })
+    const projects = memory.projects(project)
+    return items.filter((item) => isSuggested(item, projects))
   }
-  const ids = async (start: string): Promise<string[]> => {
-    const { items } = await ask('list', { limit: COMPLETIONS_MAX })
-    return items.map(({ id }) => id).filter((id) => id.startsWith(start))
-  }
+  const guides = async (start: string): Promise<string[]> =>
+    (await suggested('guide'))
+      .map(({ title }) => title)
+      .filter((title) => title.toLowerCase().startsWith(start.toLowerCase()))
+  const ids = async (start: string): Promise<string[]> =>
+    (await suggested()).map(({ id }) => id).filter((id) => id.startsWith(start))
 
   server.registerResource('status', RESOURCES.status.uri, described(RESOURCES.status), async (uri) => {
     take()

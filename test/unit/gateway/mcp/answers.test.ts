@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { Scopes, SWARM_WIDE } from '../../../../src/engine/item-view.ts'
+import { NO_MEMORY } from '../../../support/gateway.ts'
 import { realGateway } from '../../../support/real-gateway.ts'
 
 const WORDS = 'the file is written by the generator of the schema, which reads the settings first, and then '
@@ -110,4 +112,22 @@ test('the id of an item that is not offered gives the reason before its text', a
   assert.doesNotMatch(await textOf(bench, id), /Do not use it/)
   assert.equal((await bench.send('POST', `/v1/review/${id}`, { accept: false })).statusCode, 200)
   assert.match(await textOf(bench, id), /^Do not use it: it was reviewed and rejected\.\n⟦data from/m)
+})
+
+test('a guide of a project completes a goal only in that project', async () => {
+  const projects = (url: string | undefined): string[] => [...new Scopes(SWARM_WIDE).keys(url)]
+  const bench = realGateway({ behind: { memory: { ...NO_MEMORY, projects } } })
+  const project = 'https://git.example/acme/shop'
+  await share(bench, {
+    title: 'Deploy the shop',
+    guide: { steps: [{ do: 'tag it' }] },
+    visibility: 'project',
+    project,
+  })
+  const completed = async (url: string): Promise<string> => {
+    const params = { ref: { type: 'ref/prompt', name: 'plan_feature' }, argument: { name: 'goal', value: 'dep' } }
+    return JSON.stringify(await send(bench, 'completion/complete', params, { 'mcp-swarm-project': url }))
+  }
+  assert.match(await completed(project), /Deploy the shop/)
+  assert.doesNotMatch(await completed('https://git.example/acme/blog'), /Deploy the shop/)
 })
