@@ -218,19 +218,21 @@ export async function knowledgeAlike(flags: Common & { readonly tool?: string })
   const items = await allItems(flags, { kind: 'fix', tool: flags.tool })
   const { similarGroups } = await import('../../engine/index.ts')
   return show(flags, { schema: 1, groups: similarGroups(items) }, ({ groups }) =>
-    groups.length === 0 ? 'no similar errors' : groups.map((group) => groupText(group)).join('\n\n'),
+    groups.length === 0 ? 'no similar errors' : groups.map((group) => groupText(group, items)).join('\n\n'),
   )
 }
 
-const groupText = ({ items, template, tool }: SimilarGroup): string =>
-  [
+/** Only items of the whole swarm can be merged. */
+export function groupText({ items, template, tool }: SimilarGroup, all: readonly ItemView[]): string {
+  const alike = all.filter((item) => items.some(({ id }) => id === item.id))
+  const [first, second] = alike.filter(({ scope }) => (scope?.visibility ?? 'swarm') === 'swarm')
+  return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,
-    ...items.map(({ id, title }) => `  ${id}  ${plain(title).slice(0, 100)}`),
-    paint(
-      'dim',
-      `  if the first fix helps against all of them: mcp-swarm knowledge fold ${items[1]?.id} --into ${items[0]?.id}`,
-    ),
-  ].join('\n')
+    ...alike.map((item) => `  ${item.id}  ${marksOf(item)}${plain(item.title).slice(0, 100)}`),
+    second &&
+      paint('dim', `  if one fix helps against both: mcp-swarm knowledge fold ${second.id} --into ${first?.id}`),
+  )
+}
 
 /** Merges two items: the error of the first becomes one of the second, and the first is deleted. */
 export async function knowledgeFold(id: string, flags: Common & { readonly into: string }): Promise<number> {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { groupText } from '../../../src/cli/verbs/knowledge.ts'
 import { fieldDiffs, asShared, authored, isWhole } from '../../../src/common/index.ts'
 import { ShareBody } from '../../../src/gateway/schema.ts'
 
@@ -73,4 +74,18 @@ test('versions are compared by field, steps by their ids', () => {
     fieldDiffs(guide(one), {}).map(({ b }) => b),
     [null, null],
   )
+})
+
+test('similar items are marked with their visibility, and only those of the swarm are suggested for a merge', () => {
+  const text = (...visibilities: readonly string[]): string => {
+    const items = visibilities.map((visibility, at) => ({
+      ...item,
+      id: `k_${at}`,
+      scope: { visibility },
+      trust: { state: 'offered' },
+    }))
+    return groupText({ tool: 'node', template: 'x', items } as never, items as never)
+  }
+  assert.match(text('private', 'swarm', 'swarm'), /\(private\)[^]*fold k_2 --into k_1/)
+  assert.doesNotMatch(text('project', 'swarm'), /fold/)
 })
