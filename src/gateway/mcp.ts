@@ -240,16 +240,18 @@ function createServer(
     const input = await withEnvironment({ ...resolveInput(asked, 'mcp'), trace }, folder)
     const found = await withProgress(context, ask('resolve', input))
     const answer = await aboutUnknown(parts, found, place(given.command))
-    const places = session === undefined ? [] : answer.fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
+    // Only known fixes are shortened: the short form has no place for a doubt or a warning.
+    const fixes = answer.fixes.filter(({ band }) => band === 'known')
+    const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
     const isAgain = places.length > 0 && given.max_tokens === undefined && places.every((place) => seen.get(place))
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
     const tokens = speech.budget(tokensMax)
     const written = (one: Answer): string => answerText(one, tokens)
     const text = isAgain
-      ? againText(answer)
+      ? againText({ ...answer, fixes })
       : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
-    const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined && !isAgain
+    const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
     return {
       structuredContent: budgetedView(answer, needsMore ? POSSIBLE_TOKENS : tokensMax),
       text: await speech.before(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
