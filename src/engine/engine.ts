@@ -204,6 +204,7 @@ export class Engine {
       clock,
       modules: parts.modules ?? [],
       questions: parts.questions ?? 'redacted',
+      hasPrivateItems: () => this.#replica.items > this.#replica.itemsVisible,
       send: (to, message) => this.#perform([{ do: 'send', to, message }]),
       warn: (text) => this.#note('warn', text),
       search: ({ about, input }, done) => {

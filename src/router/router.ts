@@ -98,6 +98,8 @@ export interface RouterParts {
   readonly modules: readonly string[]
   /** With `local` no other node is asked for what this one does not know. */
   readonly questions: 'redacted' | 'local'
+  /** Whether this node has private items, which no other node can find. */
+  readonly hasPrivateItems: () => boolean
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void
   /** Searches this node for another one. */
@@ -260,7 +262,7 @@ export class Router {
     const mayAsk = question.input !== null && this.#parts.questions === 'redacted'
     const isAskedFirst = mayAsk && this.#parts.role === 'gateway'
     const parts: Part[] = isAskedFirst ? yield* this.#askOne(question) : []
-    if (parts.some(isSure)) return parts
+    if (parts.some(isSure) && !this.#parts.hasPrivateItems()) return parts
     try {
       // Also after the answer of another node: private items are here alone.
       this.#counts.here += 1

@@ -145,3 +145,14 @@ test('publishing moves an item from one project to another, and leaves one for a
   assert.equal(world.run(20).resolve('a', ERROR, THERE).fixes[0]?.id, id)
   assert.deepEqual(world.resolve('a', ERROR, HERE).fixes, [])
 })
+
+test('a gateway offers its private fix also when the swarm knows another one', () => {
+  const world = simulate({ seed: 3, nodes: 2, roles: ['auto', 'gateway'] })
+  world.run(30).share('a', { error: ERROR, action: 'buy a larger disk' })
+  world.share('b', { error: ERROR, action: 'rotate the logs', visibility: 'private' })
+  const { fixes } = world.run(30).resolve('b', ERROR)
+  assert.deepEqual(
+    fixes.map(({ solution }) => solution?.action),
+    ['rotate the logs', 'buy a larger disk'],
+  )
+})
