@@ -210,7 +210,7 @@ $ mcp-swarm audit --limit 2
 TIME (UTC)           ACTION           BY      WHAT        DETAIL
 2026-11-22 17:02:42  node-started     user 0  alpha       version 0.1.0, process 4863
 2026-11-22 17:02:44  setting-changed  owner   voters.max  set to 3`,
-  jobs: `One node runs each of these for the swarm: audit (compares the nodes' knowledge), horizon (removes deleted items for good), fold (finds duplicates once a day), digest (summary of each day). Every node runs index and vectors for its own search index.`,
+  jobs: `One node runs horizon for the swarm (removes deleted items for good). Every node answers the others itself: audit (compares the nodes' knowledge), fold (finds duplicates among the newest 5,000 fixes), digest (summary of yesterday), index and vectors (its search index). fold and digest are renewed when you ask, at most once a minute; while they are working, ask again.`,
   nodes: `LAG is the number of changes that one node has and the other lacks. HEALTH: suspect (does not answer at the moment), dead (ended unexpectedly), left (stopped).
 $ mcp-swarm nodes
 NAME          ROLE  STANDING  STAGE    HEALTH   RTT   LAST CONTACT  ITEMS  LAG   UP   VERSION  ID

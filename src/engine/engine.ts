@@ -225,6 +225,7 @@ export class Engine {
       replica: this.#replica,
       peers: () => parts.transport.peers(),
       now: () => clock.now() + this.#members.clockCorrectionMs,
+      version: () => this.#version,
       run: (steps, done) => this.#run(steps, done),
       onEvent: parts.onEvent,
     })
@@ -255,7 +256,6 @@ export class Engine {
       routing: this.#router.view,
       /** Whether other nodes are asked what this one does not know. */
       questions: this.#parts.questions ?? 'redacted',
-      jobs: this.#jobs.reports,
       /** Durable tasks on the disk of this node, and the open ones of these. */
       lasting: { kept: this.#tasks.index.size, open: this.#tasks.index.open },
     }
@@ -574,6 +574,7 @@ export class Engine {
       findable: (row) => waitFor((done) => this.#indexer.whenFindable(row, () => done(ok(undefined)))),
       askModule: (module, input, reporter) => this.#router.askModule(module, input, reporter),
       restore: (input) => this.#restore(input),
+      jobs: () => this.#jobs.report(),
       perform: (effects) => this.#perform(effects),
       pause: (ticks) => this.#runner.pause(ticks),
       note: (level, text) => this.#note(level, text),

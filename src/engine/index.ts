@@ -1,4 +1,4 @@
-export { type JobReport, type SimilarGroup, similarGroups } from './swarm-jobs.ts'
+export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { answerOf } from './resolve.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
@@ -42,3 +42,4 @@ export { isReceipt, readMet, type Shown, SHOWN_MAX, trustOf, type TrustParts, ty
 export type { OutcomeInput, PurgeView } from './outcomes.ts'
 export { type AuthorFact, type AuthorFacts, ITEM_STATES, UNTRIED } from '../knowledge/trust/index.ts'
 export type { TaskRequestView } from './task-requests.ts'
+export type { JobsReport } from './request-context.ts'

@@ -108,6 +108,7 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
     }))
   const status = seat?.raft.status
   const voters = seat ? [...new Set([...seat.config.voters, ...seat.config.outgoing])] : (witness?.voters ?? [])
+  const [own, horizon] = [nameOf(self), seat?.state.jobs['horizon']]
   const listens = seat !== null && seat.kind !== 'observer' && status?.leader !== null
   return {
     leader: leader === null ? null : of(leader),
@@ -131,7 +132,7 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
     topics: Object.fromEntries(
       Object.entries(seat?.state.topics ?? {}).map(([topic, nodes]) => [topic, nodes.map(nameOf)]),
     ),
-    jobs: Object.fromEntries(Object.entries(seat?.state.jobs ?? {}).map(([job, { node }]) => [job, nameOf(node)])),
+    jobs: { audit: own, ...(horizon && { horizon: nameOf(horizon.node) }), fold: own, digest: own },
     conflicts: (seat?.state.conflicts ?? []).map(({ key, kept, lost }) => ({ key, kept, lost })),
     draining: roster.filter(({ draining }) => draining).map(({ node }) => nameOf(node)),
   }

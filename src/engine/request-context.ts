@@ -184,6 +184,17 @@ const timeout = (): SwarmError =>
     'Check `mcp-swarm logs` and `mcp-swarm doctor`; after a change also `mcp-swarm knowledge history`.',
   )
 
+/** The background jobs as this node sees them. */
+export interface JobsReport {
+  readonly audit: string
+  /** The node that has `horizon`; null: none yet. */
+  readonly holder: { readonly id: NodeId; readonly name: string } | null
+  /** Items read so far for `fold` and `digest`; null between two runs. */
+  readonly done: number | null
+  readonly fold?: { readonly text: string; readonly groups: readonly { tool: string; items: readonly object[] }[] }
+  readonly digest?: { readonly text: string; readonly digest: { readonly day: string; readonly isPart: boolean } }
+}
+
 /** What requests work with: the ports of this node, and what it knows of items and authors. */
 export interface RequestContext {
   readonly self: NodeId
@@ -224,6 +235,7 @@ export interface RequestContext {
   readonly askModule: (module: string, input: SentQuestion, reporter?: NodeId) => Steps<object>
   /** Stores a part of a backup. */
   readonly restore: (input: RestoreInput) => Steps<Restored>
+  readonly jobs: () => Steps<JobsReport>
   readonly perform: (effects: readonly Effect[]) => void
   readonly pause: (ticks: number) => Steps<void>
   readonly note: (level: 'info' | 'warn', text: string) => void

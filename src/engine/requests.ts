@@ -61,6 +61,7 @@ const handlers = {
   block: blockAuthor,
   blocks: listBlocked,
 
+  jobs: (node: RequestContext) => node.jobs(),
   leader: showLeader,
   settings: listSettings,
   documents: listDocuments,

@@ -2,13 +2,14 @@ import { DAY_MS, dayText, type Done, type ItemId, type NodeId, type Steps } from
 import { clusters, understand } from '../resolve/index.ts'
 import type { ItemView } from './item-view.ts'
 import { type ListInput, listItems } from './list.ts'
-import type { RequestContext } from './request-context.ts'
-import { type Job, JOBS, settingOf, type SwarmState } from '../cluster/leadership/index.ts'
+import type { JobsReport, RequestContext } from './request-context.ts'
+import { settingOf, type SwarmState } from '../cluster/leadership/index.ts'
 import { GcWatermarkJob, type KnowledgeMessage, type Replica } from '../knowledge/index.ts'
 
 /*
- * Jobs of the swarm. The leader assigns each to one node. Two nodes that do the same job for a moment do no harm: a
- * watermark only grows, and the others change nothing.
+ * Background jobs. The leader assigns `horizon` to one node; two that hold it for a moment do no harm, since a watermark
+ * only grows. Every node computes `audit`, `fold` and `digest` from its own copy when it is asked. Only the holder of
+ * `horizon` also does so unasked, so that one log of the swarm has the results and the other nodes stay idle.
  */
 
 /** An item with the error it was written for. */
@@ -54,8 +55,6 @@ function groupErrors(read: readonly ReadError[]) {
 /** The newest items that a job reads. */
 const ITEMS_MAX = 5_000
 const PAGE = 50
-/** Pause between two pages, ticks of 100 ms: a job leaves the processor to requests. */
-const PAUSE_TICKS = 5
 const TOOLS_MAX = 5
 const GROUPS_MAX = 100
 
@@ -140,7 +139,8 @@ function* readItems(
     cursor = page.next
     read += page.items.length
     onProgress(read)
-    yield* node.pause(PAUSE_TICKS)
+    // A job leaves the processor to requests.
+    if (cursor !== null) yield* node.pause(1)
   }
   return read
 }
@@ -148,25 +148,9 @@ function* readItems(
 /** A job of the swarm began on this node, ended here, or has a result. */
 export interface JobEvent {
   readonly type: 'job'
-  readonly job: Job
+  readonly job: 'horizon' | 'fold' | 'digest'
   readonly state: 'begun' | 'given-up' | 'done'
   readonly text: string | null
-}
-
-/** A job of the swarm, as this node sees it. */
-export interface JobReport {
-  readonly job: Job
-  /** The node that has the job; null: none yet. */
-  readonly node: NodeId | null
-  readonly name: string | null
-  /** This node has the job, and knows more about it. */
-  readonly here: boolean
-  /** Items read so far, while the job reads them. */
-  readonly done: number | null
-  /** The last result. */
-  readonly text: string | null
-  readonly groups?: readonly SimilarGroup[]
-  readonly digest?: Digest
 }
 
 interface SwarmJobsParts {
@@ -175,6 +159,8 @@ interface SwarmJobsParts {
   readonly peers: () => readonly NodeId[]
   /** Milliseconds since 1970, as the members agree on it. */
   readonly now: () => number
+  /** Grows when an item is stored or becomes findable. */
+  readonly version: () => number
   readonly run: <Reply>(steps: Steps<Reply>, done: Done<Reply>) => void
   readonly onEvent: (event: JobEvent) => void
 }
@@ -182,21 +168,21 @@ interface SwarmJobsParts {
 const SECOND_TICKS = 10
 /** Seconds after which a different digest is reported. Nodes that sync agree sooner. */
 const DIFFERS_S = 60
-/** Seconds until an assigned job reads the items, and between two tries. */
+/** Seconds between two readings of the items, and from the start to the first that no caller asked for. */
 const READ_S = 60
+/** Longest wait of a caller for the reading that it began, ticks. A longer reading goes on, and reports its progress. */
+const WAIT_TICKS = 10
 
-/** Runs the jobs of the swarm that are assigned to this node. */
 export class SwarmJobs {
   readonly #node: RequestContext
   readonly #parts: SwarmJobsParts
-  readonly #here = new Set<Job>()
   /** Peers with another digest than this node, and the second since which they have it. */
   readonly #differs = new Map<NodeId, number>()
-  /** The last result of `audit`. */
-  #compared: string | null = null
-  #horizon = new GcWatermarkJob()
-  /** The last result of `digest` and `fold`, which are made together once a day. */
-  #read: { readonly digest: Digest; readonly groups: readonly SimilarGroup[] } | null = null
+  /** The last result of `audit` in the log. */
+  #logged = ALL_SAME
+  /** Null while another node has the job. */
+  #horizon: GcWatermarkJob | null = null
+  #read: Pick<JobsReport, 'digest' | 'fold'> & { readonly version?: number } = {}
   /** Items read so far; null between two runs. */
   #reading: number | null = null
   #readAt = 0
@@ -209,29 +195,35 @@ export class SwarmJobs {
 
   /** Why the swarm cannot agree on forgetting more deletions; null when it can, or another node asks. */
   get forgettingHeldUp(): string | null {
-    return this.#horizon.why
+    return this.#horizon?.why ?? null
   }
 
-  /** All jobs with their nodes, and the results that are here. */
-  get reports(): readonly JobReport[] {
-    const { coordinator, name: ownName, nameOf, self } = this.#node
-    return JOBS.map((job) => {
-      const node = coordinator.state?.jobs[job]?.node ?? null
-      const name = node === null ? null : node === self ? ownName : nameOf(node)
-      const here = this.#here.has(job)
-      return { job, node, name, here, done: null, text: null, ...(here ? this.#result(job) : {}) }
-    })
+  /** Reads the items if the last results are outdated. */
+  *report(): Steps<JobsReport> {
+    const { coordinator, name, nameOf, pause, self } = this.#node
+    if ((this.#isNewDay || this.#read.version !== this.#parts.version()) && this.#readItems())
+      for (let tick = 0; tick < WAIT_TICKS && this.#reading !== null; tick++) yield* pause(1)
+    const id = coordinator.state?.jobs['horizon']?.node
+    const holder = id === undefined ? null : { id, name: id === self ? name : nameOf(id) }
+    return { ...this.#read, audit: this.#audit, holder, done: this.#reading }
   }
 
   tick(): void {
     this.#tick += 1
     if (this.#tick % SECOND_TICKS !== 0) return
-    const { coordinator, perform, self } = this.#node
+    const { coordinator, note, perform, self } = this.#node
     const { state } = coordinator
-    for (const job of JOBS) this.#assign(job, state?.jobs[job]?.node === self)
-    if (this.#here.has('audit')) this.#compare()
-    if (this.#here.has('horizon') && state && !state.frozen) perform(this.#horizon.tick(this.#members(state)))
-    if (this.#here.has('digest') || this.#here.has('fold')) this.#readItems()
+    const isHolder = state?.jobs['horizon']?.node === self
+    if (isHolder !== (this.#horizon !== null)) {
+      this.#horizon = isHolder ? new GcWatermarkJob() : null
+      this.#parts.onEvent({ type: 'job', job: 'horizon', state: isHolder ? 'begun' : 'given-up', text: null })
+    }
+    if (!state || !this.#horizon) return
+    if (!state.frozen) perform(this.#horizon.tick(this.#members(state)))
+    if (this.#isNewDay && this.#second >= READ_S) this.#readItems()
+    const audit = this.#audit
+    if (audit !== this.#logged) note(audit === ALL_SAME ? 'info' : 'warn', `audit: ${audit}`)
+    this.#logged = audit
   }
 
   /** A peer reported the digest of what it holds. */
@@ -245,32 +237,22 @@ export class SwarmJobs {
   }
 
   summed(from: NodeId, message: Extract<KnowledgeMessage, { kind: 'cut-sum' }>): void {
-    this.#node.perform(this.#horizon.answered(from, message))
+    this.#node.perform(this.#horizon?.answered(from, message) ?? [])
   }
 
   get #second(): number {
     return Math.floor(this.#tick / SECOND_TICKS)
   }
 
-  #assign(job: Job, isHere: boolean): void {
-    if (this.#here.has(job) === isHere) return
-    if (isHere) this.#here.add(job)
-    else this.#here.delete(job)
-    if (job === 'audit') this.#compared = null
-    else if (job === 'horizon') this.#horizon = new GcWatermarkJob()
-    else if (isHere) this.#readAt = this.#second + READ_S
-    this.#parts.onEvent({ type: 'job', job, state: isHere ? 'begun' : 'given-up', text: null })
+  get #isNewDay(): boolean {
+    return this.#read.digest?.digest.day !== dayBefore(this.#parts.now())
   }
 
-  /** Reports nodes that hold other knowledge for long, and that all agree again. */
-  #compare(): void {
-    const { nameOf, note } = this.#node
+  /** Names the nodes that hold other knowledge for long. */
+  get #audit(): string {
     const late = [...this.#differs].filter(([, since]) => this.#second - since >= DIFFERS_S)
-    const names = late.map(([peer]) => nameOf(peer)).sort()
-    const text = late.length === 0 ? ALL_SAME : `different items for ${DIFFERS_S} s or more: ${names.join(', ')}`
-    const before = this.#compared ?? ALL_SAME
-    this.#compared = text
-    if (text !== before) note(late.length === 0 ? 'info' : 'warn', `audit: ${text}`)
+    const names = late.map(([peer]) => this.#node.nameOf(peer)).sort()
+    return late.length === 0 ? ALL_SAME : `different items for ${DIFFERS_S} s or more: ${names.join(', ')}`
   }
 
   #members(state: SwarmState): Parameters<GcWatermarkJob['tick']>[0] {
@@ -286,40 +268,26 @@ export class SwarmJobs {
     }
   }
 
-  /** Makes `digest` and `fold` when a day has ended. */
-  #readItems(): void {
-    const { onEvent, replica, run } = this.#parts
-    const node = this.#node
-    const now = this.#parts.now()
-    if (this.#reading !== null || this.#second < this.#readAt || this.#read?.digest.day === dayBefore(now)) return
-    const onProgress = (items: number): void => void (this.#reading = items)
-    const read = function* (): Steps<{ readonly digest: Digest; readonly groups: readonly SimilarGroup[] }> {
-      const digest = yield* makeDigest(node, { conflicts: replica.conflicts, now }, onProgress)
-      return { digest, groups: yield* findSimilarErrors(node, onProgress) }
-    }
+  /** Begins to make `digest` and `fold`. Returns false while they are being made, or were a moment ago. */
+  #readItems(): boolean {
+    if (this.#reading !== null || this.#second < this.#readAt) return false
     this.#reading = 0
-    run(read(), (result) => {
+    this.#parts.run(this.#makeResults(), () => {
       this.#reading = null
       this.#readAt = this.#second + READ_S
-      if (!result.ok) return
-      this.#read = result.value
-      for (const job of ['digest', 'fold'] as const)
-        if (this.#here.has(job)) onEvent({ type: 'job', job, state: 'done', text: this.#result(job).text ?? null })
     })
+    return true
   }
 
-  #result(job: Job): Partial<JobReport> {
-    const { digest, groups } = this.#read ?? {}
-    switch (job) {
-      case 'audit':
-        return { text: this.#compared }
-      case 'horizon':
-        return { text: this.#horizon.why }
-      case 'fold':
-        return { done: this.#reading, ...(groups ? { text: similarText(groups), groups } : {}) }
-      case 'digest':
-        return { done: this.#reading, ...(digest ? { text: digestText(digest), digest } : {}) }
-    }
+  *#makeResults(): Steps<void> {
+    const { now, onEvent, replica } = this.#parts
+    const version = this.#parts.version()
+    const onProgress = (items: number): void => void (this.#reading = items)
+    const digest = yield* makeDigest(this.#node, { conflicts: replica.conflicts, now: now() }, onProgress)
+    const groups = yield* findSimilarErrors(this.#node, onProgress)
+    const made = { digest: { text: digestText(digest), digest }, fold: { text: similarText(groups), groups } }
+    this.#read = { ...made, version }
+    for (const job of ['digest', 'fold'] as const) onEvent({ type: 'job', job, state: 'done', text: made[job].text })
   }
 }
 

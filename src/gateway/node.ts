@@ -31,7 +31,10 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
     reply.type('text/plain; version=0.0.4; charset=utf-8').send(metricsText(await facts())),
   )
   mount('GET /v1/status', async () => statusView(await facts()))
-  mount('GET /v1/jobs', async () => jobsView(await facts()))
+  mount('GET /v1/jobs', async () => {
+    const report = await parts.ask('jobs', null)
+    return jobsView(await facts(), report)
+  })
   mount('GET /v1/nodes', async () => {
     const stages = await reports.stages()
     return nodesView(await facts(), stages)

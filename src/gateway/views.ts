@@ -3,6 +3,7 @@ import {
   type Answer,
   type GuideAnswer,
   guideWithinBudget,
+  type JobsReport,
   type NodeStatus,
   type TransportReport,
   withinBudget,
@@ -235,36 +236,35 @@ export function nodesView(
   return { view, nodes, unreached }
 }
 
-/** Background jobs: those that nodes run for the whole swarm, and this node's own. */
-export function jobsView({ indexLag, items, jobs, node: { id, name }, vectors }: StatusFacts): object {
-  const ofSwarm = jobs.map(({ digest, name: holder, node, ...job }) => ({
-    ...job,
-    of: 'swarm',
-    node: node === null ? null : { id: node, name: node === id ? name : holder },
-    state: job.here ? (job.done === null ? 'waiting' : 'working') : node === null ? 'unassigned' : 'elsewhere',
+/** Background jobs: `horizon`, which one node runs for the whole swarm, and this node's own. */
+export function jobsView(facts: StatusFacts, { audit, digest, done, fold, holder }: JobsReport): object {
+  const { indexLag, items, node, sync, vectors } = facts
+  const own = (job: string, isWorking: boolean, result: object): object => ({
+    job,
+    of: 'node',
+    node: { id: node.id, name: node.name },
+    here: true,
+    state: isWorking ? 'working' : 'waiting',
+    done: null,
     left: null,
-    ...(digest ? { digest: { ...digest, is_part: digest.isPart } } : {}),
-  }))
-  const own = { of: 'node', node: { id, name }, here: true }
+    text: null,
+    ...result,
+  })
+  const here = holder?.id === node.id
+  const state = here ? 'waiting' : holder ? 'elsewhere' : 'unassigned'
+  const summary = digest && { text: digest.text, digest: { ...digest.digest, is_part: digest.digest.isPart } }
   return {
     jobs: [
-      ...ofSwarm,
-      {
-        job: 'index',
-        ...own,
-        state: indexLag ? 'working' : 'waiting',
-        done: null,
-        left: null,
-        text: indexLag ? null : `${counted(items, 'item')} indexed`,
-      },
-      {
-        job: 'vectors',
-        ...own,
-        state: vectors.waiting > 0 && vectors.trouble === null ? 'working' : 'waiting',
+      own('audit', false, { text: audit }),
+      own('horizon', false, { of: 'swarm', node: holder, here, state, text: sync.forgettingHeldUp }),
+      own('fold', done !== null, { done, ...fold }),
+      own('digest', done !== null, { done, ...summary }),
+      own('index', indexLag, { text: indexLag ? null : `${counted(items, 'item')} indexed` }),
+      own('vectors', vectors.waiting > 0 && vectors.trouble === null, {
         done: vectors.items,
         left: vectors.waiting,
         text: vectors.trouble ?? vectors.space,
-      },
+      }),
     ],
   }
 }

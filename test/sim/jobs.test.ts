@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { JobsReport } from '../../src/engine/index.ts'
 import { simulate } from '../../src/simulation/index.ts'
 
-test('one node finds similar errors and sums up the day; when it is killed, another does', () => {
+test('every node finds similar errors and sums up the day when asked; `horizon` moves when its node is killed', () => {
   const world = simulate({ seed: 11, nodes: 3 })
   world.run(100)
   for (const [at, name] of [
@@ -19,30 +20,35 @@ test('one node finds similar errors and sums up the day; when it is killed, anot
     action: 'publish it',
     visibility: 'private',
   })
-  const doer = (job: string): string | undefined =>
-    world.alive.find((name) => world.status(name).jobs.some((one) => one.job === job && one.here))
-  const reportOf = (job: string) => {
-    const name = doer(job)
-    return name === undefined ? undefined : world.status(name).jobs.find((one) => one.job === job)
+  const reportOf = (name: string): JobsReport => {
+    const reports: JobsReport[] = []
+    world.ask(name, { kind: 'jobs', input: null }, (result) =>
+      reports.push((result.ok && result.value) as JobsReport),
+    )
+    world.runUntil(() => reports.length > 0, { ticksMax: 20 })
+    return reports[0] as JobsReport
   }
-  world.runUntil(() => reportOf('fold')?.groups !== undefined && reportOf('digest')?.digest !== undefined, {
-    ticksMax: 1_500,
-  })
-  const [group, ...others] = reportOf('fold')?.groups ?? []
-  assert.deepEqual([group?.tool, group?.items.length, others.length], ['npm', 2, 0])
-  // Simulations start at midnight: the day before had no items.
-  assert.deepEqual([reportOf('digest')?.digest?.items, reportOf('digest')?.text], [{}, '2025-12-31: nothing new'])
-  const first = doer('fold') ?? ''
-  for (const name of world.alive)
-    if (name !== first)
-      assert.equal(
-        world.status(name).jobs.find(({ job }) => job === 'fold')?.node,
-        first,
-        `${name} knows who does it`,
-      )
+  world.run(20)
+  const first = reportOf('a').holder?.name ?? ''
+  for (const name of world.alive) {
+    const { digest, fold, holder } = reportOf(name)
+    assert.deepEqual(
+      fold?.groups.map(({ items, tool }) => [tool, items.length]),
+      [['npm', 2]],
+    )
+    // Simulations start at midnight: the day before had no items.
+    assert.deepEqual([digest?.text, holder?.name], ['2025-12-31: nothing new', first])
+  }
   world.crash(first)
-  world.runUntil(() => (doer('fold') ?? first) !== first && reportOf('fold')?.groups !== undefined, {
-    ticksMax: 3_000,
+  const [other = ''] = world.alive
+  world.share(other, {
+    error: 'npm error code E404\nnpm error 404 Not Found - GET https://registry.example/is-even',
+    action: 'publish is-even',
   })
-  assert.equal(reportOf('fold')?.groups?.[0]?.items.length, 2)
+  world.run(20)
+  assert.equal(reportOf(other).fold?.groups[0]?.items.length, 2, 'results last a minute')
+  world.run(600)
+  const { fold, holder } = reportOf(other)
+  assert.equal(fold?.groups[0]?.items.length, 3)
+  assert.ok(world.alive.some((name) => name === holder?.name))
 })

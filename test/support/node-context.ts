@@ -47,6 +47,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   tasks: undefined as never,
   askModule: unused,
   restore: unused,
+  jobs: unused,
   perform: unused,
   behind: () => 0,
   nameOf: (node: NodeId) => node,

@@ -64,7 +64,7 @@ function leaderText(reply: Leader): string {
     ],
     ['elections', electionsText(reply)],
     ...Object.entries(reply.topics).map(([topic, nodes]) => [plain(topic), nodes.map(called).join(', ')]),
-    ...Object.entries(reply.jobs).map(([job, node]) => [`job ${plain(job)}`, called(node)]),
+    ...(reply.jobs['horizon'] ? [['job horizon', called(reply.jobs['horizon'])]] : []),
     ...reply.conflicts.map(({ key, kept, lost }) => [
       plain(key),
       `set differently by two parts of the swarm: kept ${plain(kept ?? 'nothing')}, not ${plain(lost ?? 'nothing')}`,

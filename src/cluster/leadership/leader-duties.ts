@@ -33,10 +33,6 @@ export function specialists(nodes: readonly Specialist[]): Record<string, NodeId
   )
 }
 
-/** Background jobs of a swarm. One node at a time runs each. */
-export const JOBS = ['audit', 'horizon', 'fold', 'digest'] as const
-export type Job = (typeof JOBS)[number]
-
 /** In ticks of 10 ms. */
 const ROUND = 100
 const SOON = 10
@@ -95,7 +91,7 @@ export class LeaderDuties {
     if (!seat.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
     this.#changed()
     this.#topics()
-    this.#jobs()
+    this.#horizon()
   }
 
   /** One command at a time per purpose; another is proposed only if the first got no result for a while. */
@@ -179,8 +175,8 @@ export class LeaderDuties {
       this.propose('specialise', { do: 'specialise', table })
   }
 
-  /** Assigns each job to one healthy member, preferably not the leader; it stays there while that member is healthy. */
-  #jobs(): void {
+  /** Assigns the job `horizon` to a healthy member, preferably not the leader. It stays while that member is healthy. */
+  #horizon(): void {
     const { seat } = this.#parts
     const { jobs, roster } = seat.state
     const fit = this.candidates
@@ -192,12 +188,9 @@ export class LeaderDuties {
           (a.member < b.member ? -1 : 1),
       )
       .flatMap(({ member }) => roster[member]?.node ?? [])
-    for (const job of JOBS) {
-      const holder = jobs[job]?.node
-      const next = fit[0]
-      if (next !== undefined && (holder === undefined || !fit.includes(holder)))
-        this.propose(`assign ${job}`, { do: 'assign', job, node: next })
-    }
+    const [next] = fit
+    if (next !== undefined && !fit.some((node) => node === jobs['horizon']?.node))
+      this.propose('assign horizon', { do: 'assign', job: 'horizon', node: next })
   }
 
   /** Two histories of one swarm met: the lower one freezes and hands over to a live one. */

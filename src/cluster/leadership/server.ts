@@ -36,8 +36,8 @@ export function mayAsk(from: NodeId, key: string, body: AskBody, state: SwarmSta
     case 'redeem':
       return rights.mayGovern(from)
     case 'horizon':
-      // Jobs that any member may run.
-      return Object.values(state.jobs).some(({ node }) => node === from)
+      // Any member may hold this job.
+      return state.jobs['horizon']?.node === from
     default:
       // Only leaders write these, by themselves.
       return false

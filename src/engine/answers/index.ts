@@ -302,7 +302,7 @@ export const LeaderView = z.object({
   commit: count,
   applied: count,
   topics: z.record(z.string(), z.array(Named)),
-  jobs: z.record(z.string(), Named),
+  jobs: z.record(z.string(), Named).describe('`horizon`: the node that runs it for all; others: this node.'),
   conflicts: list({ key: z.string(), kept: z.string().nullable(), lost: z.string().nullable() }),
   draining: z.array(Named),
 })

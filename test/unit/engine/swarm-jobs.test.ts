@@ -95,12 +95,12 @@ test('a digest sums up the last day that has ended', () => {
   assert.equal(digestText(digest), '2026-11-22: 2 fix, 1 note; conflicts 4')
 })
 
-/** The jobs of node `me`, with `audit` on one node, and what they note. */
+/** The jobs of node `me`, with `horizon` on one node, and what they note. */
 function auditOn(node: string) {
   const notes: string[] = []
   const context = nodeContext({
     self: nodeId('me'),
-    coordinator: { state: { jobs: { audit: { node } }, roster: {} } } as unknown as Coordinator,
+    coordinator: { state: { jobs: { horizon: { node } }, frozen: {} } } as unknown as Coordinator,
     nameOf: (peer) => `node ${peer}` as never,
     note: (_level, text) => notes.push(text),
   })
@@ -108,6 +108,7 @@ function auditOn(node: string) {
     replica: { conflicts: 0, digest: 'same' },
     peers: () => [],
     now: () => NOON,
+    version: () => 0,
     run: () => {},
     onEvent: () => {},
   })
@@ -126,7 +127,7 @@ test('nodes that agree cause no report', () => {
   const { after, jobs } = auditOn('me')
   jobs.heard(a, 'same')
   assert.deepEqual(after(100), [])
-  assert.equal(jobs.reports.find(({ job }) => job === 'audit')?.text, 'all connected nodes have the same items')
+  assert.equal(finish(jobs.report()).audit, 'all connected nodes have the same items')
 })
 
 test('a node that differs for a minute is reported once, and once more when it agrees', () => {
@@ -152,10 +153,10 @@ test('short differences and disconnected nodes are not reported', () => {
   assert.deepEqual(after(200), [])
 })
 
-test('a node without the job reports nothing, and names the node that has it', () => {
+test('a node without `horizon` logs nothing, but answers with its own comparison', () => {
   const { after, jobs } = auditOn('b')
   jobs.heard(a, 'other')
   assert.deepEqual(after(200), [])
-  const report = jobs.reports.find(({ job }) => job === 'audit')
-  assert.deepEqual([report?.here, report?.name, report?.text], [false, 'node b', null])
+  const { audit, holder } = finish(jobs.report())
+  assert.deepEqual([audit, holder?.name], ['different items for 60 s or more: node a', 'node b'])
 })
