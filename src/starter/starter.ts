@@ -222,17 +222,29 @@ const BUILT_IN = {
 /** Receipts of answers with built-in fixes that are remembered: outcomes follow their answers soon. */
 const RECEIPTS_MAX = 1_000
 
+/** Returns the starter, which is loaded by the first call; undefined when it is disabled or cannot be read. */
+type Load = () => Starter | undefined
+
+const isKnown = ({ band }: Pick<Fix, 'band'>): boolean => band !== 'similar'
+
+/** Returns the built-in answer, unless a shared fix is known. */
+const builtInAnswer = (starter: Load, input: ResolveInput, shared: Answer): Answer | undefined =>
+  shared.fixes.some(isKnown) ? undefined : starter()?.answer(understand(input), input.limit ?? LIMIT, input.strict)
+
+/** Returns the built-in guide, unless a shared one is known. */
+const builtInGuide = (starter: Load, input: GuideInput, { guide }: GuideAnswer): GuideAnswer | undefined =>
+  guide && isKnown(guide) ? undefined : starter()?.guide(input)
+
 /**
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones.
  */
-export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
+export function withStarter(ask: Ask, starter: Load): Ask {
   /** The built-in fix that an answer began with, by its receipt. A receipt itself knows only the shared fixes. */
   const firstOf = new BoundedMap<string, ItemId>(RECEIPTS_MAX)
   const resolve = async (input: ResolveInput): Promise<Answer> => {
     const answer = await ask('resolve', input)
-    if (answer.fixes.some(({ band }) => band !== 'similar')) return answer
-    const own = starter()?.answer(understand(input), input.limit ?? LIMIT, input.strict)
+    const own = builtInAnswer(starter, input, answer)
     if (own === undefined) return answer
     // `ci` without a node has no other answer that names the error.
     if (own.fixes.length === 0) return { ...answer, problem: answer.problem ?? own.problem }
@@ -246,28 +258,29 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     const own = starter()?.explain(understand(input), isKnown ? 'a shared fix is known' : null) ?? []
     return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
   }
-  const get = (id: ItemId): Promise<Exchange['get']['reply']> =>
-    ask('get', id).catch((error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(id) : undefined
-      if (item) return item
-      throw error
-    })
+  /** Returns the built-in item that the swarm did not find; throws any other error again. */
+  const builtIn = (id: string, error: unknown): Exchange['get']['reply'] => {
+    const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' && isItemId(id) && starter()?.item(id)
+    if (item) return item
+    throw error
+  }
   const guide = async (input: GuideInput): Promise<GuideAnswer> => {
     const { id } = input
     const answer = await ask('guide', input).catch((error: unknown) => {
       if (id !== undefined && starter()?.item(id)?.kind === 'guide') return NO_GUIDE
       throw error
     })
-    if (answer.guide && answer.guide.band !== 'similar') return answer
-    const own = starter()?.guide(input)
+    const own = builtInGuide(starter, input, answer)
     return own?.guide ? joinedGuides(answer, own) : answer
   }
   /** Edits a copy: fixes that come with the program are read-only. */
   const edit = (input: Edit): Promise<Changed> =>
     ask('edit', input).catch(async (error: unknown) => {
-      const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' ? starter()?.item(input.id) : undefined
-      if (!item) throw error
-      const copy = { ...asShared({ ...item }), source: input.source, agent: input.agent } as NewItem
+      const copy = {
+        ...asShared({ ...builtIn(input.id, error) }),
+        source: input.source,
+        agent: input.agent,
+      } as NewItem
       // An edit names no project, so the copy stays here where items are shared by project.
       const { id } = await ask('share', copy).catch((refusal: unknown) => {
         if (asSwarmError(refusal).code !== 'SWARM_BAD_INPUT') throw refusal
@@ -278,12 +291,8 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
   /** Asks about one item, and explains what cannot be done with a built-in one. */
   const about = (kind: 'delete' | 'outcome', input: never, id: string): Promise<unknown> =>
     ask(kind, input).catch((error: unknown) => {
-      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND' || !isItemId(id) || !starter()?.item(id)) throw error
-      throw new SwarmError(
-        'SWARM_BAD_INPUT',
-        `${id} is built into mcp-swarm, ${BUILT_IN[kind][0]}`,
-        BUILT_IN[kind][1],
-      )
+      const [why, next] = BUILT_IN[kind]
+      throw new SwarmError('SWARM_BAD_INPUT', `${builtIn(id, error).id} is built into mcp-swarm, ${why}`, next)
     })
   const either = async (kind: keyof Exchange, input: unknown): Promise<unknown> => {
     if (kind === 'resolve') return resolve(input as ResolveInput)
@@ -292,18 +301,19 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
     if (kind === 'edit') return edit(input as Edit)
     if (kind === 'outcome') {
       const { item, of } = input as OutcomeInput
-      const builtIn = firstOf.get(of)
-      if (builtIn === undefined || item !== undefined) return about(kind, input as never, of)
+      const first = firstOf.get(of)
+      if (first === undefined || item !== undefined) return about(kind, input as never, of)
       throw new SwarmError(
         'SWARM_BAD_INPUT',
-        `that answer began with ${builtIn}, which is built in`,
+        `that answer began with ${first}, which is built in`,
         'Name the item that you tried.',
       )
     }
     if (kind === 'delete') return about(kind, input as never, (input as Exchange['delete']['input']).id)
     if (kind === 'list' && (input as ListInput).starter)
       return starter()?.list(input as ListInput) ?? { items: [], next: null }
-    return kind === 'get' ? get(input as ItemId) : ask(kind, input as never)
+    if (kind === 'get') return ask(kind, input as ItemId).catch((error: unknown) => builtIn(input as ItemId, error))
+    return ask(kind, input as never)
   }
   return either as Ask
 }
@@ -312,21 +322,16 @@ export function withStarter(ask: Ask, starter: () => Starter | undefined): Ask {
  * Returns the reply to a durable request, or the built-in one if that is known or the only one. The two are not joined:
  * the outcome may be reported on another node, which would count it for the shared fix.
  */
-export function orBuiltIn(starter: () => Starter | undefined, kind: string, input: unknown, reply: unknown): unknown {
+export function orBuiltIn(starter: Load, kind: string, input: unknown, reply: unknown): unknown {
   if (kind === 'guide') {
-    const { guide } = reply as GuideAnswer
-    const own = guide && guide.band !== 'similar' ? undefined : starter()?.guide(input as GuideInput)
-    return own?.guide && (!guide || own.guide.band === 'known') ? own : reply
+    const own = builtInGuide(starter, input as GuideInput, reply as GuideAnswer)
+    return own?.guide && (!(reply as GuideAnswer).guide || own.guide.band === 'known') ? own : reply
   }
-  if (kind !== 'resolve') return reply
-  const [question, { fixes }] = [input as ResolveInput, reply as Answer]
-  if (fixes.some(({ band }) => band !== 'similar')) return reply
-  const own = starter()?.answer(understand(question), question.limit ?? LIMIT, question.strict)
-  return own?.fixes.length && (fixes.length === 0 || own.verdict === 'known') ? own : reply
+  const own = kind === 'resolve' ? builtInAnswer(starter, input as ResolveInput, reply as Answer) : undefined
+  return own?.fixes.length && ((reply as Answer).fixes.length === 0 || own.verdict === 'known') ? own : reply
 }
 
 function joined(shared: Answer, own: Answer, limit: number): Answer {
-  const isKnown = ({ band }: Fix): boolean => band !== 'similar'
   // A copy that was edited here replaces the original.
   const titles = new Set(shared.fixes.map(({ title }) => title))
   const others = own.fixes.filter(({ title }) => !titles.has(title))
@@ -367,7 +372,7 @@ function joinedGuides(shared: GuideAnswer, own: GuideAnswer): GuideAnswer {
 const OTHERS_MAX = 4
 
 /** Loads the pack with the first question, so that a start does not wait for it. */
-export function starterOf(log: (text: string) => void): () => Starter | undefined {
+export function starterOf(log: (text: string) => void): Load {
   let loaded: { readonly starter: Starter | undefined } | undefined
   const load = (): Starter | undefined => {
     try {
