@@ -87,7 +87,7 @@ The result goes to standard output, everything else to standard error. A failed 
 a code; the exit code belongs to it ([errors](errors.md)):
 
 \`\`\`
-error: No node is running: "vm" is not running in /home/you/.local/state/mcp-swarm
+error: No node can answer: "vm" is not running in /home/you/.local/state/mcp-swarm
   next: Start it with \`mcp-swarm start\` (or \`mcp-swarm start --detach\`).
   code: SWARM_NO_NODE
 \`\`\`
