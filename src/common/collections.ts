@@ -65,6 +65,12 @@ export class RecentMap<Key, Value> extends BoundedMap<Key, Value> {
   }
 }
 
+/** Returns the first element of each list, then the second of each, and so on. */
+export function interleaved(lists: readonly (readonly string[])[]): string[] {
+  const turns = Math.max(0, ...lists.map((list) => list.length))
+  return Array.from({ length: turns }, (_, turn) => lists.flatMap((list) => list[turn] ?? [])).flat()
+}
+
 /** Returns a function that returns one copy for all equal texts: a million items have a handful of authors. */
 export function interning(): <Text extends string>(text: Text) => Text {
   const texts = new Map<string, string>()

@@ -4,6 +4,8 @@ export const ITEM_BYTES_MAX = 64 * 1024
 export const PAGE_BYTES_MAX = 384 * 1024
 /** Revisions in one page or one commit: with 256 the sync of the disk costs a few microseconds each. */
 export const PAGE_REVISIONS_MAX = 256
+/** Replaced versions of an item that garbage collection keeps. */
+export const HISTORY_KEPT = 16
 /** One frame on the wire: a page, its envelope, and escapes. libp2p buffers at most 4 MiB per stream. */
 export const FRAME_BYTES_MAX = 1024 * 1024
 /** Greatest gossip message. Gossip sends it to several peers; larger content is announced by its number and pulled. */

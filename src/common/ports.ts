@@ -33,6 +33,16 @@ export function seededRandom(seed: number): Random {
   return { next, below: (bound) => Math.floor(next() * bound) }
 }
 
+/** Returns a random element; undefined for an empty list, which draws a number too. */
+export const pick = <T>(random: Random, from: readonly T[]): T | undefined =>
+  from[random.below(Math.max(1, from.length))]
+
+/** Returns up to `count` different elements in random order. */
+export function sample<T>(random: Random, from: readonly T[], count: number): T[] {
+  const left = [...from]
+  return Array.from({ length: Math.min(count, left.length) }, () => left.splice(random.below(left.length), 1)[0] as T)
+}
+
 /** This node's id, and signing and verifying for all nodes. Ed25519 in production (RFC 8032). */
 export interface Identity {
   readonly self: NodeId

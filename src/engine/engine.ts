@@ -526,7 +526,7 @@ export class Engine {
       this.#commits.set(commit.token, stored)
       this.#perform(effects)
     })
-    const contradicting = report.refused?.length ?? 0
+    const contradicting = report.refused.length
     return { added: report.stored.length, known: good - commit.revisions.length, refused: refused + contradicting }
   }
 
@@ -729,11 +729,6 @@ export class Engine {
         )
       case 'snapshot':
         return this.#perform(this.#replica.doubt(effect.from))
-      case 'crafted': {
-        const count = (effect.mine.length + effect.theirs.length) / 16
-        const what = `hold ${count} revisions that were made to look alike; they are exchanged`
-        return this.#note('warn', `${effect.peer} and this node ${what}`)
-      }
       default:
         unreachable(effect)
     }

@@ -235,8 +235,8 @@ export class TrustService {
   #passedOver: ReadonlySet<NodeId>
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
-    for (const claim of state.claims ?? []) this.ledger.addClaim(claim)
-    for (const record of state.records ?? []) this.ledger.add(record)
+    for (const claim of state.claims) this.ledger.addClaim(claim)
+    for (const record of state.records) this.ledger.add(record)
     const { facts = this.#plausible, keepShown = () => {}, shown = [] } = trust
     this.authors = new Authors({ self, ledger: this.ledger, facts })
     this.judge = new Judge(this.ledger, this.authors, this.collisions, trust.os)

@@ -1,53 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import { BoundedMap, type Clock, SwarmError } from '../common/index.ts'
-
-export interface Policy {
-  /** Tokens of a full bucket, and how many are added per window. */
-  readonly quota: number
-  readonly windowMs: number
-}
-
-/** Names tracked at once. An attacker may have more addresses; the oldest are forgotten, and have a full bucket again. */
-const NAMES_MAX = 10_000
-/** Rounding errors of tokens that take no whole number of milliseconds. */
-const ROUNDING_MS = 1e-6
-
-/**
- * A token bucket per name (a key, an address): full at first, one token per request, refilled at a steady pace. It is kept
- * as the time at which it will be full. A clock that was set back fills it.
- */
-export class Limiter {
-  readonly policy: Policy
-  readonly #clock: Clock
-  readonly #fullAt = new BoundedMap<string, number>(NAMES_MAX)
-
-  constructor(policy: Policy, clock: Clock) {
-    this.policy = policy
-    this.#clock = clock
-  }
-
-  /** Takes `tokens` at once, or none; more than the quota cost a full bucket. */
-  take(name: string, tokens = 1) {
-    const { quota, windowMs } = this.policy
-    const now = this.#clock.now()
-    const msPerToken = windowMs / quota
-    const ahead = (this.#fullAt.get(name) ?? 0) - now
-    const missing = ahead > windowMs + msPerToken ? 0 : Math.max(0, ahead)
-    const cost = Math.min(tokens, quota) * msPerToken
-    const left = windowMs - missing - cost + ROUNDING_MS
-    const ok = left >= 0
-    const after = ok ? missing + cost : missing
-    this.#fullAt.set(name, now + after)
-    const remaining = Math.floor((windowMs - after + ROUNDING_MS) / msPerToken)
-    return {
-      ok,
-      /** Whole tokens that are left. */
-      remaining,
-      /** Time until the next token when there is none, else until the bucket is full. Milliseconds. */
-      waitMs: Math.ceil((ok ? after : -left) - ROUNDING_MS),
-    }
-  }
-}
+import { type Clock, Limiter, type RatePolicy, SwarmError } from '../common/index.ts'
 
 type Taken = ReturnType<Limiter['take']>
 
@@ -221,7 +173,7 @@ export class Limits {
 const secondsOf = (ms: number): number => Math.max(1, Math.ceil(ms / 1000))
 
 /** Returns the headers of the IETF draft "RateLimit header fields for HTTP". */
-const rateHeaders = (name: string, { quota, windowMs }: Policy, taken: Taken): Record<string, string> => ({
+const rateHeaders = (name: string, { quota, windowMs }: RatePolicy, taken: Taken): Record<string, string> => ({
   'ratelimit-policy': `"${name}";q=${quota};w=${windowMs / 1000}`,
   ratelimit: `"${name}";r=${taken.remaining};t=${secondsOf(taken.waitMs)}`,
 })

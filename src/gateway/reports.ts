@@ -1,10 +1,9 @@
 import { z } from 'zod'
-import { ago, asSwarmError, BoundedMap, type Clock } from '../common/index.ts'
+import { ago, asSwarmError, BoundedMap, type Clock, Limiter, type RatePolicy } from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
 import { type Answer, isGeneric } from '../engine/index.ts'
-import { Limiter, type Policy } from './limits.ts'
 import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './open-errors.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
@@ -26,7 +25,7 @@ const ELSEWHERE_MS_MAX = 400
  * Messages with which a node asks others about its unknown errors. Each error takes one for every other node, so without a
  * limit the work of a busy swarm grows with the square of its nodes.
  */
-const ELSEWHERE_MESSAGES: Policy = { quota: 60, windowMs: 6_000 }
+const ELSEWHERE_MESSAGES: RatePolicy = { quota: 60, windowMs: 6_000 }
 /** The stages of other nodes are asked for again after this. Milliseconds. */
 const STAGE_MS = 2_000
 

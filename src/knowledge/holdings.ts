@@ -8,7 +8,7 @@ import {
   revisionHash,
   SetSum,
 } from '../common/index.ts'
-import { holds, joined, missingFrom, without, withRange } from './ranges.ts'
+import { holds, joined, missingFrom, withRange } from './ranges.ts'
 import type { Revision } from './revision.ts'
 import type { Collected, Numbers, SeqRanges, StoreState } from './store.ts'
 
@@ -51,11 +51,11 @@ export class Holdings {
   constructor(self: NodeId, state: StoreState, mayLeave: (body: string) => boolean, watch?: SetWatch) {
     this.#watch = watch
     this.#have = new Map(state.have)
-    this.#gone = { sure: new Map(state.gone?.sure), reported: new Map(state.gone?.reported) }
-    this.#sum = new SetSum(state.sum?.hex, state.sum?.count)
+    this.#gone = { sure: new Map(state.gone.sure), reported: new Map(state.gone.reported) }
+    this.#sum = new SetSum(state.sum.hex, state.sum.count)
     this.#self = self
     this.#mayLeave = mayLeave
-    const { claims = [] } = state
+    const { claims } = state
     this.#selves = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
     const own = claims.filter(({ origin }) => this.#selves.has(nodeOf(origin)))
     for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#wrote(claim)
@@ -98,12 +98,6 @@ export class Holdings {
     if (!isPrivateOrigin(origin)) this.#add(hash)
   }
 
-  /** The revision replaces one that was `displaced`. */
-  replace(revision: Revision, hash: string): void {
-    if (this.#selves.has(nodeOf(revision.origin))) this.#wrote(revision)
-    if (!isPrivateOrigin(revision.origin)) this.#add(hash)
-  }
-
   /** Another content is stored under its number now. */
   displaced(revision: Revision): void {
     if (!isPrivateOrigin(revision.origin)) this.#remove(revisionHash(revision))
@@ -112,7 +106,7 @@ export class Holdings {
   /** Removes collected revisions: `sure` by this node itself, `reported` because others report it. */
   forget(removed: Collected['removed'], how: 'sure' | 'reported'): void {
     for (const { hash, origin, seq } of removed) {
-      this.#have.set(origin, without(this.held(origin), seq))
+      this.#have.set(origin, missingFrom([[seq, seq]], this.held(origin)))
       if (this.held(origin).length === 0) this.#have.delete(origin)
       if (!isPrivateOrigin(origin)) this.#remove(hash)
       this.#mark(how, origin, seq, seq)

@@ -10,7 +10,6 @@ export {
   revisionId,
   saying,
   type UnsignedRevision,
-  type Versions,
   versionsOf,
 } from './revision.ts'
 export { HybridClock, millisOf, STAMP_AHEAD_MS_MAX } from './clock.ts'
@@ -25,17 +24,7 @@ export {
   Pull,
   type ReplicaEffect,
 } from './messages.ts'
-export {
-  folded,
-  Item,
-  ITEM_KINDS,
-  itemJsonSchema,
-  type ItemKind,
-  kindJsonSchemas,
-  newItemId,
-  proseOf,
-  slugOf,
-} from './item.ts'
+export { folded, Item, ITEM_KINDS, itemJsonSchema, kindJsonSchemas, newItemId, proseOf, slugOf } from './item.ts'
 export {
   type Decision,
   MetRecord,
@@ -45,15 +34,13 @@ export {
   readRecord,
   type SwarmRecord,
 } from './records.ts'
-export type { Contradiction } from './side-table.ts'
-export { type GcWatermarkEffect, GcWatermarkJob, type GcWatermarkView } from './garbage-collection.ts'
-export { type Lag, Replica } from './replica.ts'
+export { type GcWatermarkEffect, GcWatermarkJob } from './garbage-collection.ts'
+export { Replica } from './replica.ts'
 export {
   type Collected,
   type CommitReport,
   type ElementsPage,
   type GivenPage,
-  HISTORY_KEPT,
   type KnowledgeStore,
   type Numbers,
   type SeqRanges,

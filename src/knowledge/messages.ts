@@ -113,7 +113,7 @@ export type ReplicaEffect =
   | { readonly do: 'send'; readonly to: NodeId; readonly message: KnowledgeMessage }
   | { readonly do: 'publish'; readonly message: KnowledgeMessage }
   | { readonly do: 'settle'; readonly request: number; readonly result: Result<StoredRevision> }
-  | { readonly do: 'index'; readonly heads: readonly StoredRevision[] }
+  | { readonly do: 'index' }
   | { readonly do: 'renew-origin' }
   /** An own revision that must not leave this node as it is: write it again without the part that holds it back. */
   | { readonly do: 'rewrite'; readonly revision: Revision }

@@ -1,14 +1,7 @@
 import type { SeqRanges } from './store.ts'
 
 /** Returns the ranges with `from..to` added; adjacent ranges are joined. */
-export function withRange(ranges: SeqRanges, from: number, to: number): SeqRanges {
-  const before = ranges.filter(([, end]) => end < from - 1)
-  const after = ranges.filter(([start]) => start > to + 1)
-  const touched = ranges.slice(before.length, ranges.length - after.length)
-  const start = Math.min(from, touched[0]?.[0] ?? from)
-  const end = Math.max(to, touched.at(-1)?.[1] ?? to)
-  return [...before, [start, end], ...after]
-}
+export const withRange = (ranges: SeqRanges, from: number, to: number): SeqRanges => joined([...ranges, [from, to]])
 
 /** Returns any ranges as one sorted list without overlaps. */
 export function joined(ranges: SeqRanges): SeqRanges {
@@ -47,11 +40,3 @@ export function missingFrom(mine: SeqRanges, theirs: SeqRanges): SeqRanges {
 export const lastOf = (ranges: SeqRanges): number => ranges.at(-1)?.[1] ?? 0
 
 export const countOf = (ranges: SeqRanges): number => ranges.reduce((sum, [from, to]) => sum + to - from + 1, 0)
-
-/** Returns the ranges without one number. */
-export const without = (ranges: SeqRanges, seq: number): SeqRanges =>
-  ranges.flatMap(([from, to]): SeqRanges =>
-    seq < from || to < seq
-      ? [[from, to]]
-      : [...(from < seq ? [[from, seq - 1] as const] : []), ...(seq < to ? [[seq + 1, to] as const] : [])],
-  )

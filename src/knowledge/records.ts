@@ -6,8 +6,9 @@ import {
   ITEM_LIMITS,
   type ItemId,
   type OriginId,
-  type RecordId,
+  readJson,
   recordId,
+  type RecordId,
   shortHash,
 } from '../common/index.ts'
 
@@ -118,10 +119,6 @@ export const newRecordId = (kind: SwarmRecord['kind'], once: readonly (string | 
 
 /** Parses a record; undefined when its id and kind disagree, or when a newer version wrote it. */
 export function readRecord(id: RecordId, body: string): SwarmRecord | undefined {
-  try {
-    const record = SwarmRecord.safeParse(JSON.parse(body)).data
-    return record && PREFIX[record.kind] === id[0] ? record : undefined
-  } catch {
-    return undefined
-  }
+  const record = SwarmRecord.safeParse(readJson(body)).data
+  return record && PREFIX[record.kind] === id[0] ? record : undefined
 }

@@ -4,6 +4,7 @@ import {
   type Identity,
   isItemId,
   isPrivateOrigin,
+  Limiter,
   type NodeId,
   nodeOf,
   ok,
@@ -18,7 +19,7 @@ import { type Contradiction, Contradictions, DeferredRevisions } from './side-ta
 import { type KnowledgeMessage, onWire, type ReplicaEffect, type SumFor } from './messages.ts'
 import { Holdings, type SetWatch } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
-import { Intake, ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
+import { ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
 import { countOf, holds, lastOf, missingFrom, withRange } from './ranges.ts'
 import type { Draft, Revision, UnsignedRevision } from './revision.ts'
 import { signAll, Signatures } from './signatures.ts'
@@ -46,8 +47,11 @@ const PAGES_MAX = 32
 const EXCHANGE_TICKS = 10
 /** Shortest interval between two sums for one peer, ticks. */
 const CUT_TICKS = 10
-/** Interval at which old counts are forgotten and deferred revisions are checked. */
+/** Interval at which deferred revisions are checked. */
 const SWEEP_TICKS = 10
+const TICK_MS = 100
+/** Revisions of one origin accepted by gossip; others are pulled later, at this node's pace. */
+const PUSHED = { quota: 20_000, windowMs: 10_000 }
 
 export interface ReplicaParts {
   readonly identity: Identity
@@ -87,7 +91,8 @@ export class Replica {
   readonly #hybrid: HybridClock
   readonly #holdings: Holdings
   readonly #pulls = new Pulls()
-  readonly #intake = new Intake()
+  /** A flood from one origin must not slow down the others. */
+  readonly #intake = new Limiter(PUSHED, { now: () => this.#tick * TICK_MS })
   readonly #parking: DeferredRevisions
   readonly #contradictions: Contradictions
   readonly #horizon: GarbageCollection
@@ -108,7 +113,7 @@ export class Replica {
   /** By kind, the greatest stamp of this node's records and of all decisions: of two on one topic the later counts. */
   readonly #recordStamps = new Map<string, number>()
   #origin: OriginId
-  #effects: ReplicaEffect[] = []
+  readonly #effects: ReplicaEffect[] = []
   #tick = 0
   #token = 0
   #items: number
@@ -116,12 +121,12 @@ export class Replica {
 
   /** No function here may use `state`: it would stay in memory. */
   constructor({ clock, identity, mayLeave = () => true, origin, priority, state, watch }: ReplicaParts) {
-    const shelf = state.shelf ?? []
+    const { shelf } = state
     this.#signatures = new Signatures(identity)
     this.#origin = origin
     this.#hybrid = new HybridClock(clock, state.hlcMax, floorIn(shelf))
     this.#items = state.items
-    this.#conflicts = state.conflicts ?? 0
+    this.#conflicts = state.conflicts
     const writing = {
       sign: (unsigned: readonly UnsignedRevision[]) => signAll(unsigned, identity),
       stamp: (draft: Draft) => this.#stamp(draft),
@@ -133,7 +138,7 @@ export class Replica {
     this.#parking = new DeferredRevisions(shelf)
     this.#contradictions = new Contradictions(shelf)
     this.#horizon = new GarbageCollection(shelf)
-    for (const record of state.records ?? []) this.#noteRecord(record)
+    for (const record of state.records) this.#noteRecord(record)
   }
 
   /** Items whose newest version is not a tombstone. */
@@ -286,10 +291,7 @@ export class Replica {
     this.#tick += 1
     for (const peer of this.#pulls.expire(this.#tick))
       this.#effects.push({ do: 'note', level: 'info', text: `${peer} did not send requested revisions in time` })
-    if (this.#tick % SWEEP_TICKS === 0) {
-      this.#intake.sweep(this.#tick)
-      this.#release()
-    }
+    if (this.#tick % SWEEP_TICKS === 0) this.#release()
     this.#effects.push(
       ...this.#horizon.tick({
         collected: (stamp) =>
@@ -327,10 +329,7 @@ export class Replica {
         break
       case 'announce':
         this.#pulls.addHave(nodeOf(message.origin), message.origin, 1, message.last)
-        if (
-          this.#commits.size < COMMITS_MAX &&
-          this.#intake.takes(message.origin, message.revisions.length, this.#tick)
-        )
+        if (this.#commits.size < COMMITS_MAX && this.#intake.take(message.origin, message.revisions.length).ok)
           this.#arrive(from, message.revisions)
         break
       case 'page':
@@ -368,7 +367,7 @@ export class Replica {
     this.#commits.delete(token)
     if (result.ok) {
       this.#hold(commit, result.value)
-      if (result.value.heads.length > 0) this.#effects.push({ do: 'index', heads: result.value.heads })
+      if (result.value.stored.length > 0) this.#effects.push({ do: 'index' })
       this.#tellRefused(result.value)
     }
     this.#pulls.lookAgain()
@@ -420,9 +419,7 @@ export class Replica {
     const room = PAGES_MAX - this.#commits.size
     for (const { peer, pull } of this.#pulls.next(this.#tick, room, (origin) => this.#hereOrComing(origin)))
       this.#send(peer, { kind: 'pull', ...pull })
-    const effects = this.#effects
-    this.#effects = []
-    return effects
+    return this.#effects.splice(0)
   }
 
   #write(writes: Writes, origin: OriginId): void {
@@ -596,13 +593,8 @@ export class Replica {
     this.#effects.push({ do: 'commit', token: this.#token, revisions })
   }
 
-  #hold({ hashes, revisions }: Commit, { conflicts = 0, displaced = [], items, stored }: CommitReport): void {
-    const replaced = new Set(displaced.map(({ origin, seq }) => `${origin} ${seq}`))
-    for (const { revision } of stored) {
-      const hash = hashes.get(revision) ?? revisionHash(revision)
-      if (replaced.has(`${revision.origin} ${revision.seq}`)) this.#holdings.replace(revision, hash)
-      else this.#holdings.hold(revision, hash)
-    }
+  #hold({ hashes, revisions }: Commit, { conflicts, displaced, items, stored }: CommitReport): void {
+    for (const { revision } of stored) this.#holdings.hold(revision, hashes.get(revision) ?? revisionHash(revision))
     for (const revision of displaced) this.#holdings.displaced(revision)
     const taken = this.#parking.taken(revisions)
     if (taken.length > 0) this.#effects.push({ do: 'shelve', put: [], remove: taken })
@@ -611,7 +603,7 @@ export class Replica {
   }
 
   /** Reports two contents under one number. An own number was used before this node's files were restored. */
-  #tellRefused({ displaced = [], refused = [], stored }: CommitReport): void {
+  #tellRefused({ displaced, refused, stored }: CommitReport): void {
     if (refused.length + displaced.length === 0) return
     const isOwn = ({ origin }: Revision): boolean =>
       origin === this.#origin || origin === privateOriginOf(this.#origin)

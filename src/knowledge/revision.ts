@@ -7,6 +7,7 @@ import {
   ITEM_LIMITS,
   type ItemId,
   type OriginId,
+  readJson,
   revisionHash,
   type SubjectId,
   utf8Length,
@@ -86,10 +87,14 @@ export interface Claim {
   readonly derived: readonly ItemId[]
 }
 
+type WithProvenance =
+  | { readonly provenance?: { readonly node?: unknown; readonly derived_from?: unknown } }
+  | undefined
+
 /** Returns undefined for a record. */
 export function claimOf({ body, deleted, hlc, item, origin, priority, seq }: Revision): Claim | undefined {
   if (!isItemId(item)) return undefined
-  const { derived_from, node } = provenance(body)
+  const { derived_from, node } = (readJson(body) as WithProvenance)?.provenance ?? {}
   return { item, origin, seq, hlc, priority, deleted, name: nameIn(node), derived: derivedIn(derived_from) }
 }
 
@@ -105,14 +110,6 @@ export const derivedIn = (derived: unknown): readonly ItemId[] =>
     : NO_SOURCES
 const NO_SOURCES: readonly ItemId[] = []
 
-function provenance(body: string): { readonly node?: unknown; readonly derived_from?: unknown } {
-  try {
-    return (JSON.parse(body) as { readonly provenance?: object } | null)?.provenance ?? {}
-  } catch {
-    return {}
-  }
-}
-
 /** A revision to be written on this node: `body` is the JSON text of the item or record, empty for a deletion. */
 export interface Draft {
   readonly item: SubjectId
@@ -126,14 +123,12 @@ export interface Draft {
   readonly above?: number
 }
 
-/** The versions of one item, each list newest first. */
+/** The versions of one item that count, newest first. */
 export interface Versions {
   /** The newest in the order of `isNewer`; undefined when there is no version. */
   readonly winner: Revision | undefined
   /** Versions of the same time as the winner, with other text, that no later one replaces: a person has to decide. */
   readonly copies: readonly Revision[]
-  /** Versions that a later one replaces or repeats. */
-  readonly superseded: readonly Revision[]
 }
 
 /**
@@ -145,17 +140,14 @@ export function versionsOf(revisions: readonly Revision[]): Versions {
   const [winner] = newestFirst
   const followed = new Set(newestFirst.flatMap(({ follows = [] }) => follows))
   const copies: Revision[] = []
-  const superseded: Revision[] = []
   const said = new Set(winner ? [saying(winner)] : [])
   for (const revision of newestFirst.slice(1)) {
     const text = saying(revision)
-    if (followed.has(revisionId(revision)) || said.has(text)) superseded.push(revision)
-    else {
-      copies.push(revision)
-      said.add(text)
-    }
+    if (followed.has(revisionId(revision)) || said.has(text)) continue
+    copies.push(revision)
+    said.add(text)
   }
-  return { winner, copies, superseded }
+  return { winner, copies }
 }
 
 /** Returns `follows` of a version that replaces these (their ids, then those they follow) and their greatest stamp. */

@@ -1,5 +1,5 @@
 import { type OriginId, revisionHash } from '../common/index.ts'
-import { withRange } from './ranges.ts'
+import { countOf, withRange } from './ranges.ts'
 import { Revision } from './revision.ts'
 import type { SeqRanges, SideTableEntry } from './store.ts'
 import { z } from 'zod'
@@ -36,7 +36,7 @@ export class DeferredRevisions {
 
   /** Returns the entry to store; undefined when there is no space for it. */
   park(revision: Revision): SideTableEntry | undefined {
-    const ofOrigin = this.numbers(revision.origin).reduce((sum, [from, to]) => sum + to - from + 1, 0)
+    const ofOrigin = countOf(this.numbers(revision.origin))
     if (this.#parked.size >= PARKED_MAX || ofOrigin >= PER_ORIGIN_MAX) return undefined
     this.#keep(revision)
     return { kind: 'parked', key: keyOf(revision), body: JSON.stringify(revision) }

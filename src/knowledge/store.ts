@@ -11,20 +11,20 @@ export interface StoreState {
   readonly hlcMax: number
   /** Items whose newest version is not a tombstone, without records. */
   readonly items: number
-  /** Items with concurrent versions; missing when there are none. */
-  readonly conflicts?: number
+  /** Items with concurrent versions. */
+  readonly conflicts: number
   /** Row of the newest arrival, 0 when empty. */
   readonly row: number
-  /** One per stored version of an item, in the order of arrival; missing when there are none. */
-  readonly claims?: readonly Claim[]
-  /** Every record, in the order of arrival; missing when there are none. */
-  readonly records?: readonly Revision[]
-  /** `SetSum` of all public revisions; missing when there are none. */
-  readonly sum?: { readonly hex: string; readonly count: number }
-  /** Numbers that are known but no longer held; missing when there are none. */
-  readonly gone?: Gone
-  /** Entries of the side table; missing when there are none. */
-  readonly shelf?: readonly SideTableEntry[]
+  /** One per stored version of an item, in the order of arrival. */
+  readonly claims: readonly Claim[]
+  /** Every record, in the order of arrival. */
+  readonly records: readonly Revision[]
+  /** `SetSum` of all public revisions. */
+  readonly sum: { readonly hex: string; readonly count: number }
+  /** Numbers that are known but no longer held. */
+  readonly gone: Gone
+  /** Entries of the side table. */
+  readonly shelf: readonly SideTableEntry[]
   /**
    * One sentence for the operator when the file was damaged and replaced or repaired. The newest revisions, own ones
    * included, may be lost then: this node must write under a new origin, or it would reuse numbers that peers have
@@ -54,9 +54,6 @@ export interface SideTableEntry {
   readonly key: string
   readonly body: string
 }
-
-/** Replaced versions of an item that are kept below the watermark. */
-export const HISTORY_KEPT = 16
 
 /** Result of one collecting step. */
 export interface Collected {
@@ -96,16 +93,14 @@ export interface Refused {
 export interface CommitReport {
   /** Revisions that are new here, in the given order. */
   readonly stored: readonly StoredRevision[]
-  /** Heads that this commit changed, ascending by row: the items to index again. */
-  readonly heads: readonly StoredRevision[]
   /** Revisions refused because another is stored under their number: their origin contradicts itself. */
-  readonly refused?: readonly Refused[]
+  readonly refused: readonly Refused[]
   /** Revisions that one of `stored` replaced for the same reason. */
-  readonly displaced?: readonly Revision[]
+  readonly displaced: readonly Revision[]
   /** Items whose newest version is not a tombstone, after the commit. */
   readonly items: number
-  /** Items with concurrent versions, after the commit; missing when there are none. */
-  readonly conflicts?: number
+  /** Items with concurrent versions, after the commit. */
+  readonly conflicts: number
 }
 
 /**

@@ -1,4 +1,4 @@
-import { BoundedMap, type NodeId } from '../common/index.ts'
+import { BoundedMap, interleaved, type NodeId } from '../common/index.ts'
 import { ADDRESSES_PER_PEER_MAX } from './hello.ts'
 
 /** Peers whose addresses are kept. Above this the least recently named one is removed. */
@@ -24,16 +24,7 @@ export class AddressBook {
   /** The best addresses first, alternating between sources: outdated reports of one source do not hide others. */
   of(peer: NodeId): string[] {
     const said = this.#book.get(peer)
-    const lists = ORDER.map((source) => said?.get(source) ?? [])
-    const turns = Math.max(...lists.map((list) => list.length))
-    const mixed = new Set<string>()
-    for (let turn = 0; turn < turns; turn++) {
-      for (const list of lists) {
-        const address = list[turn]
-        if (address !== undefined) mixed.add(address)
-      }
-    }
-    return [...mixed]
+    return [...new Set(interleaved(ORDER.map((source) => said?.get(source) ?? [])))]
   }
 
   forget(peer: NodeId): void {

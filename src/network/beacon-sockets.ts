@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram'
 import { networkInterfaces } from 'node:os'
-import { codeOf } from '../common/index.ts'
+import { codeOf, messageOf } from '../common/index.ts'
 
 /** Interfaces served. A host with more (container bridges, tunnels) lists its real ones first. */
 const INTERFACES_MAX = 16
@@ -41,7 +41,7 @@ interface Sender {
   error: string | undefined
 }
 
-const reasonOf = (error: unknown): string => codeOf(error) || (error instanceof Error ? error.message : String(error))
+const reasonOf = (error: unknown): string => codeOf(error) || messageOf(error)
 
 export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets {
   const senders = new Map<string, Sender>()

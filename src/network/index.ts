@@ -8,11 +8,8 @@ export {
   loadOrCreateIdentity,
   type NodeKey,
 } from './node-key.ts'
-export { type JoinAddress, parseJoin } from './join.ts'
+export { parseJoin } from './join.ts'
 export {
-  type DiscoveryReport,
-  type Gate,
-  type PeerReport,
   type StreamClass,
   systemTimers,
   type Timers,

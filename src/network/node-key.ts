@@ -1,5 +1,5 @@
 import { type Identity, type NodeId, nodeId, RecentMap, SwarmError } from '../common/index.ts'
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto'
+import { createPrivateKey, createPublicKey, type KeyObject, randomBytes, sign, verify } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'
 import { createSecret, readSecret, restore } from '../common/files/index.ts'
 
@@ -26,10 +26,8 @@ export function keyOfSeed(seed: Uint8Array): NodeKey {
   return { self: nodeIdOf(publicKey), seed: Uint8Array.from(seed), publicKey }
 }
 
-export function generateNodeKey(): NodeKey {
-  const { privateKey } = generateKeyPairSync('ed25519')
-  return keyOfSeed(privateKey.export({ type: 'pkcs8', format: 'der' }).subarray(PKCS8_PREFIX.length))
-}
+/** Any 32 random bytes are a private key (RFC 8032, 5.1.5). */
+export const generateNodeKey = (): NodeKey => keyOfSeed(randomBytes(32))
 
 /** 68 bytes, as libp2p's own tools read and write them. */
 export const encodeNodeKey = (key: NodeKey): Uint8Array => Buffer.concat([PRIVATE_PREFIX, key.seed, key.publicKey])

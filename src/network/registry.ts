@@ -1,8 +1,8 @@
-import { type Clock, codeOf, type NodeId, readJson } from '../common/index.ts'
+import { type Clock, messageOf, type NodeId, readJson } from '../common/index.ts'
 import { addresses, node } from './hello.ts'
 import {
+  existsSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   renameSync,
   statSync,
@@ -14,7 +14,7 @@ import {
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { makeDirectory } from '../common/files/index.ts'
+import { isRunning, makeDirectory, readText } from '../common/files/index.ts'
 import { discovery, type DiscoverySource, peersText, type Timers } from './transport.ts'
 
 /** A node's entry for other nodes of this user on this machine. */
@@ -85,7 +85,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
       tag,
     }
     const text = `${JSON.stringify(entry, undefined, 2)}\n`
-    if (text !== written || !exists(own)) {
+    if (text !== written || !existsSync(own)) {
       makeDirectory(directory)
       // Renamed into place, so that readers never see half an entry.
       const draft = `${own}.${process.pid}.new`
@@ -117,7 +117,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
     let known = versions.get(file)
     let changed = false
     if (known?.mtimeMs !== mtimeMs) {
-      const text = read(path)
+      const text = readText(path)
       // Touching a file changes its time but not its text.
       changed = known?.text !== text
       versions.set(file, (known = { mtimeMs, text, entry: parseEntry(text) }))
@@ -134,16 +134,8 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
     }
   }
 
-  function alive(entry: RegistryEntry, touchedAt: number): boolean {
-    if (entry.space !== space) return Math.abs(clock.now() - touchedAt) < STALE_MS
-    try {
-      process.kill(entry.pid, 0)
-      return true
-    } catch (thrown) {
-      // The process belongs to another user: it is alive, but may not be signalled.
-      return codeOf(thrown) === 'EPERM'
-    }
-  }
+  const alive = (entry: RegistryEntry, touchedAt: number): boolean =>
+    entry.space === space ? isRunning(entry.pid) : Math.abs(clock.now() - touchedAt) < STALE_MS
 
   function beat(): void {
     try {
@@ -151,7 +143,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
       scan()
       error = undefined
     } catch (thrown) {
-      const why = thrown instanceof Error ? thrown.message : String(thrown)
+      const why = messageOf(thrown)
       if (error !== why) options.note('warn', `the registry of this machine cannot be used: ${why}`)
       error = why
     }
@@ -171,7 +163,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
       cancelScan()
       unwatch?.()
       // A successor with the same identity may have written its own entry already.
-      if (parseEntry(read(own))?.pid === process.pid) unlinkQuietly(own)
+      if (parseEntry(readText(own))?.pid === process.pid) unlinkQuietly(own)
     },
   }
 }
@@ -202,16 +194,6 @@ function processSpace(): string {
     return `${hostname()} ${readlinkSync('/proc/self/ns/pid')}`
   } catch {
     return hostname()
-  }
-}
-
-const exists = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined
-
-function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
   }
 }
 

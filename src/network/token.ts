@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { SwarmError } from '../common/index.ts'
+import { readJson, SwarmError } from '../common/index.ts'
 import { Ticket } from '../cluster/admission/index.ts'
 import { parseAddresses } from './hello.ts'
 import { keyOfSeed, type NodeKey } from './node-key.ts'
@@ -42,16 +42,12 @@ export function parseToken(text: string): JoinToken {
 }
 
 function readBody(body: Buffer): JoinToken | undefined {
-  try {
-    const { a, k, t } = JSON.parse(body.toString('utf8')) as { a?: unknown; k?: unknown; t?: unknown }
-    const ticket = Ticket.safeParse(t)
-    const seed = Buffer.from(typeof k === 'string' ? k : '', 'base64url')
-    if (!ticket.success || seed.length !== 32) return undefined
-    const key = keyOfSeed(seed)
-    return key.self === ticket.data.key ? { ticket: ticket.data, key, addresses: parseAddresses(a) } : undefined
-  } catch {
-    return undefined
-  }
+  const { a, k, t } = (readJson(body.toString('utf8')) ?? {}) as { a?: unknown; k?: unknown; t?: unknown }
+  const ticket = Ticket.safeParse(t).data
+  const seed = Buffer.from(typeof k === 'string' ? k : '', 'base64url')
+  if (!ticket || seed.length !== 32) return undefined
+  const key = keyOfSeed(seed)
+  return key.self === ticket.key ? { ticket, key, addresses: parseAddresses(a) } : undefined
 }
 
 const checksum = (body: Uint8Array): Buffer =>

@@ -1,5 +1,5 @@
 import type { UnknownSwarm } from '../cluster/admission/index.ts'
-import type { NodeId } from '../common/index.ts'
+import { counted, type NodeId } from '../common/index.ts'
 import type { Copied } from './arbiter.ts'
 
 /** Each peer has two long-lived streams, so that a large page never delays a heartbeat. Each keeps its order. */
@@ -40,7 +40,7 @@ export const discovery = (source: string, found: number, text: string, ok = true
   ok,
 })
 
-export const peersText = (count: number): string => `${count} ${count === 1 ? 'peer' : 'peers'}`
+export const peersText = (count: number): string => counted(count, 'peer')
 
 /** A running discovery source. */
 export interface DiscoverySource {

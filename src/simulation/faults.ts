@@ -23,8 +23,6 @@ export interface Faults {
   readonly crash: number
   /** Probability per second that some nodes are cut off from the rest. */
   readonly cut: number
-  /** A planted bug: each crash loses the newest acknowledged revision. */
-  readonly forgetful: boolean
 }
 
 /** No faults: for tests of one scenario. */
@@ -39,7 +37,6 @@ export const calm: Faults = {
   skewMsMax: 0,
   crash: 0,
   cut: 0,
-  forgetful: false,
 }
 
 /** Each seed draws its own mixture, since a fixed one finds only the faults that it favours. */
@@ -56,7 +53,6 @@ export function drawFaults(random: Random): Faults {
     skewMsMax: random.below(40_000),
     crash: upTo(0.03),
     cut: upTo(0.1),
-    forgetful: false,
   }
 }
 
@@ -144,6 +140,3 @@ export function drawFrames(random: Random): Faults {
 }
 
 export const LIFE_ROLES: readonly Role[] = ['auto', 'auto', 'auto', 'auto', 'leader', 'backup', 'gateway', 'worker']
-
-export const pick = <T>(random: Random, from: readonly T[]): T | undefined =>
-  from[random.below(Math.max(1, from.length))]

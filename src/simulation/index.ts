@@ -1,4 +1,4 @@
-export { calm, type Faults } from './faults.ts'
-export { story, type Verdict } from './story.ts'
+export { calm } from './faults.ts'
+export { story } from './story.ts'
 export { simulate, World, type WorldOptions } from './world.ts'
-export { isOne, type SwarmVerdict, simulateSwarm } from './swarm.ts'
+export { isOne, simulateSwarm } from './swarm.ts'

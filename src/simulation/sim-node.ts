@@ -61,8 +61,6 @@ const STOP_MS_MAX = 300
 /** The first bytes of a log are its header and state. Damage there is never a torn end. */
 const FLIP_BYTES = 400
 
-const AT_ONCE = (run: () => void): void => run()
-
 /** The process ends between two of its effects. */
 class Cut extends Error {}
 
@@ -106,7 +104,7 @@ export class SimNode {
     this.role = parts.role ?? 'auto'
     const { skewMsMax } = parts.faults()
     this.#skewMs = skewMsMax === 0 ? 0 : parts.random.below(skewMsMax * 2 + 1) - skewMsMax
-    if (parts.disk) this.#disk.openKnowledge(AT_ONCE).store.commit(parts.disk, () => {})
+    if (parts.disk) this.#disk.openKnowledge((run) => run()).store.commit(parts.disk, () => {})
   }
 
   get engine(): Engine | undefined {
@@ -138,7 +136,6 @@ export class SimNode {
     this.#life += 1
     const life = this.#life
     const defer = this.#defer(life)
-    if (this.#parts.faults().forgetful) this.#forgetNewest()
     const { state, store } = this.#disk.openKnowledge(defer)
     // Every start builds the index again, as after the loss of its file.
     const search = openMemorySearch({ defer: this.#defer(life, this.#parts.faults().indexMsMax) })
@@ -356,14 +353,6 @@ export class SimNode {
       this.#disk = new MemoryDisk()
       this.#epoch += 1
     } else this.#raft?.flip(this.#parts.random.below(FLIP_BYTES))
-  }
-
-  /** Loses the newest revision, as a disk does that acknowledges too early. */
-  #forgetNewest(): void {
-    const { store } = this.#disk.openKnowledge(AT_ONCE)
-    const newest = this.#disk.rows.at(-1)?.revision
-    if (newest) store.drop([[newest.origin, [[newest.seq, newest.seq]]]], newest.hlc, () => {})
-    store.unmarkGone(() => {})
   }
 
   #startBeats(engine: Engine, life: number): Beats {

@@ -1,4 +1,4 @@
-import { assert, type ItemId, seededRandom } from '../common/index.ts'
+import { assert, type ItemId, pick, seededRandom } from '../common/index.ts'
 import type { Shared } from '../engine/index.ts'
 import { drawFaults } from './faults.ts'
 import { simulate, type World } from './world.ts'
@@ -7,13 +7,6 @@ import { simulate, type World } from './world.ts'
 const TROUBLE_S = 60
 /** Longest time until the nodes agree, ticks. */
 const AGREE_TICKS_MAX = 600
-
-export interface StoryOptions {
-  readonly seed: number
-  readonly nodes: number
-  /** Plants a bug that the checks must find: see `Faults.forgetful`. */
-  readonly forgetful?: boolean
-}
 
 export interface Verdict {
   readonly transcript: readonly string[]
@@ -35,19 +28,16 @@ const PROBLEMS = [
  * Runs a swarm under the faults that the seed draws, with writes everywhere, and then repairs it. Throws when an acknowledged
  * write is missing on any node, when the nodes do not agree, or when one cannot answer.
  */
-export function story({ forgetful = false, nodes, seed }: StoryOptions): Verdict {
-  const faults = { ...drawFaults(seededRandom(seed ^ 0x5eed)), forgetful }
+export function story({ nodes, seed }: { readonly seed: number; readonly nodes: number }): Verdict {
+  const faults = drawFaults(seededRandom(seed ^ 0x5eed))
   const world = simulate({ seed, nodes, faults })
-  world.say(
-    `seed ${seed}, ${nodes} nodes, ${Object.entries(faults)
-      .map(([name, value]) => `${name} ${typeof value === 'number' ? Number(value.toFixed(3)) : String(value)}`)
-      .join(', ')}`,
-  )
+  const drawn = Object.entries(faults).map(([name, value]) => `${name} ${Number(Number(value).toFixed(3))}`)
+  world.say(`seed ${seed}, ${nodes} nodes, ${drawn.join(', ')}`)
   const acknowledged = new Map<ItemId, string>()
   let refused = 0
   for (let second = 0; second < TROUBLE_S; second++) {
     trouble(world, faults)
-    const name = pick(world, world.alive)
+    const name = pick(world.random, world.alive)
     if (name !== undefined && world.random.next() < 0.7) {
       const number = acknowledged.size + refused
       const problem = PROBLEMS[world.random.below(PROBLEMS.length)] ?? PROBLEMS[0]
@@ -94,9 +84,6 @@ function trouble(world: World, faults: { readonly crash: number; readonly cut: n
   if (world.random.next() < faults.cut) world.cut(world.names.filter(() => world.random.next() < 0.5))
   else if (world.random.next() < 0.1) world.heal()
 }
-
-const pick = <T>(world: World, from: readonly T[]): T | undefined =>
-  from[world.random.below(Math.max(1, from.length))]
 
 /** Checks that every acknowledged item is on this node, and that its newest problem is answered there. */
 function checkAll(world: World, name: string, acknowledged: ReadonlyMap<ItemId, string>): void {

@@ -1,9 +1,9 @@
-import { assert, seededRandom } from '../common/index.ts'
+import { assert, pick, seededRandom } from '../common/index.ts'
 import type { SettingView } from '../engine/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import { CONTESTED } from './coordination-judge.ts'
 import { healthyCore, leaderOf, Trouble, write } from './trouble.ts'
-import { drawFrames, drawMix, LIFE_ROLES, type Mix, pick } from './faults.ts'
+import { drawFrames, drawMix, LIFE_ROLES, type Mix } from './faults.ts'
 import { simulate, type World } from './world.ts'
 
 /** Duration of the faults, virtual seconds. Then everything is repaired, and the swarm must be one and work. */

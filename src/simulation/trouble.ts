@@ -1,7 +1,7 @@
-import type { NodeId } from '../common/index.ts'
+import { type NodeId, pick } from '../common/index.ts'
 import type { World } from './world.ts'
 import type { LeaderView } from '../engine/index.ts'
-import { LIFE_ROLES, type Mix, pick } from './faults.ts'
+import { LIFE_ROLES, type Mix } from './faults.ts'
 
 type GroupMember = NonNullable<ReturnType<World['node']>['seat']>
 

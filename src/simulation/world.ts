@@ -1,5 +1,5 @@
 import { assert, type NodeId, nodeId, type Random, type Result, seededRandom } from '../common/index.ts'
-import type { Answer, Exchange, NewItem, Shared, TrustParts, Widen } from '../engine/index.ts'
+import type { Answer, Exchange, NewItem, Shared, TrustParts } from '../engine/index.ts'
 import type { Revision } from '../knowledge/index.ts'
 import type { NodeEvent, NodeStatus } from '../engine/index.ts'
 import type { Request } from '../engine/index.ts'
@@ -261,22 +261,11 @@ export class World {
 
   /** Shares an item and waits for the answer. */
   share(name: string, item: Omit<NewItem, 'source'>): Shared {
-    const result = this.#wait(name, { kind: 'share', input: { source: 'cli', ...item } })
-    assert(result.ok, `${name} could not keep it: ${result.ok ? '' : result.error.message}`)
-    return result.value as Shared
-  }
-
-  /** Lets more people see an item, and waits for the answer. */
-  widen(name: string, input: Widen): Shared {
-    const result = this.#wait(name, { kind: 'widen', input })
-    assert(result.ok, `${name} could not publish it: ${result.ok ? '' : result.error.message}`)
-    return result.value as Shared
+    return this.wait(name, 'share', { source: 'cli', ...item })
   }
 
   resolve(name: string, text: string, project?: string): Answer {
-    const result = this.#wait(name, { kind: 'resolve', input: { text, project } })
-    assert(result.ok, `${name} could not answer: ${result.ok ? '' : result.error.message}`)
-    return result.value as Answer
+    return this.wait(name, 'resolve', { text, project })
   }
 
   /** Sends a request and waits for the answer. Throws when it is refused. */
@@ -285,7 +274,11 @@ export class World {
     kind: Kind,
     input: Exchange[Kind]['input'],
   ): Exchange[Kind]['reply'] {
-    const result = this.#wait(name, { kind, input } as Request)
+    let result: Result<unknown> | undefined
+    this.ask(name, { kind, input } as Request, (answer) => (result = answer))
+    const until = this.timeline.now + ANSWER_MS_MAX
+    while (this.timeline.step(until)) if (result) break
+    assert(result !== undefined, `${name} never answered`)
     assert(result.ok, `${name} refused: ${result.ok ? '' : result.error.message}`)
     return result.value as Exchange[Kind]['reply']
   }
@@ -294,17 +287,6 @@ export class World {
   replicasEqual(): boolean {
     const digests = new Set(this.alive.map((name) => this.status(name).digest))
     return digests.size === 1
-  }
-
-  #wait(name: string, request: Request): Result<unknown> {
-    let answer: Result<unknown> | undefined
-    this.ask(name, request, (result) => {
-      answer = result
-    })
-    const until = this.timeline.now + ANSWER_MS_MAX
-    while (this.timeline.step(until)) if (answer) break
-    assert(answer !== undefined, `${name} never answered`)
-    return answer
   }
 
   #add(id: NodeId, role: Role): void {

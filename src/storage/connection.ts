@@ -32,9 +32,10 @@ const MAGIC = 'SQLite format 3\0'
 
 /**
  * Opens or creates a file, and creates or migrates its tables. Throws SWARM_STATE_DIR, without changing anything, for
- * a file that is not ours or comes from a newer version; and SQLite's errors.
+ * a file that is not ours or comes from a newer version; and SQLite's errors. Returns what `use` makes of the open
+ * file, which is closed when that fails.
  */
-export function connect(file: string, layout: Layout): Database.Database {
+export function connected<Of>(file: string, layout: Layout, use: (db: Database.Database) => Of): Of {
   checkHeader(file, layout)
   const db = new Database(file, { timeout: BUSY_MS })
   try {
@@ -51,17 +52,6 @@ export function connect(file: string, layout: Layout): Database.Database {
       throw new SwarmError('SWARM_STATE_DIR', `the file system of ${file} does not support write-ahead logging`)
     db.pragma(`wal_autocheckpoint = ${WAL_PAGES}`)
     db.pragma(`journal_size_limit = ${WAL_BYTES_KEPT}`)
-    return db
-  } catch (thrown) {
-    db.close()
-    throw thrown
-  }
-}
-
-/** Opens a file, and returns what `use` makes of it; closes it when that fails. */
-export function connected<Of>(file: string, layout: Layout, use: (db: Database.Database) => Of): Of {
-  const db = connect(file, layout)
-  try {
     return use(db)
   } catch (thrown) {
     db.close()
@@ -69,15 +59,17 @@ export function connected<Of>(file: string, layout: Layout, use: (db: Database.D
   }
 }
 
+export const connect = (file: string, layout: Layout): Database.Database => connected(file, layout, (db) => db)
+
 /** Returns what is wrong with the structure of a database, in one line; undefined when nothing is. */
 export function faultIn(db: Database.Database): string | undefined {
   const found = String(db.pragma('quick_check(1)', { simple: true }))
   return found === 'ok' ? undefined : found.replaceAll(/\s+/g, ' ')
 }
 
-/** Opens a database in memory; `content` is another one, serialized. */
-export function connectMemory(layout: Layout, content?: Buffer): Database.Database {
-  const db = new Database(content ?? ':memory:')
+/** Opens a database in memory. */
+export function connectMemory(layout: Layout): Database.Database {
+  const db = new Database(':memory:')
   addFunctions(db, layout)
   migrate(db, layout, ':memory:')
   return db
@@ -97,10 +89,11 @@ export function disconnect(db: Database.Database): void {
   }
 }
 
-function migrate(db: Database.Database, { applicationId, migrations, name }: Layout, file: string): void {
+function migrate(db: Database.Database, layout: Layout, file: string): void {
+  const { applicationId, migrations } = layout
   const read = (pragma: string): number => db.pragma(pragma, { simple: true }) as number
   const isNew = read('application_id') === 0 && db.prepare('SELECT 1 FROM sqlite_schema LIMIT 1').get() === undefined
-  if (!isNew) refuseForeign(read('application_id'), read('user_version'), { applicationId, migrations, name }, file)
+  if (!isNew) refuseForeign(read('application_id'), read('user_version'), layout, file)
   if (read('user_version') === migrations.length) return
   const upgrade = db.transaction(() => {
     // Reads the version again under the lock: another process may have migrated.
@@ -142,9 +135,7 @@ export function readHeader(file: string): Header | undefined {
   }
 }
 
-type Known = Pick<Layout, 'name' | 'applicationId' | 'migrations'>
-
-function refuseForeign(applicationId: number, version: number, known: Known, file: string): void {
+function refuseForeign(applicationId: number, version: number, known: Layout, file: string): void {
   if (applicationId !== known.applicationId)
     throw new SwarmError(
       'SWARM_STATE_DIR',

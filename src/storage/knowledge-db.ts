@@ -16,12 +16,20 @@ import {
   nameIn,
   type Revision,
   type StoredRevision,
-  type StoreState,
 } from '../knowledge/index.ts'
-import type { ClaimRow, CommitIndex, KnowledgeOptions, OpenedState } from './knowledge-schema.ts'
+import type { ClaimRow, CommitIndex, OpenedState } from './knowledge-schema.ts'
 import type { KnowledgeMethods } from './knowledge-service.ts'
 import { copied, type CopySource } from './backup.ts'
-import { type Call, methodCaller, type MethodCaller, portOf, promised, WorkerClient, workerEntry } from './worker.ts'
+import {
+  type Call,
+  type FileOptions,
+  type MethodCaller,
+  methodCaller,
+  portOf,
+  promised,
+  WorkerClient,
+  workerEntry,
+} from './worker.ts'
 
 export interface KnowledgeDbOptions {
   /** Its directory is created when missing. Beside it are `-wal`, `-shm`, and copies of damaged files. */
@@ -41,7 +49,7 @@ const PAGE_ROWS = 20_000
  * under another name, and its readable part is recovered.
  */
 export function openKnowledgeStore({ file, clock }: KnowledgeDbOptions): KnowledgeStore & CopySource {
-  const worker = new WorkerClient<KnowledgeOptions, Call<KnowledgeMethods>>({
+  const worker = new WorkerClient<FileOptions, Call<KnowledgeMethods>>({
     entry: workerEntry('knowledge-worker'),
     name: 'the knowledge store',
   })
@@ -55,7 +63,7 @@ export function openKnowledgeStore({ file, clock }: KnowledgeDbOptions): Knowled
         claimReader(),
       )
       const records = await inPages((after, done) => call('records', [after, state.row, PAGE_ROWS], done), revisionOf)
-      return completed(state, claims, records)
+      return { ...state, claims, records }
     },
     copyTo: (target) =>
       copied(
@@ -103,16 +111,6 @@ async function inPages<Row extends { readonly row: number }, Value>(
   return values
 }
 
-export const completed = (
-  state: OpenedState,
-  claims: readonly Claim[],
-  records: readonly Revision[],
-): StoreState => ({
-  ...state,
-  ...(claims.length > 0 ? { claims } : {}),
-  ...(records.length > 0 ? { records } : {}),
-})
-
 export const revisionOf = ({ revision }: StoredRevision): Revision => revision
 
 /** Returns a reader of claims for this thread: importing the knowledge module would cost the worker 20 MiB. */
@@ -130,18 +128,8 @@ export function claimReader(): (row: ClaimRow) => Claim {
   })
 }
 
-function reportOf(index: CommitIndex, revisions: readonly Revision[]): CommitReport {
-  const arrivals = new Map<number, StoredRevision>()
-  for (const [at, row] of index.stored) arrivals.set(at, { row, revision: revisions[at] as Revision })
-  const { conflicts, displaced, items, refused } = index
-  return {
-    stored: [...arrivals.values()],
-    heads: index.heads.map(([at]) => arrivals.get(at) as StoredRevision),
-    items,
-    ...(conflicts > 0 ? { conflicts } : {}),
-    ...(refused.length > 0
-      ? { refused: refused.map(([at, held]) => ({ revision: revisions[at] as Revision, held })) }
-      : {}),
-    ...(displaced.length > 0 ? { displaced } : {}),
-  }
-}
+const reportOf = (index: CommitIndex, revisions: readonly Revision[]): CommitReport => ({
+  ...index,
+  stored: index.stored.map(([at, row]) => ({ row, revision: revisions[at] as Revision })),
+  refused: index.refused.map(([at, held]) => ({ revision: revisions[at] as Revision, held })),
+})

@@ -150,24 +150,22 @@ function* each(elements: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < elements.length; at += ELEMENT_BYTES) yield elements.subarray(at, at + ELEMENT_BYTES)
 }
 
-/** Reads what the replica keeps in memory. Fields that would be empty are left out. */
+/** Reads what the replica keeps in memory. */
 export function openedState(db: Database): OpenedState {
   const counter = db.prepare<[string], number>('SELECT value FROM counters WHERE name = ?').pluck()
-  const conflicts = counter.get('conflicts') ?? 0
   const sum = new SetSum()
   for (const hash of db.prepare<[], Buffer>('SELECT hash FROM versions').pluck().iterate())
     sum.add(hash.toString('hex'))
   const gone = db.prepare<[], GoneRow>('SELECT origin, sure, first, last FROM gone ORDER BY origin, first').all()
-  const shelf = db.prepare<[], SideTableEntry>('SELECT kind, key, body FROM shelf ORDER BY kind, key').all()
   return {
     have: haveIn(db),
     hlcMax: counter.get('hlcMax') ?? 0,
     items: counter.get('items') ?? 0,
     row: db.prepare<[], number | null>('SELECT max(row) FROM revisions').pluck().get() ?? 0,
-    ...(conflicts > 0 ? { conflicts } : {}),
-    ...(sum.count > 0 ? { sum: { hex: sum.hex, count: sum.count } } : {}),
-    ...(gone.length > 0 ? { gone: { sure: goneAs(gone, 1), reported: goneAs(gone, 0) } } : {}),
-    ...(shelf.length > 0 ? { shelf } : {}),
+    conflicts: counter.get('conflicts') ?? 0,
+    sum: { hex: sum.hex, count: sum.count },
+    gone: { sure: goneAs(gone, 1), reported: goneAs(gone, 0) },
+    shelf: db.prepare<[], SideTableEntry>('SELECT kind, key, body FROM shelf ORDER BY kind, key').all(),
   }
 }
 

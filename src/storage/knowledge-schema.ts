@@ -70,16 +70,9 @@ export const isItem = (subject: string): boolean => subject.startsWith('k_')
 /** Private revisions have no content address that others could ask for. */
 export const isPrivate = (origin: string): boolean => isPrivateOrigin(origin as OriginId)
 
-export interface KnowledgeOptions {
-  readonly file: string
-  /** Milliseconds since 1970; names the copy that is kept of a damaged file. */
-  readonly now: number
-}
-
 /** Result of a commit, by index into its revisions, so that these need not be sent back. */
 export interface CommitIndex {
   readonly stored: readonly (readonly [index: number, row: number])[]
-  readonly heads: readonly (readonly [index: number, row: number])[]
   readonly refused: readonly (readonly [index: number, held: Revision])[]
   readonly displaced: readonly Revision[]
   readonly items: number

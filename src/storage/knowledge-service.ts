@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { checkHeader, connected, faultIn } from './connection.ts'
 import { explain, isDamage, makePlace, sizeOf, suspectMark } from './database-file.ts'
-import { knowledgeLayout, type KnowledgeOptions, type OpenedState } from './knowledge-schema.ts'
+import { knowledgeLayout, type OpenedState } from './knowledge-schema.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { finishRepair, hasBrokenLog, repair } from './repair.ts'
 
-import { type Call, type Service, wireError, type WireError } from './worker.ts'
+import { type Call, type FileOptions, type Service, type WireError, wireError } from './worker.ts'
 import { databaseService } from './database-service.ts'
 import { knowledgeWrites } from './knowledge-write.ts'
 import { SwarmError } from '../common/index.ts'
@@ -19,7 +19,7 @@ import { SwarmError } from '../common/index.ts'
 const CHECKED_BYTES_MAX = 256 * 1024 * 1024
 
 /** Opens, creates, migrates or repairs the file. Throws errors that `explain` can describe. */
-export function openKnowledgeFile({ file, now }: KnowledgeOptions): {
+export function openKnowledgeFile({ file, now }: FileOptions): {
   readonly service: Service<Call<KnowledgeMethods>>
   readonly state: OpenedState
 } {

@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { codeOf, type OriginId } from '../common/index.ts'
+import { codeOf, HISTORY_KEPT, type OriginId } from '../common/index.ts'
 import type { Collected, Numbers, Revision, SideTableEntry } from '../knowledge/index.ts'
 import {
   checksum,
@@ -15,8 +15,6 @@ import {
 
 /** Items collected in one turn: a few milliseconds, after which commits run. */
 const ITEMS_PER_TURN = 256
-/** Copy of the port's constant: importing that module would cost this thread 20 MiB. */
-const HISTORY_KEPT = 16
 
 type Removed = Collected['removed'][number]
 
@@ -115,20 +113,19 @@ export function knowledgeWrites(db: Database) {
     counts.conflicts += Number(copies > 0) - Number(before > 0)
   }
 
-  function add(fields: Omit<RevisionRow, 'row'>, free: number | null): { row: number; isHead: boolean } {
+  function add(fields: Omit<RevisionRow, 'row'>, free: number | null): number {
     const { item, origin, seq, hlc, priority, deleted, crc, sig, body, more } = fields
     const added = insert.run(free, item, origin, seq, hlc, priority, deleted, crc, sig, body, more)
     const row = Number(added.lastInsertRowid)
     if (!isPrivate(origin)) name.run(hashOf(fields), row)
     counts.hlcMax = Math.max(counts.hlcMax, hlc)
     const head = headBefore.get(hlc, priority, origin, seq, item)
-    const isHead = head?.older !== 0
-    if (isHead) {
+    if (head?.older !== 0) {
       counts.items -= head?.live ?? 0
       point({ item, row, deleted, body })
     }
     if (head && isItem(item)) countCopies(item, head.copies)
-    return { row, isHead }
+    return row
   }
 
   /** Deletes one row and determines the head of its item again. */
@@ -177,9 +174,8 @@ export function knowledgeWrites(db: Database) {
       const stored: [number, number][] = []
       const refused: (readonly [index: number, held: Revision])[] = []
       const displaced: Revision[] = []
-      const heads = new Map<string, [number, number]>()
       for (const [index, revision] of revisions.entries()) {
-        const { deleted, item, origin, seq } = revision
+        const { deleted, origin, seq } = revision
         const fields = { ...revision, deleted: Number(deleted), more: moreOf(revision) }
         const held = known.get(origin, seq)
         if (held !== undefined) {
@@ -191,15 +187,10 @@ export function knowledgeWrites(db: Database) {
           displaced.push(storedRevision(held).revision)
           remove(held, hash)
         }
-        const { row, isHead } = add({ ...fields, crc: checksum(fields) }, null)
-        stored.push([index, row])
-        if (!isHead) continue
-        // Moves the head to the end: the heads of a report ascend by row.
-        heads.delete(item)
-        heads.set(item, [index, row])
+        stored.push([index, add({ ...fields, crc: checksum(fields) }, null)])
       }
       const { conflicts, items } = counts
-      return { stored, heads: [...heads.values()], refused, displaced, items, conflicts }
+      return { stored, refused, displaced, items, conflicts }
     },
 
     collect(horizon: number): Collected {

@@ -1,8 +1,7 @@
-import type { Database } from 'better-sqlite3'
 import type { KnowledgeStore, StoredRevision, StoreState } from '../knowledge/index.ts'
 import type { StoredTask, TaskStore } from '../router/tasks/index.ts'
 import { connectMemory } from './connection.ts'
-import { claimReader, completed, knowledgeCalls, revisionOf } from './knowledge-db.ts'
+import { claimReader, knowledgeCalls, revisionOf } from './knowledge-db.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { knowledgeLayout } from './knowledge-schema.ts'
 import { type KnowledgeMethods, knowledgeService } from './knowledge-service.ts'
@@ -15,17 +14,8 @@ type Defer = (run: () => void) => void
 
 /** The databases of a simulated node, in memory and in this thread. They outlive the process that opened them. */
 export class MemoryDisk {
-  readonly #knowledge: Database
+  readonly #knowledge = connectMemory(knowledgeLayout)
   readonly #tasks = connectMemory(requestsLayout)
-
-  constructor(knowledge?: Buffer) {
-    this.#knowledge = connectMemory(knowledgeLayout, knowledge)
-  }
-
-  /** Returns a disk with the same knowledge. */
-  copy(): MemoryDisk {
-    return new MemoryDisk(this.#knowledge.serialize())
-  }
 
   /** All revisions, in the order of their arrival. */
   get rows(): readonly StoredRevision[] {
@@ -36,11 +26,11 @@ export class MemoryDisk {
     const call = callerOf<KnowledgeMethods>(knowledgeService(this.#knowledge, MEMORY), defer)
     const { claims, records } = knowledgeReads(this.#knowledge)
     const all = [0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER] as const
-    const state = completed(
-      openedState(this.#knowledge),
-      claims(...all).map(claimReader()),
-      records(...all).map(revisionOf),
-    )
+    const state = {
+      ...openedState(this.#knowledge),
+      claims: claims(...all).map(claimReader()),
+      records: records(...all).map(revisionOf),
+    }
     return { state, store: { ...knowledgeCalls(call, 1), open: () => Promise.resolve(state), close } }
   }
 

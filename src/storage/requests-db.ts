@@ -2,17 +2,19 @@ import { existsSync } from 'node:fs'
 import { asSwarmError, type Clock, failed } from '../common/index.ts'
 import type { StoredTasks, TaskStore } from '../router/tasks/index.ts'
 import type { TaskMethods } from './requests-service.ts'
-import { type Call, methodCaller, type MethodCaller, portOf, WorkerClient, workerEntry } from './worker.ts'
+import {
+  type Call,
+  type FileOptions,
+  type MethodCaller,
+  methodCaller,
+  portOf,
+  WorkerClient,
+  workerEntry,
+} from './worker.ts'
 
 export interface RequestsDbOptions {
   readonly file: string
   readonly clock: Clock
-}
-
-export interface RequestsOptions {
-  readonly file: string
-  /** Milliseconds since 1970; names the copy that is kept of a damaged file. */
-  readonly now: number
 }
 
 /**
@@ -21,7 +23,7 @@ export interface RequestsOptions {
  * with SWARM_STATE_DIR, SWARM_DISK_FULL, SWARM_STORE_IO.
  */
 export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore {
-  const start = (): WorkerClient<RequestsOptions, Call<TaskMethods>> =>
+  const start = (): WorkerClient<FileOptions, Call<TaskMethods>> =>
     new WorkerClient({ entry: workerEntry('requests-worker'), name: 'the store of requests' })
   let worker = start()
   let opening: Promise<StoredTasks> | undefined

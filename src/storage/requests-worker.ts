@@ -2,12 +2,11 @@ import { existsSync, renameSync } from 'node:fs'
 import type { StoredTasks } from '../router/tasks/index.ts'
 import { connected, faultIn } from './connection.ts'
 import { openOrReplace, Unusable } from './database-file.ts'
-import type { RequestsOptions } from './requests-db.ts'
 import { requestsLayout, requestsService, storedTasks } from './requests-service.ts'
-import { hostWorker } from './worker.ts'
+import { type FileOptions, hostWorker } from './worker.ts'
 
 /** A damaged file is kept under another name: its tasks are also on another node's disk. */
-hostWorker(({ file, now }: RequestsOptions) => {
+hostWorker(({ file, now }: FileOptions) => {
   const kept = `${file}.damaged-${now}`
   const { opened, why } = openOrReplace(
     file,

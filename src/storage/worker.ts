@@ -37,6 +37,13 @@ export const portOf = <Of extends Methods, Name extends keyof Of>(
     names.map((name) => [name, (...args: unknown[]) => call(name, args.slice(0, -1) as never, args.at(-1) as never)]),
   ) as never
 
+/** Options with which a worker opens its database. */
+export interface FileOptions {
+  readonly file: string
+  /** Milliseconds since 1970; names the copy that is kept of a damaged file. */
+  readonly now: number
+}
+
 /** Messages to a worker. They keep their order, so answers need no numbers: one for `open`, then one per request. */
 export type ToWorker<Options, Request> =
   | { readonly ask: 'open'; readonly options: Options }

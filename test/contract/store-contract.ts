@@ -25,6 +25,7 @@ import {
   value,
 } from '../support/storage.ts'
 import { collecting } from './store-collecting.ts'
+import { emptyReport, emptyState } from '../support/replica.ts'
 
 /** Opens stores on one place, each after the previous one was closed. The first one finds it empty. */
 export type StorePlace = (t: TestContext) => () => KnowledgeStore
@@ -55,7 +56,7 @@ function openAndClose(place: StorePlace, opened: Opened): void {
   test('a new store is empty', async (t) => {
     const store = place(t)()
     t.after(() => store.close())
-    assert.deepEqual(await store.open(), { have: new Map(), hlcMax: 0, items: 0, row: 0 })
+    assert.deepEqual(await store.open(), emptyState)
   })
 
   test('a commit is there after reopening', async (t) => {
@@ -74,6 +75,7 @@ function openAndClose(place: StorePlace, opened: Opened): void {
     const sum = new SetSum()
     for (const one of written) sum.add(revisionHash(one))
     assert.deepEqual(await second.open(), {
+      ...emptyState,
       sum: { hex: sum.hex, count: 6 },
       have: new Map([
         [
@@ -115,7 +117,7 @@ function openAndClose(place: StorePlace, opened: Opened): void {
     await first.close()
     const second = next()
     t.after(() => second.close())
-    const { claims = [], records } = await second.open()
+    const { claims, records } = await second.open()
     assert.deepEqual(claims, [...items, gone].map(claimOf))
     assert.deepEqual(
       claims.slice(0, 3).map(({ derived, name }) => [name, derived]),
@@ -182,22 +184,21 @@ function commits(opened: Opened): void {
       report.stored,
       batch.map((revision, index) => ({ row: index + 1, revision })),
     )
-    assert.deepEqual(report.heads, report.stored)
     assert.equal(report.items, 3)
     assert.equal((await commit(store, revisions(4, 4))).stored[0]?.row, 4)
   })
 
   test('an empty commit is no error', async (t) => {
     const store = await opened(t)
-    assert.deepEqual(await commit(store, []), { stored: [], heads: [], items: 0 })
+    assert.deepEqual(await commit(store, []), emptyReport)
   })
 
   test('a known revision is not stored twice, within a commit or across commits', async (t) => {
     const store = await opened(t)
     const one = revision({ seq: 1 })
     assert.equal((await commit(store, [one, one])).stored.length, 1)
-    assert.deepEqual(await commit(store, [one]), { stored: [], heads: [], items: 1 })
-    assert.deepEqual(await commit(store, [{ ...one, sig: 't'.repeat(86) }]), { stored: [], heads: [], items: 1 })
+    assert.deepEqual(await commit(store, [one]), { ...emptyReport, items: 1 })
+    assert.deepEqual(await commit(store, [{ ...one, sig: 't'.repeat(86) }]), { ...emptyReport, items: 1 })
     assert.deepEqual(await everything(store), [one])
   })
 
@@ -211,15 +212,12 @@ function commits(opened: Opened): void {
     const store = await opened(t)
     await commit(store, [kept])
     const late = await commit(store, [lost, revision({ seq: 2 })])
-    assert.deepEqual(
-      [late.refused, late.displaced, late.stored.length],
-      [[{ revision: lost, held: kept }], undefined, 1],
-    )
+    assert.deepEqual([late.refused, late.displaced, late.stored.length], [[{ revision: lost, held: kept }], [], 1])
     assert.deepEqual(await everything(store), [kept, revision({ seq: 2 })])
     const turned = await opened(t)
     await commit(turned, [lost])
     const early = await commit(turned, [kept])
-    assert.deepEqual([early.refused, early.displaced, early.items], [undefined, [lost], 1])
+    assert.deepEqual([early.refused, early.displaced, early.items], [[], [lost], 1])
     assert.deepEqual(await everything(turned), [kept])
     assert.deepEqual(
       (await headsOf(turned, [one.item])).map((head) => head.revision),
@@ -264,28 +262,14 @@ function heads(opened: Opened): void {
     }
   })
 
-  test('a commit reports only the final version of an item, and nothing if it did not change', async (t) => {
-    const store = await opened(t)
-    const report = await commit(store, [...candidates.slice(0, 3), revision({ seq: 9 })])
-    assert.deepEqual(
-      report.heads.map(({ row }) => row),
-      [3, 4],
-    )
-    assert.deepEqual((await commit(store, [revision({ seq: 10, item, hlc: 5 })])).heads, [])
-  })
-
   test('a tombstone removes an item from the count, and a newer revision returns it', async (t) => {
     const store = await opened(t)
     await commit(store, [revision({ seq: 1, item, hlc: 1024 }), revision({ seq: 2 })])
     const gone = await commit(store, [revision({ seq: 3, item, hlc: 2048, deleted: true, body: '' })])
     assert.equal(gone.items, 1)
-    assert.deepEqual(
-      gone.heads.map(({ revision }) => revision.deleted),
-      [true],
-    )
     assert.equal((await headsOf(store, [item]))[0]?.revision.deleted, true)
     const late = await commit(store, [revision({ seq: 4, item, hlc: 1500 })])
-    assert.deepEqual([late.items, late.heads.length], [1, 0])
+    assert.equal(late.items, 1)
     assert.equal((await commit(store, [revision({ seq: 5, item, hlc: 4096 })])).items, 2)
   })
 }
@@ -326,7 +310,7 @@ function versions(place: StorePlace, opened: Opened): void {
       assert.equal((await commit(store, batch.slice(2))).conflicts, 1)
       assert.deepEqual(await value<readonly string[]>((done) => store.conflicts('', 10, done)), [item])
       assert.deepEqual(await value<readonly string[]>((done) => store.conflicts(item, 10, done)), [])
-      assert.equal((await commit(store, [merged])).conflicts, undefined)
+      assert.equal((await commit(store, [merged])).conflicts, 0)
       assert.deepEqual(await value<readonly string[]>((done) => store.conflicts('', 10, done)), [])
     }
   })
@@ -335,8 +319,8 @@ function versions(place: StorePlace, opened: Opened): void {
     const store = await opened(t)
     const said = (node: string): string => JSON.stringify({ v: 1, kind: 'note', title: 'x', provenance: { node } })
     const once = revision({ seq: 1, item, hlc: 5, body: said('ana') })
-    assert.equal((await commit(store, [once])).conflicts, undefined)
-    assert.equal((await commit(store, [{ ...once, origin: OTHER, body: said('ben') }])).conflicts, undefined)
+    assert.equal((await commit(store, [once])).conflicts, 0)
+    assert.equal((await commit(store, [{ ...once, origin: OTHER, body: said('ben') }])).conflicts, 0)
     const gone = revision({ seq: 2, item, hlc: 6, deleted: true, body: '' })
     assert.equal((await commit(store, [gone])).conflicts, 1)
   })

@@ -14,7 +14,7 @@ test('a store opens with what it knows of each item, in several messages if ther
   t.after(() => store.close())
   const opening = store.open()
   const late = commit(store, revisions(count + 1, count + 2))
-  const { claims = [], row } = await opening
+  const { claims, row } = await opening
   await late
   assert.deepEqual([claims.length, new Set(claims.map(({ seq }) => seq)).size, row], [count, count, count])
 })
@@ -33,7 +33,7 @@ test('a store opens with more reports than fit into the memory of its thread', a
 
   const again = openKnowledgeStore({ file, clock: fixedClock })
   t.after(() => again.close())
-  const { records = [] } = await again.open()
+  const { records } = await again.open()
   assert.deepEqual(
     records.map(({ seq }) => seq),
     reports.map(({ seq }) => seq),

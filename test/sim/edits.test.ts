@@ -319,7 +319,7 @@ test('a private item stays private through edits, and restoring a version does n
   settle(world)
   assert.match(refusal(world, 'b', 'get', id), /no such item/)
   const secret = history(world, 'a', id).versions.at(-1)?.version ?? ''
-  world.widen('a', { id, visibility: 'swarm' })
+  world.wait('a', 'widen', { id, visibility: 'swarm' })
   settle(world)
   assert.equal(world.wait('b', 'get', id).text, 'the plan')
   assert.match(refusal(world, 'a', 'restore-version', { ...by, id, version: secret }), /visible to more/)

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { JobsReport } from '../../src/engine/index.ts'
 import { simulate } from '../../src/simulation/index.ts'
 
 test('every node finds similar errors and sums up the day when asked; `horizon` moves when its node is killed', () => {
@@ -20,14 +19,7 @@ test('every node finds similar errors and sums up the day when asked; `horizon` 
     action: 'publish it',
     visibility: 'private',
   })
-  const reportOf = (name: string): JobsReport => {
-    const reports: JobsReport[] = []
-    world.ask(name, { kind: 'jobs', input: null }, (result) =>
-      reports.push((result.ok && result.value) as JobsReport),
-    )
-    world.runUntil(() => reports.length > 0, { ticksMax: 20 })
-    return reports[0] as JobsReport
-  }
+  const reportOf = (name: string) => world.wait(name, 'jobs', null)
   world.run(20)
   const first = reportOf('a').holder?.name ?? ''
   for (const name of world.alive) {

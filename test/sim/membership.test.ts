@@ -219,7 +219,8 @@ test('the engine: a crashed node is dead by its refusal, an unplugged one by sil
   world
     .plug('c')
     .runUntil((now) => ['a', 'd', 'e'].every((viewer) => health(viewer, 'c') === 'healthy') && now.replicasEqual(), {
-      ticksMax: 30,
+      // One round of pings: 12 ticks for each of four peers.
+      ticksMax: 50,
     })
   world.node('d').engine?.stop()
   world.run(1)

@@ -76,7 +76,7 @@ test('a published item reaches all nodes, and was sent only then', () => {
   world.run(50)
   assert.deepEqual(world.resolve('b', ERROR).fixes, [])
   assert.ok(!text().includes('rotate the logs'))
-  assert.deepEqual(world.widen('a', { id, visibility: 'swarm' }), {
+  assert.deepEqual(world.wait('a', 'widen', { id, visibility: 'swarm' }), {
     id,
     duplicate: false,
     visibility: 'swarm',
@@ -84,7 +84,7 @@ test('a published item reaches all nodes, and was sent only then', () => {
   })
   world.run(20)
   assert.equal(world.resolve('b', ERROR).fixes[0]?.solution?.action, 'rotate the logs')
-  assert.equal(world.widen('a', { id, visibility: 'swarm' }).duplicate, true)
+  assert.equal(world.wait('a', 'widen', { id, visibility: 'swarm' }).duplicate, true)
 })
 
 test('sharing a private item publishes it, and a public one stays public', () => {
@@ -140,7 +140,7 @@ test('publishing moves an item from one project to another, and leaves one for a
   const { id } = world.run(20).share('a', { error: ERROR, action: 'only here', visibility: 'project', project: HERE })
   const open = world.share('a', { error: 'TypeError: x is not a function', action: 'everywhere' })
   const isMoved = (item: typeof id): boolean =>
-    !world.run(20).widen('b', { id: item, visibility: 'project', project: THERE }).duplicate
+    !world.run(20).wait('b', 'widen', { id: item, visibility: 'project', project: THERE }).duplicate
   assert.deepEqual([isMoved(id), isMoved(id), isMoved(open.id)], [true, false, false])
   assert.equal(world.run(20).resolve('a', ERROR, THERE).fixes[0]?.id, id)
   assert.deepEqual(world.resolve('a', ERROR, HERE).fixes, [])

@@ -1,6 +1,6 @@
-import { assert, type Result, seededRandom } from '../../src/common/index.ts'
+import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
 import type { SettingView } from '../../src/engine/index.ts'
-import { drawFrames, drawMix, pick } from '../../src/simulation/faults.ts'
+import { drawFrames, drawMix } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
 import { Trouble, write } from '../../src/simulation/trouble.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'

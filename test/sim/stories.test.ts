@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { calm, simulate, story, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
+import { SimNode } from '../../src/simulation/sim-node.ts'
+import { BrokenInvariant } from '../../src/common/index.ts'
 
 const ENOSPC =
   "Error: ENOSPC: no space left on device, write\n    at writeSync (/home/ana/app/src/log.js:12:3) {\n  errno: -28,\n  code: 'ENOSPC',\n  syscall: 'write'\n}\n"
@@ -122,14 +124,23 @@ test('the same seed gives the same run, another seed another', () => {
   assert.notDeepEqual(story({ seed: 8, nodes }).transcript, first.transcript)
 })
 
-test('a disk that forgets acknowledged writes is detected within some seeds', () => {
+test('a disk that forgets acknowledged writes is detected within some seeds', (t) => {
+  const { start } = SimNode.prototype
+  // Each start loses the newest revision, as a disk does that acknowledges too early.
+  t.mock.method(SimNode.prototype, 'start', function (this: SimNode, full?: boolean) {
+    const { store } = this.disk.openKnowledge((run) => run())
+    const newest = this.disk.rows.at(-1)?.revision
+    if (newest) store.drop([[newest.origin, [[newest.seq, newest.seq]]]], newest.hlc, () => {})
+    store.unmarkGone(() => {})
+    start.call(this, full)
+  })
   // The first seed is one that detects it today; the others allow for changes of the simulation.
   const caught = Array.from({ length: 40 }, (_, index) => index + 17).some((seed) => {
     try {
-      story({ seed, nodes: 3, forgetful: true })
+      story({ seed, nodes: 3 })
       return false
-    } catch {
-      return true
+    } catch (error) {
+      return error instanceof BrokenInvariant
     }
   })
   assert.ok(caught, 'the checks see nothing: they prove nothing')

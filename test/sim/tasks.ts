@@ -1,6 +1,6 @@
-import { assert, type Result, seededRandom } from '../../src/common/index.ts'
+import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
 import type { TaskRequestView } from '../../src/engine/index.ts'
-import { calm, type Faults, pick } from '../../src/simulation/faults.ts'
+import { calm, type Faults } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 
 /** Duration of the faults, virtual seconds. */

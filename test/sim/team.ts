@@ -1,9 +1,18 @@
 import { Admission, issue, type StoredAdmission } from '../../src/cluster/admission/index.ts'
-import { assert, type Clock, type ItemId, type NodeId, type Random, seededRandom } from '../../src/common/index.ts'
-import { HISTORY_KEPT, type Revision, revisionId } from '../../src/knowledge/index.ts'
+import {
+  assert,
+  type Clock,
+  HISTORY_KEPT,
+  type ItemId,
+  type NodeId,
+  pick,
+  type Random,
+  seededRandom,
+} from '../../src/common/index.ts'
+import { type Revision, revisionId } from '../../src/knowledge/index.ts'
 import type { Role } from '../../src/cluster/membership/index.ts'
 import { simSigner } from './admission.ts'
-import { calm, pick } from '../../src/simulation/faults.ts'
+import { calm } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
 import { EPOCH_MS } from '../../src/simulation/sim-node.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'

@@ -1,7 +1,7 @@
-import { assert, type ItemId, type NodeId, type Random, seededRandom } from '../../src/common/index.ts'
+import { assert, type ItemId, type NodeId, pick, type Random, seededRandom } from '../../src/common/index.ts'
 import type { Request } from '../../src/engine/index.ts'
 import type { Role } from '../../src/cluster/membership/index.ts'
-import { drawFrames, LIFE_ROLES, pick } from '../../src/simulation/faults.ts'
+import { drawFrames, LIFE_ROLES } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 
 /** Duration of the requests, virtual seconds; then all nodes catch up. */

@@ -1,7 +1,6 @@
-import { assert, type ItemId, type NodeId, nodeOf, revisionHash } from '../../src/common/index.ts'
+import { assert, type ItemId, type NodeId, nodeOf, pick, revisionHash } from '../../src/common/index.ts'
 import type { Changed, Exchange, Reported, Request, Shared } from '../../src/engine/index.ts'
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
-import { pick } from '../../src/simulation/faults.ts'
 import type { World } from '../../src/simulation/world.ts'
 
 /** Subjects of the items. There are few, so that writers meet. */

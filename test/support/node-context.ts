@@ -3,6 +3,7 @@ import { AnswerCache } from '../../src/engine/answer-cache.ts'
 import { ItemQueue, type RequestContext } from '../../src/engine/request-context.ts'
 import { Scopes, SWARM_WIDE } from '../../src/engine/item-view.ts'
 import { TrustService } from '../../src/engine/trust-service.ts'
+import { emptyState } from './replica.ts'
 
 const SELF = nodeId('me')
 const clock = { now: () => 1_800_000_000_000 }
@@ -34,7 +35,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   trust: new TrustService({
     self: SELF,
     clock,
-    state: { have: new Map(), hlcMax: 0, items: 0, row: 0 },
+    state: emptyState,
     trust: {},
   }),
   scopes: new Scopes(SWARM_WIDE),

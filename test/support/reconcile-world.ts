@@ -187,7 +187,6 @@ export class ReconcileWorld {
           break
         }
         case 'snapshot':
-        case 'crafted':
         case 'note':
           break
       }

@@ -1,5 +1,6 @@
 import { itemId, nodeId, originId, ok, shortHash, type Identity } from '../../src/common/index.ts'
 import {
+  type CommitReport,
   Replica,
   type ReplicaEffect,
   type Revision,
@@ -17,7 +18,19 @@ export const fakeIdentity = (name: string): Identity => {
   }
 }
 
-export const emptyState = { have: new Map(), hlcMax: 0, items: 0, row: 0 }
+export const emptyState: StoreState = {
+  have: new Map(),
+  hlcMax: 0,
+  items: 0,
+  conflicts: 0,
+  row: 0,
+  claims: [],
+  records: [],
+  sum: { hex: '0'.repeat(64), count: 0 },
+  gone: { sure: new Map(), reported: new Map() },
+  shelf: [],
+}
+export const emptyReport: CommitReport = { stored: [], refused: [], displaced: [], items: 0, conflicts: 0 }
 
 export const newReplica = (
   name: string,
@@ -47,5 +60,5 @@ export const of = <Do extends ReplicaEffect['do']>(
 /** The store's answer to a commit in which everything was new. */
 export const committed = (revisions: readonly Revision[]) => {
   const stored: StoredRevision[] = revisions.map((revision, index) => ({ row: index + 1, revision }))
-  return ok({ stored, heads: stored, items: stored.length })
+  return ok({ ...emptyReport, stored, items: stored.length })
 }

@@ -482,13 +482,8 @@ export class Admission {
     const allowed = roles.length > 0 ? roles : [role]
     const { clock, founded, group, swarm } = this.#parts
     const before = this.#known.get(node)
-    const { certificate, mandates } = this.#issue(issuer, {
-      node,
-      name,
-      roles: allowed,
-      owner: before?.owner ?? node,
-      admitted: before?.admitted ?? clock.now(),
-    })
+    const [owner, admitted] = [before?.owner ?? node, before?.admitted ?? clock.now()]
+    const { certificate, mandates } = issue(swarm, issuer, { node, name, roles: allowed, owner, admitted }, clock)
     this.joinRequests.entered(node)
     this.#know(certificate)
     if (decision) this.#effects.push({ do: 'decide', decision: { about: node, ...decision } })
@@ -513,12 +508,8 @@ export class Admission {
     return { is: 'admitted', membership }
   }
 
-  #issue(issuer: Issuer, admitted: Parameters<typeof issue>[2]): ReturnType<typeof issue> {
-    return issue(this.#parts.swarm, issuer, admitted, this.#parts.clock)
-  }
-
   #renewFor(issuer: Issuer, member: Certificate): void {
-    const renewed = this.#issue(issuer, { ...member })
+    const renewed = issue(this.#parts.swarm, issuer, member, this.#parts.clock)
     this.#know(renewed.certificate)
     this.#send(member.node, { kind: 'renewed', ...renewed })
   }
@@ -652,9 +643,7 @@ export class Admission {
 
   /** Includes effects of decisions made outside an input (by `judge`, or a reply of the leader). */
   #out(): readonly AdmissionEffect[] {
-    const effects = this.#effects
-    this.#effects = []
-    return effects
+    return this.#effects.splice(0)
   }
 }
 

@@ -31,4 +31,4 @@ export {
   words,
 } from './join-requests.ts'
 export { CERTIFICATE_MS, issue, type Issuer, issuerOf } from './renewal.ts'
-export { type Plan, SwarmSearch, type Situation, type UnknownSwarm } from './swarm-search.ts'
+export { SwarmSearch, type Situation, type UnknownSwarm } from './swarm-search.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../common/index.ts'
+import { interleaved, type NodeId } from '../../common/index.ts'
 
 /* Chooses the swarm that a node asks to join. Only a swarm of one user on one machine gives itself up for another. */
 
@@ -141,9 +141,7 @@ export class SwarmSearch {
 
   #addresses(tag: string): readonly string[] {
     // One address per swarm member first: a firewall may block all addresses of one machine.
-    const lists = [...(this.#heard.get(tag)?.values() ?? [])].map(({ addresses }) => addresses)
-    const turns = Math.max(0, ...lists.map((list) => list.length))
-    return Array.from({ length: turns }, (_, turn) => lists.flatMap((list) => list[turn] ?? [])).flat()
+    return interleaved([...(this.#heard.get(tag)?.values() ?? [])].map(({ addresses }) => addresses))
   }
 }
 

@@ -27,6 +27,11 @@ export type ClusterHistory = Readonly<z.infer<typeof ClusterHistory>>
 export const Rank = z.strictObject({ mature: z.boolean(), root: historyId, depth: count, id: historyId })
 export type Rank = Readonly<z.infer<typeof Rank>>
 
+/** Returns the rank of a state, or of a position that a peer reports. */
+export function rankOf({ lineage, mature }: { readonly lineage: ClusterHistory; readonly mature: boolean }): Rank {
+  return { mature, root: lineage.root, depth: lineage.depth, id: lineage.id }
+}
+
 /** A fencing token, which comes with each assigned job. Nodes of release 0.1.0 refuse lower ones. */
 export interface Token {
   readonly gen: number

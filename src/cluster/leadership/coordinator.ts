@@ -93,7 +93,7 @@ export class Coordinator {
   readonly #asks = new LeaderRequests()
   readonly #absences = new Absences()
   readonly #tieBreaker: string
-  #out: CoordinationEffect[] = []
+  readonly #out: CoordinationEffect[] = []
   /** Actions that follow from an event inside the group member, run after it because it must not be re-entered. */
   readonly #after: (() => void)[] = []
   #tick = 0
@@ -337,7 +337,7 @@ export class Coordinator {
   get seat(): GroupMember | null {
     return this.#member
   }
-  get peers(): Pick<Peers, 'places' | 'hasMember' | 'isUp' | 'nameOf'> {
+  get peers(): Pick<Peers, 'hasMember' | 'nameOf'> {
     return this.#peers
   }
   get elections(): Elections['counts'] {
@@ -378,9 +378,7 @@ export class Coordinator {
     if (news) this.#out.push({ do: 'tell', message: news })
     this.#putAsks()
     this.#runAfter()
-    const out = this.#out
-    this.#out = []
-    return out
+    return this.#out.splice(0)
   }
 
   #runAfter(): void {
@@ -474,8 +472,7 @@ export class Coordinator {
       this.#duties = null
       this.#server?.close()
     }
-    if (leader === null) return
-    this.#led = this.#tick
+    if (leader !== null) this.#led = this.#tick
   }
 
   #report(news: ElectionNews | null): void {

@@ -3,10 +3,10 @@ import type { MemberId } from '../../raft/index.ts'
 import { type Candidate, plan, preferred, PRIORITY } from './autopilot.ts'
 import type { Command } from './commands.ts'
 import type { CoordinationEffect, Presence } from './messages.ts'
-import { compareRanks, nodeOfMember, serialOf } from './cluster-history.ts'
-import { type Peers, rankOfPosition } from './peers.ts'
+import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
+import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
-import { legacyOf, rankOf, settingOf, type SwarmState } from './state.ts'
+import { legacyOf, settingOf, type SwarmState } from './state.ts'
 
 /** Members per topic; a router asks the first few. */
 const SPECIALISTS_MAX = 8
@@ -205,9 +205,8 @@ export class LeaderDuties {
     }
     this.#alone = 0
     this.#met += 1
-    const lower = compareRanks(rankOf(state), rankOfPosition(other.place)) < 0
-    if (!state.frozen && lower && this.#met >= MEET)
-      this.propose('freeze', { do: 'freeze', to: rankOfPosition(other.place) })
+    const lower = compareRanks(rankOf(state), rankOf(other.place)) < 0
+    if (!state.frozen && lower && this.#met >= MEET) this.propose('freeze', { do: 'freeze', to: rankOf(other.place) })
     if (!state.frozen || this.#met % HAND_OVER_EVERY !== 0) return
     const leader = other.place.leader && nodeOfMember(other.place.leader)
     emit({

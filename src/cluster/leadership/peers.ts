@@ -1,14 +1,9 @@
 import type { NodeId, Random } from '../../common/index.ts'
 import type { GroupConfig, MemberId } from '../../raft/index.ts'
-import { compareRanks, type HistoryId, nodeOfMember, type Rank } from './cluster-history.ts'
+import { compareRanks, type HistoryId, nodeOfMember, rankOf } from './cluster-history.ts'
 import type { GroupPosition, Presence } from './messages.ts'
 import type { GroupMember } from './group-member.ts'
 import type { Role } from '../membership/index.ts'
-
-interface Peer {
-  readonly node: NodeId
-  presence: Presence | null
-}
 
 interface Sighting {
   readonly node: NodeId
@@ -16,23 +11,17 @@ interface Sighting {
   readonly place: GroupPosition
 }
 
-export const rankOfPosition = ({ lineage: { depth, id, root }, mature }: GroupPosition): Rank => ({
-  mature,
-  root,
-  depth,
-  id,
-})
-
 /** Presence messages of the connected peers. */
 export class Peers {
-  readonly #peers = new Map<NodeId, Peer>()
+  /** Null until a peer's first message. */
+  readonly #peers = new Map<NodeId, Presence | null>()
   /** Peers whose hosts refused a connection since the last one was lost: their process is dead (D1). */
   readonly #refused = new Set<NodeId>()
   /** Cached, because it is read many times a second and changes only with presence messages. */
   #places: readonly Sighting[] | null = null
 
   up(node: NodeId): void {
-    this.#peers.set(node, { node, presence: null })
+    this.#peers.set(node, null)
     this.#places = null
     this.#refused.delete(node)
   }
@@ -48,10 +37,9 @@ export class Peers {
 
   /** Returns true when the presence is new. */
   heard(node: NodeId, presence: Presence): boolean {
-    const peer = this.#peers.get(node)
-    if (!peer) return false
-    const known = JSON.stringify(peer.presence)
-    peer.presence = presence
+    if (!this.#peers.has(node)) return false
+    const known = JSON.stringify(this.#peers.get(node))
+    this.#peers.set(node, presence)
     this.#places = null
     return known !== JSON.stringify(presence)
   }
@@ -69,7 +57,7 @@ export class Peers {
     return [...this.#peers.keys()]
   }
   get presences(): readonly (readonly [NodeId, Presence])[] {
-    return [...this.#peers].flatMap(([node, { presence }]) => (presence ? [[node, presence] as const] : []))
+    return [...this.#peers].flatMap(([node, presence]) => (presence ? [[node, presence] as const] : []))
   }
   get places(): readonly Sighting[] {
     this.#places ??= this.presences.flatMap(([node, { place, role }]) => (place ? [{ node, role, place }] : []))
@@ -77,14 +65,14 @@ export class Peers {
   }
   /** The name that the node gives itself. */
   nameOf(node: NodeId): string | null {
-    return this.#peers.get(node)?.presence?.name ?? null
+    return this.#peers.get(node)?.name ?? null
   }
   /** True when its machine slept for hours lately. */
   sleeps(node: NodeId): boolean {
-    return this.#peers.get(node)?.presence?.sleeps === true
+    return this.#peers.get(node)?.sleeps === true
   }
   placeOf(node: NodeId): GroupPosition | null {
-    return this.#peers.get(node)?.presence?.place ?? null
+    return this.#peers.get(node)?.place ?? null
   }
 
   /** True when this very member is connected. */
@@ -106,7 +94,7 @@ export class Peers {
     for (const sighting of this.places) {
       const { place } = sighting
       if (place.lineage.id === own || place.frozen || place.leader === null) continue
-      const better = best === null ? 1 : compareRanks(rankOfPosition(place), rankOfPosition(best.place))
+      const better = best === null ? 1 : compareRanks(rankOf(place), rankOf(best.place))
       if (better > 0 || (better === 0 && place.leader === place.member)) best = sighting
     }
     return best

@@ -23,6 +23,7 @@ import {
   type HistoryId,
   nodeOfMember,
   type Rank,
+  rankOf,
   type Token,
 } from './cluster-history.ts'
 
@@ -130,8 +131,6 @@ export const genesis = (lineage: ClusterHistory, gen: number, legacy: Legacy | n
   inherited: Object.fromEntries(Object.entries(legacy?.settings ?? {}).map(([key, { at }]) => [key, at])),
   answered: [],
 })
-
-export const rankOf = ({ lineage: { depth, id, root }, mature }: SwarmState): Rank => ({ mature, root, depth, id })
 
 /** Returns a setting's value, or its default. */
 export function settingOf<Key extends keyof typeof SWARM_SETTINGS>(

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, Random } from '../../common/index.ts'
+import { type Clock, type NodeId, type Random, sample } from '../../common/index.ts'
 import type { Health, Hello, MembershipMessage, Role } from './messages.ts'
 import type { z } from 'zod'
 
@@ -145,7 +145,7 @@ export class MembershipContext {
   /** Grows when this node refutes a report that it is suspect or dead. */
   incarnation: number
   tick = 0
-  #effects: MembersEffect[] = []
+  readonly #effects: MembersEffect[] = []
 
   constructor(id: NodeId, incarnation: number, clock: Clock, random: Random) {
     this.id = id
@@ -167,10 +167,7 @@ export class MembershipContext {
 
   /** Returns up to `count` random peers that pass. */
   some(count: number, passes: (peer: Peer) => boolean): Peer[] {
-    const from = [...this.peers.values()].filter(passes)
-    const chosen: Peer[] = []
-    while (chosen.length < count && from.length > 0) chosen.push(...from.splice(this.random.below(from.length), 1))
-    return chosen
+    return sample(this.random, [...this.peers.values()].filter(passes), count)
   }
 
   send(to: NodeId, message: MembershipMessage): void {
@@ -186,9 +183,7 @@ export class MembershipContext {
   }
 
   takeEffects(): readonly MembersEffect[] {
-    const effects = this.#effects
-    this.#effects = []
-    return effects
+    return this.#effects.splice(0)
   }
 
   /** Keeps the list of disconnected peers within its limit; forgets the oldest. */

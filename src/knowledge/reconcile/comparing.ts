@@ -1,5 +1,5 @@
 import { type NodeId, unreachable } from '../../common/index.ts'
-import { base85, ELEMENT_BYTES, type ElementPage, type Elements, joined } from './element.ts'
+import { base85, ELEMENT_BYTES, type ElementPage, type Elements } from './element.ts'
 import type { Salt, Sketch } from './sketch.ts'
 import { PAGE_ELEMENTS_MAX, type ReconcileMessage } from './messages.ts'
 import type { Schedule } from './schedule.ts'
@@ -21,7 +21,6 @@ export type CompareEffect =
   /** Answered by `loaded` for the same session. */
   | { readonly do: 'read'; readonly session: Session; readonly bucket: number; readonly after: Elements | undefined }
   | { readonly do: 'snapshot'; readonly from: NodeId }
-  | { readonly do: 'crafted'; readonly peer: NodeId; readonly theirs: Elements; readonly mine: Elements }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }
 
 interface Active {
@@ -30,8 +29,8 @@ interface Active {
   readonly session: Session
   /** True for a session started by an audit: the differences it finds are crafted elements. */
   readonly accused: boolean
-  readonly theirs: Elements[]
-  readonly mine: Elements[]
+  /** Elements that only one side has, so far. */
+  found: number
   /** A read that waits until some of the found revisions arrived. */
   held: Extract<SessionEffect, { do: 'read' }> | undefined
 }
@@ -97,7 +96,7 @@ export class Comparing {
     const { salt, secret, sketch } = this.#parts
     const id = this.#parts.id()
     const session = new Session({ id, salt, sketch, fresh: saltOf(secret(8)), by, buckets })
-    this.#active = { peer, id, session, accused, theirs: [], mine: [], held: undefined }
+    this.#active = { peer, id, session, accused, found: 0, held: undefined }
     return this.#follow(this.#active, session.start())
   }
 
@@ -120,24 +119,21 @@ export class Comparing {
     })
   }
 
-  #found({ mine, peer, theirs }: Active, newTheirs: Elements, newMine: Elements): readonly CompareEffect[] {
-    theirs.push(newTheirs)
-    mine.push(newMine)
-    this.#parts.wants.add(peer, newTheirs)
+  #found(active: Active, theirs: Elements, mine: Elements): readonly CompareEffect[] {
+    const { peer } = active
+    active.found += (theirs.length + mine.length) / ELEMENT_BYTES
+    this.#parts.wants.add(peer, theirs)
     const bytes = PAGE_ELEMENTS_MAX * ELEMENT_BYTES
-    return Array.from({ length: Math.ceil(newMine.length / bytes) }, (_, part) => {
-      const elements = base85(newMine.subarray(part * bytes, (part + 1) * bytes))
+    return Array.from({ length: Math.ceil(mine.length / bytes) }, (_, part) => {
+      const elements = base85(mine.subarray(part * bytes, (part + 1) * bytes))
       return { do: 'send', to: peer, message: { kind: 'offer', elements } }
     })
   }
 
-  #ended({ accused, mine, peer, theirs }: Active, end: SessionEnd): readonly CompareEffect[] {
+  #ended({ accused, found, peer }: Active, end: SessionEnd): readonly CompareEffect[] {
     this.#active = undefined
-    const all = { theirs: joined(theirs), mine: joined(mine) }
-    const found = (all.theirs.length + all.mine.length) / ELEMENT_BYTES
     this.#parts.schedule.ended(peer, end, found)
     const effects: CompareEffect[] = []
-    if (accused && found > 0) effects.push({ do: 'crafted', peer, ...all })
     if (end.kind === 'snapshot') effects.push({ do: 'snapshot', from: peer })
     const note = noteOf(peer, end, found, accused)
     if (note) effects.push({ do: 'note', ...note })

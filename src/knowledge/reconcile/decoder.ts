@@ -58,31 +58,28 @@ type Progress = 'done' | 'open' | 'broken'
 export class Decoder {
   readonly #hash: KeyedHash
   readonly #mapping = new Mapping()
-  readonly #max: number
   #length = 0
-  #sums: Int32Array
-  #checks: Int32Array
-  #counts: Int8Array
+  readonly #sums: Int32Array
+  readonly #checks: Int32Array
+  readonly #counts: Int8Array
   /** Counts as received, for the estimate. */
-  #raw: Int8Array
+  readonly #raw: Int8Array
   /** Solved elements, and the side that has them (1 theirs, −1 mine). */
   #solved = 0
-  #elements: Int32Array
-  #sides: Int8Array
+  readonly #elements: Int32Array
+  readonly #sides: Int8Array
   /** Cells that may contain a single element. */
   #alone: number[] = []
   #broken = false
 
   constructor(salt: Salt, cellsMax: number) {
     this.#hash = new KeyedHash(salt)
-    this.#max = cellsMax
-    const first = Math.min(64, cellsMax)
-    this.#sums = new Int32Array(4 * first)
-    this.#checks = new Int32Array(first)
-    this.#counts = new Int8Array(first)
-    this.#raw = new Int8Array(first)
-    this.#elements = new Int32Array(4 * first)
-    this.#sides = new Int8Array(first)
+    this.#sums = new Int32Array(4 * cellsMax)
+    this.#checks = new Int32Array(cellsMax)
+    this.#counts = new Int8Array(cellsMax)
+    this.#raw = new Int8Array(cellsMax)
+    this.#elements = new Int32Array(4 * cellsMax)
+    this.#sides = new Int8Array(cellsMax)
   }
 
   /** Number of cells so far. */
@@ -97,8 +94,7 @@ export class Decoder {
   extend(theirs: Cells, mine: Cells): Progress {
     const from = this.#length
     const to = from + theirs.length
-    assert(mine.length === theirs.length && to <= this.#max, 'cells of both sides, within the bound')
-    this.#grow(to)
+    assert(mine.length === theirs.length && to <= this.#counts.length, 'cells of both sides, within the bound')
     for (let cell = from; cell < to; cell++) {
       const index = cell - from
       for (let word = 0; word < 4; word++)
@@ -163,7 +159,6 @@ export class Decoder {
       this.#broken = true
       return
     }
-    if (this.#solved === this.#sides.length) this.#growSolved()
     const element = this.#solved++
     this.#elements.set(this.#sums.subarray(4 * cell, 4 * cell + 4), 4 * element)
     this.#sides[element] = side
@@ -190,24 +185,4 @@ export class Decoder {
       if (count === 1 || count === -1) this.#alone.push(cell)
     }
   }
-
-  #grow(length: number): void {
-    if (length <= this.#counts.length) return
-    const room = Math.min(this.#max, Math.max(length, 2 * this.#counts.length))
-    this.#sums = grown(this.#sums, new Int32Array(4 * room))
-    this.#checks = grown(this.#checks, new Int32Array(room))
-    this.#counts = grown(this.#counts, new Int8Array(room))
-    this.#raw = grown(this.#raw, new Int8Array(room))
-  }
-
-  #growSolved(): void {
-    const room = Math.min(this.#max, 2 * this.#solved)
-    this.#elements = grown(this.#elements, new Int32Array(4 * room))
-    this.#sides = grown(this.#sides, new Int8Array(room))
-  }
-}
-
-function grown<List extends Int32Array | Int8Array>(old: List, fresh: List): List {
-  fresh.set(old)
-  return fresh
 }

@@ -44,7 +44,7 @@ export function pageFault(page: Elements, bucket: number, after: Elements | unde
   for (let at = 0; at < page.length; at += ELEMENT_BYTES) {
     const element = page.subarray(at, at + ELEMENT_BYTES)
     if (element[0] !== bucket % BUCKETS) return `an element of bucket ${element[0]} in bucket ${bucket}`
-    if (last && compare(last, element) >= 0) return 'elements that do not ascend'
+    if (last && Buffer.compare(last, element) >= 0) return 'elements that do not ascend'
     last = element
   }
   return undefined
@@ -56,40 +56,20 @@ export const lastElement = (page: Elements): Elements | undefined =>
 
 /** Compares two ascending lists; returns what only the first and only the second has. */
 export function difference(a: Elements, b: Elements): { readonly onlyA: Elements; readonly onlyB: Elements } {
-  const onlyA: number[] = []
-  const onlyB: number[] = []
-  let x = 0
-  let y = 0
-  while (x < a.length || y < b.length) {
-    const order = x >= a.length ? 1 : y >= b.length ? -1 : compareAt(a, x, b, y)
-    if (order < 0) onlyA.push(x)
-    else if (order > 0) onlyB.push(y)
+  const [onlyA, onlyB]: [Elements[], Elements[]] = [[], []]
+  for (let x = 0, y = 0; x < a.length || y < b.length;) {
+    const [one, other] = [a.subarray(x, x + ELEMENT_BYTES), b.subarray(y, y + ELEMENT_BYTES)]
+    const order = x >= a.length ? 1 : y >= b.length ? -1 : Buffer.compare(one, other)
+    if (order < 0) onlyA.push(one)
+    else if (order > 0) onlyB.push(other)
     if (order <= 0) x += ELEMENT_BYTES
     if (order >= 0) y += ELEMENT_BYTES
   }
-  return { onlyA: picked(a, onlyA), onlyB: picked(b, onlyB) }
+  return { onlyA: joined(onlyA), onlyB: joined(onlyB) }
 }
 
 /** Joins several lists. */
 export const joined = (lists: readonly Elements[]): Elements => new Uint8Array(Buffer.concat(lists))
-
-function picked(list: Elements, places: readonly number[]): Elements {
-  const out = new Uint8Array(places.length * ELEMENT_BYTES)
-  for (const [index, place] of places.entries())
-    out.set(list.subarray(place, place + ELEMENT_BYTES), index * ELEMENT_BYTES)
-  return out
-}
-
-/** Compares as bytes; negative when `a` comes first. */
-const compare = (a: Elements, b: Elements): number => compareAt(a, 0, b, 0)
-
-function compareAt(a: Elements, x: number, b: Elements, y: number): number {
-  for (let byte = 0; byte < ELEMENT_BYTES; byte++) {
-    const order = (a[x + byte] as number) - (b[y + byte] as number)
-    if (order !== 0) return order
-  }
-  return 0
-}
 
 /** Calls of the store, which answers from its own thread, in slices; each answer has the token of its call. */
 export type StoreCall =
@@ -129,7 +109,7 @@ export class Filling {
 
   /** True when the sketch contains this element if the store does. */
   holds(element: Elements): boolean {
-    return this.#isDone || (this.#after !== undefined && compare(element, this.#after) <= 0)
+    return this.#isDone || (this.#after !== undefined && Buffer.compare(element, this.#after) <= 0)
   }
 
   took({ elements, more }: ElementPage): void {
@@ -146,10 +126,9 @@ for (let value = 0; value < 85; value++) VALUES[ALPHABET.charCodeAt(value)] = va
 /** Encodes bytes, whose number must be a multiple of 4. */
 export function base85(bytes: Uint8Array): string {
   const out = new Uint8Array((bytes.length / 4) * 5)
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   for (let from = 0, to = 0; from < bytes.length; from += 4, to += 5) {
-    let value =
-      (bytes[from] as number) * 0x100_0000 +
-      (((bytes[from + 1] as number) << 16) | ((bytes[from + 2] as number) << 8) | (bytes[from + 3] as number))
+    let value = words.getUint32(from)
     for (let digit = 4; digit >= 0; digit--) {
       out[to + digit] = ALPHABET.charCodeAt(value % 85)
       value = Math.floor(value / 85)
@@ -161,7 +140,7 @@ export function base85(bytes: Uint8Array): string {
 /** Decodes text from another node; refuses everything that `base85` does not produce. */
 export function fromBase85(text: string): Result<Uint8Array> {
   if (text.length % 5 !== 0) return refuse(`${text.length} characters, which is no multiple of 5`)
-  const bytes = new Uint8Array((text.length / 5) * 4)
+  const words = new DataView(new ArrayBuffer((text.length / 5) * 4))
   for (let from = 0, to = 0; from < text.length; from += 5, to += 4) {
     let value = 0
     for (let digit = 0; digit < 5; digit++) {
@@ -171,12 +150,9 @@ export function fromBase85(text: string): Result<Uint8Array> {
       value = value * 85 + known
     }
     if (value > 0xffff_ffff) return refuse(`five characters at ${from} that are more than four bytes`)
-    bytes[to] = value >>> 24
-    bytes[to + 1] = value >>> 16
-    bytes[to + 2] = value >>> 8
-    bytes[to + 3] = value
+    words.setUint32(to, value)
   }
-  return ok(bytes)
+  return ok(new Uint8Array(words.buffer))
 }
 
 const refuse = (why: string): Result<never> =>

@@ -1,4 +1,4 @@
-import { assert, type NodeId, type Random, type Result, unreachable } from '../../common/index.ts'
+import { assert, type NodeId, pick, type Random, type Result, unreachable } from '../../common/index.ts'
 import {
   base85,
   ELEMENT_BYTES,
@@ -15,7 +15,6 @@ import { type AuditEffect, Audits, type AuditSumming } from './audit.ts'
 import { type CompareEffect, Comparing } from './comparing.ts'
 import { type Salt, Sketch } from './sketch.ts'
 import { Schedule } from './schedule.ts'
-import type { Session } from './session.ts'
 import { Wants } from './wants.ts'
 
 /** Effects that the reconciler returns; the engine performs them in this order. */
@@ -31,8 +30,6 @@ export type ReconcileEffect =
   | { readonly do: 'offered'; readonly from: NodeId; readonly elements: Elements }
   /** Copies everything this peer holds, which is cheaper when much is missing. */
   | { readonly do: 'snapshot'; readonly from: NodeId }
-  /** An audit found sets that were crafted to look equal; these elements differ. */
-  | { readonly do: 'crafted'; readonly peer: NodeId; readonly theirs: Elements; readonly mine: Elements }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }
 
 /*
@@ -63,13 +60,6 @@ export interface ReconcilerParts {
   readonly secret: (bytes: number) => Uint8Array
 }
 
-/** The receiver of an answer from the store. */
-type Caller =
-  | { readonly is: 'filling' }
-  | { readonly is: 'session'; readonly session: Session }
-  | { readonly is: 'guest'; readonly peer: NodeId; readonly serial: number }
-  | { readonly is: 'audit'; readonly summing: AuditSumming }
-
 /** A page of elements, or the sum of a bucket. */
 export type StoreAnswer = Result<ElementPage | Uint8Array>
 
@@ -82,9 +72,10 @@ export class Reconciler {
   readonly #wants = new Wants()
   readonly #comparing: Comparing
   readonly #audits: Audits
-  readonly #callers = new Map<number, Caller>()
+  /** Receivers of the store's answers, by token. They get undefined when the store failed. */
+  readonly #callers = new Map<number, (value: unknown) => void>()
   readonly #offered = new Map<NodeId, number>()
-  #effects: ReconcileEffect[] = []
+  readonly #effects: ReconcileEffect[] = []
   /** When to read again from a store that did not answer. */
   #refill: number | undefined
   #tick = 0
@@ -169,24 +160,7 @@ export class Reconciler {
     const caller = this.#callers.get(token)
     assert(caller !== undefined, `an answer to call ${token}, which was not made`)
     this.#callers.delete(token)
-    const value = answer.ok ? answer.value : undefined
-    const page = value instanceof Uint8Array ? undefined : value
-    switch (caller.is) {
-      case 'filling':
-        this.#filled(page)
-        break
-      case 'session':
-        this.#compare(this.#comparing.loaded(caller.session, page))
-        break
-      case 'guest':
-        this.#answer(this.#answerer.loaded(caller.peer, caller.serial, page))
-        break
-      case 'audit':
-        this.#audit(this.#audits.summed(caller.summing, value instanceof Uint8Array ? value : undefined))
-        break
-      default:
-        unreachable(caller)
-    }
+    caller(answer.ok ? answer.value : undefined)
     return this.#evaluate()
   }
 
@@ -242,7 +216,7 @@ export class Reconciler {
 
   #fill(): void {
     const { after, isDone } = this.#filling
-    if (!isDone) this.#effects.push({ do: 'elements', token: this.#call({ is: 'filling' }), bucket: null, after })
+    if (!isDone) this.#read({ bucket: null, after }, (page) => this.#filled(page))
   }
 
   #filled(page: ElementPage | undefined): void {
@@ -271,44 +245,39 @@ export class Reconciler {
 
   #compare(effects: readonly CompareEffect[]): void {
     for (const effect of effects)
-      if (effect.do === 'read') {
-        const token = this.#call({ is: 'session', session: effect.session })
-        this.#effects.push({ do: 'elements', token, bucket: effect.bucket, after: effect.after })
-      } else this.#effects.push(effect)
+      if (effect.do === 'read')
+        this.#read(effect, (page) => this.#compare(this.#comparing.loaded(effect.session, page)))
+      else this.#effects.push(effect)
   }
 
   #answer(effects: readonly AnswerEffect[]): void {
     for (const effect of effects)
-      if (effect.do === 'send') this.#send(effect.to, effect.message)
-      else {
-        const token = this.#call({ is: 'guest', peer: effect.guest, serial: effect.serial })
-        this.#effects.push({ do: 'elements', token, bucket: effect.bucket, after: effect.after })
-      }
+      if (effect.do === 'send') this.#effects.push(effect)
+      else this.#read(effect, (page) => this.#answer(this.#answerer.loaded(effect.guest, effect.serial, page)))
   }
 
   #audit(effects: readonly AuditEffect[]): void {
     for (const effect of effects)
-      switch (effect.do) {
-        case 'send':
-          this.#send(effect.to, effect.message)
-          break
-        case 'sum':
-          this.#sum(effect.summing)
-          break
-        case 'verdict':
-          if (effect.verdict.kind !== 'crafted') break
-          this.#note('info', `the audit with ${effect.peer} found a hidden difference; comparing item by item`)
-          this.#compare(this.#comparing.accuse(effect.peer, effect.verdict.buckets))
-          break
-        default:
-          unreachable(effect)
+      if (effect.do === 'send') this.#effects.push(effect)
+      else if (effect.do === 'sum') this.#sum(effect.summing)
+      else if (effect.verdict.kind === 'crafted') {
+        this.#note('info', `the audit with ${effect.peer} found a hidden difference; comparing item by item`)
+        this.#compare(this.#comparing.accuse(effect.peer, effect.verdict.buckets))
       }
+  }
+
+  #read(
+    { after, bucket }: { readonly bucket: number | null; readonly after: Elements | undefined },
+    take: (page: ElementPage | undefined) => void,
+  ): void {
+    this.#effects.push({ do: 'elements', token: this.#call(take), bucket, after })
   }
 
   #sum(summing: AuditSumming): void {
     const { bucket, key } = summing
     if (bucket === undefined) return
-    this.#effects.push({ do: 'audit-sum', token: this.#call({ is: 'audit', summing }), key, bucket })
+    const token = this.#call((sum: Uint8Array | undefined) => this.#audit(this.#audits.summed(summing, sum)))
+    this.#effects.push({ do: 'audit-sum', token, key, bucket })
   }
 
   #evaluate(): readonly ReconcileEffect[] {
@@ -318,20 +287,17 @@ export class Reconciler {
     }
     for (const { elements, id, peer } of this.#wants.next(() => ++this.#id))
       this.#send(peer, { kind: 'want', id, elements: base85(elements) })
-    const effects = this.#effects
-    this.#effects = []
-    return effects
+    return this.#effects.splice(0)
   }
 
   #beginAudit(): void {
-    const equals = this.#schedule.equals()
-    const peer = equals[this.#parts.random.below(Math.max(1, equals.length))]
+    const peer = pick(this.#parts.random, this.#schedule.equals())
     if (peer) this.#audit(this.#audits.begin(peer, ++this.#id, Buffer.from(this.#parts.secret(16)).toString('hex')))
   }
 
-  #call(caller: Caller): number {
+  #call(take: (value: never) => void): number {
     this.#token += 1
-    this.#callers.set(this.#token, caller)
+    this.#callers.set(this.#token, take as (value: unknown) => void)
     return this.#token
   }
 

@@ -238,7 +238,7 @@ class BucketSession {
   #patience = new Patience()
   #next = 0
   #work: Work | undefined
-  #effects: SessionEffect[] = []
+  readonly #effects: SessionEffect[] = []
   /** Differences in the finished buckets, which predict the next ones. */
   #found = 0
   #done = 0
@@ -249,7 +249,7 @@ class BucketSession {
 
   start(): readonly SessionEffect[] {
     this.#begin()
-    return this.#flush()
+    return this.#effects.splice(0)
   }
 
   receive(message: ReconcileMessage): readonly SessionEffect[] {
@@ -258,7 +258,7 @@ class BucketSession {
     if (message.kind === 'not-now') this.#end({ kind: 'later', why: message.why, bucket: work.bucket })
     else if (message.kind === 'bucket' && message.bucket === work.bucket) this.#takeCells(work, message)
     else if (message.kind === 'list' && message.bucket === work.bucket) this.#takeList(work, message)
-    return this.#flush()
+    return this.#effects.splice(0)
   }
 
   /** Answer to a `read`; undefined when this node's store failed. */
@@ -273,7 +273,7 @@ class BucketSession {
       work.own = joined(work.pages)
       this.#compare(work)
     }
-    return this.#flush()
+    return this.#effects.splice(0)
   }
 
   tick(): readonly SessionEffect[] {
@@ -284,7 +284,7 @@ class BucketSession {
     if (verdict === 'lost') this.#end({ kind: 'lost', bucket: work.bucket })
     // A request that waits for this node's own store is not sent again.
     else if (verdict === 'again' && !work.part && !work.listed) this.#ask(work)
-    return this.#flush()
+    return this.#effects.splice(0)
   }
 
   #begin(): void {
@@ -415,12 +415,6 @@ class BucketSession {
   #end(end: SessionEnd): void {
     this.#work = undefined
     this.#effects.push({ do: 'end', end })
-  }
-
-  #flush(): readonly SessionEffect[] {
-    const effects = this.#effects
-    this.#effects = []
-    return effects
   }
 }
 

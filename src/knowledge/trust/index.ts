@@ -10,5 +10,5 @@ export {
   peopleHelped,
   type TriedErrors,
 } from './people-helped.ts'
-export { authorsCalled, inReview, type Reach, reachOf } from './reach.ts'
+export { authorsCalled, inReview, reachOf } from './reach.ts'
 export { UNTRIED } from './tally.ts'

@@ -5,7 +5,7 @@ import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import type { NodeId } from '../../common/index.ts'
+import { codeOf, type NodeId } from '../../common/index.ts'
 import { type JoinAddress, multiaddrText, parseJoin, secureText } from '../join.ts'
 import { encodeNodeKey, type NodeKey } from '../node-key.ts'
 import { joinHandshake } from './handshake.ts'
@@ -159,8 +159,6 @@ function flatten(thrown: unknown): Error[] {
   if (thrown instanceof AggregateError) return [thrown, ...thrown.errors.flatMap(flatten)]
   return thrown instanceof Error ? [thrown, ...flatten(thrown.cause)] : []
 }
-
-const codeOf = (error: Error): string => (error as NodeJS.ErrnoException).code ?? ''
 
 /** Time-out; the node may have to ask its leader first. */
 const JOIN_REQUEST_MS_MAX = 12_000

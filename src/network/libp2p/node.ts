@@ -215,7 +215,7 @@ function listenAddresses({ hosts, port }: Listening, websocketPort: number | und
 }
 
 /** Counts unfinished handshakes by address, and refuses connections before one begins. */
-function limitHandshakes({ limiter, refused, reserved, timers }: NodeParts): {
+function limitHandshakes({ limiter, refused, reserved }: NodeParts): {
   gater: ConnectionGater
   events: HandshakeEvents
 } {
@@ -230,7 +230,7 @@ function limitHandshakes({ limiter, refused, reserved, timers }: NodeParts): {
       denyInboundConnection(connection) {
         const address = connection.remoteAddr.toString()
         const ip = hostOf(address) ?? ''
-        if (!limiter.enter(ip, timers.monotonic())) return true
+        if (!limiter.enter(ip)) return true
         pending.set(address, ip)
         connection.addEventListener('close', () => over(address))
         return false

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os'
 import type { Connection } from '@libp2p/interface'
-import { type NodeId, nodeId, SwarmError } from '../../common/index.ts'
+import { nodeId, type NodeId, pick, sample, SwarmError } from '../../common/index.ts'
 import { AddressBook } from '../addresses.ts'
 import { startBeacon } from '../beacon.ts'
 import { Copies } from '../arbiter.ts'
@@ -54,7 +54,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   const sources = new Sources()
   const book = new AddressBook()
   const named = (peer: NodeId): PeerAddresses => ({ id: peer, addresses: book.of(peer).slice(0, 4) })
-  const limiter = new HandshakeLimiter()
+  const limiter = new HandshakeLimiter({ now: () => timers.monotonic() })
   const refusals = new Set<string>()
   const streams = new StreamLimit(timers, (peer, why) => note('warn', `disconnected ${peer}: ${why}`))
   const relays = new Relays()
@@ -92,11 +92,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   /** A random sample of connected peers with their best addresses. */
   function neighbours(except: NodeId): PeerAddresses[] {
     const others = links.peers().filter((peer) => peer !== except)
-    const sample: NodeId[] = []
-    while (sample.length < PEERS_PER_MESSAGE_MAX && others.length > 0) {
-      sample.push(...others.splice(random.below(others.length), 1))
-    }
-    return sample.map(named)
+    return sample(random, others, PEERS_PER_MESSAGE_MAX).map(named)
   }
 
   const links = new Links({
@@ -136,7 +132,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     timers,
     join: joins,
     remembered: remembered.filter((address) => !join.includes(address)),
-    isAlone: () => options.looks?.().alone ?? false,
+    isAlone: () => options.looks().alone,
     isUp: (peer) => links.isUp(peer),
     isLink: (connection) => links.has(connection),
     relays,
@@ -230,8 +226,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
           note,
         })
   const stopTelling = timers.every(TELL_MS, () => {
-    const peers = links.peers()
-    const peer = peers[random.below(Math.max(1, peers.length))]
+    const peer = pick(random, links.peers())
     if (peer !== undefined) links.tell(peer, neighbours(peer))
   })
   const stopWatching = watchAddresses(timers, () => links.addressLost())

@@ -9,5 +9,4 @@ export {
   type TaskStore,
   type TaskTexts,
 } from './task.ts'
-export type { TaskChange, TaskParts, TaskPeers } from './tasks.ts'
 export { type TaskMessage, taskMessages, type TaskView } from './messages.ts'

@@ -65,12 +65,6 @@ async function alone<T>(lite: Database.Database, run: () => Promise<T>): Promise
   }
 }
 
-export interface LiteOptions {
-  readonly file: string
-  /** Milliseconds since 1970. */
-  readonly now: number
-}
-
 /** The memory inside its thread. Each turn is one transaction, so waiting calls share a sync. */
 export function liteService(
   { db, lite }: OpenedLite,

@@ -1,7 +1,7 @@
-import { hostWorker } from '../worker.ts'
-import { type LiteOptions, liteService, openLite } from './lite-service.ts'
+import { type FileOptions, hostWorker } from '../worker.ts'
+import { liteService, openLite } from './lite-service.ts'
 
-hostWorker(async ({ file, now }: LiteOptions) => ({
+hostWorker(async ({ file, now }: FileOptions) => ({
   service: liteService(await openLite(file, now), file),
   state: undefined,
 }))

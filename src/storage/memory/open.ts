@@ -1,9 +1,8 @@
 import { type Clock, SwarmError } from '../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
-import type { LiteOptions } from './lite-service.ts'
 import { callMethod } from '../database-service.ts'
-import { bytesOf, promised, WorkerClient, workerEntry } from '../worker.ts'
+import { bytesOf, type FileOptions, promised, WorkerClient, workerEntry } from '../worker.ts'
 import { openPgStore } from './pg-store.ts'
 
 /** Longest duration of a call, whatever the disk or the server does. Milliseconds. */
@@ -33,7 +32,7 @@ const late = (): SwarmError =>
 
 /** The memory in one SQLite file, in a thread of its own. Rejects with errors of opening the file. */
 async function openLiteStore(file: string, clock: Clock): Promise<MemoryStore> {
-  const worker = new WorkerClient<LiteOptions, MemoryCall>({
+  const worker = new WorkerClient<FileOptions, MemoryCall>({
     entry: workerEntry('memory-worker', import.meta.url),
     name: 'the memory',
   })

@@ -5,6 +5,7 @@ import { Collisions } from '../../../src/engine/collisions.ts'
 import { Receipts, SHOWN_MAX, TrustService } from '../../../src/engine/trust-service.ts'
 import { nodeContext, steps } from '../../support/node-context.ts'
 import type { AuthorFacts } from '../../../src/knowledge/trust/index.ts'
+import { emptyState } from '../../support/replica.ts'
 
 const ITEM = 'k_aaaaaaaaaaaaaaaa' as ItemId
 
@@ -28,7 +29,7 @@ test('the items of guests on the disk are checked at a start, and no others', ()
     derived: [],
   })
   const claims = [claim('me', 'k_bbbbbbbbbbbbbbbb'), claim('guest', ITEM)]
-  const state = { have: new Map(), hlcMax: 0, items: 2, row: 2, claims }
+  const state = { ...emptyState, items: 2, row: 2, claims }
   const facts: AuthorFacts = (owner) =>
     owner === 'me' ? { owner, admitted: 0, standing: 'local', mayAdmit: true } : undefined
   const trust = new TrustService({ self: nodeId('me'), clock: { now: () => 1000 }, state, trust: { facts } })

@@ -10,6 +10,7 @@ import { viewOf } from '../../../src/engine/item-view.ts'
 import { answerText } from '../../../src/gateway/text.ts'
 import { Item, type StoredRevision } from '../../../src/knowledge/index.ts'
 import { type Match, understand } from '../../../src/resolve/index.ts'
+import { emptyState } from '../../support/replica.ts'
 
 const TOKEN = `ghp_${'a1B2'.repeat(9)}`
 const ID = itemId('k_aaaaaaaaaaaaaaaa')
@@ -46,7 +47,7 @@ const match: Match = {
   differs: [],
 }
 function asked(stored: StoredRevision): Answer {
-  const state = { have: new Map(), hlcMax: 0, items: 0, row: 0 }
+  const state = emptyState
   const trust = new TrustService({ self: nodeId('me'), clock: { now: () => 0 }, state, trust: {} })
   trust.learn([stored.revision])
   const found = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { following, isNewer, type Revision, revisionId, versionsOf } from '../../../src/knowledge/index.ts'
+import { following, isNewer, type Revision, versionsOf } from '../../../src/knowledge/index.ts'
 import { body, OTHER, revision, someItem } from '../../support/storage.ts'
 
 const item = someItem(1)
@@ -12,7 +12,7 @@ test('corrections in sequence have one present version and no conflict', () => {
   const first = version(1, [])
   const second = version(2, [first])
   const third = version(3, [second])
-  assert.deepEqual(versionsOf([second, third, first]), { winner: third, copies: [], superseded: [second, first] })
+  assert.deepEqual(versionsOf([second, third, first]), { winner: third, copies: [] })
 })
 
 test('the greatest of concurrent versions wins, and the others stay until one follows them', () => {
@@ -47,9 +47,6 @@ test('the result does not depend on the order of arrival', () => {
       const shuffled = all.map((one) => ({ one, key: chance.next().value as number })).sort((x, y) => x.key - y.key)
       const result = versionsOf(all)
       assert.deepEqual(versionsOf(shuffled.map(({ one }) => one)), result)
-      const ids = [result.winner, ...result.copies, ...result.superseded].map((one) => one && revisionId(one))
-      assert.deepEqual(new Set(ids), new Set(all.map(revisionId)))
-      assert.equal(ids.filter((id) => id !== undefined).length, all.length)
       assert.ok(all.every((one) => one === result.winner || (result.winner && isNewer(result.winner, one))))
     }),
   )

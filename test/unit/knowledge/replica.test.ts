@@ -9,7 +9,7 @@ import {
   type ReplicaEffect,
   type Revision,
 } from '../../../src/knowledge/index.ts'
-import { committed, draft, fakeIdentity, newReplica, of } from '../../support/replica.ts'
+import { committed, draft, emptyReport, fakeIdentity, newReplica, of } from '../../support/replica.ts'
 
 const b = nodeId('b')
 
@@ -83,9 +83,7 @@ test('if the store knows another text under a number, the write fails and the or
   const effects = replica.committed(
     first.token,
     ok({
-      stored: [],
-      heads: [],
-      items: 0,
+      ...emptyReport,
       refused: first.revisions.map((revision) => ({ revision, held: revision })),
     }),
   )
@@ -377,7 +375,7 @@ test('two texts under one number are kept as proof, and shown after a restart', 
   assert.ok(commit)
   const effects = replica.committed(
     commit.token,
-    ok({ stored: [], heads: [], items: 1, refused: [{ revision: one, held: other }] }),
+    ok({ ...emptyReport, items: 1, refused: [{ revision: one, held: other }] }),
   )
   const [shelve] = of(effects, 'shelve')
   assert.match(of(effects, 'note')[0]?.text ?? '', /b used its number 1 for two different revisions/)

@@ -121,7 +121,7 @@ test('the store matches a plain array after any writes, and after reopening', as
       await check(store, dumb)
       await store.close()
       const again = openKnowledgeStore({ file, clock: fixedClock })
-      const { conflicts = 0, hlcMax, items } = await again.open()
+      const { conflicts, hlcMax, items } = await again.open()
       assert.deepEqual(
         [conflicts, hlcMax, items],
         [

@@ -8,15 +8,9 @@ import {
   newHistory,
   newMember,
   type Rank,
-} from '../../../../src/cluster/leadership/cluster-history.ts'
-import {
-  apply,
-  genesis,
-  legacyOf,
   rankOf,
-  type SwarmState,
-  versionOf,
-} from '../../../../src/cluster/leadership/state.ts'
+} from '../../../../src/cluster/leadership/cluster-history.ts'
+import { apply, genesis, legacyOf, type SwarmState, versionOf } from '../../../../src/cluster/leadership/state.ts'
 
 const random = seededRandom(1)
 const born = (): SwarmState => genesis(newHistory(nodeId('a'), null, random), 1, null)

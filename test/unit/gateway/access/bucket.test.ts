@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { Limiter, type Policy } from '../../../../src/gateway/limits.ts'
 import { HandClock } from '../../../support/gateway.ts'
+import { Limiter, type RatePolicy } from '../../../../src/common/index.ts'
 
-const POLICY: Policy = { quota: 60, windowMs: 60_000 }
-const limiterOf = (policy: Policy): { readonly clock: HandClock; readonly limiter: Limiter } => {
+const POLICY: RatePolicy = { quota: 60, windowMs: 60_000 }
+const limiterOf = (policy: RatePolicy): { readonly clock: HandClock; readonly limiter: Limiter } => {
   const clock = new HandClock()
   return { clock, limiter: new Limiter(policy, clock) }
 }

@@ -83,7 +83,12 @@ test('random messages of a member do no harm, and the sets agree once they stop'
         world.run(20)
         const { reconciler } = world.node('a')
         assert.ok(reconciler.wanted <= 40 * 70 + 100, 'no more is remembered than was said')
-        assert.equal(world.node('a').of('crafted').length, 0)
+        assert.ok(
+          !world
+            .node('a')
+            .of('note')
+            .some(({ text }) => text.endsWith('look equal')),
+        )
         world.runUntil(() => world.allEqual, 14_000)
       },
     ),

@@ -275,7 +275,7 @@ test('nothing is requested from a peer that left', () => {
   assert.equal(reconciler.wanted, 0)
 })
 
-test('the daily audit finds sets that were given the same digest on purpose, and names the difference', () => {
+test('the daily audit finds sets that were given the same digest on purpose, and warns of the difference', () => {
   const random = seededRandom(9)
   const world = new ReconcileWorld({ seed: 9 }, 'a', 'b')
   const common = hashes(random, 300)
@@ -289,12 +289,8 @@ test('the daily audit finds sets that were given the same digest on purpose, and
   const [a, b] = [world.node('a').add(common).add(mine), world.node('b').add(common).add(theirs)]
   assert.equal(a.digest, b.digest)
   world.runUntil(() => a.held.size === 304 && b.held.size === 304, 870_000)
-  const reported = [...a.of('crafted'), ...b.of('crafted')]
-  const [first] = reported
-  assert.ok(first)
-  const names = [first.theirs, first.mine].map((list) => list.length / 16)
-  assert.deepEqual(names, [2, 2])
-  assert.deepEqual(new Set([first.theirs[0], first.mine[0]]), new Set([10, 14]))
+  const notes = [...a.of('note'), ...b.of('note')]
+  assert.ok(notes.some(({ level, text }) => level === 'warn' && /^4 revisions .* look equal$/.test(text)))
   assert.equal(hashAt(mine, 0)[0], 10)
 })
 
@@ -307,7 +303,7 @@ test('wrong sums in an audit are detected by the lists', () => {
     receive(from, message.kind === 'audit-sums' ? { ...message, sums: '1'.repeat(message.sums.length) } : message)
   world.runUntil(() => a.of('note').some(({ level }) => level === 'warn'), 870_000)
   assert.match(a.of('note').at(-1)?.text ?? '', /^b sent wrong checksums in the audit/)
-  assert.deepEqual([...a.of('crafted'), ...b.of('note')], [])
+  assert.deepEqual([...a.of('note').filter(({ text }) => text.endsWith('look equal')), ...b.of('note')], [])
 })
 
 test('an audit of equal sets reports nothing, happens once a day, and waits for a busy peer', () => {
@@ -316,7 +312,15 @@ test('an audit of equal sets reports nothing, happens once a day, and waits for 
   const [a, b] = [world.node('a').add(common), world.node('b').add(common)]
   world.run(864_100)
   assert.deepEqual([a.sent.get('audit-ask'), b.sent.get('audit-ask')], [1, 1])
-  assert.deepEqual([...a.of('note'), ...b.of('note'), ...a.of('crafted'), ...b.of('crafted')], [])
+  assert.deepEqual(
+    [
+      ...a.of('note'),
+      ...b.of('note'),
+      ...a.of('note').filter(({ text }) => text.endsWith('look equal')),
+      ...b.of('note').filter(({ text }) => text.endsWith('look equal')),
+    ],
+    [],
+  )
   // The same peer asks again within the hour.
   world.run(10)
   for (let id = 1000; id < 1002; id++) {
