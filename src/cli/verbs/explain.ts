@@ -98,7 +98,8 @@ function weightsText({ capped, confidence, differs, held, item, score, starter, 
   return joinLines(
     `${item}  ${partsText(weights)}`,
     dim(`  why: ${why.join(', ')}; BM25 ${score.toFixed(2)}`),
-    starter && dim('  built into mcp-swarm: further rules set its confidence, and it is known from 0.97'),
+    starter &&
+      dim('  built into mcp-swarm: further rules set its confidence, and it must be higher to count as known'),
     capped && dim(`  lowered to ${confidence.toFixed(2)}: it was saved for other values than those in this text`),
     differs.length > 0 && dim(`  different here: ${plain(differs.join(', '))}`),
     held !== null && dim(`  not offered: ${plain(held)}`),
