@@ -80,7 +80,7 @@ test('outcome, purge and block with two nodes of one owner and a guest', async (
   await ours.start('beta', '--no-mdns')
   const after = await ours.json<PurgeView>(['purge', '--name', 'beta', '--show', id ?? ''])
   assert.ok(after.counts && after.shown.some((one) => one.receipt === receipt), 'over a restart')
-  assert.equal((await ours.cli(['purge', '--name', 'alpha', '--undo', id ?? ''])).code, 0)
+  assert.match((await ours.cli(['purge', '--name', 'alpha', '--undo', id ?? ''])).stdout, /^undone: /)
   await until('it is back on beta', async () => (await of('beta')) !== undefined)
 })
 

@@ -45,7 +45,9 @@ export async function purge(flags: PurgeFlags): Promise<number> {
   if (shown !== undefined)
     return show(flags, await call(flags, 'GET /v1/purges/:id', { params: { id: shown } }), purgeText)
   if (undo !== undefined)
-    return show(flags, await call(flags, 'DELETE /v1/purges/:id', { params: { id: undo } }), purgeText)
+    return show(flags, await call(flags, 'DELETE /v1/purges/:id', { params: { id: undo } }), (undone) =>
+      purgeText(undone, 'undone'),
+    )
   return show(flags, await call(flags, 'GET /v1/purges'), ({ purges }) =>
     purges.length === 0
       ? 'no author was withdrawn; to do so: mcp-swarm purge --author <name>'
@@ -62,13 +64,14 @@ export async function purge(flags: PurgeFlags): Promise<number> {
   )
 }
 
-function purgeText(purged: Reply<'GET /v1/purges/:id'>): string {
+/** `inactive`: the words for a purge that does not count. */
+function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not apply here'): string {
   const { author, by, counts, derived, id, more, reason, shown, written } = purged
   const what = counts
     ? `withdrawn: everything by ${called(author)}`
     : id === null
       ? `would be withdrawn: everything by ${called(author)}`
-      : `does not apply here: the withdrawal of everything by ${called(author)}`
+      : `${inactive}: the withdrawal of everything by ${called(author)}`
   const items = [
     ...written.map((one) => ({ ...one, how: 'written' })),
     ...derived.map((one) => ({ ...one, how: 'derived from it' })),
