@@ -335,7 +335,8 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   const problem = understand(input)
   const audience = node.scopes.audience(input)
   const candidates = yield* node.find({ ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
-  const heads = byItem(yield* node.heads(candidates.map(({ item }) => item)))
+  const stored = yield* node.heads(candidates.map(({ item }) => item))
+  const [heads, fits] = [byItem(stored), fitsOf(stored, withRuntimes(input.env ?? {}, problem))]
   return {
     recognised: isRecognised(problem),
     occurrences: problem.occurrences,
@@ -349,9 +350,12 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
       const item = readItem(head.revision.body)
       if (audience.others && visibilityOf(item ?? {}) === 'private') return []
       const verdict = node.trust.verdict(match.item)
+      const misfits = fits.get(match.item)?.misfits ?? []
       return [
         {
           ...match,
+          band: misfits.length > 0 && match.band === 'known' ? 'similar' : match.band,
+          differs: [...misfits, ...match.differs],
           reading: null,
           title: view.title,
           kind: view.kind,

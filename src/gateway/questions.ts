@@ -36,7 +36,9 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Speech
     const view = budgetedView(informed, speech.budget(body.max_tokens))
     return speech.beside(view, body, occasionOf(answer.fixes[0]), body.max_tokens)
   })
-  mount('POST /v1/explain', ({ body }) => ask('explain', resolveInput(body, 'api')))
+  mount('POST /v1/explain', async ({ body, request }) =>
+    ask('explain', await withEnvironment(resolveInput(body, 'api'), folderOf(request))),
+  )
   mount('POST /v1/guide', async ({ body, request }) => {
     const answer = await ask('guide', { ...guideInput(body, 'api'), trace: request.id })
     const view = budgetedGuide(answer, speech.budget(body.max_tokens))

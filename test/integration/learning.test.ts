@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer, Shared } from '../../src/engine/index.ts'
+import type { Answer, Explanation, Shared } from '../../src/engine/index.ts'
 import { Home, until } from '../support/cli.ts'
 
 const failed = (what: string, where: string): string =>
@@ -81,6 +81,8 @@ test('a fix for other versions is marked, and no hook shows it', async (t) => {
   const other = await best(four)
   assert.equal(other?.band, 'similar')
   assert.deepEqual(other?.differs, ['webpack 4.47.0 here, known fix is for 5.x'])
+  const [explained] = (await home.json<Explanation>(['explain'], { input: ERROR, cwd: four })).candidates
+  assert.deepEqual([explained?.band, explained?.differs], [other.band, other.differs])
   const event = { hook_event_name: 'PostToolUse', tool_input: { command: 'node .' }, tool_response: ERROR }
   const shown = async (cwd: string): Promise<string> =>
     (await home.cli(['hook'], { input: JSON.stringify({ ...event, cwd }), cwd })).stdout
