@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../test/support/cli.ts'
 import { agreement, hostSwarm, leaderAmong } from '../test/support/host-swarm.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
-import { ensureBuilt, isIndexed } from './nodes.ts'
+import { ensureBuilt, type Held } from './nodes.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
 const machines = option('machines', 20)
@@ -24,10 +24,6 @@ const FIXES = 6
 const UNKNOWN = 200
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
-
-interface Held {
-  readonly knowledge: { readonly items: number }
-}
 
 await bench(async (scope) => {
   const why = whyNoNetwork()
@@ -54,7 +50,7 @@ await bench(async (scope) => {
     for (const { api, name } of nodes)
       await until(
         `${name} finds all`,
-        async () => isIndexed(await api.ask({ method: 'GET', path: '/v1/jobs' })),
+        async () => !(await api.ask<Held>({ method: 'GET', path: '/v1/status' })).knowledge.indexing,
         300_000,
       )
   }

@@ -115,18 +115,15 @@ export class Client {
   }
 }
 
-/** Reads the reply of `GET /v1/jobs`. */
-export const isIndexed = ({
-  jobs,
-}: {
-  readonly jobs: readonly { readonly job: string; readonly state: string }[]
-}): boolean => jobs.some(({ job, state }) => job === 'index' && state === 'waiting')
+export interface Held {
+  readonly knowledge: { readonly items: number; readonly indexing: boolean }
+}
 
 /** Waits until a node has so many items, and finds them all. */
 export async function untilIndexed(client: Client, items: number): Promise<void> {
   for (;;) {
-    const { knowledge } = await client.json<{ knowledge: { items: number } }>('GET', '/v1/status')
-    if (knowledge.items === items && isIndexed(await client.json('GET', '/v1/jobs'))) return
+    const { knowledge } = await client.json<Held>('GET', '/v1/status')
+    if (knowledge.items === items && !knowledge.indexing) return
     await sleep(200)
   }
 }

@@ -126,6 +126,7 @@ export function statusView(facts: StatusFacts): object {
     knowledge: {
       items: facts.items,
       missing: facts.missing,
+      indexing: facts.indexLag,
       digest: facts.digest,
       caught_up: sync.caughtUp,
       equal_at: iso(sync.equalAt),

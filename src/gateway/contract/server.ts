@@ -65,6 +65,7 @@ const Status = replyShape({
   knowledge: z.object({
     items: count,
     missing: count,
+    indexing: z.boolean().optional().describe('True while the newest items cannot be found yet.'),
     digest: text,
     caught_up: z.boolean(),
     equal_at: time.nullable(),
