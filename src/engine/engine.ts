@@ -332,7 +332,7 @@ export class Engine {
     return this.#trust.authors.isShutOut(node, this.#trust.now)
   }
 
-  /** Whether an item is here, and offered without a warning. */
+  /** Returns whether an item is here, and offered without a warning. */
   isConfirmed(item: ItemId): boolean {
     return this.#trust.verdict(item).confirmed
   }

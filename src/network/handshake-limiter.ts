@@ -36,7 +36,7 @@ export class HandshakeLimiter {
     this.#members.set(ip, true)
   }
 
-  /** Whether a connection from `ip` may begin. Call `left` once for each true. */
+  /** Returns whether a connection from `ip` may begin. Call `left` once for each true. */
   enter(ip: string): boolean {
     const address = this.#addresses.get(ip) ?? { pending: 0, strange: 0 }
     const isMember = this.#members.has(ip)

@@ -290,7 +290,7 @@ const promised = (embedder: Embedder): MemoryEmbedder => ({
 })
 
 interface Trust extends Pick<Engine, 'guestSince' | 'isShutOut'> {
-  /** Whether an item is no known answer any more: it was deleted, it failed, or its author does not count. */
+  /** Returns whether an item was deleted, has failed, or is by an author who does not count. */
   isGone(item: ItemId): boolean
   /** Returns the present version of a shared item. */
   item(id: ItemId): Promise<ItemView | undefined>

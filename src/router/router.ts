@@ -98,7 +98,7 @@ export interface RouterParts {
   readonly modules: readonly string[]
   /** With `local` no other node is asked for what this one does not know. */
   readonly questions: 'redacted' | 'local'
-  /** Whether this node has private items, which no other node can find. */
+  /** Returns whether this node has private items, which no other node can find. */
   readonly hasPrivateItems: () => boolean
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void

@@ -254,8 +254,8 @@ export function withStarter(ask: Ask, starter: Load): Ask {
   }
   const explain = async (input: ResolveInput): Promise<Explanation> => {
     const shared = await ask('explain', input)
-    const isKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
-    const own = starter()?.explain(understand(input), isKnown ? 'a shared fix is known' : null) ?? []
+    const hasKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
+    const own = starter()?.explain(understand(input), hasKnown ? 'a shared fix is known' : null) ?? []
     return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
   }
   /** Returns the built-in item that the swarm did not find; throws any other error again. */
