@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
 import { THERE } from '../support/errors.ts'
@@ -29,7 +30,10 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     assert.match(stdout, says)
     assert.doesNotMatch(stdout, not)
   }
-  await home.cli(['restart', '--with', 'memory,personality'])
+  await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
+  // The built-in guide is for React.
+  writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
+  assert.match((await home.cli(['ask', 'add dark mode'])).stdout, /^~ similar goal[^]*possible matches/)
   assert.equal((await home.cli(['ask', question])).stderr, '', 'no sentence says that nothing is known')
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)

@@ -35,13 +35,12 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const verdict = verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
-  show(flags, { schema: 1, verdict, ...best }, () =>
-    joinParagraphs(
-      hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' ')),
-      guide?.guide && renderGuide(guide, text),
-      ...memories.map(remembered),
-    ),
-  )
+  show(flags, { schema: 1, verdict, ...best }, () => {
+    const fixes = hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' '))
+    const steps = guide?.guide && renderGuide(guide, text)
+    const isGoal = (guide?.guide?.confidence ?? 0) > (resolve.fixes[0]?.confidence ?? 0)
+    return joinParagraphs(...(isGoal ? [steps, fixes] : [fixes, steps]), ...memories.map(remembered))
+  })
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
 
