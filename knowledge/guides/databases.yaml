@@ -68,16 +68,16 @@
     - do: Run it daily by a timer, and copy the file encrypted to another account or provider.
       why: An attacker on the server must not reach the backups.
       files: [deploy/backup.timer]
-      check: { any: 'OnCalendar|schedule:|cron' }
+      check: { any: 'OnCalendar|kind: CronJob|\* \* \*.*(backup|dump)' }
     - do: Delete old files by rule (7 days, 4 weeks, 12 months).
       files: [scripts/backup.sh]
-      check: { any: '-mtime|keep-|lifecycle|retention' }
+      check: { any: '-mtime|--keep-(daily|last)|[Ll]ifecycle[-_]?([Rr]ule|[Cc]onfiguration)' }
     - do: Restore the newest file into an empty database every week by a script with `pg_restore --exit-on-error`, and count the rows of important tables.
       files: [scripts/restore-test.sh]
       check: { any: 'pg_restore' }
     - do: Raise an alarm when there is no new backup for 26 hours.
       files: [monitoring/alerts.yml]
-      check: { any: 'backup.*(age|missing|old)' }
+      check: { any: '[Bb]ackup.{0,40}([_ ]age|[Mm]issing|[Tt]oo ?[Oo]ld)' }
   done: [Last week's restore succeeded, A missing backup is noticed]
 
 - id: postgres-tenants
@@ -120,7 +120,7 @@
       check: { sql: 'to_jsonb\(|row_to_json\(' }
     - do: "Tell the database who acts, at the start of each transaction: `select set_config('app.user', $1, true)`."
       files: [src/db]
-      check: { any: 'app\.user' }
+      check: { any: 'set_config\(.app\.user' }
     - do: Allow the program's role to insert and read, and nothing else. Split the table by month, and drop what may not be kept.
       files: [migrations]
       check: { sql: 'revoke|partition' }
@@ -167,7 +167,7 @@
       check: { any: 'user_version' }
     - do: Begin transactions that write with `BEGIN IMMEDIATE`.
       files: [src/db]
-      check: { any: 'immediate|IMMEDIATE' }
+      check: { any: '(BEGIN|begin) (IMMEDIATE|immediate)|\.immediate\(|=.IMMEDIATE' }
       beware: [A transaction that reads first and writes later can fail at once with SQLITE_BUSY.]
     - do: 'Back up with `VACUUM INTO` or `.backup`, never by copying the file while it is in use.'
       files: [scripts/backup.sh]

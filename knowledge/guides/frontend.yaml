@@ -45,7 +45,7 @@
       check: { js: '<(Nav)?Link ' }
     - do: Let the web server answer unknown paths with index.html.
       files: [nginx.conf]
-      check: { any: 'try_files|historyApiFallback|rewrites|_redirects' }
+      check: { any: 'try_files|historyApiFallback|"rewrites"|/index\.html +200' }
       beware: [Without it a reload of any page but the first is a 404.]
     - do: Test with `createMemoryRouter` that an address shows its page.
       files: [src]
@@ -72,7 +72,7 @@
       beware: [Done in an effect of React the page flashes white first.]
     - do: Add a switch with the choices system, light and dark, which writes to localStorage.
       files: [src/ThemeSwitch.tsx]
-      check: { js: 'localStorage\.setItem\(' }
+      check: { js: 'localStorage\.setItem\(.*([Tt]heme|THEME|[Ss]cheme|[Mm]ode)' }
     - do: Test that the choice is applied and kept. Look at every page in both themes, pictures and shadows too, and measure the contrast.
       files: [src]
       check: { js: 'expect\(.*([Tt]heme|dark)', run: npm test }
@@ -141,7 +141,7 @@
       check: { js: 'QueryClientProvider' }
     - do: Write a function per request that throws for a status that is not ok.
       files: [src/api.ts]
-      check: { js: '\.ok' }
+      check: { js: '\.ok[^a-zA-Z]' }
       beware: ['`fetch` resolves for 404 and 500, so errors would look like data.']
     - do: Read with `useQuery`, with everything the result depends on in `queryKey`, and show pending and error states.
       files: [src]
@@ -186,14 +186,14 @@
   steps:
     - do: See what is large with `npx vite-bundle-visualizer`, and replace or drop the largest dependencies first.
       files: [package.json]
-      check: { any: 'visualizer|analyz' }
+      check: { any: 'visualizer|bundle-?analyzer' }
     - do: Import pages with `lazy(() => import("./Page"))` (or `lazy` of the router), with a `<Suspense>` around them.
       files: [src/routes.tsx]
       check: { js: 'lazy[:(]' }
       beware: ['Call `lazy` outside components, or the page loses its state at each render.']
     - do: Load a page's code when the pointer is over its link.
       files: [src]
-      check: { js: 'onMouseEnter|prefetch|preload' }
+      check: { js: 'on(Mouse|Pointer)Enter.*(import|[Ll]oad|fetch)|(prefetch|preload)="intent"' }
     - do: After a deployment old files are gone; catch `vite:preloadError` and reload the page once.
       files: [src/main.tsx]
       check: { js: 'preloadError' }
@@ -309,7 +309,7 @@
     - do: Hand data in as properties instead of fetching inside the component.
       why: A component that fetches cannot be shown in every state.
       files: [src]
-      check: { js: 'args:' }
+      check: { run: "git grep --untracked -n 'args:' -- '*.stories.*'" }
     - do: Build it in CI with `storybook build`, and publish the folder for review.
       files: [package.json]
       check: { in: package.json, text: 'storybook build' }

@@ -69,7 +69,7 @@
     - do: Give login and other costly routes a limiter of their own with a lower limit.
       why: Guessing passwords needs far fewer requests than reading pages.
       files: [src/routes]
-      check: { js: 'limit: *[0-9]+' }
+      check: { js: '(login|auth|strict)[A-Za-z]*Limit|/(login|auth).*([Ll]imiter|rateLimit)' }
       beware: ['Several instances need a shared store, such as rate-limit-redis.']
     - do: Test that one request more than allowed gets 429.
       files: [test]
@@ -154,7 +154,7 @@
       check: { js: 'code_challenge|codeChallenge' }
     - do: On `GET /auth/callback` exchange the code with the kept values, and find or create the user by issuer and `sub`.
       files: [src/auth.js]
-      check: { js: 'callback' }
+      check: { js: 'authorizationCodeGrant\(|client\.callback\(' }
       beware: [Do not find users by mail address alone; it can change hands and may be unverified.]
     - do: Start a new session for the user, and test the callback with a wrong `state`, which must be refused.
       files: [test]
@@ -196,10 +196,10 @@
     - do: 'Write the roles and what they may do in one table in code, by action: `{ admin: ["user:delete", "post:edit"], editor: ["post:edit"] }`.'
       why: Routes ask for an action, so a new role changes one file.
       files: [src/permissions.js]
-      check: { js: 'permissions' }
+      check: { js: '[a-z]:(create|read|edit|update|write|delete)[^a-z]|([Pp]ermissions|PERMISSIONS|[Rr]ights) *=' }
     - do: Add a middleware `can(action)` that answers 403 unless the user's role has the action.
       files: [src/permissions.js]
-      check: { js: '403' }
+      check: { js: '[Ss]tatus\(403|FORBIDDEN' }
     - do: Put the middleware on every route that changes something, and refuse by default where a router has none.
       files: [src/routes]
       check: { js: '[^a-zA-Z]can\(' }
@@ -250,7 +250,7 @@
     - do: Give each route a `schema` with `body`, `querystring`, `response` and a `summary`.
       why: The same schema validates, documents and speeds up the answers.
       files: [src/routes]
-      check: { js: 'schema:' }
+      check: { js: 'summary:' }
       beware: [Fields that the response schema lacks are left out of the answer.]
     - do: Write the description to a file in a test and compare it with the committed one, so that a changed interface shows in review.
       files: [openapi.json, test]
@@ -267,7 +267,7 @@
   steps:
     - do: 'Choose an order that is unique, such as `created_at, id`, and make an index on exactly these columns.'
       files: [migrations]
-      check: { sql: 'create index' }
+      check: { sql: 'create index.*, *"?id' }
     - do: 'Read one row more than asked for: `where (created_at, id) < ($1, $2) order by created_at desc, id desc limit $3`.'
       why: The extra row tells whether there is a next page without counting.
       files: [src/routes]
@@ -275,7 +275,7 @@
       beware: ['`offset` reads and throws away all rows before the page, and skips or repeats rows when some are added.']
     - do: Return `{ items, next }`, where `next` is the last row's order values in base64url, or null. Accept it as `?cursor=`, and limit `?limit=` to 100.
       files: [src/routes]
-      check: { js: 'cursor' }
+      check: { js: 'base64url|query\.cursor|nextCursor' }
     - do: Test that all pages together hold each row once, also when a row is added between two pages.
       files: [test]
       check: { js: 'cursor', run: npm test }
@@ -345,16 +345,16 @@
   steps:
     - do: Install `redis` and make one client for the whole process, with a listener for `error`.
       files: [package.json, src/cache.js]
-      check: { js: 'createClient\(' }
+      check: { js: '(from |require\().(io)?redis' }
       beware: [Without the listener a lost connection ends the process.]
     - do: 'Write one function `cached(key, seconds, make)`: read the key, else make the value and store it with an expiry. When Redis does not answer, make the value.'
       why: A cache that is down must not take the service with it.
       files: [src/cache.js]
-      check: { js: 'EX:|setEx\(|expiration' }
+      check: { js: '[{ ]EX:|set[Ee]x\(|expiration: *\{' }
     - do: Let concurrent requests for the same missing key wait for one promise.
       why: Else all of them make the value at the moment when it expires.
       files: [src/cache.js]
-      check: { js: 'new Map\(' }
+      check: { js: '([Pp]ending|[Ii]n[Ff]light|loading|running).{0,60}new Map' }
     - do: Delete the key where the data is changed, in the code that changes it.
       files: [src]
       check: { js: '\.del\(' }
@@ -385,7 +385,7 @@
       beware: ['A job may run twice; make it harmless, for example by a unique key for what it writes.']
     - do: On SIGTERM call `worker.close()`, which waits for the running job.
       files: [src/worker.js]
-      check: { js: 'SIGTERM' }
+      check: { js: '[Ww]orker\.close\(' }
     - do: Test the function of the job by itself, and that a job which fails is tried again.
       files: [test]
       check: { js: 'attempts', run: npm test }
@@ -430,7 +430,7 @@
     - do: In `upgrade` check the session or token and the Origin header before you accept.
       why: Browsers send cookies with WebSockets from every site; the server has to refuse strangers.
       files: [src/live.js]
-      check: { js: 'origin' }
+      check: { js: 'headers(\.|\[.)origin' }
     - do: Ping every 30 seconds and terminate clients that did not answer the ping before.
       files: [src/live.js]
       check: { js: '\.terminate\(' }
@@ -487,7 +487,7 @@
     - do: Store the event under its delivery id with a unique key, answer 2xx, and do the work afterwards.
       why: Services give up after seconds and deliver again, so the same event comes twice.
       files: [src/routes/webhook.js, migrations]
-      check: { js: 'delivery|event\.id|eventId' }
+      check: { js: '[Dd]elivery[-_]?[Ii]d|-[Dd]elivery|event\.id[^a-z]|eventId' }
     - do: Test a good signature, a wrong one, and the same delivery twice.
       files: [test]
       check: { js: '401', run: npm test }
@@ -513,7 +513,7 @@
       beware: [Customers may enter addresses of your own network; resolve the name and refuse private ones., Do not follow redirects.]
     - do: Show customers their deliveries with status, and let them send one again.
       files: [src/routes/webhooks.js]
-      check: { js: 'redeliver|resend' }
+      check: { js: 'redeliver|(resend|retry)Delivery' }
     - do: Test with a local server that fails twice and then accepts.
       files: [test]
       check: { js: 'createHmac|signature', run: npm test }
@@ -532,10 +532,10 @@
     - do: Write one function per kind of mail that returns subject, text and HTML. Escape what users wrote.
       why: A function without side effects can be tested without a server.
       files: [src/mail.js]
-      check: { js: 'subject' }
+      check: { js: 'subject[:,] |subject =' }
     - do: Send from a background job, not within the request.
       files: [src/worker.js]
-      check: { js: 'sendMail\(' }
+      check: { js: '(new Worker|\.process|\.work)\(.*[Mm]ail' }
       beware: ['Mail servers are slow, and a failed mail must not fail the sign-up.']
     - do: 'Test with the transport `{ jsonTransport: true }`, and look at real mails in development with Mailpit.'
       files: [test]
@@ -555,10 +555,10 @@
   steps:
     - do: 'Install `pino` and export one logger from src/log.js. Fastify has it built in: `Fastify({ logger: true })`.'
       files: [package.json, src/log.js]
-      check: { js: 'pino|logger: *[{t]' }
+      check: { js: '(from |require\().pino|logger: *[{t]' }
     - do: 'List passwords, tokens and cookies in `redact`.'
       files: [src/log.js]
-      check: { js: 'redact' }
+      check: { js: 'redact:' }
     - do: Take the request id from the header `x-request-id` or make one, log with a child logger that has it, and send it back in the response.
       why: A user who reports the id leads you to the lines.
       files: [src/app.js]
@@ -589,7 +589,7 @@
     - do: Write an alert on the share of failed requests and on slow ones, not on processor load.
       why: Users notice errors and waiting, nothing else.
       files: [monitoring/alerts.yml]
-      check: { any: 'alert:' }
+      check: { any: '- alert:' }
   done: [/metrics lists request durations by route, An alert fires when requests fail]
   instead: { OpenTelemetry metrics: traces are collected with it already }
 
@@ -631,7 +631,7 @@
       beware: ['Signals reach the program only if it is started directly: `CMD ["node", "src/server.js"]`, not through npm or a shell.']
     - do: Answer the readiness check with 503 from then on, and wait some seconds for the load balancer to notice.
       files: [src/server.js]
-      check: { js: '503' }
+      check: { js: '[( ]503[ ),]' }
     - do: Call `server.close()` (`app.close()` in Fastify), then close the database pool.
       why: Requests that run still need the database.
       files: [src/server.js]
@@ -657,10 +657,10 @@
     - do: When something is missing, print all names that are wrong and exit with an error.
       why: A service that starts half configured fails later, at night.
       files: [src/config.js]
-      check: { js: 'process\.exit\(1|throw new' }
+      check: { run: "git grep --untracked -nE -e 'process\\.exit\\(1|throw new' -- '*config.[jt]s' '*env.[jt]s'" }
     - do: Import the settings from there, and forbid `process.env` elsewhere by the lint rule `n/no-process-env`.
       files: [src, eslint.config.js]
-      check: { js: 'from .*config' }
+      check: { any: 'no-process-env' }
     - do: List every variable with an example in .env.example, ignore .env in git, and load it with `node --env-file-if-exists=.env`.
       files: [.env.example, .gitignore]
       check: { in: .env.example, text: '^[A-Z_]+=' }
@@ -711,7 +711,7 @@
       check: { js: 'DataLoader\(' }
     - do: Limit depth and size of queries, and check permissions in the functions that load data.
       files: [src/server.js]
-      check: { js: '[Dd]epth|armor' }
+      check: { js: '[Dd]epthLimit|[Mm]axDepth|graphql-armor' }
       beware: [Each field is a door of its own; a check on /graphql alone protects nothing.]
     - do: Test a query and a forbidden one through the server's `fetch`.
       files: [test]

@@ -224,7 +224,7 @@
       check: { js: 'AbortSignal\.timeout\(' }
     - do: Throw for every status from 400 on, with method, address without secrets, status and the beginning of the body.
       files: [src/http.js]
-      check: { js: '\.ok[^a-zA-Z]|\.status' }
+      check: { js: '![a-zA-Z]+\.ok[^a-zA-Z]|\.status >= 400' }
       beware: ['`fetch` does not fail for 404 or 500.']
     - do: Try GET and other repeatable calls again for 429, 502, 503, 504 and broken connections, at most three times, with doubled and random delays, and after `retry-after` where it is sent.
       files: [src/http.js]

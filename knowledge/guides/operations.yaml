@@ -38,7 +38,7 @@
       beware: [A liveness probe that asks the database restarts all copies when the database is slow.]
     - do: 'Set requests for processor and memory, and a limit for memory.'
       files: [k8s/deployment.yaml]
-      check: { any: 'requests:' }
+      check: { any: '^ +requests:' }
     - do: 'Set `maxUnavailable: 0`, and a `preStop` sleep of some seconds.'
       why: Load balancers go on sending for a moment after a copy began to stop.
       files: [k8s/deployment.yaml]
@@ -58,7 +58,7 @@
   steps:
     - do: Choose one place that holds them, such as a secret manager of the cloud, Vault, or files encrypted with sops and age.
       files: [.sops.yaml]
-      check: { any: 'sops|vault|[Ss]ecret[Mm]anager|ExternalSecret' }
+      check: { any: '^sops:|VAULT_ADDR|[Ss]ecrets?[-_ ]?[Mm]anager|[Kk]ey ?[Vv]ault|ExternalSecret' }
     - do: Let the platform hand them to the program as files or variables at start, with names in .env.example.
       files: [.env.example]
       check: { file: .env.example }
@@ -69,7 +69,7 @@
     - do: Give each service its own credentials, and write down how each is replaced while two are valid.
       why: A leak is then closed without an outage, and shows which service leaked.
       files: [docs/secrets.md]
-      check: { any: '[Rr]otat' }
+      check: { any: '([Ss]ecret|[Kk]ey|[Cc]redential)s? rotation|[Rr]otat[a-z]+ .{0,20}(secret|key|credential|password)' }
   done: [gitleaks finds nothing, Replacing a password needs no release]
 
 - id: secret-scan
@@ -203,7 +203,7 @@
       check: { any: 'required_providers' }
     - do: Use one folder or variable file per environment, with the shared parts as modules.
       files: [infra]
-      check: { any: 'module "' }
+      check: { any: '^module "' }
     - do: Run `terraform fmt -check`, `terraform validate` and `terraform plan` for each pull request, and apply the saved plan after the merge.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'terraform|tofu' }
@@ -226,14 +226,14 @@
       check: { js: "k6/http" }
     - do: 'Set `thresholds`, such as `http_req_duration: ["p(95)<300"]` and a share of failures.'
       files: [load/test.js]
-      check: { js: 'thresholds' }
+      check: { js: 'http_req_(duration|failed)' }
     - do: Raise the load in steps on an environment like production that is yours alone, from another machine.
       files: [load/test.js]
-      check: { js: 'stages|scenarios' }
+      check: { js: 'stages: *\[|scenarios: *\{' }
       beware: ['Never load services of others, payment and mail included; replace those.']
     - do: Watch processor, memory, database connections and queues meanwhile, and write down what was full first.
       files: [docs/performance.md]
-      check: { any: 'p\(95\)|p95' }
+      check: { any: 'p(\(95\)|95 )' }
   done: [The limit and its cause are written down]
 
 - id: uptime-alerts
@@ -245,14 +245,14 @@
   steps:
     - do: Ask the service from outside its network every minute, along the way users take.
       files: [monitoring/blackbox.yml]
-      check: { any: 'blackbox|probe_success' }
+      check: { any: 'blackbox[-_]exporter|probe_success' }
     - do: Choose a goal, such as 99.9 % of requests answered well within 500 ms in 30 days.
       files: [docs/slo.md]
-      check: { any: '99[.][0-9]' }
+      check: { any: '99[.]9[0-9]? ?%[^;]' }
     - do: Alert on how fast the allowed failures are used up, over a short and a long window together.
       why: Short spikes cause no alert, and slow problems are still found.
       files: [monitoring/alerts.yml]
-      check: { any: 'alert:' }
+      check: { any: '- alert:' }
     - do: Name in each alert what users notice, and a page that says what to do first.
       files: [monitoring/alerts.yml]
       check: { any: 'runbook' }

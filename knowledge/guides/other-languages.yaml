@@ -101,14 +101,14 @@
   steps:
     - do: Add `spring-boot-starter-actuator` and `micrometer-registry-prometheus`.
       files: [pom.xml, build.gradle]
-      check: { run: 'grep -sn actuator pom.xml build.gradle build.gradle.kts | grep .' }
+      check: { run: 'grep -sn micrometer-registry-prometheus pom.xml build.gradle build.gradle.kts | grep .' }
     - do: 'Open only what is needed: `management.endpoints.web.exposure.include: health,prometheus`, on a port of its own.'
       files: [src/main/resources/application.yml]
-      check: { any: 'exposure' }
+      check: { any: 'exposure\.include|^ +exposure:' }
       beware: ['`heapdump` and `env` hold passwords; never open `*` to the network.']
     - do: 'Switch on `management.endpoint.health.probes.enabled`, and name /actuator/health/readiness and /liveness in the deployment.'
       files: [src/main/resources/application.yml]
-      check: { any: 'probes|health/readiness' }
+      check: { any: 'probes(\.enabled|:)|health/readiness' }
     - do: Count what matters to the business with `MeterRegistry`.
       files: [src/main/java]
       check: { java: 'MeterRegistry' }

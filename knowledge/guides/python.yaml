@@ -59,7 +59,7 @@
   steps:
     - do: 'Choose an order that is unique, such as `created_at, id`, with an index on these columns.'
       files: [app/models.py]
-      check: { py: 'Index\(|index=True' }
+      check: { py: 'Index\(.*id' }
     - do: 'Accept `limit: Annotated[int, Query(ge=1, le=100)] = 20` and an optional `cursor`.'
       files: [app/routes]
       check: { py: 'le=[0-9]+' }
@@ -85,7 +85,7 @@
       check: { run: 'grep -sni python-multipart pyproject.toml requirements.txt | grep .' }
     - do: 'Take `file: UploadFile`, read it in pieces and stop with 413 when it gets too big.'
       files: [app/routes/upload.py]
-      check: { py: '413' }
+      check: { py: '[(=]413|HTTP_413' }
       beware: ['`await file.read()` without a size reads all of it into memory.']
     - do: Look at the first bytes for the type, and store under a random name outside the program's folder.
       why: Name and type are whatever the client says.
@@ -298,7 +298,7 @@
   steps:
     - do: 'Write `main(argv=None) -> int` with `argparse` or `typer`, and a help text for each option.'
       files: [src]
-      check: { py: 'ArgumentParser\(|typer' }
+      check: { py: 'ArgumentParser\(|import typer' }
     - do: Print results to standard output and messages to standard error, and return an exit code.
       files: [src]
       check: { py: 'sys\.exit\(|SystemExit|typer\.Exit' }

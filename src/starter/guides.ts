@@ -7,9 +7,9 @@ import { Item } from '../knowledge/index.ts'
 
 /** Languages and tools whose version a project declares apart from its packages. */
 const RUNTIMES = new Set(['node', 'npm', 'python', 'go', 'rust', 'dotnet', 'git', 'docker'])
-/** Source files of each language, as Git pathspecs. */
+/** Source files of each language, as Git pathspecs. Minified files and lockfiles contain nearly every word. */
 const SOURCES = {
-  js: ['*.[jt]s', '*.[jt]sx', '*.mjs'],
+  js: ['*.[jt]s', '*.[jt]sx', '*.mjs', ':!*.min.js'],
   css: ['*.css', '*.scss', '*.less'],
   py: ['*.py'],
   go: ['*.go'],
@@ -19,7 +19,7 @@ const SOURCES = {
   rb: ['*.rb'],
   /** Migrations are often written in the program's own language. */
   sql: ['*.sql', '*migrations*'],
-  any: [],
+  any: [':!*[.-]lock*', ':!*.min.*'],
 } as const
 
 /** A POSIX extended regular expression, which git and grep interpret alike on every system. */
@@ -153,12 +153,12 @@ export function packedGuide({
 export function commandOf({ dep, file, in: place, run, text, ...sources }: Check): string {
   const searches = Object.entries(sources).map(([name, pattern]) => {
     const paths = SOURCES[name as keyof typeof SOURCES].map((path) => `'${path}'`)
-    return `git grep --untracked -n${name === 'sql' ? 'i' : ''}E -e '${pattern}'${paths.length > 0 ? ` -- ${paths.join(' ')}` : ''}`
+    return `git grep --untracked -In${name === 'sql' ? 'i' : ''}E -e '${pattern}' -- ${paths.join(' ')}`
   })
   return [
-    ...(dep === undefined ? [] : [`grep -sn '"${dep}"' package.json`]),
+    ...(dep === undefined ? [] : [`grep -Hsn '"${dep}"' package.json`]),
     ...(file === undefined ? [] : [`test -f ${file}`]),
-    ...(place === undefined ? [] : [`grep -rsnE -e '${text}' ${place}`]),
+    ...(place === undefined ? [] : [`grep -HrsnE -e '${text}' ${place}`]),
     ...searches,
     ...(run === undefined ? [] : [run]),
   ].join(' && ')

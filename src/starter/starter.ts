@@ -152,10 +152,9 @@ export class Starter {
 
   /** Returns the guide for a goal, or the named one. */
   guide({ goal = '', id, stack = [], step }: Pick<GuideInput, 'goal' | 'id' | 'stack' | 'step'>): GuideAnswer {
-    const found =
-      id === undefined
-        ? match(readGoal({ goal, stack }), this.#guides, GUIDE_MIN).slice(0, GUIDES_MAX)
-        : [namedGuide(id)]
+    const all = id === undefined ? match(readGoal({ goal, stack }), this.#guides, GUIDE_MIN) : [namedGuide(id)]
+    const least = all[0]?.band === 'known' ? OTHER_GUIDE_MIN : 0
+    const found = all.filter(({ confidence }) => confidence >= least).slice(0, GUIDES_MAX)
     const verdicts = found.map((one) => ({ match: one, weight: one.confidence, band: one.band, verdict: VERDICT }))
     const heads = new Map(
       found.flatMap(({ item }) => {
@@ -199,6 +198,8 @@ const weighed = (match: Match): Weighed => ({
 
 /** These guides have several names each, so a weaker match is still about the same goal. */
 const GUIDE_MIN = 0.4
+/** Least confidence of a guide that is named beside a known one. Weaker ones share only a technology with the goal. */
+const OTHER_GUIDE_MIN = 0.81
 
 /** The best one and some others: each is screened before it is shown. */
 const GUIDES_MAX = 5

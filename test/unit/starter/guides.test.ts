@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import { riskOf } from '../../../src/safety/index.ts'
 import type { Engine, GuideAnswer, GuideInput } from '../../../src/engine/index.ts'
+import { commandOf } from '../../../src/starter/guides.ts'
 import { packOf, readGuides, Starter, withStarter } from '../../../src/starter/index.ts'
 
 const entries = readGuides(join(import.meta.dirname, '../../../knowledge'))
@@ -41,6 +42,22 @@ test('no check is destructive, and in an empty project each read-only check is o
     said.split('\n').flatMap((at) => (at === '' ? [] : (reading[Number(at)] ?? []))),
     [],
   )
+})
+
+test('a search skips lockfiles, minified and binary files', (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'guides-'))
+  t.after(() => rmSync(cwd, { recursive: true }))
+  for (const file of ['yarn.lock', 'package-lock.json', 'chart.min.js', 'clock.js'])
+    writeFileSync(join(cwd, file), 'cron\n')
+  writeFileSync(join(cwd, 'search.db'), '\0cron')
+  for (const check of [{ js: 'cron' }, { any: 'cron' }]) {
+    const { stdout } = spawnSync('sh', ['-c', `git init -q; ${commandOf(check)}`], { cwd, encoding: 'utf8' })
+    assert.equal(stdout, 'clock.js:1:cron\n')
+  }
+})
+
+test('guides that share only a technology are not named beside a known one', () => {
+  assert.deepEqual(starter.guide({ goal: GOAL }).others, [])
 })
 
 const NOTHING: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
