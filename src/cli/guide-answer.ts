@@ -1,7 +1,8 @@
 import { safeMarkdown, stepDetails } from '../safety/shown/index.ts'
 import type { DraftedGuide, FoundGuide, GuideAnswer } from '../engine/index.ts'
 import { aboutText, headline, indented, originText, riskMark } from './answer.ts'
-import { type CheckedStep, failurePitfall, type FittedStep, type PlacedFile } from './guide-check.ts'
+import { type CheckedStep, failurePitfall, type FittedStep, maybeDone } from './guide-check.ts'
+import type { PlacedFile } from './guide-files.ts'
 import { dim, joinLines, joinParagraphs, paint, plain } from './print.ts'
 
 const LABELS = { known: '✓ known guide', unconfirmed: '? unconfirmed guide', similar: '~ similar goal' } as const
@@ -28,6 +29,13 @@ export function renderGuide(
   )
 }
 
+/** Renders a guide without its steps. */
+export const renderSimilarGoal = (guide: FoundGuide): string =>
+  joinLines(
+    head({ ...guide, steps: [], done_when: [], alternatives: [], text: '' }, []),
+    dim(`  show its steps: mcp-swarm guide ${guide.id}`),
+  )
+
 const draftText = ({ model, steps }: DraftedGuide): string =>
   joinLines(
     paint('yellow', `draft by ${plain(model)}, not checked by a person:`),
@@ -44,10 +52,7 @@ function head(guide: FoundGuide, here: readonly FittedStep[]): string {
     headline(guide, LABELS[guide.band]),
     indented([
       guide.goal !== guide.title && safeMarkdown(guide.goal),
-      ...guide.steps.map((step) => {
-        const fitted = here.find(({ n }) => n === step.n)
-        return stepText(step, guide.of, fitted)
-      }),
+      ...guide.steps.map((step) => stepText(step, guide.of, here)),
       ...guide.done_when.map((condition) => `done when: ${safeMarkdown(condition)}`),
       ...(guide.alternatives ?? []).map(({ name, when }) => `instead: ${name}, when ${when}`),
       guide.text && safeMarkdown(guide.text),
@@ -59,10 +64,11 @@ function head(guide: FoundGuide, here: readonly FittedStep[]): string {
 function stepText(
   { do: what, files, n, pitfalls = [], verify, why }: FoundGuide['steps'][number],
   of: number,
-  here: FittedStep | undefined,
+  fitted: readonly FittedStep[],
 ): string {
-  const head = `${n}/${of}  ${here?.state === 'done' ? '✓ done here: ' : ''}${safeMarkdown(what)}${why ? `  (${why})` : ''}`
-  if (here?.state === 'done') return `${head}\n     found: ${here.evidence}`
+  const here = fitted.find((step) => step.n === n)
+  const head = `${n}/${of}  ${safeMarkdown(what)}${why ? `  (${why})` : ''}`
+  const found = here && maybeDone(fitted).includes(here) ? [`may be done: ${here.evidence}`] : []
   const details = stepDetails(
     {
       files: here?.files?.map(placeText) ?? files,
@@ -71,7 +77,7 @@ function stepText(
     },
     riskMark,
   )
-  return joinLines(head, ...details.map((line) => `     ${line}`))
+  return joinLines(head, ...[...found, ...details].map((line) => `     ${line}`))
 }
 
 const placeText = ({ here, isNew }: PlacedFile): string => (isNew ? `${here} (new)` : here)

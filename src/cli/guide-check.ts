@@ -1,11 +1,10 @@
-import { execFile, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { stat } from 'node:fs/promises'
-import { basename, dirname, extname, join } from 'node:path'
-import { promisify } from 'node:util'
+import { join } from 'node:path'
 import { projectHere, readText } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
 import { call, type Found } from './client.ts'
+import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
@@ -205,107 +204,19 @@ export function oftenFailed(nodeFolder: string, guide: string): ReadonlyMap<numb
 export const failurePitfall = ({ count, evidence }: StepFailures): string =>
   `its check failed ${count} times on this machine: ${evidence}`
 
-/** The location of a guide's file in this project. */
-export interface PlacedFile {
-  /** Path in the guide: `src/app.js`. */
-  readonly named: string
-  /** The corresponding file or folder of this project, or the place for a new one. */
-  readonly here: string
-  readonly isNew: boolean
-}
-
-/** A larger repository is listed partly. */
-const LIST_BYTES = 16 * 1024 * 1024
-const GIT_MS_MAX = 2_000
-/** Where programs usually create their server or page. */
-const ENTRY =
-  'fastify\\(|Fastify\\(|express\\(\\)|new Hono\\(|new Koa\\(|createServer\\(|FastAPI\\(|Flask\\(|createRoot\\(|createApp\\(|Router::new\\(|http\\.NewServeMux\\('
-const ENTRY_NAMES = new Set(['app', 'server', 'main', 'index', '__init__'])
-/** Folders with several common names. */
-const SAME: readonly (readonly string[])[] = [
-  ['test', 'tests', '__tests__', 'spec', 'e2e'],
-  ['src', 'app', 'lib', 'server'],
-  ['routes', 'routers', 'controllers', 'handlers', 'api', 'views'],
-  ['migrations', 'migrate', 'alembic/versions', 'prisma/migrations', 'db/migrate'],
-  ['deploy', 'infra', 'ops'],
-  ['k8s', 'kubernetes', 'manifests', 'chart', 'deploy'],
-]
-
-/** Returns a function that finds the files of a guide, also under the names that they have here. */
-export async function filesHere(folder: string): Promise<(named: string) => Promise<PlacedFile>> {
-  const git = async (...args: string[]): Promise<readonly string[]> => {
-    const options = { cwd: folder, timeout: GIT_MS_MAX, maxBuffer: LIST_BYTES, encoding: 'utf8' } as const
-    const { stdout } = await promisify(execFile)('git', args, options).catch(() => ({ stdout: '' }))
-    return stdout.split('\n').filter(Boolean)
-  }
-  const [files, makers] = await Promise.all([
-    git('ls-files', '-co', '--exclude-standard'),
-    git('grep', '--untracked', '-lE', '-e', ENTRY),
-  ])
-  const entries = byDepth(makers.filter((file) => !isTest(file)))
-  const folders = new Set(files.flatMap((file) => above(file)))
-  return async (named) => {
-    const isThere = await stat(join(folder, named)).then(
-      () => true,
-      () => false,
-    )
-    const found = isThere
-      ? named
-      : extname(named) === ''
-        ? folderLike(named, folders)
-        : fileLike(named, files, entries)
-    return { named, here: found ?? newPlace(named, folders), isNew: found === undefined }
-  }
-}
-
-function fileLike(named: string, files: readonly string[], entries: readonly string[]): string | undefined {
-  const stem = stemOf(named)
-  const same = files.filter((file) => stemOf(file) === stem && isTest(file) === isTest(named) && isAlike(file, named))
-  return byDepth(same)[0] ?? (ENTRY_NAMES.has(stem) && !isTest(named) ? entries[0] : undefined)
-}
-
-/** Places a new file beside similar ones: `test/a.test.js` goes to `tests` if the folder has that name. */
-function newPlace(named: string, folders: ReadonlySet<string>): string {
-  const folder = dirname(named)
-  const place = folder === '.' || folders.has(folder) ? folder : folderLike(folder, folders)
-  return place === undefined ? named : join(place, basename(named))
-}
-
-/** Finds a folder with another common name: `src/routes` may be `app/routers`. */
-function folderLike(named: string, folders: ReadonlySet<string>): string | undefined {
-  const names = SAME.find((group) => group.includes(basename(named))) ?? [basename(named)]
-  return byDepth(
-    [...folders].filter((folder) => names.some((name) => folder === name || folder.endsWith(`/${name}`))),
-  )[0]
-}
-
-const SCRIPTS = /^\.[cm]?[jt]sx?$/
-const isAlike = (a: string, b: string): boolean =>
-  extname(a) === extname(b) || (SCRIPTS.test(extname(a)) && SCRIPTS.test(extname(b)))
-const stemOf = (file: string): string => basename(file).replace(/\..*$/, '').toLowerCase()
-const isTest = (file: string): boolean => /(?:^|[/._])(?:tests?|spec|__tests__|e2e)(?:[/._]|$)/i.test(file)
-const depth = (file: string): number => file.split('/').length
-const byDepth = (files: readonly string[]): readonly string[] =>
-  files.toSorted((a, b) => depth(a) - depth(b) || a.length - b.length || (a < b ? -1 : 1))
-
-function above(file: string): readonly string[] {
-  const folder = dirname(file)
-  return folder === '.' ? [] : [folder, ...above(folder)]
-}
-
 /** State of a step in the project of this folder. */
 export interface FittedStep extends Partial<CheckedStep> {
   readonly n: number
-  readonly files?: readonly PlacedFile[]
+  readonly files?: readonly PlacedFile[] | undefined
   /** Set when the check of the step often failed on this machine. */
-  readonly failures?: StepFailures
+  readonly failures?: StepFailures | undefined
 }
 
 /** Longest delay that the checks add to an answer. Milliseconds. */
 const FIT_MS_MAX = 2_000
 
 /**
- * Adapts a guide to this project: where its files are, and which steps are done. Only checks that come with the
+ * Adapts a guide to this project: where its files are, and which checks pass. Only checks that come with the
  * program run automatically, and only those that just read.
  */
 export async function fitGuide({ id, starter, steps }: FoundGuide, node: Found): Promise<readonly FittedStep[]> {
@@ -315,14 +226,21 @@ export async function fitGuide({ id, starter, steps }: FoundGuide, node: Found):
     filesHere(folder),
     starter ? checkSteps(steps, { allowed: 'none', folder, msMax: FIT_MS_MAX }) : [],
   ])
-  return Promise.all(
-    steps.map(async ({ files, n }) => ({
-      ...checked.find((step) => step.n === n),
-      n,
-      ...(often.has(n) ? { failures: often.get(n) as StepFailures } : {}),
-      ...(files ? { files: await Promise.all(files.map((file) => place(file))) } : {}),
-    })),
-  )
+  return steps.map(({ files, n }) => ({
+    ...checked.find((step) => step.n === n),
+    n,
+    failures: often.get(n),
+    files: files?.map((file) => place(file)),
+  }))
+}
+
+/**
+ * Returns the steps that may be done already: those before the first one whose check finds nothing. A check is mostly a
+ * search for a word, and in a project that has not begun the feature, that word usually belongs to something else.
+ */
+export function maybeDone(steps: readonly FittedStep[]): readonly FittedStep[] {
+  const open = steps.findIndex(({ state }) => state === 'open' || state === 'failed')
+  return steps.slice(0, open < 0 ? undefined : open).filter(({ state }) => state === 'done')
 }
 
 interface ToolMessage {
@@ -350,17 +268,17 @@ export async function withProject(answer: string, node: Found): Promise<string> 
 }
 
 /** Describes the state of the steps for an agent; empty when there is nothing to say. */
-function fittedText(steps: readonly FittedStep[]): string {
-  const done = steps.filter(({ state }) => state === 'done').map(({ n }) => n)
-  const places = steps.flatMap(({ files = [], n, state }) =>
-    state === 'done'
-      ? []
-      : files.filter(({ here, named }) => here !== named).map(({ here, named }) => `step ${n}: ${here} for ${named}`),
-  )
+export function fittedText(steps: readonly FittedStep[]): string {
+  const done = maybeDone(steps).map(({ evidence = '', n }) => {
+    const [place] = /^[\w./@-]+:\d+/.exec(evidence) ?? []
+    return place ? `step ${n} (${place})` : `step ${n}`
+  })
+  const moved = steps.flatMap(({ files = [] }) => files.filter(({ here, named }) => here !== named))
+  const places = [...new Set(moved.map(({ here, named }) => `${here} for ${named}`))]
   const failing = steps.flatMap(({ failures, n }) => (failures ? [`step ${n}: ${failurePitfall(failures)}`] : []))
   return joinLines(
     failing.length > 0 && `Beware of ${failing.join('; ')}.`,
-    done.length > 0 && `Done in this project, by their checks: step ${done.join(', ')}.`,
+    done.length > 0 && `May be done in this project; look before you skip it: ${done.join(', ')}.`,
     places.length > 0 && `Files here: ${places.join('; ')}.`,
   )
 }

@@ -33,7 +33,13 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
-  assert.match((await home.cli(['ask', 'add dark mode'])).stdout, /^~ similar goal[^]*possible matches/)
+  assert.match(
+    (await home.cli(['ask', 'add dark mode'])).stdout,
+    /^~ similar goal(?![^]*1\/5)[^]*show its steps[^]*possible matches/,
+  )
+  const known = (await home.cli(['ask', 'upload files to S3'])).stdout
+  assert.match(known, /^✓ known guide[^]*5\/5/)
+  assert.doesNotMatch(known, /…\n|left out/)
   assert.equal((await home.cli(['ask', question])).stderr, '', 'no sentence says that nothing is known')
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)

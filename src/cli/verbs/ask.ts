@@ -3,7 +3,8 @@ import { asSwarmError } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
-import { renderGuide } from '../guide-answer.ts'
+import { renderGuide, renderSimilarGoal } from '../guide-answer.ts'
+import { fitGuide } from '../guide-check.ts'
 import { readError } from '../input.ts'
 import { joinParagraphs, paint, sayMessage, show } from '../print.ts'
 import { stackHere } from '../stack.ts'
@@ -20,8 +21,6 @@ interface Answers {
 /** A longer text is the output of a program, not a goal or a question. */
 const QUESTION_CHARS_MAX = 500
 const QUESTION_LINES_MAX = 3
-/** Token limit of a guide; further steps can be requested by its id. */
-const GUIDE_TOKENS = 500
 const MEMORIES_MAX = 2
 const MEMORY_CHARS = 300
 /** Minimum similarity of a remembered question; from `MEMORY_SAME` on it is the same question in other words. */
@@ -30,18 +29,26 @@ const MEMORY_SAME = 0.85
 
 export async function ask(words: readonly string[], flags: Common & { readonly file?: string }): Promise<number> {
   const { text } = await readError(words, flags.file)
-  const best = bestOf(await answersTo(runningNode(flags), text.trim()))
+  const node = runningNode(flags)
+  const best = bestOf(await answersTo(node, text.trim()))
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
+  const steps = await guideText(guide, text, node)
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
   show(flags, { schema: 1, verdict, ...best }, () => {
     const fixes = hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' '))
-    const steps = guide?.guide && renderGuide(guide, text)
     const isGoal = (guide?.guide?.confidence ?? 0) > (resolve.fixes[0]?.confidence ?? 0)
     return joinParagraphs(...(isGoal ? [steps, fixes] : [fixes, steps]), ...memories.map(remembered))
   })
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
+}
+
+/** Renders a guide to the goal as `guide` does. A guide to another goal is only named, like a possible match. */
+async function guideText(answer: Answers['guide'], goal: string, node: Found): Promise<string | undefined> {
+  if (!answer?.guide) return undefined
+  if (answer.guide.band === 'similar' && answer.guide.differs.length > 0) return renderSimilarGoal(answer.guide)
+  return renderGuide(answer, goal, await fitGuide(answer.guide, node))
 }
 
 function remembered(memory: Memory): string {
@@ -58,7 +65,7 @@ async function answersTo(node: Found, text: string): Promise<Answers> {
     call(node, 'POST /v1/resolve', { body: { error: text, ...about } }),
     isQuestion
       ? call(node, 'POST /v1/guide', {
-          body: { goal: text, max_tokens: GUIDE_TOKENS, stack: stack.length > 0 ? stack : undefined, ...about },
+          body: { goal: text, stack: stack.length > 0 ? stack : undefined, ...about },
         })
       : null,
     isQuestion ? recall(node, text, project) : [],

@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { type Allowed, checkSteps, filesHere } from '../../../src/cli/guide-check.ts'
+import { type Allowed, checkSteps, fittedText } from '../../../src/cli/guide-check.ts'
+import { filesHere } from '../../../src/cli/guide-files.ts'
 
 function project(t: TestContext, files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'project-'))
@@ -75,6 +76,21 @@ test('steps left when the time is over are unchecked', async (t) => {
   )
 })
 
+test('an agent is told to look at the steps that may be done, up to the first open one', () => {
+  const steps = [
+    { n: 1, state: 'done', evidence: 'src/mail.js:21:createTransport(url)' },
+    { n: 2, state: 'unchecked' },
+    { n: 3, state: 'done', evidence: 'exit code 0' },
+    { n: 4, state: 'open' },
+    { n: 5, state: 'done', evidence: 'src/token.js:3:subject' },
+  ] as const
+  assert.equal(
+    fittedText(steps),
+    'May be done in this project; look before you skip it: step 1 (src/mail.js:21), step 3.',
+  )
+  assert.equal(fittedText(steps.slice(3)), '')
+})
+
 test('files of a guide are found under their names in this project', async (t) => {
   const folder = project(t, {
     'package.json': '{}',
@@ -83,19 +99,33 @@ test('files of a guide are found under their names in this project', async (t) =
     'server/routers/users.ts': '',
     'tests/users.test.ts': '',
     'server/mail.ts': '',
+    'docs/routes/mail.js': '',
+    'static/log.js': '',
+    'tests/auth.test.ts': '',
+    'web/App.js': '',
+    '.pre-commit-config.yaml': '',
   })
   const place = await filesHere(folder)
   const places = {
     'package.json': 'package.json',
-    'src/app.js': 'server/main.ts',
+    'src/server.js': 'server/main.ts',
+    'src/App.tsx': 'web/App.js',
     'src/mail.js': 'server/mail.ts',
     'src/routes': 'server/routers',
     'test/users.test.js': 'tests/users.test.ts',
     'test/limit.test.js': 'new tests/limit.test.js',
     Dockerfile: 'new Dockerfile',
+    'src/log.js': 'new server/log.js',
+    // Another language, or only a similar name.
+    'index.html': 'new index.html',
+    'src/main.tsx': 'new server/main.tsx',
+    'main.go': 'new main.go',
+    'e2e/auth.setup.ts': 'new e2e/auth.setup.ts',
+    '.storybook/main.ts': 'new .storybook/main.ts',
+    '.sops.yaml': 'new .sops.yaml',
   }
   for (const [named, wanted] of Object.entries(places)) {
-    const { here, isNew } = await place(named)
+    const { here, isNew } = place(named)
     assert.equal(isNew ? `new ${here}` : here, wanted)
   }
 })
