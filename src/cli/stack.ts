@@ -1,10 +1,15 @@
+import { globSync } from 'node:fs'
 import { readFile, readdir } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
+import { isTechnology } from '../resolve/concepts/index.ts'
 
 /** A larger manifest is generated. Bytes. */
 const FILE_BYTES_MAX = 512 * 1024
 /** Parent folders that are searched for a manifest. */
 const UP_MAX = 4
+/** Folders below a project's own that hold its parts, as in a monorepo. */
+const PARTS = '{frontend,backend,client,server,web,ui,api,app,apps/*,packages/*,services/*}'
+const PART_MANIFESTS_MAX = 40
 /** Limit of names in a question. */
 const STACK_MAX = 32
 
@@ -31,7 +36,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   'Cargo.toml': (text) => ['rust', ...tableKeys(text, /^\[(?:dev-)?dependencies\]$/)],
   'go.mod': (text) => [
     'go',
-    ...[...text.matchAll(/^\s*(?:require )?([\w.-]+\/\S+) v\d/gm)].flatMap(
+    ...[...text.matchAll(/^\s*(?:require )?([\w.-]+\/\S+?)(?:\/v\d+)? v\d\S*\s*$/gm)].flatMap(
       ([, path = '']) => path.split('/').at(-1) ?? [],
     ),
   ],
@@ -64,11 +69,12 @@ interface Manifest {
 
 /**
  * Returns the languages and dependencies of the project in this folder, from the manifests here or in the nearest
- * parent folder with one. Empty when there is none; unreadable files are skipped.
+ * parent folder with one, and from those of its parts. Empty when there is none; unreadable files are skipped.
  */
 export async function stackHere(cwd = process.cwd()): Promise<readonly string[]> {
   const { folder, manifests } = await manifestsHere(cwd)
-  return manifests.length > 0 ? read(folder, manifests) : []
+  const parts = globSync(`${PARTS}/{${Object.keys(READERS).join(',')}}`, { cwd: folder })
+  return read(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
 }
 
 /** Returns the folder of the project: the one with its manifests, else its repository, else `cwd`. */
@@ -94,15 +100,16 @@ async function read(folder: string, names: readonly string[]): Promise<readonly 
     names.map(async (name) => {
       try {
         const text = await readFile(join(folder, name), 'utf8')
-        return text.length > FILE_BYTES_MAX ? [] : (READERS[name]?.(text) ?? [])
+        return text.length > FILE_BYTES_MAX ? [] : (READERS[basename(name)]?.(text) ?? [])
       } catch {
         return []
       }
     }),
   )
-  // Languages and tools first, since there may be hundreds of dependencies.
+  // Languages, tools and frameworks first, since there may be hundreds of dependencies.
   const first = lists.flatMap((list) => list.slice(0, 1))
-  const all = [...first, ...lists.flatMap((list) => list.slice(1))].map((name) => name.slice(0, 60))
+  const others = lists.flatMap((list) => list.slice(1))
+  const all = [...first, ...others.filter((name) => isTechnology(name)), ...others].map((name) => name.slice(0, 60))
   return [...new Set(all.filter((name) => name.trim() !== ''))].slice(0, STACK_MAX)
 }
 

@@ -1,6 +1,7 @@
 import { type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
+import { frameworks } from '../concepts/index.ts'
 import { isAgainst, isComplaint, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
@@ -80,6 +81,8 @@ export const WEIGHTS = {
   stack: 0.6,
   rival: -2.5,
   otherStack: -1.5,
+  /** Added to `otherStack`: advice for another framework of one language is easier to use. */
+  otherLanguage: -0.6,
   contrary: -5,
 } as const
 
@@ -89,6 +92,8 @@ interface Judged {
   readonly shared: readonly Word[]
   readonly rivals: readonly Rival[]
   readonly otherStack: readonly Rival[]
+  /** A framework in the title of the guide that neither goal nor project names. */
+  readonly lacking: string | undefined
   readonly isContrary: boolean
   readonly isSame: boolean
 }
@@ -168,12 +173,14 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
   const own = keysOf(goal.words)
   const inHead = new Set(goal.words.filter(({ key }) => holds(head, key)))
   const shared = [...inHead]
+  const subjects = shared.filter(({ weight }) => weight >= SUBJECT_MIN)
   const inside = goal.words.filter((word) => !inHead.has(word) && body.has(word.key))
   const missing = goal.words.filter(
     (word) => word.weight >= MISSING_MIN && !inHead.has(word) && !inside.includes(word),
   )
   const rivals = rivalsBetween(own, head)
   const otherStack = rivals.length > 0 ? [] : rivalsBetween(goal.stack, new Set([...title, ...stack]))
+  const isAside = subjects.length === 1 && !subjects.some(({ key }) => holds(title, key))
   const isContrary = goal.against !== against
   const isSame = said.has(flat(goal.text))
   // What excludes each other is weighed once, as that.
@@ -193,20 +200,28 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
     ([...goal.stack].some((one) => head.has(one)) ? w.stack : 0) +
     (rivals.length > 0 ? w.rival : 0) +
     (otherStack.length > 0 ? w.otherStack : 0) +
+    (otherStack.some(({ isLanguage }) => isLanguage) ? w.otherLanguage : 0) +
     (isContrary ? w.contrary : 0)
-  const isAside = shared.length === 1 && shared.every(({ key }) => !holds(title, key))
+  const needed = [...title].filter((key) => frameworks.has(key))
+  // A caller may name only its language.
+  const hasFramework = !goal.stack.isDisjointFrom(frameworks)
+  const lacking = hasFramework && apart.size === 0 && !needed.some((key) => asked.has(key)) ? needed[0] : undefined
   const isHint =
-    goal.isComplaint || apart.size > 0 || isAside || shared.every(({ tech, weight }) => tech || weight < SHARED_MIN)
+    goal.isComplaint ||
+    apart.size > 0 ||
+    lacking !== undefined ||
+    isAside ||
+    shared.every(({ tech, weight }) => tech || weight < SHARED_MIN)
   // One common word is no goal.
   const confidence =
     sum(shared) < SHARED_MIN && !isSame ? 0 : Math.min(sigmoid(logit), isHint && !isSame ? HINT_MAX : 1)
-  return { confidence, missing, shared, rivals, otherStack, isContrary, isSame }
+  return { confidence, missing, shared, rivals, otherStack, lacking, isContrary, isSame }
 }
 
 const MISSING_MIN = 0.6
 const SHARED_MIN = 0.65
 const SAID_MIN = 0.31
-/** Highest confidence for a complaint, or when only a technology matches, or one word that the title does not have. */
+/** Highest confidence for a complaint, for another stack, or when only a technology matches, or one word that the title does not have. */
 const HINT_MAX = 0.8
 
 const flat = (text: string): string =>
@@ -250,12 +265,7 @@ function stackOf({ applies, tags = [] }: Item): ReadonlySet<string> {
 
 function bodyOf(item: Item): string {
   const guide = item.kind === 'guide' ? item.guide : undefined
-  const steps = (guide?.steps ?? []).flatMap((step) => [
-    step.do,
-    step.why,
-    ...(step.pitfalls ?? []),
-    step.verify?.run,
-  ])
+  const steps = (guide?.steps ?? []).flatMap((step) => [step.do, step.why, ...(step.pitfalls ?? [])])
   return [...(guide?.done_when ?? []), ...steps, item.text].filter((part) => part !== undefined).join('\n')
 }
 
@@ -269,13 +279,14 @@ function whyOf({ isSame, shared }: Judged): readonly string[] {
   return [`about ${words.slice(0, SHOWN_MAX).join(', ')}`]
 }
 
-function differencesOf({ isContrary, missing, otherStack, rivals }: Judged): readonly string[] {
+function differencesOf({ isContrary, lacking, missing, otherStack, rivals }: Judged): readonly string[] {
   const covered = new Set(rivals.map(({ ours }) => ours))
   const unsaid = missing.filter(({ key }) => !covered.has(key)).map(({ said }) => said)
   return [
     ...(isContrary ? ['it does the contrary'] : []),
     ...rivals.map(({ ours, theirs }) => `it is for ${theirs}, not ${ours}`),
     ...otherStack.map(({ ours, theirs }) => `it is for ${theirs}, this project has ${ours}`),
+    ...(lacking ? [`it is for ${lacking}, which this project does not have`] : []),
     ...(unsaid.length > 0 ? [`it says nothing about ${unsaid.slice(0, SHOWN_MAX).join(', ')}`] : []),
   ]
 }

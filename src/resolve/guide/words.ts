@@ -1,4 +1,4 @@
-import { against, common, actionWords, phrases, rivals, spelt, stop } from './concepts.ts'
+import { against, common, actionWords, phrases, rivals, spelt, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
 export interface Word {
@@ -78,6 +78,7 @@ function stemmed(word: string): string {
 }
 
 const RIVALS = rivals()
+const LANGUAGES = RIVALS.get('python')?.[0]?.group
 const stems = (words: ReadonlySet<string>): ReadonlySet<string> => new Set([...words].map((word) => stem(word)))
 const NAMES = new Set(KNOWN.values())
 const STOPS = new Set([...stop, ...stems(stop)])
@@ -186,6 +187,8 @@ export function spellings(word: Word): readonly string[] {
 export interface Rival {
   readonly ours: string
   readonly theirs: string
+  /** The two belong to different programming languages. */
+  readonly isLanguage: boolean
 }
 
 /** Returns technologies that exclude each other. */
@@ -203,6 +206,6 @@ export function rivalsBetween(ours: ReadonlySet<string>, theirs: ReadonlySet<str
     if (!others || [...sides.keys()].some((side) => others.has(side))) return []
     const [our] = sides.values()
     const [their] = others.values()
-    return our && their ? [{ ours: our, theirs: their }] : []
+    return our && their ? [{ ours: our, theirs: their, isLanguage: group === LANGUAGES }] : []
   })
 }

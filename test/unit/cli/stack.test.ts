@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { stackHere } from '../../../src/cli/stack.ts'
 
+const MANY = Array.from({ length: 40 }, (_, at) => `addon${at}`)
 const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, string>>, stack: readonly string[]]>> =
   {
     node: [
@@ -24,7 +25,7 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
           '[project]\nname = "shop"\ndependencies = [\n  "fastapi>=0.110",\n  "uvicorn[standard]",\n]\n[tool.ruff]\nline-length = 100\n',
         'requirements.txt': '# pinned\nDjango==5.0\n-r more.txt\npytest\n',
       },
-      ['python', 'fastapi', 'uvicorn', 'Django', 'pytest'],
+      ['python', 'fastapi', 'Django', 'pytest', 'uvicorn'],
     ],
     poetry: [
       { 'pyproject.toml': '[tool.poetry.dependencies]\npython = "^3.12"\nflask = "^3"\n[tool.black]\nline = 1\n' },
@@ -37,7 +38,21 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
       },
       ['rust', 'tokio'],
     ],
-    go: [{ 'go.mod': 'module x\n\ngo 1.24\n\nrequire (\n\tgithub.com/gin-gonic/gin v1.10.0\n)\n' }, ['go', 'gin']],
+    go: [
+      {
+        'go.mod':
+          'module x\n\nrequire (\n\texample.com/gin v1.10.0\n\texample.com/pgx/v5 v5.7.0\n\texample.com/sys v0.1.0 // indirect\n)\n',
+      },
+      ['go', 'gin', 'pgx'],
+    ],
+    'frameworks after many other names': [
+      { 'requirements.txt': [...MANY, 'flask'].join('\n') },
+      ['python', 'flask', ...MANY.slice(0, 30)],
+    ],
+    monorepo: [
+      { 'backend/requirements.txt': 'django', 'apps/web/package.json': '{"dependencies": {"vue": "3"}}' },
+      ['node', 'python', 'vue', 'django'],
+    ],
     'what cannot be read': [
       { 'package.json': '{"dependencies":', Gemfile: 'gem "rails", "~> 8"\n' },
       ['ruby', 'rails'],

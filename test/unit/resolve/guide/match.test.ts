@@ -40,6 +40,11 @@ test('a guide for another technology is a possible match', () => {
   ])
   assert.deepEqual(asked(DARK, 'add dark mode', ['react', 'typescript']), ['known'])
   assert.deepEqual(asked(DARK, 'add dark mode', ['typescript']), ['known'], 'what says nothing of it is no rival')
+  assert.deepEqual(asked(DARK, 'add dark mode', ['go']), ['similar', 'it is for react, this project has go'])
+  assert.deepEqual(asked(DARK, 'add dark mode', ['node', 'express']), [
+    'similar',
+    'it is for react, which this project does not have',
+  ])
   const python = { applies: { languages: ['python'] } }
   assert.match(asked('Add rate limiting', 'throttle requests', ['typescript'], python).join(), /it is for python/)
 })

@@ -15,6 +15,7 @@ ci: continuous integration, github action, github workflow, gitlab ci, build pip
 github: gh
 push: pushes
 test: spec, unit test, test suite
+load test: stress test, performance test
 end to end: e2e, browser test, ui test, acceptance test
 migration: schema change, schema version, database change, schema migration
 schema: ddl
@@ -82,10 +83,11 @@ const RIVALS = `
 react | vue | svelte | angular | solid | ember | preact | lit
 express | fastify | koa | hapi | nest | hono
 django | flask | fastapi | starlette | tornado
+django | alembic
 rail | sinatra
 spring | quarkus | micronaut
 laravel | symfony
-node typescript javascript deno bun | python | go | rust | java kotlin scala | ruby | php | csharp dotnet | elixir | c cplusplus | swift | cobol | lua
+node typescript javascript deno bun react vue express fastify | python django flask fastapi | go | rust | java kotlin scala spring | ruby rail | php | csharp dotnet | elixir | c cplusplus | swift | cobol | lua
 postgresql | mysql | sqlite | mongodb | oracle | sqlserver
 jest | vitest | mocha
 pytest | unittest
@@ -103,6 +105,9 @@ linux ubuntu debian fedora | mswindows | macos
 android | ios
 docker | lxc
 `
+
+/** A guide for one of these is of little use without it. Other tools are installed by their guide. */
+const FRAMEWORKS = 'react vue svelte angular express fastify django flask fastapi spring rail laravel'.split(' ')
 
 /** Spellings of one technology. */
 const SPELT: Readonly<Record<string, string>> = {
@@ -150,11 +155,16 @@ const COMMON =
 /** Verbs that remove something. */
 const AGAINST = 'remove delete drop disable uninstall deactivate stop revert rid undo'.split(' ')
 
+export const frameworks: ReadonlySet<string> = new Set(FRAMEWORKS)
 export const stop: ReadonlySet<string> = new Set(STOP)
 export const actionWords: ReadonlySet<string> = new Set(ACTION_WORDS)
 export const common: ReadonlySet<string> = new Set(COMMON)
 export const against: ReadonlySet<string> = new Set(AGAINST)
 export const spelt: ReadonlyMap<string, string> = new Map(Object.entries(SPELT))
+
+const TECHNOLOGIES = new Set([...RIVALS.split(/[\s|]+/), ...spelt.keys()])
+/** Returns true for the name of a language, framework or tool that decides between guides: `react`, `pg`. */
+export const isTechnology = (name: string): boolean => TECHNOLOGIES.has(name.toLowerCase())
 
 /** Returns phrases with their canonical names. */
 export function phrases(stem: (word: string) => string): ReadonlyMap<string, string> {
