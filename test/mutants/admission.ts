@@ -18,8 +18,8 @@ export const admission: readonly Mutant[] = [
     why: 'R3: the connection that stands goes on',
     module,
     file: 'admission.ts',
-    find: '    this.#cutExpired()\n    this.#keep()',
-    replace: '    this.#keep()',
+    find: '    this.#disconnectInvalid()\n    this.#persist()',
+    replace: '    this.#persist()',
     seedsMax: 10,
   },
   {
@@ -27,8 +27,8 @@ export const admission: readonly Mutant[] = [
     why: 'R2: a crash lets the revoked node in again, at who had heard of it',
     module,
     file: 'admission.ts',
-    find: '    this.#cutExpired()\n    this.#keep()',
-    replace: '    this.#cutExpired()',
+    find: '    this.#disconnectInvalid()\n    this.#persist()',
+    replace: '    this.#disconnectInvalid()',
     seedsMax: 60,
   },
   {

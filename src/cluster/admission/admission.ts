@@ -52,28 +52,28 @@ import {
   type Issuer,
   issuerOf,
   Renewal,
-  RIGHT_GAIN_MS,
+  DELEGATION_GAIN_MS,
 } from './renewal.ts'
 
 /*
  * The admission core: decides which nodes become members, stay members, or are removed.
  *
- * 1. A member has a certificate that leads to the swarm's key; it shows the certificate on each connection and proves
- *    that it holds its key.
+ * 1. A member has a certificate that chains to the swarm key. It presents the certificate on every connection and
+ *    proves that it holds the certified key.
  * 2. Revocations and key successions are only added, so two nodes that exchange them end with the same set.
  * 3. A node disconnects a revoked peer as soon as it knows the revocation, before it reads anything else from it.
  * 4. Only counting the uses of a join token needs a leader.
  */
 
 /** Interval between checks for expired certificates. Milliseconds. */
-const LOOK_EVERY_MS = 60_000
+const CHECK_EVERY_MS = 60_000
 /** Reply to a peer that is a member but showed no certificate. */
 export const SAME_SWARM = 'it is a member of this swarm already'
 /** Reply of a member that may not admit others, such as a worker. */
 export const MAY_NOT_ADMIT = 'this node may not admit machines; another one of its swarm may'
-/** Reason written into the certificate of a node that is already a member. */
-const AGAIN = 'it is a member'
-/** Members whose certificate is remembered; more than a swarm has. */
+/** Admission reason for a node that is already a member; such an admission is neither logged nor audited. */
+const ALREADY_MEMBER = 'it is a member'
+/** Number of member certificates to remember; more than any swarm has. */
 const KNOWN_MAX = 2_000
 
 export interface AdmissionParts {
@@ -98,7 +98,7 @@ export class Admission {
   readonly #up = new Set<NodeId>()
   readonly #renewal: Renewal
   #root: Signer | null
-  #lookAt = 0
+  #nextCheckAt = 0
   #effects: AdmissionEffect[] = []
   #guestSince: (node: NodeId) => number | undefined = () => undefined
 
@@ -126,12 +126,14 @@ export class Admission {
     for (const certificate of kept.known) this.#known.set(certificate.node, certificate)
   }
 
-  /** Sets how to look up since when a node is a guest, milliseconds since 1970. Guests neither admit nor revoke. */
+  /**
+   * Sets the lookup for the time a node became a guest (milliseconds since 1970). Guests neither admit nor revoke.
+   */
   heedGuests(guestSince: (node: NodeId) => number | undefined): void {
     this.#guestSince = guestSince
   }
 
-  /** The credentials that this node shows on a connection. */
+  /** The credentials that this node presents in the handshake. */
   get shown(): string {
     const { appointments, successions } = this.authority.rolls
     const { certificate } = this.#renewal
@@ -164,7 +166,7 @@ export class Admission {
   get admitsUntil(): number | null {
     return this.#issuer && !this.hasKey ? chainEnd(this.#issuer.mandates) : null
   }
-  /** Names of connected nodes whose version would not follow a key that the members signed. */
+  /** Names of connected nodes whose version is too old to accept an appointed key. */
   get tooOld(): readonly string[] {
     return this.#connected.filter(({ node }) => !this.appointing.reads(node)).map(({ name }) => name)
   }
@@ -187,16 +189,16 @@ export class Admission {
     return this.authority.isRevoked(node)
   }
 
-  /** Checks the credentials of a peer, whose key is proven. The reason of a failure is for the log, not the peer. */
+  /** Checks the credentials of an authenticated peer. A failure's reason is meant for the log, not for the peer. */
   judge(peer: NodeId, text: string): Result<Certificate> {
     const shown = readShown(text)
     if (!shown.ok) return shown
     // A key that this node does not know yet may be the successor of one it knows.
     const { appointments, successions } = shown.value
-    this.#take({ revocations: [], successions, appointments })
+    this.#mergeTrustLists({ revocations: [], successions, appointments })
     const judged = this.authority.judge(peer, shown.value.certificate)
     if (judged.ok) {
-      this.#know(judged.value)
+      this.#remember(judged.value)
       // Another member may have admitted it.
       this.joinRequests.entered(peer)
     }
@@ -218,39 +220,40 @@ export class Admission {
     this.#up.add(peer)
     this.#renewal.hurry(true)
     this.#sendDigest(peer)
-    return this.#out()
+    return this.#drain()
   }
 
   down(peer: NodeId): readonly AdmissionEffect[] {
     this.#up.delete(peer)
     this.appointing.down(peer)
-    return this.#out()
+    return this.#drain()
   }
 
-  /** Called several times a second, or less often. */
+  /** Runs the timers. Callers need not keep a fixed rate. */
   tick(): readonly AdmissionEffect[] {
     const now = this.#parts.clock.now()
     this.appointing.tick()
     this.#renew()
-    if (now >= this.#lookAt || this.#lookAt - now > LOOK_EVERY_MS) {
-      this.#lookAt = now + LOOK_EVERY_MS
-      this.#cutExpired()
-      this.#sustain()
+    if (now >= this.#nextCheckAt || this.#nextCheckAt - now > CHECK_EVERY_MS) {
+      this.#nextCheckAt = now + CHECK_EVERY_MS
+      this.#disconnectInvalid()
+      this.#renewLegacyMembers()
       // A full queue may have dropped an earlier message: this bounds the delay of a revocation.
       for (const peer of this.#up) this.#sendDigest(peer)
     }
-    return this.#out()
+    return this.#drain()
   }
 
   receive(from: NodeId, message: AdmissionMessage): readonly AdmissionEffect[] {
     switch (message.kind) {
       case 'roll':
         if (message.holds !== undefined) this.appointing.heard(from, message.holds)
-        if (message.certificate && this.authority.judge(from, message.certificate).ok) this.#know(message.certificate)
+        if (message.certificate && this.authority.judge(from, message.certificate).ok)
+          this.#remember(message.certificate)
         if (message.digest !== this.authority.digest) this.#sendTrustLists(from)
         break
       case 'rolls':
-        this.#take(message)
+        this.#mergeTrustLists(message)
         break
       case 'renew': {
         const certificate = this.#known.get(from)
@@ -269,32 +272,32 @@ export class Admission {
         if (message.certificate) this.#accept({ certificate: message.certificate, mandates: message.mandates })
         break
     }
-    return this.#out()
+    return this.#drain()
   }
 
   /** Handles the join request of an unknown peer; `reply` is called once, now or when the leader has answered. */
   knock(peer: NodeId, from: string, request: unknown, reply: (reply: JoinReply) => void): readonly AdmissionEffect[] {
-    const no = (why: string): void => reply({ is: 'refused', why })
+    const refuse = (why: string): void => reply({ is: 'refused', why })
     const version = (request as { v?: unknown } | null)?.v
     const parsed = JoinRequest.safeParse(request)
     if (!parsed.success)
-      no(
+      refuse(
         version === JOIN_REQUEST_VERSION
           ? 'the request cannot be read'
           : `this node uses version ${JOIN_REQUEST_VERSION} of join requests`,
       )
-    else if (parsed.data.swarm !== null && parsed.data.swarm !== this.#parts.swarm) no('this is another swarm')
-    else if (parsed.data.of === this.#parts.swarm) no(SAME_SWARM)
-    else if (this.authority.isRevoked(peer)) no('this node was revoked')
-    else if (this.joinRequests.isBlocked(peer)) no('this node is blocked here')
-    else if (!this.#issuer) no(MAY_NOT_ADMIT)
+    else if (parsed.data.swarm !== null && parsed.data.swarm !== this.#parts.swarm) refuse('this is another swarm')
+    else if (parsed.data.of === this.#parts.swarm) refuse(SAME_SWARM)
+    else if (this.authority.isRevoked(peer)) refuse('this node was revoked')
+    else if (this.joinRequests.isBlocked(peer)) refuse('this node is blocked here')
+    else if (!this.#issuer) refuse(MAY_NOT_ADMIT)
     else if (this.#isMember(peer, parsed.data.role))
-      reply(this.#letIn(peer, parsed.data, this.#known.get(peer)?.roles ?? [], AGAIN, from))
-    else if (parsed.data.ticket) this.#byTicket(peer, from, parsed.data, parsed.data.ticket, reply)
+      reply(this.#admit(peer, parsed.data, this.#known.get(peer)?.roles ?? [], ALREADY_MEMBER, from))
+    else if (parsed.data.ticket) this.#joinByTicket(peer, from, parsed.data, parsed.data.ticket, reply)
     else if (this.#parts.policy === 'open')
-      reply(this.#letIn(peer, parsed.data, rolesFor(parsed.data.role), 'open admission', from, { guest: true }))
-    else this.#byApproval(peer, from, parsed.data, reply)
-    return this.#out()
+      reply(this.#admit(peer, parsed.data, rolesFor(parsed.data.role), 'open admission', from, { guest: true }))
+    else this.#joinByApproval(peer, from, parsed.data, reply)
+    return this.#drain()
   }
 
   pending(): readonly Pending[] {
@@ -302,7 +305,7 @@ export class Admission {
   }
 
   approve(name: string, role: Role | null, actor: string, guest = false): Decided<Pending> {
-    if (!this.#issuer) return this.#decided(failed(mayNot()))
+    if (!this.#issuer) return this.#decided(failed(mayNotAdmit()))
     const result = this.joinRequests.approve(name, role && rolesFor(role), guest)
     if (result.ok) {
       const { from, name: called, node } = result.value
@@ -319,15 +322,15 @@ export class Admission {
     const result = this.joinRequests.block(name)
     if (result.ok) {
       this.#audit('member-refused', actor, result.value, 'as a machine that asks to join')
-      this.#keep()
+      this.#persist()
     }
     return this.#decided(result)
   }
 
   /** Makes a ticket for `key`; the caller gives the private half to the node that is to join. */
-  ticket(key: NodeId, { actor, roles, ttlMs, uses }: TicketWish): Decided<Ticket> {
+  ticket(key: NodeId, { actor, roles, ttlMs, uses }: TicketOptions): Decided<Ticket> {
     const issuer = this.#issuer
-    if (!issuer) return this.#decided(failed(mayNot()))
+    if (!issuer) return this.#decided(failed(mayNotAdmit()))
     const issued = this.#parts.clock.now()
     const { swarm } = this.#parts
     const ticket = signTicket(
@@ -339,11 +342,11 @@ export class Admission {
     return this.#decided(ok(ticket))
   }
 
-  /** `others`: members that this node has not met, as far as it knows who admitted them. */
+  /** Revokes `node`. The nodes that it admitted stay members (`spared`) unless `withAdmitted` is set. */
   revoke(node: NodeId, withAdmitted: boolean, actor: string): Decided<{ readonly spared: readonly string[] }> {
     const issuer = this.#issuer
     const { clock, identity, swarm } = this.#parts
-    if (!issuer) return this.#decided(failed(mayNot()))
+    if (!issuer) return this.#decided(failed(mayNotAdmit()))
     if (node === identity.self)
       return this.#decided(
         failed(
@@ -357,12 +360,12 @@ export class Admission {
         node,
         mandates: [...issuer.mandates],
         at: clock.now(),
-        // The signer and the nodes that admitted it stay members: revoking them would remove the signer itself.
+        // Always spares the signer, which the revoked node may have admitted.
         spared: [identity.self, ...(withAdmitted ? [] : children.map((one) => one.node))].slice(0, 1_000),
       },
       issuer.signer,
     )
-    this.#take({ revocations: [revocation], successions: [] }, actor)
+    this.#mergeTrustLists({ revocations: [revocation], successions: [] }, actor)
     return this.#decided(ok({ spared: children.map(({ name }) => name) }))
   }
 
@@ -383,21 +386,21 @@ export class Admission {
     const at = clock.now()
     const succession = signSuccession({ swarm, to: next.self, at, until: at + graceMs }, old)
     this.#root = next
-    this.#take({ revocations: [], successions: [succession] }, actor)
+    this.#mergeTrustLists({ revocations: [], successions: [succession] }, actor)
     this.#renewal.hurry()
     return this.#decided(ok(succession))
   }
 
-  /** Replaces a lost key by `next`, signed by the members. Calls `done` within seconds. */
+  /** Replaces a lost key with `next`, by a vote of the members. Calls `done` within seconds. */
   replaceKey(next: Signer, graceMs: number, actor: string, done: Done<Appointment>): readonly AdmissionEffect[] {
     this.appointing.start(next.self, graceMs, this.#connected, (result) => {
       if (result.ok) {
         this.#root = next
-        this.#take({ revocations: [], successions: [], appointments: [result.value] }, actor)
+        this.#mergeTrustLists({ revocations: [], successions: [], appointments: [result.value] }, actor)
       }
       done(result)
     })
-    return this.#out()
+    return this.#drain()
   }
 
   /** Certificates of connected members. */
@@ -416,30 +419,30 @@ export class Admission {
     return certificate !== undefined && certificate.roles.includes(role) && this.authority.judge(peer, certificate).ok
   }
 
-  #byTicket(
+  #joinByTicket(
     peer: NodeId,
     from: string,
-    knock: JoinRequest,
+    request: JoinRequest,
     { proof, ticket }: NonNullable<JoinRequest['ticket']>,
     reply: (reply: JoinReply) => void,
   ): void {
-    const no = (why: string): void => reply({ is: 'refused', why })
-    const wrong = this.#wrongWith(ticket, peer, proof)
-    if (wrong !== null) return no(wrong)
-    if (!ticket.roles.includes(knock.role))
-      return no(`the token admits ${ticket.roles.join(', ')}, not ${knock.role}`)
+    const refuse = (why: string): void => reply({ is: 'refused', why })
+    const problem = this.#ticketProblem(ticket, peer, proof)
+    if (problem !== null) return refuse(problem)
+    if (!ticket.roles.includes(request.role))
+      return refuse(`the token admits ${ticket.roles.join(', ')}, not ${request.role}`)
     const token = { id: ticketId(ticket), by: ticket.by }
     const enter = (): void =>
-      reply(this.#letIn(peer, knock, ticket.roles, `token ${token.id}`, from, { guest: false, token }))
+      reply(this.#admit(peer, request, ticket.roles, `token ${token.id}`, from, { guest: false, token }))
     if (ticket.uses === 0) return enter()
     this.#effects.push({
       do: 'redeem',
       redeem: { ticket: ticketId(ticket), node: peer, uses: ticket.uses, until: ticket.expires },
-      done: (result) => (result.ok ? enter() : no(result.error.why)),
+      done: (result) => (result.ok ? enter() : refuse(result.error.why)),
     })
   }
 
-  #wrongWith(ticket: Ticket, peer: NodeId, proof: string): string | null {
+  #ticketProblem(ticket: Ticket, peer: NodeId, proof: string): string | null {
     const { clock, identity, swarm } = this.#parts
     const verify: Identity['verify'] = (node, text, sig) => identity.verify(node, text, sig)
     if (ticket.swarm !== swarm) return 'the token belongs to another swarm'
@@ -450,12 +453,12 @@ export class Admission {
     return isProven(ticket, peer, proof, verify) ? null : 'the token was made for another node'
   }
 
-  #byApproval(peer: NodeId, from: string, knock: JoinRequest, reply: (reply: JoinReply) => void): void {
-    const asked = this.joinRequests.ask(peer, from, knock)
+  #joinByApproval(peer: NodeId, from: string, request: JoinRequest, reply: (reply: JoinReply) => void): void {
+    const asked = this.joinRequests.ask(peer, from, request)
     if (!asked) return reply({ is: 'refused', why: 'too many machines wait already' })
     if (asked.approved) {
       const { guest, roles } = asked.approved
-      return reply(this.#letIn(peer, knock, roles, guest ? 'approved as a guest' : 'approved', from, { guest }))
+      return reply(this.#admit(peer, request, roles, guest ? 'approved as a guest' : 'approved', from, { guest }))
     }
     if (asked.isNew) {
       const { name, words } = asked.isNew
@@ -468,7 +471,7 @@ export class Admission {
     reply({ is: 'pending', swarm: this.#parts.swarm, why: 'a user must approve it' })
   }
 
-  #letIn(
+  #admit(
     node: NodeId,
     { name, role }: JoinRequest,
     roles: readonly Role[],
@@ -485,10 +488,10 @@ export class Admission {
     const [owner, admitted] = [before?.owner ?? node, before?.admitted ?? clock.now()]
     const { certificate, mandates } = issue(swarm, issuer, { node, name, roles: allowed, owner, admitted }, clock)
     this.joinRequests.entered(node)
-    this.#know(certificate)
+    this.#remember(certificate)
     if (decision) this.#effects.push({ do: 'decide', decision: { about: node, ...decision } })
-    if (how !== AGAIN) {
-      // The log hides a word that follows "token" as a secret.
+    if (how !== ALREADY_MEMBER) {
+      // The log redacts the word after "token" as a secret.
       this.#note('info', `${name} (${node}) was admitted: ${how.replace('token', 'by the token with id')}`)
       const detail = `${node} from ${from}: ${how}; ${allowed.join(', ')}`
       this.#audit('member-admitted', `node ${this.#parts.identity.self}`, name, detail)
@@ -510,7 +513,7 @@ export class Admission {
 
   #renewFor(issuer: Issuer, member: Certificate): void {
     const renewed = issue(this.#parts.swarm, issuer, member, this.#parts.clock)
-    this.#know(renewed.certificate)
+    this.#remember(renewed.certificate)
     this.#send(member.node, { kind: 'renewed', ...renewed })
   }
 
@@ -520,12 +523,12 @@ export class Admission {
     else if (next) this.#accept(next)
   }
 
-  /** Renews the right to admit for members of version 0.1.0, which do not ask for it themselves. */
-  #sustain(): void {
+  /** Renews the delegations of members that run version 0.1.0, which never asks for one. */
+  #renewLegacyMembers(): void {
     const issuer = this.#issuer
     if (!issuer) return
     const soon = this.#parts.clock.now() + CERTIFICATE_MS / 3
-    if (chainEnd(issuer.mandates) < soon + RIGHT_GAIN_MS) return
+    if (chainEnd(issuer.mandates) < soon + DELEGATION_GAIN_MS) return
     for (const member of this.#connected) if (chainEnd(member.mandates) < soon) this.#renewFor(issuer, member)
   }
 
@@ -534,11 +537,11 @@ export class Admission {
     const { certificate } = issued
     this.#note('info', `the certificate of this node was renewed, until ${dayText(certificate.expires)}`)
     for (const peer of this.#up) this.#sendDigest(peer, certificate)
-    this.#keep()
+    this.#persist()
   }
 
-  /** Applies, stores and forwards what is new in `rolls`. */
-  #take(rolls: TrustLists, actor?: string): void {
+  /** Applies, stores and forwards the new entries of `rolls`. */
+  #mergeTrustLists(rolls: TrustLists, actor?: string): void {
     const revocations = rolls.revocations.filter(({ at, by }) => at < (this.#guestSince(by) ?? Infinity))
     const fresh = this.authority.merge({ ...rolls, revocations }, () => ({
       electors: this.electors.map(({ node }) => node),
@@ -562,16 +565,14 @@ export class Admission {
       this.#audit('swarm-key-changed', actor ?? 'swarm', to, `old key valid until ${dayText(until)}`)
       this.#renewal.hurry()
     }
-    // Tells the revoked node first, so that it knows why it is disconnected.
-    for (const peer of this.#up) {
-      this.#send(peer, { kind: 'rolls', ...fresh })
-    }
-    this.#cutExpired()
-    this.#keep()
+    // Sends before disconnecting, so that the revoked node learns why.
+    for (const peer of this.#up) this.#send(peer, { kind: 'rolls', ...fresh })
+    this.#disconnectInvalid()
+    this.#persist()
   }
 
   /** Disconnects members whose certificate expired or was revoked while they were connected. */
-  #cutExpired(): void {
+  #disconnectInvalid(): void {
     for (const peer of this.#up) {
       const certificate = this.#known.get(peer)
       const judged = certificate ? this.authority.judge(peer, certificate) : undefined
@@ -603,14 +604,14 @@ export class Admission {
     )
   }
 
-  #know(certificate: Certificate): void {
+  #remember(certificate: Certificate): void {
     const known = this.#known.get(certificate.node)
     if (known && known.sig === certificate.sig) return
     this.#known.set(certificate.node, certificate)
-    this.#keep()
+    this.#persist()
   }
 
-  #keep(): void {
+  #persist(): void {
     this.#effects = this.#effects.filter((effect) => effect.do !== 'keep')
     // First in the list: the state is on disk before any message or action that depends on it.
     this.#effects.unshift({
@@ -634,20 +635,20 @@ export class Admission {
   }
 
   #decided<T>(result: Result<T>): Decided<T> {
-    return { result, effects: this.#out() }
+    return { result, effects: this.#drain() }
   }
 
   #send(to: NodeId, message: AdmissionMessage): void {
     this.#effects.push({ do: 'send', to, message })
   }
 
-  /** Includes effects of decisions made outside an input (by `judge`, or a reply of the leader). */
-  #out(): readonly AdmissionEffect[] {
+  /** Drains the effects, including those queued outside an input (by `judge`, or by a reply from the leader). */
+  #drain(): readonly AdmissionEffect[] {
     return this.#effects.splice(0)
   }
 }
 
-interface TicketWish {
+interface TicketOptions {
   readonly roles: readonly Role[]
   readonly ttlMs: number
   readonly uses: number
@@ -659,7 +660,7 @@ interface Decided<T> {
   readonly effects: readonly AdmissionEffect[]
 }
 
-const mayNot = (): SwarmError =>
+const mayNotAdmit = (): SwarmError =>
   new SwarmError(
     'SWARM_FORBIDDEN',
     'this node may not admit or revoke others',

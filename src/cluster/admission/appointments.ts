@@ -9,14 +9,14 @@ import type { AdmissionMessage } from './messages.ts'
  *
  * 1. A key is valid when more than half of the members that may admit signed it; disconnected ones count in the
  *    total.
- * 2. The new key is announced only after that.
+ * 2. The new key is announced only once it is valid.
  * 3. A member does not sign while the holder of the old key is connected, and signs only one key at a time.
  */
 
-/** Time that members have to answer, which they do without a person. Milliseconds. */
-const ANSWER_MS = 3_000
-/** Wait between signatures for two different keys; longer than any vote. Milliseconds. */
-const AGAIN_MS = 60_000
+/** Time to wait for votes; members vote automatically. Milliseconds. */
+const VOTE_TIMEOUT_MS = 3_000
+/** Minimum time between votes for two different keys; longer than any round. Milliseconds. */
+const REVOTE_MS = 60_000
 
 type DraftAppointment = Omit<Appointment, 'votes'>
 
@@ -56,7 +56,7 @@ export class Appointing {
   down(peer: NodeId): void {
     this.#peers.delete(peer)
   }
-  /** True when a connected node would follow a key signed by members; version 0.1.0 does not. */
+  /** True when a connected peer understands appointments; version 0.1.0 does not. */
   reads(peer: NodeId): boolean {
     return this.#peers.has(peer)
   }
@@ -69,21 +69,22 @@ export class Appointing {
     return [...this.#peers].find(([, holds]) => holds)?.[0]
   }
 
-  /** Asks the members to sign `to`. `connected` lists all of them, so that those of an older version are found. */
+  /** Asks the members to sign the key `to`. `connected` lists all connected members, to detect older versions. */
   start(to: NodeId, graceMs: number, connected: readonly Certificate[], done: Done<Appointment>): void {
     const { authority, clock, electors, issuer, self, signer } = this.#parts
-    const no = (why: string, next: string): void => done(failed(new SwarmError('SWARM_CONFLICT', why, next)))
+    const refuse = (why: string, next: string): void => done(failed(new SwarmError('SWARM_CONFLICT', why, next)))
     const nameOf = (node: NodeId): string => connected.find((one) => one.node === node)?.name ?? node
     const mine = issuer()
-    if (this.#round) return no('another key is being signed at the moment', 'Try again in a moment.')
-    if (!mine) return no('this node may not admit others', 'Run it on a node with the role auto, leader or backup.')
+    if (this.#round) return refuse('another key is being signed at the moment', 'Try again in a moment.')
+    if (!mine)
+      return refuse('this node may not admit others', 'Run it on a node with the role auto, leader or backup.')
     if (this.holder) {
       const why = `the swarm's key is not on this machine, but on ${nameOf(this.holder)}`
       return done(failed(new SwarmError('SWARM_FORBIDDEN', why, 'Run it there.')))
     }
     const old = connected.filter(({ node }) => !this.reads(node)).map(({ name }) => name)
     if (old.length > 0)
-      return no(
+      return refuse(
         `${old.join(', ')} runs an older version that would not accept a key signed by the members`,
         'Update mcp-swarm there first, or stop that node.',
       )
@@ -92,21 +93,21 @@ export class Appointing {
     const asked = electors().flatMap(({ node }) => (this.reads(node) ? [node] : []))
     const votes = [signAppointment(wish, mine.mandates, signer)]
     this.#signed = { to, at }
-    this.#round = { wish, votes, waiting: new Set(asked), ends: at + ANSWER_MS, done }
+    this.#round = { wish, votes, waiting: new Set(asked), ends: at + VOTE_TIMEOUT_MS, done }
     for (const node of asked) if (node !== self) this.#parts.send(node, { kind: 'appoint', wish })
     this.tick()
   }
 
-  /** Decides whether to sign the key that a member asks for. */
+  /** Handles a member's request to sign a new key, and replies with a vote or a refusal. */
   asked(from: NodeId, wish: DraftAppointment): void {
     const { authority, clock, electors, issuer, signer } = this.#parts
     const now = clock.now()
     const mine = issuer()
-    const isFree = this.#signed === null || this.#signed.to === wish.to || now - this.#signed.at > AGAIN_MS
-    const isRight =
-      wish.swarm === authority.swarm && wish.from === authority.root && Math.abs(wish.at - now) < AGAIN_MS
+    const isFree = this.#signed === null || this.#signed.to === wish.to || now - this.#signed.at > REVOTE_MS
+    const isValid =
+      wish.swarm === authority.swarm && wish.from === authority.root && Math.abs(wish.at - now) < REVOTE_MS
     const mayAsk = electors().some(({ node }) => node === from)
-    const agrees = mine !== null && this.agrees && isFree && isRight && mayAsk
+    const agrees = mine !== null && this.agrees && isFree && isValid && mayAsk
     if (agrees) this.#signed = { to: wish.to, at: now }
     const vote = agrees ? signAppointment(wish, mine.mandates, signer) : null
     this.#parts.send(from, { kind: 'appointed', to: wish.to, vote })

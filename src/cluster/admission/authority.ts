@@ -28,11 +28,11 @@ import { z } from 'zod'
 
 /** Tolerated clock error: new machines are off by hours, rarely by more. Milliseconds. */
 export const SKEW_MS = 86_400_000
-/** More than a swarm of a thousand nodes revokes. Beyond it the oldest stay, and the log says so. */
+/** More revocations than a swarm of a thousand nodes needs. Further ones are ignored. */
 const REVOCATIONS_MAX = 4_096
 const SUCCESSIONS_MAX = 64
-/** How long a key stays valid after another successor was preferred: as long as a certificate. Milliseconds. */
-const LOSER_MS = 90 * 86_400_000
+/** How long a key stays valid after a rival successor won: one certificate lifetime. Milliseconds. */
+const RIVAL_KEY_MS = 90 * 86_400_000
 
 export interface TrustLists {
   readonly revocations: Revocation[]
@@ -45,7 +45,7 @@ export interface TrustLists {
 interface Electorate {
   /** Members that may admit, this node and disconnected ones included. */
   readonly electors: readonly NodeId[]
-  /** This node, if it would have signed too: a member that was away knows other members than those that signed. */
+  /** This node, if it would also have signed. A node that was offline may know other members than the signers. */
   readonly agreeing: readonly NodeId[]
 }
 
@@ -60,11 +60,11 @@ export class Authority {
   readonly swarm: NodeId
   readonly #verify: Verify
   readonly #clock: Clock
-  /** By the key that was replaced. */
+  /** Keyed by the replaced key. */
   readonly #successions = new Map<NodeId, Succession>()
   /** Keys that members signed in place of lost ones. */
   #appointments: Appointment[] = []
-  /** By revoked node. */
+  /** Keyed by the revoked node. */
   readonly #revocations = new Map<NodeId, Revocation>()
   /** Delegations whose signature was checked; the same few come with every certificate. */
   readonly #checked = new Set<string>()
@@ -98,19 +98,19 @@ export class Authority {
     return this.#digest
   }
 
-  /** The key that signs at present. */
+  /** The current swarm key. */
   get root(): NodeId {
     let root = this.swarm
     for (let step = 0; step < SUCCESSIONS_MAX; step++) {
-      const next = this.#next(root)
+      const next = this.#successorOf(root)
       if (!next) break
       root = next.to
     }
     return root
   }
 
-  /** The successor of a key. One signed by the members wins over one signed by the old key: a thief may hold that. */
-  #next(from: NodeId): { readonly to: NodeId; readonly until: number } | undefined {
+  /** Returns the successor of a key. An appointment wins over a succession, because the old key may be stolen. */
+  #successorOf(from: NodeId): { readonly to: NodeId; readonly until: number } | undefined {
     return this.#appointments.find((one) => one.from === from) ?? this.#successions.get(from)
   }
 
@@ -124,19 +124,23 @@ export class Authority {
   }
 
   /**
-   * Adds entries that are valid and new, and returns them. Without `electorate` an appointment was accepted earlier,
-   * or by the node that admitted this one.
+   * Adds the entries that are valid and new, and returns them. Omit `electorate` for appointments that were already
+   * accepted, by this node or by the node that admitted it.
    */
   merge({ appointments = [], revocations, successions }: TrustLists, electorate?: () => Electorate): TrustLists {
-    const heirs = successions.filter((one) => this.#succeed(one))
-    const gone = revocations.filter((one) => this.#revoke(one))
-    const named = appointments.filter((one) => this.#appoint(one, electorate))
-    if (heirs.length + gone.length + named.length > 0) this.#digest = undefined
-    return { revocations: gone, successions: heirs, ...(named.length > 0 ? { appointments: named } : {}) }
+    const newSuccessions = successions.filter((one) => this.#addSuccession(one))
+    const newRevocations = revocations.filter((one) => this.#addRevocation(one))
+    const newAppointments = appointments.filter((one) => this.#addAppointment(one, electorate))
+    if (newSuccessions.length + newRevocations.length + newAppointments.length > 0) this.#digest = undefined
+    return {
+      revocations: newRevocations,
+      successions: newSuccessions,
+      ...(newAppointments.length > 0 ? { appointments: newAppointments } : {}),
+    }
   }
 
-  /** Keeps the earlier of two appointments for one key, or the one with the smaller key, so that all nodes agree. */
-  #appoint(appointment: Appointment, electorate?: () => Electorate): boolean {
+  /** Adds a valid appointment. Sorting by time, then key, makes all nodes pick the same winner among rivals. */
+  #addAppointment(appointment: Appointment, electorate?: () => Electorate): boolean {
     const { at, from, swarm, to } = appointment
     const keys = this.#roots(0)
     if (swarm !== this.swarm || !keys.has(from) || keys.has(to) || this.#appointments.length >= SUCCESSIONS_MAX)
@@ -162,7 +166,7 @@ export class Authority {
     return [...new Set(valid.map(({ by }) => by))]
   }
 
-  #succeed(succession: Succession): boolean {
+  #addSuccession(succession: Succession): boolean {
     const { from, swarm, to } = succession
     if (swarm !== this.swarm || to === from || to === this.swarm) return false
     if (this.#successions.has(from) || this.#successions.size >= SUCCESSIONS_MAX) return false
@@ -173,8 +177,8 @@ export class Authority {
     return true
   }
 
-  /** Keeps the earlier of two revocations of one node, or the one with the smaller signature, as all nodes do. */
-  #revoke(revocation: Revocation): boolean {
+  /** Adds a valid revocation. If a node is revoked twice, the earlier one wins, then the smaller signature. */
+  #addRevocation(revocation: Revocation): boolean {
     const known = this.#revocations.get(revocation.node)
     const earlier = known && (known.at < revocation.at || (known.at === revocation.at && known.sig <= revocation.sig))
     if (earlier || (!known && this.#revocations.size >= REVOCATIONS_MAX)) return false
@@ -186,7 +190,7 @@ export class Authority {
     return true
   }
 
-  /** Checks whether `shown` proves that `peer` is a member now. Fails with SWARM_FORBIDDEN, the reason for the log. */
+  /** Checks that `shown` proves that `peer` is a member. Fails with SWARM_FORBIDDEN and a reason for the log. */
   judge(peer: NodeId, shown: unknown): Result<Certificate> {
     const parsed = Certificate.safeParse(shown)
     if (!parsed.success) return refuse('it showed an invalid certificate')
@@ -206,7 +210,7 @@ export class Authority {
     return ok(certificate)
   }
 
-  /** Returns a certificate that was valid at some time, for a node that was away; undefined if it never was. */
+  /** Verifies a certificate but ignores expiry, for a node that has been offline; undefined if it was never valid. */
   remembered(peer: NodeId, shown: unknown): Certificate | undefined {
     const certificate = Certificate.safeParse(shown).data
     if (certificate?.swarm !== this.swarm || certificate.node !== peer) return undefined
@@ -223,8 +227,8 @@ export class Authority {
   }
 
   /**
-   * Follows the chain from a key of the swarm to `holder`. Returns null when it is complete, else the reason. With
-   * `now` 0 expiry is ignored. Revocations later than `revokedBy` are ignored.
+   * Verifies the chain from a swarm key to `holder`. Returns null if it is valid, otherwise the reason. Ignores
+   * expiry if `now` is 0, and revocations later than `revokedBy`.
    */
   #brokenChain(
     holder: NodeId,
@@ -237,7 +241,7 @@ export class Authority {
     for (const mandate of mandates) {
       if (mandate.by !== from) return 'the chain of its certificates is incomplete'
       if (now > 0 && mandate.expires <= now) return `the right of ${mandate.node} to admit others expired`
-      // A revoked node does not break the chain by itself: its signatures for spared nodes stay valid.
+      // A revoked issuer does not always break the chain: its signatures for spared nodes stay valid.
       if (now > 0 && this.#isVoid(mandate.by, mandate.node, revokedBy)) return 'the node that admitted it was revoked'
       if (!this.#isGenuine(mandate)) return 'the chain of its certificates has an invalid signature'
       from = mandate.node
@@ -246,9 +250,9 @@ export class Authority {
   }
 
   /** True when a revoked node signed for a node that was not spared. */
-  #isVoid(by: NodeId, whom: NodeId, revokedBy = Infinity): boolean {
+  #isVoid(by: NodeId, subject: NodeId, revokedBy = Infinity): boolean {
     const revocation = this.#revocations.get(by)
-    return revocation !== undefined && revocation.at <= revokedBy && !revocation.spared.includes(whom)
+    return revocation !== undefined && revocation.at <= revokedBy && !revocation.spared.includes(subject)
   }
 
   #isGenuine(mandate: IssuerDelegation): boolean {
@@ -264,13 +268,12 @@ export class Authority {
     const roots = new Set<NodeId>()
     let root = this.swarm
     for (let step = 0; step <= SUCCESSIONS_MAX; step++) {
-      const next = this.#next(root)
+      const next = this.#successorOf(root)
       if (!next || next.until > now || now === 0) roots.add(root)
       if (!next) break
-      // Another successor of the same key, from a part of the swarm that was cut off, stays valid until its members
-      // have renewed.
+      // A rival successor, from another side of a partition, stays valid until its members have renewed.
       for (const other of [...this.#appointments, ...this.#successions.values()])
-        if (other.from === root && other.to !== next.to && (now === 0 || now < other.at + LOSER_MS))
+        if (other.from === root && other.to !== next.to && (now === 0 || now < other.at + RIVAL_KEY_MS))
           roots.add(other.to)
       root = next.to
     }
@@ -280,13 +283,13 @@ export class Authority {
 
 const refuse = (why: string): Result<never> => failed(new SwarmError('SWARM_FORBIDDEN', why))
 
-/** What a member sends at the start of a connection, as JSON. */
+/** The credentials that a member sends in the handshake, as JSON. */
 const Shown = z.strictObject({
   v: z.literal(1),
   certificate: Certificate,
-  /** Lets a peer that was away follow the key changes to the present key. */
+  /** Lets a peer that was offline follow the rotations to the current key. */
   successions: z.array(Succession).max(64),
-  /** Sent only with a certificate of such a key, which version 0.1.0 refuses anyway. */
+  /** Sent only if the certificate chains to an appointed key, which version 0.1.0 refuses anyway. */
   appointments: z.array(Appointment).max(64).optional(),
 })
 type Shown = z.infer<typeof Shown>
@@ -294,7 +297,7 @@ type Shown = z.infer<typeof Shown>
 /** Fits one frame of the handshake with space to spare. UTF-16 units. */
 const SHOWN_MAX = 30_000
 
-/** Leaves appointments out when they do not fit: a large swarm sends them as `rolls` before the old key expires. */
+/** Serializes the credentials. Omits appointments that do not fit; peers then get them in a `rolls` message. */
 export function showText(shown: Shown, appointments: TrustLists['appointments']): string {
   const whole = appointments ? JSON.stringify({ ...shown, appointments }) : ''
   return whole !== '' && whole.length <= SHOWN_MAX ? whole : JSON.stringify(shown)

@@ -4,8 +4,7 @@ import { node, type Role, ROLES } from '../membership/index.ts'
 
 /*
  * Certificates of membership. Keys are Ed25519 (RFC 8032) and written as node ids. A signature covers the JSON of the
- * fields in the order given here, behind a word that names the kind of record, so that a signature cannot be used for
- * another kind.
+ * fields in the order given here, prefixed with the record type, so that it cannot be replayed as another type.
  */
 
 /** Milliseconds since 1970 (UTC). */
@@ -28,7 +27,7 @@ export const Certificate = z.strictObject({
   name: z.string().regex(NODE_NAME),
   /** Roles the node may be started with. */
   roles: z.array(z.enum(ROLES)).min(1).max(ROLES.length),
-  /** The owner: nodes of one user on one machine have the same. Votes are counted per owner. */
+  /** Shared by all nodes of one user on one machine. Votes are counted per owner. */
   owner: node,
   /** Time of the first admission; a renewal keeps it. */
   admitted: time,
@@ -53,7 +52,7 @@ export const Vote = z.strictObject({
 })
 export type Vote = z.infer<typeof Vote>
 
-/** The next key of a swarm whose key is lost, signed by members. Version 0.1.0 does not know it. */
+/** A replacement for a lost swarm key, signed by members. Unknown to version 0.1.0. */
 export const Appointment = z.strictObject({
   swarm: node,
   from: node,
@@ -138,14 +137,14 @@ export const isSigned = {
     verify(revocation.by, texts.revocation(revocation), revocation.sig),
 }
 
-/** Nodes that may lead may admit, because the leader renews certificates. Unknown peers can reach the others. */
+/** True for roles that may lead. Workers and gateways, which untrusted clients can reach, may not admit. */
 export const mayAdmit = (roles: readonly Role[]): boolean =>
   roles.some((role) => role === 'auto' || role === 'leader' || role === 'backup')
 
-/** Greatest number of counted uses: each snapshot of the log contains them. For more, make a token without limit. */
+/** Maximum use limit of a token, because every Raft snapshot records the uses. For more, use an unlimited token. */
 const USES_MAX = 256
 
-/** The public half of a join token. Who proves to hold its key, for one node only, joins without approval. */
+/** The public part of a join token. A node that proves it holds the token's key joins without approval. */
 export const Ticket = z.strictObject({
   v: z.literal(1),
   swarm: node,
@@ -173,7 +172,7 @@ export const signTicket = (ticket: Omit<Ticket, 'v' | 'sig' | 'by'>, signer: Sig
 export const isTicketSigned = (ticket: Ticket, verify: Verify): boolean =>
   verify(ticket.by, textOf(ticket), ticket.sig)
 
-/** Signs a proof for this node with the ticket's key. */
+/** Signs a proof with the ticket's key. The proof is valid only for `node`. */
 export const proveTicket = (ticket: Ticket, node: NodeId, key: Signer): string => key.sign(proofText(ticket, node))
 export const isProven = (ticket: Ticket, node: NodeId, proof: string, verify: Verify): boolean =>
   verify(ticket.key, proofText(ticket, node), proof)

@@ -24,13 +24,13 @@ import {
   time,
 } from './certificate.ts'
 
-/** Returns four words (44 bits) that both machines show: an attacker between them has another key, and other words. */
+/** Returns four words (44 bits) for users to compare. A man in the middle has another key, so its words differ. */
 export function words(swarm: NodeId, node: NodeId): string {
   const bits = BigInt(`0x${sha256(`mcp-swarm words ${swarm} ${node}`)}`)
   return [0n, 11n, 22n, 33n].map((at) => wordlist[Number((bits >> at) & 2047n)]).join(' ')
 }
 
-/** Version of the join protocol: the messages between a swarm and a node that is no member yet. */
+/** Version of the join protocol, spoken between a swarm and a node that is not yet a member. */
 export const JOIN_REQUEST_VERSION = 1
 
 /** Request of a node that wants to join. */
@@ -38,7 +38,7 @@ export const JoinRequest = z.strictObject({
   v: z.literal(JOIN_REQUEST_VERSION),
   /** The swarm it asks for; null: any. */
   swarm: node.nullable(),
-  /** The swarm that it belongs to at present. */
+  /** The swarm that the sender currently belongs to. */
   of: node.nullable(),
   name: z.string().regex(NODE_NAME),
   role: z.enum(ROLES),
@@ -51,7 +51,7 @@ export type JoinRequest = z.infer<typeof JoinRequest>
 export const Membership = z.strictObject({
   v: z.literal(1),
   swarm: node,
-  /** The members' secret: 32 bytes, base64url. It proves nothing, but keeps others from sending valid beacons. */
+  /** The group key: 32 bytes, base64url. Does not prove membership, but stops outsiders from forging beacons. */
   group: z.string().regex(/^[\w-]{43}$/),
   /** Founding time of the swarm. */
   founded: time,
@@ -65,7 +65,7 @@ export const Membership = z.strictObject({
 })
 export type Membership = z.infer<typeof Membership>
 
-/** Reason for leaving a request open when that machine searches for a swarm itself. */
+/** Reason in the `pending` reply of a machine that is itself trying to join another swarm. */
 export const PENDING_ITSELF = 'a member has to approve it; this machine waits to be let into another swarm itself'
 
 export const JoinReply = z.discriminatedUnion('is', [
@@ -76,13 +76,13 @@ export const JoinReply = z.discriminatedUnion('is', [
 ])
 export type JoinReply = z.infer<typeof JoinReply>
 
-/** Bound of the list that a person looks at, and of its memory. */
+/** Maximum number of pending requests; bounds memory and keeps the list readable. */
 const PENDING_MAX = 32
-/** Bound per address, so that one machine with many names does not fill the list. */
+/** Maximum per IP address, so that one machine cannot fill the list under many names. */
 const PER_ADDRESS_MAX = 8
-/** A waiting node asks every few seconds; after this silence it is removed from the list. Milliseconds. */
-const GONE_MS = 60_000
-/** An approval stays valid this long for a node that was away when it was given. Milliseconds. */
+/** A pending node retries every few seconds; its request is dropped after this long without one. Milliseconds. */
+const PENDING_TTL_MS = 60_000
+/** How long an approval waits for a node that is offline. Milliseconds. */
 const APPROVED_MS = 86_400_000
 const BLOCKED_MAX = 4_096
 
@@ -110,7 +110,7 @@ interface Approved {
   readonly at: number
 }
 
-/** Join requests that wait for a person, and the decisions about them. */
+/** Join requests that await a user's decision, and the decisions made. */
 export class JoinRequests {
   readonly #swarm: NodeId
   readonly #clock: Clock
@@ -130,19 +130,19 @@ export class JoinRequests {
     return this.#blocked.includes(node)
   }
 
-  /** Nodes that a person has to decide about, the longest waiting first. */
+  /** Returns the undecided requests, oldest first. */
   pending(): readonly Pending[] {
-    this.#forget()
+    this.#dropExpired()
     return [...this.#waiting.values()].filter(({ approved, ignored }) => approved === null && !ignored).map(pendingOf)
   }
 
-  /** `isNew`: the request was not in the list before, so the user is notified. Null when too many wait. */
+  /** Records a request. `isNew` is set the first time, to notify the user. Returns null if the list is full. */
   ask(
     peer: NodeId,
     from: string,
     { name, role, version }: JoinRequest,
   ): { readonly approved: Approved | null; readonly isNew: Pending | null } | null {
-    this.#forget()
+    this.#dropExpired()
     const now = this.#clock.now()
     const known = this.#waiting.get(peer)
     if (!known && (this.#waiting.size >= PENDING_MAX || this.#countFrom(from) >= PER_ADDRESS_MAX)) return null
@@ -182,7 +182,7 @@ export class JoinRequests {
     return found
   }
 
-  /** Refuses a node on this machine for good. An id may be given for a node that does not wait. */
+  /** Blocks a node permanently on this machine. Also accepts the full id of a node that has no pending request. */
   block(name: string): Result<NodeId> {
     const found = this.#find(name)
     const node = found.ok ? found.value.node : isNodeId(name) && name.length > 40 ? name : undefined
@@ -197,22 +197,22 @@ export class JoinRequests {
     return [...this.#waiting.values()].filter((one) => hostOf(one.from) === host).length
   }
 
-  #forget(): void {
+  #dropExpired(): void {
     const now = this.#clock.now()
     for (const [peer, { approved, seen }] of this.#waiting)
-      if (Math.abs(now - seen) > (approved ? APPROVED_MS : GONE_MS)) this.#waiting.delete(peer)
+      if (Math.abs(now - seen) > (approved ? APPROVED_MS : PENDING_TTL_MS)) this.#waiting.delete(peer)
   }
 
-  /** Finds a request by name, id, start of an id, or the four words. */
+  /** Finds a request by name, id, id prefix or its four words. */
   #find(name: string): Result<Waiting> {
-    this.#forget()
+    this.#dropExpired()
     const all = [...this.#waiting.values()].filter(({ approved }) => approved === null)
-    const said = name
+    const phrase = name
       .trim()
       .toLowerCase()
       .split(/[\s-]+/)
       .join(' ')
-    const exact = all.filter((one) => one.name === name || one.node === name || one.words === said)
+    const exact = all.filter((one) => one.name === name || one.node === name || one.words === phrase)
     const found = exact.length > 0 ? exact : all.filter((one) => name.length >= 6 && one.node.startsWith(name))
     const [one, ...more] = found
     if (one && more.length === 0) return ok(one)

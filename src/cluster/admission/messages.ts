@@ -15,7 +15,7 @@ import type { TrustLists } from './authority.ts'
 /** Revocations in one message; with the longest chains it still fits a frame. */
 export const TRUST_LIST_PAGE = 64
 
-/** Digest of the sender's revocations and keys, sent with a connection and after each change. */
+/** Digest of the sender's trust lists; sent on connect, periodically, and after a renewal. */
 const TrustListDigest = z.object({
   kind: z.literal('roll'),
   digest: z.string().max(64),
@@ -34,7 +34,7 @@ const TrustListPage = z.object({
 /** Asks a member that may admit to sign a new key for a swarm whose key is lost. */
 const Appoint = z.object({ kind: z.literal('appoint'), wish: Appointment.omit({ votes: true }) })
 const Appointed = z.object({ kind: z.literal('appointed'), to: node, vote: Vote.nullable() })
-/** Asks for a new certificate: the present one is past half its lifetime, or signed by an older key. */
+/** Asks for a new certificate: the current one is past half its lifetime, or signed by an older key. */
 const Renew = z.object({ kind: z.literal('renew') })
 const Renewed = z.object({
   kind: z.literal('renewed'),

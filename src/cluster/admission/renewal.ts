@@ -15,8 +15,8 @@ import {
 export const CERTIFICATE_MS = 90 * 86_400_000
 /** Lifetime of a delegation: longer than a certificate, so that chains stay valid; renewed with it. Milliseconds. */
 const DELEGATION_MS = 365 * 86_400_000
-/** A member asks another for a longer right only when it gains at least this much. Milliseconds. */
-export const RIGHT_GAIN_MS = CERTIFICATE_MS / 3
+/** Minimum gain in validity for which a member asks a peer for a new delegation. Milliseconds. */
+export const DELEGATION_GAIN_MS = CERTIFICATE_MS / 3
 
 /** Returns when the first delegation expires; `Infinity` for an empty chain, which is the swarm's key. */
 export const chainEnd = (mandates: readonly IssuerDelegation[]): number =>
@@ -25,12 +25,12 @@ export const chainEnd = (mandates: readonly IssuerDelegation[]): number =>
 /** Returns when a certificate or one of its delegations expires. */
 const certificateEnd = ({ expires, mandates }: Certificate): number => Math.min(expires, chainEnd(mandates))
 
-/** Returns how long the right to admit lasts that the holder of this certificate can pass on; 0 when it cannot. */
-function rightEnd({ issued, mandates, roles }: Certificate): number {
+/** Returns when the delegations that this certificate's holder can issue would expire; 0 if it can issue none. */
+function delegationEnd({ issued, mandates, roles }: Certificate): number {
   return mayAdmit(roles) ? Math.min(issued + DELEGATION_MS, chainEnd(mandates)) : 0
 }
 
-/** What a node signs with: the swarm's key, or its own key with a delegation. */
+/** The credentials that a node issues certificates with: the swarm key, or its own key plus a delegation. */
 export interface Issuer {
   readonly signer: Signer
   /** Empty for the swarm's key. */
@@ -41,7 +41,7 @@ interface Admitted extends Readonly<Pick<Certificate, 'node' | 'name' | 'owner' 
   readonly roles: readonly Role[]
 }
 
-/** Returns what this node can sign with, the shortest chain first; null when it may not admit. */
+/** Returns this node's issuer credentials, preferring the swarm key; null if it may not admit. */
 export function issuerOf(
   authority: Authority,
   root: Signer | null,
@@ -84,8 +84,8 @@ export function issue(
 /** Time between two requests for a new certificate. Milliseconds. */
 const EVERY_MS = 60_000
 const SOON_MS = 2_000
-/** Time between two requests for a longer right to admit to a member that could not give one. Milliseconds. */
-const RIGHT_EVERY_MS = 86_400_000
+/** Wait before asking the same member for a longer delegation again. Milliseconds. */
+const DELEGATION_RETRY_MS = 86_400_000
 
 export interface Issued {
   readonly certificate: Certificate
@@ -93,8 +93,8 @@ export interface Issued {
 }
 
 /**
- * Renews this node's certificate at half of its lifetime, and its right to admit whenever a connected member has a
- * longer one. In this way a renewed right spreads from the swarm's key through all members.
+ * Renews this node's certificate at half its lifetime, and its delegation whenever a connected member has a
+ * longer-lived one. A renewed delegation therefore spreads from the swarm key to all members.
  */
 export class Renewal {
   readonly #authority: Authority
@@ -102,7 +102,7 @@ export class Renewal {
   readonly #asked = new Map<NodeId, number>()
   #certificate: Certificate
   #mandates: readonly IssuerDelegation[] | null
-  #at = 0
+  #nextCheckAt = 0
   #turn = 0
 
   constructor(authority: Authority, clock: Clock, { certificate, mandates }: Issued) {
@@ -119,42 +119,43 @@ export class Renewal {
     return this.#mandates
   }
 
-  /** Renews soon: the key changed, or (`met`) a member connected. So a node that runs a minute a day renews too. */
+  /** Brings the next check forward after a key change or (`met`) a new connection, so short-lived nodes renew too. */
   hurry(met = false): void {
-    this.#at = met ? Math.min(this.#at, this.#clock.now() + SOON_MS) : 0
+    this.#nextCheckAt = met ? Math.min(this.#nextCheckAt, this.#clock.now() + SOON_MS) : 0
   }
 
   /** Returns the member to ask now, or the certificate that this node issued to itself. */
   next(issuer: Issuer | null, connected: () => readonly Certificate[]): NodeId | Issued | null {
     const now = this.#clock.now()
-    if (now < this.#at && this.#at - now <= EVERY_MS) return null
+    if (now < this.#nextCheckAt && this.#nextCheckAt - now <= EVERY_MS) return null
     const { root, swarm } = this.#authority
     const own = this.#certificate
-    const isOfRoot = (one: Certificate): boolean => (one.mandates[0]?.by ?? one.issuer) === root
-    const isOld = !isOfRoot(own)
-    const isDue = isOld || this.#isOfWrongClock(now) || now >= own.issued + (certificateEnd(own) - own.issued) / 2
-    this.#at = now + (isOld ? SOON_MS : EVERY_MS)
+    const hasCurrentRoot = (one: Certificate): boolean => (one.mandates[0]?.by ?? one.issuer) === root
+    const isOld = !hasCurrentRoot(own)
+    const isDue = isOld || this.#isFromFuture(now) || now >= own.issued + (certificateEnd(own) - own.issued) / 2
+    this.#nextCheckAt = now + (isOld ? SOON_MS : EVERY_MS)
     const signer = issuer && (issuer.mandates[0]?.by ?? issuer.signer.self) === root ? issuer : null
     if (signer?.mandates.length === 0) return isDue ? issue(swarm, signer, own, this.#clock) : null
-    const able = connected()
+    const issuers = connected()
       .filter(({ roles }) => mayAdmit(roles))
-      .sort((a, b) => Number(isOfRoot(b)) - Number(isOfRoot(a)) || rightEnd(b) - rightEnd(a))
-    const longer = mayAdmit(own.roles) && this.#longer(able, signer ? chainEnd(signer.mandates) : 0)
+      .sort((a, b) => Number(hasCurrentRoot(b)) - Number(hasCurrentRoot(a)) || delegationEnd(b) - delegationEnd(a))
+    const longer =
+      mayAdmit(own.roles) && this.#peerWithLongerDelegation(issuers, signer ? chainEnd(signer.mandates) : 0)
     if (longer) {
       this.#asked.set(longer, now)
-      this.#at = now + SOON_MS
+      this.#nextCheckAt = now + SOON_MS
       return longer
     }
     if (!isDue) return null
-    // A node does not extend its own right to admit: the key or another holder does.
+    // A node never extends its own delegation; only the swarm key or another holder can.
     if (signer) return { ...issue(swarm, signer, own, this.#clock), mandates: null }
-    return able[this.#turn++ % Math.max(1, able.length)]?.node ?? null
+    return issuers[this.#turn++ % Math.max(1, issuers.length)]?.node ?? null
   }
 
-  /** Returns false when the certificate is invalid or older than the present one. */
+  /** Adopts a renewed certificate. Returns false if it is invalid or older than the current one. */
   take({ certificate, mandates }: Issued): boolean {
     const self = this.#certificate.node
-    const isOlder = certificate.issued < this.#certificate.issued && !this.#isOfWrongClock(this.#clock.now())
+    const isOlder = certificate.issued < this.#certificate.issued && !this.#isFromFuture(this.#clock.now())
     if (!this.#authority.judge(self, certificate).ok || isOlder) return false
     this.#certificate = certificate
     if (mandates && this.#authority.mandateOf(self, mandates) === null && this.#isBetter(mandates))
@@ -163,21 +164,21 @@ export class Renewal {
   }
 
   /** True for a certificate issued while a clock was ahead: other members refuse it until that day. */
-  #isOfWrongClock(now: number): boolean {
+  #isFromFuture(now: number): boolean {
     return this.#certificate.issued > now + SKEW_MS
   }
 
-  #longer(able: readonly Certificate[], right: number): NodeId | undefined {
+  #peerWithLongerDelegation(issuers: readonly Certificate[], ownEnd: number): NodeId | undefined {
     const now = this.#clock.now()
-    const isNew = ({ node }: Certificate): boolean => now - (this.#asked.get(node) ?? 0) > RIGHT_EVERY_MS
-    return able.find((one) => rightEnd(one) - right > RIGHT_GAIN_MS && isNew(one))?.node
+    const isNew = ({ node }: Certificate): boolean => now - (this.#asked.get(node) ?? 0) > DELEGATION_RETRY_MS
+    return issuers.find((one) => delegationEnd(one) - ownEnd > DELEGATION_GAIN_MS && isNew(one))?.node
   }
 
-  /** Accepts a longer chain only if it lasts longer: a chain has at most eight delegations. */
+  /** Accepts a chain with more links only if it lasts much longer, because a chain is limited to eight links. */
   #isBetter(mandates: readonly IssuerDelegation[]): boolean {
     const before = this.#mandates
     if (before === null || this.#authority.mandateOf(this.#certificate.node, before) !== null) return true
     const gain = chainEnd(mandates) - chainEnd(before)
-    return gain > RIGHT_GAIN_MS || (gain >= 0 && mandates.length <= before.length)
+    return gain > DELEGATION_GAIN_MS || (gain >= 0 && mandates.length <= before.length)
   }
 }

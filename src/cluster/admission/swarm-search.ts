@@ -1,8 +1,8 @@
 import { interleaved, type NodeId } from '../../common/index.ts'
 
-/* Chooses the swarm that a node asks to join. Only a swarm of one user on one machine gives itself up for another. */
+/* Chooses the swarm that a node asks to join. Only a swarm of one user on one machine ever joins another. */
 
-/** The broadcast of a node of another swarm. Nothing in it is proven before that node admits this one. */
+/** The beacon of a node in another swarm. Its content is unverified until that node admits this one. */
 export interface UnknownSwarm {
   readonly tag: string
   readonly id: NodeId
@@ -13,7 +13,7 @@ export interface UnknownSwarm {
   readonly alone: boolean
 }
 
-/** A swarm that was not heard for this long is taken as gone. Milliseconds. */
+/** A node is forgotten after this long without a beacon. Milliseconds. */
 const HEARD_MS = 30_000
 const TAGS_MAX = 16
 const NODES_MAX = 8
@@ -25,13 +25,13 @@ export interface Situation {
   readonly founded: number
   /** True for a swarm of one user on one machine. */
   readonly alone: boolean
-  /** True when it holds no knowledge yet, so another swarm could learn nothing from it. */
+  /** True when this node holds no knowledge yet, so joining discloses nothing. */
   readonly fresh: boolean
   /** True when the user accepts any swarm on this network. */
   readonly open: boolean
   /** Addresses that the user gave. */
   readonly join: readonly string[]
-  /** The swarm that was asked before, while its answer is open. */
+  /** The swarm that was asked earlier and has not decided yet. */
   readonly asked: string | null
   /** The swarm and the addresses in a join token. */
   readonly token: { readonly tag: string; readonly addresses: readonly string[] } | null
@@ -40,31 +40,31 @@ export interface Situation {
 export interface Plan {
   /** Multiaddrs to send the join request to. */
   readonly targets: readonly string[]
-  /** Other nodes of the swarms at the addresses that the user gave: one that is named may be a worker. */
+  /** Other nodes of the swarms at the user's addresses, in case the given node is a worker and cannot admit. */
   readonly others?: readonly string[]
-  /** What the node waits for, shown by `status`; null for nothing. */
+  /** Text for `status` on what the node is waiting for; null if it is not waiting. */
   readonly waits: string | null
 }
 
-interface Known extends UnknownSwarm {
+interface Sighting extends UnknownSwarm {
   readonly at: number
 }
 
 export class SwarmSearch {
-  readonly #heard = new Map<string, Map<NodeId, Known>>()
-  /** Machines that search for a swarm themselves, with the time when they said so. */
+  readonly #heard = new Map<string, Map<NodeId, Sighting>>()
+  /** Tags of machines that are themselves looking for a swarm, and when they reported it. */
   readonly #pending = new Map<string, number>()
 
   /** `now` is monotonic, in milliseconds. */
-  heard(stranger: UnknownSwarm, now: number): void {
-    const nodes = this.#heard.get(stranger.tag) ?? new Map<NodeId, Known>()
-    if (this.#heard.size >= TAGS_MAX && !this.#heard.has(stranger.tag)) return
-    if (nodes.size >= NODES_MAX && !nodes.has(stranger.id)) return
-    nodes.set(stranger.id, { ...stranger, at: now })
-    this.#heard.set(stranger.tag, nodes)
+  heard(beacon: UnknownSwarm, now: number): void {
+    const nodes = this.#heard.get(beacon.tag) ?? new Map<NodeId, Sighting>()
+    if (this.#heard.size >= TAGS_MAX && !this.#heard.has(beacon.tag)) return
+    if (nodes.size >= NODES_MAX && !nodes.has(beacon.id)) return
+    nodes.set(beacon.id, { ...beacon, at: now })
+    this.#heard.set(beacon.tag, nodes)
   }
 
-  /** Marks a machine that searches for a swarm itself: it is not asked for a while. */
+  /** Marks a machine that is itself looking for a swarm, so that it is not asked for a while. */
   isPending(tag: string, now: number): void {
     this.#pending.set(tag, now)
   }
@@ -96,24 +96,24 @@ export class SwarmSearch {
       const others = named.flat().filter((address) => !join.includes(hostPort([address])))
       return { targets, others: others.slice(0, TARGETS_MAX), waits: `asks ${join.join(', ')} to admit it` }
     }
-    return this.#onOwn(situation)
+    return this.#planFromBeacons(situation)
   }
 
-  #onOwn(situation: Situation): Plan {
+  #planFromBeacons(situation: Situation): Plan {
     const { fresh, open } = situation
     const others = this.#candidates(situation)
     const [one, ...more] = others
     if (one === undefined) return NOTHING
-    const way = (tag: string): string => hostPort(this.#addresses(tag))
+    const addressOf = (tag: string): string => hostPort(this.#addresses(tag))
     if (!fresh && !open)
       return {
         targets: [],
-        waits: `swarm ${one} is also on this network. This node has knowledge of its own, so it does not join automatically. To join: mcp-swarm stop, then mcp-swarm start --join ${way(one)}`,
+        waits: `swarm ${one} is also on this network. This node has knowledge of its own, so it does not join automatically. To join: mcp-swarm stop, then mcp-swarm start --join ${addressOf(one)}`,
       }
     if (more.length > 0)
       return {
         targets: [],
-        waits: `several swarms are on this network. To join one: mcp-swarm stop, then mcp-swarm start with ${others.map((tag) => `--join ${way(tag)} (swarm ${tag})`).join(' or ')}`,
+        waits: `several swarms are on this network. To join one: mcp-swarm stop, then mcp-swarm start with ${others.map((tag) => `--join ${addressOf(tag)} (swarm ${tag})`).join(' or ')}`,
       }
     return {
       targets: this.#addresses(one).slice(0, TARGETS_MAX),

@@ -3,12 +3,12 @@ import type { MemberId } from '../../raft/index.ts'
 import type { Enrolled } from './commands.ts'
 import type { SwarmState } from './state.ts'
 
-/** Laptops return after a weekend. Seconds. */
+/** Absence after which a member is removed; long enough for a laptop's weekend. Seconds. */
 const AWAY_S_MAX = 72 * 3_600
-/** Workers come and go with the load, often with a new identity each time. A drained one is in maintenance. Seconds. */
+/** The same for workers, which scale with load, often under new identities. Drained ones are exempt. Seconds. */
 const WORKER_AWAY_S_MAX = 3_600
 
-/** Counts how long members are away. Every node counts, so that a new leader does not begin at zero. */
+/** Tracks how long members have been absent. Every node counts, so that a new leader does not start from zero. */
 export class Absences {
   #seconds = new Map<MemberId, number>()
   readonly #workers = new Set<NodeId>()
@@ -28,7 +28,7 @@ export class Absences {
     })
   }
 
-  /** Returns each removed worker once. Compares rosters, because a node that was off may get a snapshot. */
+  /** Returns each removed worker once. Compares rosters, because a snapshot can skip the `drop` entry. */
   removedWorkers({ roster }: SwarmState, isUp: (node: NodeId) => boolean): readonly NodeId[] {
     for (const entry of Object.values(roster)) this.enrolled(entry)
     const members = new Set(Object.values(roster).map(({ node }) => node))

@@ -12,13 +12,13 @@ import type { Peers } from './peers.ts'
  * 1. The number of voters is odd; two nodes are one voter and one standby, never two voters.
  * 2. One change at a time; dead voters are removed before new ones are added.
  * 3. A change is made only when majorities of the old and of the new set are healthy.
- * 4. Machines that sleep at times vote only if too few others can: several may go to sleep at once.
+ * 4. Machines that tend to sleep vote only if too few others can, because several may go to sleep at once.
  */
 
-/** Priority as leader and as voter by role; 0 never votes (§3). */
+/** Priority of each role as leader and as voter; 0 never votes. */
 export const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 0 }
 
-/** Standbys (learners) beside the voters: enough to grow from 1 to 3 and to replace one. */
+/** Maximum number of standbys (learners): enough to grow from 1 to 3 voters and to replace one. */
 const STANDBYS_MAX = 3
 
 /** In ticks of the coordinator (10 ms). */
@@ -38,7 +38,7 @@ export interface Candidate {
   readonly since: number
   /** True when the node is about to leave, or hands its work over. */
   readonly leaving: boolean
-  /** Its machine slept for hours lately. */
+  /** True when its machine recently slept for an hour or more. */
   readonly sleeps: boolean
   /** For a learner: it has nearly all of the log. */
   readonly caughtUp: boolean
@@ -49,7 +49,7 @@ export interface Situation {
   readonly candidates: readonly Candidate[]
   readonly votersMax: number
   readonly votersMin: number
-  /** The swarm is forming: members need not be stable for long. */
+  /** True while the swarm is forming: members are promoted without a stabilization period. */
   readonly young: boolean
 }
 
@@ -66,7 +66,7 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
     (a.member < b.member ? -1 : 1)
   const fit = candidates.filter(({ healthy, leaving, priority }) => healthy && !leaving && priority > 0).sort(order)
   const awake = fit.filter(({ sleeps }) => !sleeps).length
-  // Two need a third one, so that either may fail by day; at night they are a majority without it.
+  // Two always-on nodes need a third voter, so that either may fail. While it sleeps, they are still a majority.
   const eligible = awake >= Math.max(1, votersMin) ? fit.slice(0, awake === 2 ? 3 : awake) : fit
   const isEligible = (member: MemberId): boolean => eligible.some((candidate) => candidate.member === member)
   const cap = Math.min(votersMax, Math.max(1, odd(eligible.length)))
@@ -74,7 +74,7 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
 
   const target = (next: readonly MemberId[]): GroupTarget | null => {
     const spare = fit.map(({ member }) => member).filter((member) => !next.includes(member))
-    // A member that is away only briefly keeps its place.
+    // A standby that is only briefly absent stays a standby.
     const kept = learners.filter((member) => {
       const candidate = known.get(member)
       return (
@@ -156,13 +156,13 @@ const byPriority =
     return of(b) - of(a) || among(a, b) || (a < b ? -1 : 1)
   }
 
-/** Returns the member's place among possible successors of the leader: the first of them starts the election. */
-export function rankAfter(seat: GroupMember, leader: MemberId): number {
-  const others = seat.config.voters.filter((member) => member !== leader).sort(byPriority(seat))
-  return Math.max(0, others.indexOf(seat.member))
+/** Returns this member's rank among the leader's possible successors; rank 0 starts the election first. */
+export function rankAfter(local: GroupMember, leader: MemberId): number {
+  const others = local.config.voters.filter((member) => member !== leader).sort(byPriority(local))
+  return Math.max(0, others.indexOf(local.member))
 }
 
-/** Extra ticks that a voter waits for its leader: preferred voters start first, equal ones at random. */
+/** Returns the extra election timeout in ticks, so that higher-priority voters campaign first. */
 export function patienceOf(
   self: MemberId,
   role: Role,
@@ -175,25 +175,25 @@ export function patienceOf(
 }
 
 /** Transfers leadership to the connected voter on `to`, or to the best one. Returns false when there is none. */
-export function transferTo(seat: GroupMember, peers: Peers, to: NodeId | null): boolean {
-  const held = new Map(seat.raft.status.peers.map(({ match, member }) => [member, match]))
-  const [target] = seat.config.voters
-    .filter((member) => member !== seat.member && peers.hasMember(member))
+export function transferTo(local: GroupMember, peers: Peers, to: NodeId | null): boolean {
+  const held = new Map(local.raft.status.peers.map(({ match, member }) => [member, match]))
+  const [target] = local.config.voters
+    .filter((member) => member !== local.member && peers.hasMember(member))
     .filter((member) => to === null || nodeOfMember(member) === to)
-    // Of two equal ones the one with more of the log takes over sooner.
-    .sort(byPriority(seat, (a, b) => (held.get(b) ?? 0) - (held.get(a) ?? 0)))
-  return target !== undefined && seat.transfer(target)
+    // At equal priority prefers the longer log, which needs less catching up.
+    .sort(byPriority(local, (a, b) => (held.get(b) ?? 0) - (held.get(a) ?? 0)))
+  return target !== undefined && local.transfer(target)
 }
 
 /**
- * Called when a leader is about to stop: another voter leads, or a standby replaces the sole voter, even if
- * this node's disk lacks its latest commit. Returns false when it leads nothing or no node can take over.
+ * Hands leadership over before a stop: to another voter, or by promoting a standby in place of the sole voter. Works
+ * even if this node has not persisted its latest commit. Returns false if it is not the leader or has no successor.
  */
-export function giveAway(seat: GroupMember | null, peers: Peers): boolean {
-  if (seat?.raft.role !== 'leader') return false
-  if (transferTo(seat, peers, null)) return true
-  const { learners, voters } = seat.config
-  const [standby] = learners.filter((member) => peers.hasMember(member)).sort(byPriority(seat))
+export function handOverLeadership(local: GroupMember | null, peers: Peers): boolean {
+  if (local?.raft.role !== 'leader') return false
+  if (transferTo(local, peers, null)) return true
+  const { learners, voters } = local.config
+  const [standby] = learners.filter((member) => peers.hasMember(member)).sort(byPriority(local))
   if (!standby || voters.length > 1) return false
-  return seat.change({ voters: [standby], learners: learners.filter((member) => member !== standby) })
+  return local.change({ voters: [standby], learners: learners.filter((member) => member !== standby) })
 }

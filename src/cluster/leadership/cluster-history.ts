@@ -23,7 +23,7 @@ export const ClusterHistory = z.strictObject({
 })
 export type ClusterHistory = Readonly<z.infer<typeof ClusterHistory>>
 
-/** Orders histories that meet: the lower one gives way. Invariant: a rank never decreases. */
+/** Orders histories in a merge: the lower one is absorbed. Invariant: a rank never decreases. */
 export const Rank = z.strictObject({ mature: z.boolean(), root: historyId, depth: count, id: historyId })
 export type Rank = Readonly<z.infer<typeof Rank>>
 
@@ -42,7 +42,7 @@ export interface Token {
 
 const order = <T extends string | number>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** Compares class, then root, then depth: a fork gives way to the history it came from. */
+/** Compares maturity, root, depth, then id. Greater depth ranks lower, so a fork merges back into its parent. */
 export const compareRanks = (a: Rank, b: Rank): number =>
   order(Number(a.mature), Number(b.mature)) || order(a.root, b.root) || order(b.depth, a.depth) || order(a.id, b.id)
 
@@ -54,7 +54,7 @@ export function newHistory(founder: NodeId, parent: ClusterHistory | null, rando
   return { id, root: parent?.root ?? id, parent: parent?.id ?? null, depth: (parent?.depth ?? -1) + 1, founder }
 }
 
-/** Returns a new member id, never used before: a node that lost its state is another member and cannot vote twice. */
+/** Returns a fresh member id. A node that lost its state becomes a new member, so it cannot vote twice in a term. */
 export const newMember = (node: NodeId, random: Random): MemberId => `${node}.${hex(random, 2)}` as MemberId
 
 export const nodeOfMember = (member: MemberId): NodeId => member.slice(0, member.indexOf('.')) as NodeId
@@ -62,5 +62,5 @@ export const nodeOfMember = (member: MemberId): NodeId => member.slice(0, member
 /** Returns the random part of a member id: 64 bits, enough for the key of an entry. */
 export const serialOf = (member: MemberId): string => member.slice(-16)
 
-/** Short form of a node id for people, used when its name is unknown. */
+/** Returns an abbreviated node id for display, used when the node's name is unknown. */
 export const shortOf = (node: NodeId): string => `${node.slice(0, 6)}…${node.slice(-6)}`

@@ -3,19 +3,19 @@ import { z } from 'zod'
 import { node, ROLES } from '../membership/index.ts'
 import { count, historyId, member, Rank } from './cluster-history.ts'
 
-/** Greatest size of one value as JSON text: every snapshot contains all settings. */
+/** Maximum size of one value as JSON text; small, because every snapshot contains all settings. */
 const VALUE_BYTES_MAX = 1024
-/** With this many values of the greatest size, escapes included, the whole state still fits a frame of 1 MiB. */
+/** Maximum number of settings: even at full size, with escapes, the whole state fits a 1 MiB frame. */
 export const SETTINGS_MAX = 128
 /** All settings except documents together, as encoded in a frame. */
 export const SETTINGS_FRAME_BYTES_MAX = 288 * 1024
 
-/* Documents: larger settings that modules keep, with limits of their own, so that neither kind takes all space. */
+/* Documents are larger settings owned by modules. They have separate limits, so neither kind crowds out the other. */
 export const DOCUMENT_BYTES_MAX = 8 * 1024
 export const DOCUMENTS_MAX = 33
 /** All documents together, as encoded in a frame: nested JSON text, which doubles each quote. */
 export const DOCUMENTS_FRAME_BYTES_MAX = 192 * 1024
-/** Deleted documents that are remembered, so that an older one from another history does not return. */
+/** Number of document tombstones kept, so that a merge does not resurrect a deleted document. */
 export const DOCUMENTS_GONE_MAX = 64
 
 const DOCUMENT = /^(?:voices|personality\.[a-z][a-z0-9-]{0,31})$/
@@ -95,7 +95,7 @@ export function checkSetting(key: string, value: unknown): Result<string> {
   return ok(text)
 }
 
-/* The entries of the Raft log. Members of later versions read them too, so fields are added and never changed. */
+/* Raft log entries. Members of other versions read them too, so fields may be added but never changed. */
 
 const key = z.string().max(80).refine(isSettingKey)
 /** A value as JSON text, so that a node that does not know the key keeps it unchanged. */
@@ -116,7 +116,7 @@ export type Enrolled = z.infer<typeof Enrolled>
 
 /** A setting with its write time, which decides between two histories that merge. */
 export const Setting = z.strictObject({
-  /** Null: deleted. Kept, so that an older value from another history does not return. */
+  /** Null marks a tombstone, kept so that a merge does not resurrect an older value. */
   value: value.nullable(),
   /** Milliseconds since 1970 by the leader's clock, always increasing within a history. */
   at: count,
@@ -128,16 +128,19 @@ export const Setting = z.strictObject({
 })
 export type Setting = z.infer<typeof Setting>
 
-/** The nodes that joined with a counted token, and how long this must be remembered. */
+/** The nodes that joined with a limited-use token, and when the record expires. */
 const TicketUses = z.strictObject({ nodes: z.array(node).max(1_000), until: count })
 const tickets = z.record(z.string().max(32), TicketUses)
 export type Tickets = z.infer<typeof tickets>
 
-/** Deletions up to this stamp may be forgotten; `sum` covers what all held. See `knowledge/garbage-collection.ts`. */
+/**
+ * Tombstones up to `stamp` may be collected; `sum` digests what all members held. See
+ * `knowledge/garbage-collection.ts`.
+ */
 const GcWatermark = z.strictObject({ stamp: count, sum: z.string().max(80) })
 export type GcWatermark = z.infer<typeof GcWatermark>
 
-/** Everything that one history hands to another so that nothing is lost. */
+/** The data that one history hands to another in a merge or fork. */
 export const Legacy = z.strictObject({
   lineage: historyId,
   index: count,
@@ -150,11 +153,11 @@ export const Legacy = z.strictObject({
 export type Legacy = z.infer<typeof Legacy>
 
 export const Command = z.discriminatedUnion('do', [
-  /** `floor`: the greatest generation that the new member has obeyed. */
+  /** `floor`: the highest generation that the new member has followed. */
   z.strictObject({ do: z.literal('enrol'), ...Enrolled.shape, floor: count }),
   /** The member left, was removed, or was silent for too long. */
   z.strictObject({ do: z.literal('drop'), member }),
-  /** `expect`: the version (`versionOf`) the setting must have; null writes in any case. */
+  /** `expect`: the version (`versionOf`) that the setting must have; null writes unconditionally. */
   z.strictObject({
     do: z.literal('set'),
     key,
@@ -164,7 +167,7 @@ export const Command = z.discriminatedUnion('do', [
     by: node,
   }),
   z.strictObject({ do: z.literal('drain'), node, on: z.boolean() }),
-  /** The node was revoked: it is a member in no history any more. */
+  /** The node was revoked and may not be a member of any history. */
   z.strictObject({ do: z.literal('ban'), node }),
   /** One more node joined with a token. `until`: expiry of the token. */
   z.strictObject({
@@ -175,19 +178,19 @@ export const Command = z.discriminatedUnion('do', [
     until: count,
     at: count,
   }),
-  /** All members held the same up to this stamp. It only grows. */
+  /** Advances the watermark: all members held the same data up to this stamp. */
   z.strictObject({ do: z.literal('horizon'), ...GcWatermark.shape }),
   /** Members per topic, best first. */
   z.strictObject({ do: z.literal('specialise'), table: z.record(topic, z.array(node).max(64)) }),
   z.strictObject({ do: z.literal('assign'), job: topic, node: node.nullable() }),
   z.strictObject({ do: z.literal('mature') }),
   z.strictObject({ do: z.literal('freeze'), to: Rank }),
-  /** `final`: the other history is frozen and its members follow. */
+  /** `final`: the other history is frozen, and its members will enrol here. */
   z.strictObject({ do: z.literal('absorb'), legacy: Legacy, final: z.boolean() }),
 ])
 export type Command = z.infer<typeof Command>
 
-/** Greatest length of an entry's key, UTF-16 units. Every release disconnects the sender of a longer one. */
+/** Maximum length of an entry's key, UTF-16 units. Every release disconnects the sender of a longer one. */
 const ENTRY_KEY_MAX = 80
 /** Shortens keys from logs of version 0.1.0, which have up to 96 units; the beginning still identifies them. */
 export const shortKey = (key: string): string => key.slice(0, ENTRY_KEY_MAX)

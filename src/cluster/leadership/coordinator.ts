@@ -28,48 +28,49 @@ import {
   recoverer,
   recovery,
 } from './moves.ts'
-import { counts, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
+import { isInConfig, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
 import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { GroupMember, LogFollower } from './group-member.ts'
-import { giveAway, patienceOf, rankAfter } from './autopilot.ts'
+import { handOverLeadership, patienceOf, rankAfter } from './autopilot.ts'
 import { changeBy, ID_CHARS, legacyFrom, mayAsk, type Rights, Server } from './server.ts'
 import type { Outcome, SwarmState } from './state.ts'
 
 /*
- * The coordinator core: decides whether this node founds, joins or leads a Raft group. Rule numbers refer to
- * `DESIGN.md` in this folder.
+ * The coordinator core: decides whether this node founds, joins or leads a Raft group.
  *
  * 1. A node belongs to at most one group; a new membership is on disk before the node sends anything as that member.
  * 2. Messages of other nodes change committed state only through the log of the history they belong to.
  * 3. Resolving, storing and synchronising knowledge do not depend on this core.
  */
 
-/** In ticks of 10 ms. */
-const BIRTH_WAIT = 40
-const BIRTH_JITTER = 20
+/** Time that a node without a log listens before it founds a history. Like the following, in ticks of 10 ms. */
+const LISTEN_TICKS = 40
+const LISTEN_JITTER = 20
 /** Wait after a peer connects for its presence message, and for other peers. */
-const BIRTH_SIGHT = 30
+const LISTEN_AFTER_CONNECT = 30
 /** Longest wait, however many peers connect. */
-const BIRTH_LATEST = 300
-/** A restarted sole voter first looks whether its swarm went on without it. */
+const LISTEN_MAX = 300
+/** Time that a restarted sole voter listens, in case its swarm has continued without it. */
 const SOLE_PROBE = 100
 const REOPEN_AFTER = 500
-const GIVE_AWAY_EVERY = 10
-/** Wait for this node's earlier identity, which still runs if this node is a copy of it. */
+const HAND_OVER_EVERY = 10
+/** Time to wait for this node's former identity, which is still running if this node is a clone. */
 const FORMER_WAIT = 500
 
-/** A machine that slept so long is likely to do it again, together with others. Milliseconds. */
+/**
+ * Minimum suspension that counts as sleep. Such a machine will probably sleep again, when others do. Milliseconds.
+ */
 const SLEEP_MS_MIN = 3_600_000
-/** Time without sleep after which it counts as a machine that stays awake. Milliseconds. */
+/** Time without sleep after which a machine counts as always on. Milliseconds. */
 const AWAKE_MS = 7 * 86_400_000
-/** Interval at which the time is noted, ticks. */
+/** Interval for recording the uptime, ticks. */
 const NOTE_TIME_EVERY = 100
 const SECOND = 100
 /** A pause of this length is logged: it explains the lost connections that follow. Milliseconds. */
 const PAUSE_MS_MIN = 10_000
 
-/** Returns whether a machine that last woke up at `sleptAt` is likely to sleep again. A clock may have been set back since. */
+/** Returns whether a machine that last woke at `sleptAt` is likely to sleep again. Tolerates a clock set back. */
 export const sleepsAtTimes = (sleptAt: number | undefined, now: number): boolean =>
   sleptAt !== undefined && Math.abs(now - sleptAt) < AWAKE_MS
 
@@ -83,19 +84,19 @@ export interface CoordinatorParts extends Self {
   readonly rights: Rights
   /** When this machine last woke up from a long sleep, milliseconds since 1970. */
   readonly sleptAt?: number | undefined
-  /** Milliseconds since the machine started, time asleep included. Unlike a clock it is never set. */
+  /** Milliseconds since boot, including time asleep. Monotonic, unlike the wall clock. */
   readonly uptime: () => number
 }
 
 export class Coordinator {
   readonly #parts: CoordinatorParts
   readonly #peers = new Peers()
-  readonly #asks = new LeaderRequests()
+  readonly #requests = new LeaderRequests()
   readonly #absences = new Absences()
   readonly #tieBreaker: string
   readonly #out: CoordinationEffect[] = []
-  /** Actions that follow from an event inside the group member, run after it because it must not be re-entered. */
-  readonly #after: (() => void)[] = []
+  /** Callbacks deferred until the current `GroupMember` call returns, because that class is not re-entrant. */
+  readonly #deferred: (() => void)[] = []
   #tick = 0
   #member: GroupMember | null = null
   #server: Server | null = null
@@ -103,25 +104,25 @@ export class Coordinator {
   #generation = 0
   #creating = false
   #joining: Joining | null = null
-  #birth: number
+  #listenUntil: number
   #soleUntil = 0
-  #following = new LogFollower()
+  #logFollower = new LogFollower()
   /** The last tick at which there was a leader. */
-  #led = 0
+  #lastLeaderTick = 0
   readonly #presenceSender = new PresenceSender()
   #leaving: Leaving | null = null
   #reopenAt = 0
-  /** True while the content of the disk is unknown: until then the node neither founds nor joins a group. */
-  #blind = false
+  /** True while the state of the log on disk is unknown; the node then neither founds nor joins a group. */
+  #isLogUnknown = false
   #stopping = false
   /** True when another node can take over leadership. */
   #hasTransferTarget = false
-  #trouble: string | null = null
+  #logProblem: string | null = null
   readonly #elections = new Elections()
   #sleptAt: number | undefined
   /** The uptime of the machine when this node last ran. */
   #ranAt: number
-  /** This node's member under its earlier identity, until it is removed or seen running. */
+  /** The member id of this node's former identity, until it is removed or seen running. */
   #former: { readonly member: MemberId; waited: number } | null = null
 
   constructor(parts: CoordinatorParts) {
@@ -131,24 +132,24 @@ export class Coordinator {
     this.#tieBreaker = shortHash(`${self} ${parts.name}`, 16)
     this.#sleptAt = parts.sleptAt
     this.#ranAt = parts.uptime()
-    this.#birth = BIRTH_WAIT + random.below(BIRTH_JITTER)
+    this.#listenUntil = LISTEN_TICKS + random.below(LISTEN_JITTER)
     if (parts.found.kind === 'state' && found.kind !== 'state')
       this.#former = { member: parts.found.state.self, waited: 0 }
     if (found.kind === 'damaged') {
-      this.#trouble = found.why
+      this.#logProblem = found.why
       this.#note('warn', `${found.why}; this node joins as a new member and does not vote with it`)
     }
     if (found.kind === 'unusable') {
-      this.#trouble = found.why
-      this.#lookAgain()
+      this.#logProblem = found.why
+      this.#reopenLater()
     }
-    if (found.kind === 'state') this.#sit(found.state)
+    if (found.kind === 'state') this.#enterGroup(found.state)
   }
 
   up(node: NodeId): readonly CoordinationEffect[] {
     return this.#run(() => {
       this.#peers.up(node)
-      this.#birth = Math.max(this.#birth, Math.min(this.#tick + BIRTH_SIGHT, BIRTH_LATEST))
+      this.#listenUntil = Math.max(this.#listenUntil, Math.min(this.#tick + LISTEN_AFTER_CONNECT, LISTEN_MAX))
       this.#send(node, this.#presence())
       this.#duties?.wake()
     })
@@ -164,17 +165,17 @@ export class Coordinator {
     })
   }
 
-  /** The host of `node` refused a connection: its process is dead (D1). */
+  /** Called when the host of `node` refused a connection, which means that its process is dead. */
   refused(node: NodeId): readonly CoordinationEffect[] {
     return this.#run(() => this.#peers.refused(node))
   }
 
-  /** Counts time in ticks of 10 ms. */
+  /** Advances time by `ticks` of 10 ms. */
   tick(ticks: number): readonly CoordinationEffect[] {
     return this.#run(() => {
       for (let tick = 0; tick < ticks; tick++) {
         this.#countTick()
-        this.#runAfter()
+        this.#runDeferred()
       }
     })
   }
@@ -184,17 +185,17 @@ export class Coordinator {
     if (this.#tick % NOTE_TIME_EVERY === 0) this.#ranAt = this.#parts.uptime()
     this.#stepMember()
     this.#duties?.tick()
-    // A node outside the group asks all others who leads.
-    if (this.#member?.kind !== 'observer' || this.#tick % 10 === 0) this.#watch(this.leader)
+    // An observer scans all peers to find the leader, so it checks only every tenth tick.
+    if (this.#member?.kind !== 'observer' || this.#tick % 10 === 0) this.#observeLeader(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
     this.#dropFormer()
     if (this.#tick % SECOND === 0) this.#dropAbsent()
-    this.#asks.tick(
+    this.#requests.tick(
       () => this.reason,
       () => this.recoverer && this.#nameOf(this.recoverer),
     )
-    if (!this.#creating && !this.#stopping && !this.#blind) this.#stepPlace()
-    if (this.#hasTransferTarget && this.#tick % GIVE_AWAY_EVERY === 0) giveAway(this.#member, this.#peers)
+    if (!this.#creating && !this.#stopping && !this.#isLogUnknown) this.#stepHistory()
+    if (this.#hasTransferTarget && this.#tick % HAND_OVER_EVERY === 0) handOverLeadership(this.#member, this.#peers)
     if (this.#reopenAt !== 0 && this.#tick >= this.#reopenAt) {
       this.#reopenAt = 0
       this.#out.push({ do: 'reopen' })
@@ -204,11 +205,11 @@ export class Coordinator {
   }
 
   #dropAbsent(): void {
-    const seat = this.#member
-    if (!seat || seat.state.frozen || this.leader === null) return
-    for (const member of this.#absences.overdue(seat.state, (one) => one === seat.member || this.#answers(one)))
+    const local = this.#member
+    if (!local || local.state.frozen || this.leader === null) return
+    for (const member of this.#absences.overdue(local.state, (one) => one === local.member || this.#isReachable(one)))
       this.#duties?.propose(`drop ${serialOf(member)}`, { do: 'drop', member })
-    for (const node of this.#absences.removedWorkers(seat.state, (one) => this.#peers.isUp(one)))
+    for (const node of this.#absences.removedWorkers(local.state, (one) => this.#peers.isUp(one)))
       this.#out.push({ do: 'forget', node, addresses: true })
   }
 
@@ -220,7 +221,7 @@ export class Coordinator {
     if (this.#peers.isUp(nodeOfMember(member))) this.#former = null
     else if (this.#member && this.leader !== null && ++former.waited === FORMER_WAIT) {
       const key = `drop ${this.#parts.self.slice(-ID_CHARS)} ${serialOf(member)}`
-      this.#asks.start(key, { do: 'command', command: { do: 'drop', member } }, () => (this.#former = null))
+      this.#requests.start(key, { do: 'command', command: { do: 'drop', member } }, () => (this.#former = null))
     }
   }
 
@@ -244,11 +245,11 @@ export class Coordinator {
     return this.#run(() => {
       if (life !== this.#generation) return
       if (result.ok) return this.#member?.written(id)
-      // The content of the disk is unknown: this member sends nothing more until the log was read again.
-      this.#trouble = `the Raft log cannot be written: ${result.error.why}`
-      this.#note('warn', this.#trouble)
+      // The state of the log is unknown, so this member sends nothing until the log has been reopened.
+      this.#logProblem = `the Raft log cannot be written: ${result.error.why}`
+      this.#note('warn', this.#logProblem)
       this.#leaveGroup()
-      this.#lookAgain()
+      this.#reopenLater()
     })
   }
 
@@ -257,12 +258,12 @@ export class Coordinator {
       if (life !== this.#generation) return
       this.#creating = false
       if (!result.ok) {
-        this.#trouble = `the Raft log cannot be created: ${result.error.why}`
-        this.#note('warn', this.#trouble)
-        return this.#lookAgain()
+        this.#logProblem = `the Raft log cannot be created: ${result.error.why}`
+        this.#note('warn', this.#logProblem)
+        return this.#reopenLater()
       }
-      this.#sit(state)
-      this.#trouble = null
+      this.#enterGroup(state)
+      this.#logProblem = null
     })
   }
 
@@ -270,17 +271,17 @@ export class Coordinator {
     return this.#run(() => {
       const found = ownLog(state, this.#parts.self)
       if (this.#member || this.#creating) return
-      this.#blind = false
-      this.#trouble = found.kind === 'damaged' ? found.why : null
-      if (found.kind === 'state') this.#sit(found.state)
+      this.#isLogUnknown = false
+      this.#logProblem = found.kind === 'damaged' ? found.why : null
+      if (found.kind === 'state') this.#enterGroup(found.state)
     })
   }
 
-  /** The log could not be read: tries again later. */
+  /** Called when the log could not be read; retries later. */
   notOpened(why: string): readonly CoordinationEffect[] {
     return this.#run(() => {
-      this.#trouble = why
-      this.#lookAgain()
+      this.#logProblem = why
+      this.#reopenLater()
     })
   }
 
@@ -290,48 +291,48 @@ export class Coordinator {
 
   /** Sends a request to the leader, wherever it is. The key makes a repeated write take effect once. */
   ask(key: string, body: AskBody, done: (result: Result<Reply>) => void): readonly CoordinationEffect[] {
-    return this.#run(() => this.#asks.start(key, body, done))
+    return this.#run(() => this.#requests.start(key, body, done))
   }
 
   /** Hands this node's work to others before it stops. `hasHandedOver` is true when nothing is left to wait for. */
   handOver(): readonly CoordinationEffect[] {
     return this.#run(() => {
       this.#stopping = true
-      this.#hasTransferTarget = giveAway(this.#member, this.#peers)
+      this.#hasTransferTarget = handOverLeadership(this.#member, this.#peers)
     })
   }
 
-  /** Leaves the swarm for good; calls `done` within three seconds, whatever the result. */
+  /** Leaves the swarm permanently; calls `done` within three seconds, whatever the result. */
   leave(done: Done<Left>): readonly CoordinationEffect[] {
     this.#stopping = true
     this.#leaving = new Leaving({
-      asks: this.#asks,
+      asks: this.#requests,
       random: this.#parts.random,
       done,
-      handOver: () => giveAway(this.#member, this.#peers),
+      handOver: () => handOverLeadership(this.#member, this.#peers),
       reason: () => this.reason,
       blocked: () => this.blocked,
     })
     return this.#run(() => this.#note('info', 'leaves the swarm for good'))
   }
 
-  /** True when another node leads if one can, and all requests made here are answered if a leader exists. */
+  /** True when leadership has moved (if it can) and this node's requests are answered (if there is a leader). */
   get hasHandedOver(): boolean {
     const { leader } = this
     if (this.#hasTransferTarget && (leader === null || leader === this.#member?.member)) return false
-    return leader === null || this.#asks.isEmpty
+    return leader === null || this.#requests.isEmpty
   }
 
-  /** Continues without the lost members, as a new history. Fails with the reason when that is not allowed. */
-  recover(look = false): { readonly result: Result<Recovered>; readonly effects: readonly CoordinationEffect[] } {
+  /** Forks the history without the lost members; with `dryRun`, only checks whether that is allowed. */
+  recover(dryRun = false): { readonly result: Result<Recovered>; readonly effects: readonly CoordinationEffect[] } {
     const { role } = this.#parts
     const result = recovery(role, this.#member, this.#peers, (member) => this.#nameOf(member), this.leader)
-    return { result, effects: this.#run(() => !look && result.ok && this.#fork('an operator recovers the swarm')) }
+    return { result, effects: this.#run(() => !dryRun && result.ok && this.#fork('an operator recovers the swarm')) }
   }
 
   /** The member on which an operator should run the recovery; null while none is needed. */
   get recoverer(): MemberId | null {
-    return recoverer(this.#parts.role, this.#member, this.#peers, this.leader, this.#answers)
+    return recoverer(this.#parts.role, this.#member, this.#peers, this.leader, this.#isReachable)
   }
 
   get seat(): GroupMember | null {
@@ -354,46 +355,46 @@ export class Coordinator {
   get witness(): GroupPosition | null {
     return remoteLeaderView(this.#member, this.#peers)
   }
-  /** Why the log is not used, while it is not: the node then runs without a vote. */
+  /** The reason why the log is unusable, or null. The node does not vote meanwhile. */
   get blocked(): string | null {
-    return this.#blind ? this.#trouble : null
+    return this.#isLogUnknown ? this.#logProblem : null
   }
 
-  /** Why there is no coordination at present; null when there is. */
+  /** The reason why coordination is unavailable; null when it is available. */
   get reason(): string | null {
-    if (this.#trouble !== null && !this.#member) return this.#trouble
+    if (this.#logProblem !== null && !this.#member) return this.#logProblem
     if (this.leader !== null) return this.#member?.state.frozen ? 'merges with another part of this swarm' : null
     if (!this.#member) return whyNotMember(this.#parts.role, this.#joining !== null || this.#creating, this.#peers)
-    return whyNoLeader(this.#member, this.#answers, (member) => this.#nameOf(member))
+    return whyNoLeader(this.#member, this.#isReachable, (member) => this.#nameOf(member))
   }
 
-  /** True for a connected member that is not silent. */
-  readonly #answers = (member: MemberId): boolean =>
+  /** Returns true for a member that is connected and healthy. */
+  readonly #isReachable = (member: MemberId): boolean =>
     this.#peers.hasMember(member) && this.#parts.healthy(nodeOfMember(member))
 
   #run(step: () => unknown): readonly CoordinationEffect[] {
     step()
-    this.#runAfter()
-    const news = this.#presenceSender.isNews(this.#tick, () => this.#presence())
+    this.#runDeferred()
+    const news = this.#presenceSender.takeBroadcast(this.#tick, () => this.#presence())
     if (news) this.#out.push({ do: 'tell', message: news })
-    this.#putAsks()
-    this.#runAfter()
+    this.#sendRequests()
+    this.#runDeferred()
     return this.#out.splice(0)
   }
 
-  #runAfter(): void {
-    for (let next = this.#after.shift(); next; next = this.#after.shift()) next()
+  #runDeferred(): void {
+    for (let next = this.#deferred.shift(); next; next = this.#deferred.shift()) next()
   }
 
   #send(to: NodeId, message: CoordinationMessage): void {
     this.#out.push({ do: 'send', to, message })
   }
 
-  #putAsks(): void {
-    if (this.#asks.isEmpty) return
-    const to = this.#toAsk
-    this.#asks.leads(to ? `${to.leader} ${to.term} ${this.#peers.isUp(nodeOfMember(to.leader))}` : '')
-    this.#asks.due((key, body) => this.#put(key, body))
+  #sendRequests(): void {
+    if (this.#requests.isEmpty) return
+    const to = this.#requestTarget
+    this.#requests.leads(to ? `${to.leader} ${to.term} ${this.#peers.isUp(nodeOfMember(to.leader))}` : '')
+    this.#requests.due((key, body) => this.#sendRequest(key, body))
   }
 
   #note(level: 'debug' | 'info' | 'warn', text: string): void {
@@ -410,21 +411,21 @@ export class Coordinator {
     return this.#member?.nameOf(member) ?? (node === this.#parts.self ? this.#parts.name : this.#peers.nameOf(node))
   }
 
-  #sit(state: RaftState): void {
+  #enterGroup(state: RaftState): void {
     this.#generation += 1
     this.#joining = null
     const life = this.#generation
-    const later = (run: () => void): void => void this.#after.push(() => void (life === this.#generation && run()))
-    const seat = new GroupMember(
+    const later = (run: () => void): void => void this.#deferred.push(() => void (life === this.#generation && run()))
+    const local = new GroupMember(
       {
         life,
         timing: this.#parts.timing,
         patience: (voters, roster) => patienceOf(state.self, this.#parts.role, voters, roster),
         random: this.#parts.random,
-        // Effects of an earlier group member must not reach the log of the present one.
+        // Effects of a previous group member must not reach the current one's log.
         emit: (effect) => void (life === this.#generation && this.#out.push(effect)),
         applied: (key, command, outcome) => later(() => this.#applied(key, command, outcome)),
-        turned: (turned, term, leader) => later(() => this.#turned(turned, term, leader)),
+        turned: (turned, term, leader) => later(() => this.#roleChanged(turned, term, leader)),
         voted: (term, vote) => this.#report(this.#elections.voted(term, vote === state.self, this.#nameOf(vote))),
         read: (id) => later(() => this.#server?.read(id)),
         stuck: (why) => later(() => this.#stuck(why)),
@@ -432,14 +433,14 @@ export class Coordinator {
       },
       state,
     )
-    this.#member = seat
-    for (const entry of Object.values(seat.state.roster)) this.#absences.enrolled(entry)
-    this.#server = new Server(seat, () => this.#parts.clock.now())
+    this.#member = local
+    for (const entry of Object.values(local.state.roster)) this.#absences.enrolled(entry)
+    this.#server = new Server(local, () => this.#parts.clock.now())
     this.#duties = null
-    this.#led = this.#tick
+    this.#lastLeaderTick = this.#tick
     this.#presenceSender.mark()
-    this.#following = new LogFollower()
-    this.#soleUntil = seat.isSole ? this.#tick + (isNew(state) ? 1 : SOLE_PROBE) : 0
+    this.#logFollower = new LogFollower()
+    this.#soleUntil = local.isSole ? this.#tick + (isNew(state) ? 1 : SOLE_PROBE) : 0
   }
 
   /** Leaves the group, to join another one or none. */
@@ -448,48 +449,48 @@ export class Coordinator {
     this.#member = null
     this.#server = null
     this.#duties = null
-    this.#elections.rose()
+    this.#elections.leftGroup()
     this.#generation += 1
     this.#presenceSender.mark()
   }
 
   #stepMember(): void {
-    const seat = this.#member
-    if (!seat) return
-    if (this.#soleUntil === 0) return seat.tick()
+    const local = this.#member
+    if (!local) return
+    if (this.#soleUntil === 0) return local.tick()
     if (this.#tick < this.#soleUntil || this.#joining || this.#creating) return
     this.#soleUntil = 0
-    seat.campaign()
+    local.campaign()
   }
 
-  #turned(role: RaftRole, term: number, leader: MemberId | null): void {
+  #roleChanged(role: RaftRole, term: number, leader: MemberId | null): void {
     this.#presenceSender.mark()
-    const seat = this.#member
-    const own = leader === seat?.member
+    const local = this.#member
+    const own = leader === local?.member
     this.#report(this.#elections.turned({ role, term, own, leader: leader && this.#nameOf(leader) }))
-    if (role === 'leader' && seat && this.#duties === null) this.#duties = this.#lead(seat)
+    if (role === 'leader' && local && this.#duties === null) this.#duties = this.#lead(local)
     else if (role !== 'leader') {
       this.#duties = null
       this.#server?.close()
     }
-    if (leader !== null) this.#led = this.#tick
+    if (leader !== null) this.#lastLeaderTick = this.#tick
   }
 
   #report(news: ElectionNews | null): void {
     if (news) this.#note(news.level, news.text)
   }
 
-  /** Checks for changes that come without an input of their own. */
-  #watch(leader: MemberId | null): void {
+  /** Records that a leader exists. Observers must poll, because they get no Raft events. */
+  #observeLeader(leader: MemberId | null): void {
     if (leader === null) return
-    this.#led = this.#tick
+    this.#lastLeaderTick = this.#tick
     if (this.#member?.kind === 'observer')
       this.#report(this.#elections.observed(this.#nameOf(leader), this.witness?.term ?? 0))
   }
 
-  #lead(seat: GroupMember): LeaderDuties {
+  #lead(local: GroupMember): LeaderDuties {
     return new LeaderDuties({
-      seat,
+      local,
       peers: this.#peers,
       own: () => this.#presence(),
       random: this.#parts.random,
@@ -507,7 +508,7 @@ export class Coordinator {
     this.#audit(key, command, outcome)
     this.#duties?.wake()
     if (command.do === 'enrol') this.#absences.enrolled(command)
-    // Also for a node that was no member any more, as after the swarm continued without it.
+    // Also applies to a node that was not in the roster, for example after a fork without it.
     if (command.do === 'drop') this.#out.push({ do: 'forget', node: nodeOfMember(command.member) })
     if (command.do === 'freeze' && outcome.ok) this.#note('info', 'this part of the swarm merges into another one')
     if (command.do === 'absorb' && outcome.ok)
@@ -519,7 +520,7 @@ export class Coordinator {
     return legacyFrom(from, role, legacy, this.#parts.rights)
   }
 
-  /** Records changes that another node asked for; the API records those that were asked for here. */
+  /** Audits changes requested by other nodes; the API audits local requests. */
   #audit(key: string, command: Command, outcome: Outcome): void {
     const { state } = this
     const change = state && outcome.ok ? changeBy(key, command, state, outcome.index) : null
@@ -528,24 +529,24 @@ export class Coordinator {
 
   /** A newer version wrote an entry that this one cannot read: the node cannot apply anything after it. */
   #stuck(why: string): void {
-    this.#trouble = why
+    this.#logProblem = why
     this.#note('warn', why)
     this.#leaveGroup()
-    this.#blind = true
+    this.#isLogUnknown = true
   }
 
-  #lookAgain(): void {
-    this.#blind = true
+  #reopenLater(): void {
+    this.#isLogUnknown = true
     this.#joining = null
     this.#reopenAt = this.#tick + REOPEN_AFTER
   }
 
-  #stepPlace(): void {
+  #stepHistory(): void {
     if (this.#joining) return this.#stepJoin(this.#joining)
     if (!this.#member)
-      return this.#move(founderMove(this.#parts, this.#tieBreaker, this.#peers, this.#tick, this.#birth))
+      return this.#move(founderMove(this.#parts, this.#tieBreaker, this.#peers, this.#tick, this.#listenUntil))
     if (this.#tick % 10 !== 0) return
-    const leaderless = this.leader === null ? this.#tick - this.#led : 0
+    const leaderless = this.leader === null ? this.#tick - this.#lastLeaderTick : 0
     this.#move(memberMove(this.#parts, this.#member, this.#peers, leaderless))
   }
 
@@ -568,10 +569,10 @@ export class Coordinator {
   }
 
   #fork(why: string): void {
-    const seat = this.#member
-    if (!seat || this.#creating) return
+    const local = this.#member
+    if (!local || this.#creating) return
     this.#note('info', `${why}: continues alone`)
-    this.#create(foundingState(this.#parts, seat.whole, this.#parts.random))
+    this.#create(foundingState(this.#parts, local.whole, this.#parts.random))
   }
 
   #stepJoin(joining: Joining): void {
@@ -581,44 +582,44 @@ export class Coordinator {
   }
 
   #receive(from: NodeId, message: CoordinationMessage): void {
-    const seat = this.#member
+    const local = this.#member
     switch (message.kind) {
       case 'presence':
-        return this.#heard(from, message)
+        return this.#receivePresence(from, message)
       case 'raft': {
-        if (seat?.lineage !== message.lineage || seat.member !== message.to) return
+        if (local?.lineage !== message.lineage || local.member !== message.to) return
         if (nodeOfMember(message.from) !== from) return
-        const { kind } = seat
-        seat.receive(message.from, message.message)
-        // Most heartbeats change nothing that others hear of.
-        if (seat.kind !== kind || !message.message.kind.startsWith('heartbeat')) this.#presenceSender.mark()
+        const { kind } = local
+        local.receive(message.from, message.message)
+        // Most heartbeats do not change this node's presence.
+        if (local.kind !== kind || !message.message.kind.startsWith('heartbeat')) this.#presenceSender.mark()
         // The sender was removed from the group and does not know it yet.
-        if (message.message.kind === 'pre-vote' && !counts(seat.config, message.from))
+        if (message.message.kind === 'pre-vote' && !isInConfig(local.config, message.from))
           this.#send(from, this.#presence())
         return
       }
       case 'join':
         return this.#enrol(from, message)
       case 'joined': {
-        const state = this.#joining?.accept(message, seat)
+        const state = this.#joining?.accept(message, local)
         if (state) this.#create(state)
         return
       }
       case 'fetch':
-        if (seat?.lineage !== message.lineage || message.from >= seat.applied.index) return
-        return this.#send(from, LogFollower.answer(message, seat))
+        if (local?.lineage !== message.lineage || message.from >= local.applied.index) return
+        return this.#send(from, LogFollower.answer(message, local))
       case 'fetched':
-        if (seat?.lineage !== message.lineage) return
-        this.#following.take(message, seat)
+        if (local?.lineage !== message.lineage) return
+        this.#logFollower.take(message, local)
         this.#presenceSender.mark()
         return
       case 'ask':
         return this.#serve(from, message, (reply) => this.#send(from, { kind: 'answered', key: message.key, reply }))
       case 'answered':
-        return this.#asks.answered(message.key, message.reply)
+        return this.#requests.answered(message.key, message.reply)
       case 'hand-over':
-        if (seat?.lineage !== message.to || !seat.isLeading || seat.state.frozen) return
-        if (seat.state.absorbed.includes(message.legacy.lineage)) this.#send(from, this.#presence())
+        if (local?.lineage !== message.to || !local.isLeading || local.state.frozen) return
+        if (local.state.absorbed.includes(message.legacy.lineage)) this.#send(from, this.#presence())
         else
           this.#duties?.propose(`absorb ${message.legacy.lineage}`, {
             do: 'absorb',
@@ -628,44 +629,46 @@ export class Coordinator {
     }
   }
 
-  #heard(from: NodeId, presence: Presence): void {
+  #receivePresence(from: NodeId, presence: Presence): void {
     if (this.#peers.heard(from, presence)) this.#duties?.wake()
-    const seat = this.#member
+    const local = this.#member
     const { place } = presence
-    if (!seat || place?.lineage.id !== seat.lineage) return
-    const counted = place.voters.includes(seat.member) || place.standbys.includes(seat.member)
+    if (!local || place?.lineage.id !== local.lineage) return
+    const counted = place.voters.includes(local.member) || place.standbys.includes(local.member)
     if (place.seat === 'observer') return
-    if (!counted && place.leader !== null && place.applied >= seat.applied.index && this.#isOutOfTouch(seat)) {
-      seat.leftOut()
+    if (!counted && place.leader !== null && place.applied >= local.applied.index && this.#isOutOfTouch(local)) {
+      local.leftOut()
       this.#presenceSender.mark()
     }
     const next =
-      seat.kind === 'observer' && place.applied > seat.applied.index && this.#following.ask(from, seat, this.#tick)
+      local.kind === 'observer' &&
+      place.applied > local.applied.index &&
+      this.#logFollower.ask(from, local, this.#tick)
     if (next) this.#out.push({ do: 'send', ...next })
   }
 
-  /** True when the member neither leads nor hears a leader: reports of other nodes are newer than its own log. */
-  #isOutOfTouch(seat: GroupMember): boolean {
-    const { leader, role, sinceLeader } = seat.raft.status
+  /** True when this member neither leads nor hears from a leader, so peers' reports may be newer than its log. */
+  #isOutOfTouch(local: GroupMember): boolean {
+    const { leader, role, sinceLeader } = local.raft.status
     return role !== 'leader' && (leader === null || sinceLeader >= this.#parts.timing.electionMin)
   }
 
   #enrol(from: NodeId, join: Extract<CoordinationMessage, { kind: 'join' }>): void {
-    const seat = this.#member
+    const local = this.#member
     const { enrol, lineage } = join
-    if (seat?.lineage !== lineage || enrol.node !== from) return
+    if (local?.lineage !== lineage || enrol.node !== from) return
     const server = this.#server
-    if (!seat.isLeading || !server) return this.#send(from, this.#presence())
-    if (seat.state.bans.includes(from)) return this.#note('warn', `${enrol.name} is revoked and was not admitted`)
+    if (!local.isLeading || !server) return this.#send(from, this.#presence())
+    if (local.state.bans.includes(from)) return this.#note('warn', `${enrol.name} is revoked and was not admitted`)
     // Deferred: the reply contains the state after this entry, and the group member must not be re-entered.
     server.enrol(
       { ...join, legacy: join.legacy && this.#legacyFrom(from, join.legacy) },
-      (again) => this.#after.push(again),
+      (again) => this.#deferred.push(again),
       (message) => this.#send(from, message),
     )
   }
 
-  get #toAsk() {
+  get #requestTarget() {
     const { witness } = this
     const leader = witness?.leader ?? this.leader
     const lineage = this.#member?.lineage ?? witness?.lineage.id
@@ -673,14 +676,14 @@ export class Coordinator {
     return { lineage, leader, term: witness?.term ?? this.#member?.raft.term ?? 0 }
   }
 
-  #put(key: string, body: AskBody): boolean {
-    const seat = this.#member
-    const asked = this.#toAsk
+  #sendRequest(key: string, body: AskBody): boolean {
+    const local = this.#member
+    const asked = this.#requestTarget
     if (!asked) return false
     const { leader, lineage, term } = asked
     const ask = { kind: 'ask', key, lineage, term, body } as const
-    if (seat && leader === seat.member) {
-      this.#serve(this.#parts.self, ask, (reply) => this.#after.push(() => this.#asks.answered(key, reply)))
+    if (local && leader === local.member) {
+      this.#serve(this.#parts.self, ask, (reply) => this.#deferred.push(() => this.#requests.answered(key, reply)))
       return true
     }
     const to = nodeOfMember(leader)
@@ -689,15 +692,15 @@ export class Coordinator {
     return true
   }
 
-  /** Answers a request. One for another history or term is not for this leader: the sender asks again. */
+  /** Serves a request. One for another history or term gets a null reply, which makes the sender retry. */
   #serve(from: NodeId, { body, key, lineage, term }: Ask, answer: (reply: Reply | null) => void): void {
-    const seat = this.#member
+    const local = this.#member
     const server = this.#server
-    const isFor = seat?.lineage === lineage && seat.raft.term === term
-    if (!server || !isFor) return answer(null)
-    if (!mayAsk(from, key, body, seat.state, this.#parts.rights)) {
+    const isCurrent = local?.lineage === lineage && local.raft.term === term
+    if (!server || !isCurrent) return answer(null)
+    if (!mayAsk(from, key, body, local.state, this.#parts.rights)) {
       const what = body.do === 'command' ? body.command.do : body.do
-      // A node may lose that job while its request is on the way.
+      // A node may lose the `horizon` job while its request is in flight.
       const level = what === 'horizon' ? 'info' : 'warn'
       this.#note(level, `${this.#peers.nameOf(from) ?? from} may not change this and was refused: ${what}`)
       return answer({ outcome: { ok: false, why: 'unfit' }, setting: null })

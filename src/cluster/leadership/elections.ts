@@ -33,7 +33,7 @@ export class Elections {
   }
 
   /** Called when the node left its group. */
-  rose(): void {
+  leftGroup(): void {
     this.#leads = false
   }
 
@@ -54,7 +54,7 @@ export class Elections {
     const asking = this.#asking
     this.#asking = role === 'pre-candidate' || role === 'candidate' || (asking && leader === null)
     if (role === 'pre-candidate')
-      // Without a quorum this repeats, so only the first goes to the log as info.
+      // Pre-votes repeat without a quorum, so only the first is logged at info level.
       return {
         level: asking ? 'debug' : 'info',
         text: `election: no leader, asks for votes in term ${term + 1}`,
@@ -91,13 +91,13 @@ export const whyNotMember = (role: Role, isJoining: boolean, peers: Peers): stri
 
 /** Returns why there is no leader. */
 export function whyNoLeader(
-  seat: GroupMember,
+  local: GroupMember,
   answers: (member: MemberId) => boolean,
   nameOf: (member: MemberId) => string,
 ): string {
-  const { outgoing, voters } = seat.config
+  const { outgoing, voters } = local.config
   const all = [...new Set([...voters, ...outgoing])]
-  const away = all.filter((member) => member !== seat.member && !answers(member))
+  const away = all.filter((member) => member !== local.member && !answers(member))
   if (away.length < all.length / 2) return 'an election is running'
   if (all.length === 1) return `${away.map(nameOf).join()}, the only voter, cannot be reached`
   return `no quorum: ${all.length - away.length} of ${all.length} voters can be reached, ${away.map(nameOf).join(', ')} cannot`

@@ -20,7 +20,7 @@ import { apply, type Outcome, type SwarmState } from './state.ts'
 
 /** The log is compacted after this many applied entries. */
 const COMPACT_ENTRIES = 1000
-/** Applied entries kept for observers that are slightly behind; others get the whole state. */
+/** Number of applied entries kept for lagging observers; those further behind get the whole state. */
 const RECENT_MAX = 256
 /** Size of one reply, UTF-16 units; with escapes it stays far below a frame. */
 const RECENT_UNITS_MAX = 128 * 1024
@@ -59,8 +59,8 @@ export class GroupMember {
   #written = 0
   #held: Extract<RaftEffect, { do: 'send' }>[] = []
   #reads: { readonly id: number; readonly index: number }[] = []
-  /** True when the group reported that it goes on without this member. */
-  #outside = false
+  /** True when peers reported that the group's configuration excludes this member. */
+  #isExcluded = false
   #isStuck = false
 
   constructor(parts: GroupMemberParts, { entries, group, hard, self, snapshot }: RaftState) {
@@ -82,7 +82,7 @@ export class GroupMember {
       const command = body.kind === 'data' ? Command.parse(JSON.parse(body.data)) : null
       if (command?.do === 'enrol') this.#names.set(command.member, command.name)
     }
-    this.#weigh()
+    this.#updatePatience()
   }
 
   nameOf(member: MemberId): string | null {
@@ -101,19 +101,19 @@ export class GroupMember {
   get kind(): 'voter' | 'standby' | 'observer' {
     // A leader that was removed from the newest set leads until that change is committed.
     if (this.#raft.role === 'leader') return 'voter'
-    if (this.#outside) return 'observer'
+    if (this.#isExcluded) return 'observer'
     const { learners, outgoing, voters } = this.config
     if (voters.includes(this.member) || outgoing.includes(this.member)) return 'voter'
-    // An entry that is not known to be committed removed this member: it may be the only one that can commit it.
+    // An entry that may be uncommitted removed this member, which may be the only one that can commit it.
     if (this.#raft.mayCampaign && this.#raft.log.last >= this.#applied.index) return 'voter'
     return learners.includes(this.member) ? 'standby' : 'observer'
   }
   /** The newest known configuration: from this member's log while it is in the group. */
   get config(): GroupConfig {
     const { config, last } = this.#raft.log
-    return last >= this.#applied.index && !this.#outside ? config : this.#applied.config
+    return last >= this.#applied.index && !this.#isExcluded ? config : this.#applied.config
   }
-  /** True when it leads and knows everything that was committed before. */
+  /** True when this member is the leader and has applied every committed entry, including one of its own term. */
   get isLeading(): boolean {
     if (this.#raft.role !== 'leader') return false
     const { log, term } = this.#raft
@@ -132,22 +132,22 @@ export class GroupMember {
   }
 
   tick(): void {
-    if (!this.#outside && this.kind !== 'observer') this.#perform(this.#raft.tick())
+    if (!this.#isExcluded && this.kind !== 'observer') this.#perform(this.#raft.tick())
   }
 
   resumed(): void {
     this.#perform(this.#raft.resumed())
   }
 
-  /** Takes a message from a member of the same history that counts this one as a member. */
+  /** Handles a Raft message. Receiving one shows that the sender's configuration includes this member. */
   receive(from: MemberId, message: RaftMessage): void {
-    this.#outside = false
+    this.#isExcluded = false
     this.#perform(this.#raft.receive(from, message))
-    this.#tidy()
+    this.#compactIfDue()
   }
 
   peerLost(member: MemberId, rank: number): void {
-    if (!this.#outside) this.#perform(this.#raft.peerLost(member, rank))
+    if (!this.#isExcluded) this.#perform(this.#raft.peerLost(member, rank))
   }
 
   /** Starts an election at once; for a sole voter that knows it is alone. */
@@ -161,7 +161,7 @@ export class GroupMember {
     this.#held = this.#held.filter(({ after }) => after > id)
     for (const { message, to } of ready) this.#send(to, message)
     this.#perform(this.#raft.persisted(id))
-    this.#tidy()
+    this.#compactIfDue()
   }
 
   /** Returns false when this member does not lead, or when members of another release could not read the entry. */
@@ -195,8 +195,8 @@ export class GroupMember {
   }
 
   /**
-   * The state with all of the log, committed or not. After a restart without a leader it is unknown which entries
-   * were committed, and a node that continues without this history must lose none of them.
+   * The state after applying the whole log, committed or not. After a restart without a leader the commit index is
+   * unknown, and a node that leaves this history must not lose any committed entry.
    */
   get whole(): { readonly state: SwarmState; readonly index: number } {
     const { last, snapshot } = this.#raft.log
@@ -209,12 +209,12 @@ export class GroupMember {
     return { state, index: Math.max(this.#applied.index, last) }
   }
 
-  /** The group of this history is at `applied` and does not contain this member. */
+  /** Records that the group's current configuration excludes this member. */
   leftOut(): void {
-    this.#outside = true
+    this.#isExcluded = true
   }
 
-  /** Returns the committed entries after `from`; null when some are gone, or when the whole state is smaller. */
+  /** Returns the committed entries after `from`; null if some were discarded or they do not fit one reply. */
   since(from: number): readonly Entry[] | null {
     const first = this.#recent[0]?.index ?? this.#applied.index + 1
     if (from + 1 < first) return null
@@ -284,13 +284,13 @@ export class GroupMember {
     }
     this.#recent = [...this.#recent.slice(1 - RECENT_MAX), entry]
     this.#applied = { index, term, config: body.kind === 'config' ? body.config : this.#applied.config }
-    if (body.kind !== 'data' || !command) return this.#weigh()
+    if (body.kind !== 'data' || !command) return this.#updatePatience()
     const outcome = apply(this.#state, body.key, command.data, { index, term })
-    if (command.data.do === 'enrol') this.#weigh()
+    if (command.data.do === 'enrol') this.#updatePatience()
     this.#parts.applied(body.key, command.data, outcome)
   }
 
-  #weigh(): void {
+  #updatePatience(): void {
     this.#raft.patience = this.#parts.patience(this.#applied.config.voters, this.#state.roster)
   }
 
@@ -299,7 +299,7 @@ export class GroupMember {
     this.#applied = { index, term, config }
     this.#recent = []
     this.#compacted = index
-    this.#weigh()
+    this.#updatePatience()
   }
 
   #answerReads(): void {
@@ -308,7 +308,7 @@ export class GroupMember {
     for (const { id } of ready) this.#parts.read(id)
   }
 
-  #tidy(): void {
+  #compactIfDue(): void {
     const { index } = this.#applied
     if (index - this.#compacted < COMPACT_ENTRIES || this.#raft.log.applied !== index) return
     this.#compacted = index
@@ -320,37 +320,37 @@ export class GroupMember {
 const withShortKey = (entry: Entry): Entry =>
   entry.body.kind === 'data' ? { ...entry, body: { ...entry.body, key: shortKey(entry.body.key) } } : entry
 
-/** A fetch without an answer by then is taken as lost. Ticks of 10 ms. */
-const AGAIN = 50
+/** Timeout after which a fetch is retried. Ticks of 10 ms. */
+const FETCH_TIMEOUT = 50
 
 export interface Next {
   readonly to: NodeId
   readonly message: CoordinationMessage
 }
 
-/** An observer's way to follow the committed log: one request at a time, to a node that is ahead. */
+/** Fetches committed entries for an observer: one request at a time, from a node that is ahead. */
 export class LogFollower {
   #askedAt: number | null = null
 
-  /** `ahead` has applied more than this member. */
-  ask(ahead: NodeId, seat: GroupMember, tick: number): Next | null {
-    if (this.#askedAt !== null && tick - this.#askedAt < AGAIN) return null
+  /** Returns a fetch for `ahead`, a node that has applied more entries; null while a fetch is in flight. */
+  ask(ahead: NodeId, local: GroupMember, tick: number): Next | null {
+    if (this.#askedAt !== null && tick - this.#askedAt < FETCH_TIMEOUT) return null
     this.#askedAt = tick
-    return { to: ahead, message: { kind: 'fetch', lineage: seat.lineage, from: seat.applied.index } }
+    return { to: ahead, message: { kind: 'fetch', lineage: local.lineage, from: local.applied.index } }
   }
 
-  take(message: Fetched, seat: GroupMember): void {
+  take(message: Fetched, local: GroupMember): void {
     this.#askedAt = null
-    seat.follow(message)
+    local.follow(message)
   }
 
-  /** Returns this member's entries after `from`, or its whole state where they are gone. */
+  /** Answers a fetch with the entries after `from`, or with the whole state if they are unavailable. */
   static answer(
     { from, lineage }: Extract<CoordinationMessage, { kind: 'fetch' }>,
-    seat: GroupMember,
+    local: GroupMember,
   ): CoordinationMessage {
-    const entries = seat.since(from)
-    const whole = entries ? null : { ...seat.applied, state: JSON.stringify(seat.state) }
+    const entries = local.since(from)
+    const whole = entries ? null : { ...local.applied, state: JSON.stringify(local.state) }
     return { kind: 'fetched', lineage, from, entries: [...(entries ?? [])], whole } as CoordinationMessage
   }
 }

@@ -14,7 +14,7 @@ const TOPICS_MAX = 64
 
 export interface Specialist {
   readonly node: NodeId
-  /** Assigned by its operator. */
+  /** Topics that the node's operator assigned to it. */
   readonly topics: readonly string[]
 }
 
@@ -36,15 +36,15 @@ export function specialists(nodes: readonly Specialist[]): Record<string, NodeId
 /** In ticks of 10 ms. */
 const ROUND = 100
 const SOON = 10
-/** Another history must be visible this long: a starting node may be gone in a moment. */
-const MEET = 30
+/** Time that another history must be visible before a merge starts, in case its node exits right away. */
+const MERGE_AFTER = 30
 const HAND_OVER_EVERY = 20
 const MATURE_AFTER = 360_000
 /** Minimum time between two transfers started by the autopilot. */
 const TRANSFER_EVERY = 30_000
 
 interface DutyParts {
-  readonly seat: GroupMember
+  readonly local: GroupMember
   readonly peers: Peers
   /** This node's presence message. */
   readonly own: () => Presence
@@ -53,60 +53,60 @@ interface DutyParts {
   /** Guests never vote. */
   readonly isGuest: (node: NodeId) => boolean
   readonly emit: (effect: CoordinationEffect) => void
-  /** Called when no live history took over this frozen one for `ticks`. */
+  /** Called on each tick while this history is frozen and no other can absorb it; `ticks` counts how long. */
   readonly stranded: (ticks: number) => void
 }
 
-/** The leader's work beside its log: created when a node begins to lead, dropped when it stops leading. */
+/** The leader's periodic tasks. Created when a node becomes leader and discarded when it steps down. */
 export class LeaderDuties {
   readonly #parts: DutyParts
   /** Health per member, and since when. */
   readonly #seen = new Map<MemberId, { healthy: boolean; at: number }>()
-  /** Commands on their way into the log, by purpose. */
+  /** The tick at which a command was last proposed, by purpose. */
   readonly #proposed = new Map<string, number>()
   #tick = 0
   #next = 0
-  #met = 0
-  #alone = 0
+  #otherVisibleTicks = 0
+  #strandedTicks = 0
   #transferred = 0
 
   constructor(parts: DutyParts) {
     this.#parts = parts
   }
 
-  /** Something changed: the next check comes soon. */
+  /** Brings the next round forward after a change. */
   wake(): void {
     this.#next = Math.min(this.#next, this.#tick + SOON)
   }
 
   tick(): void {
     this.#tick += 1
-    const { seat } = this.#parts
-    if (!seat.isLeading) return
-    this.#meet()
+    const { local } = this.#parts
+    if (!local.isLeading) return
+    this.#merge()
     if (this.#tick < this.#next) return
     this.#next = this.#tick + ROUND
-    if (seat.state.frozen) return
-    this.#voters()
-    if (!seat.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
-    this.#changed()
-    this.#topics()
-    this.#horizon()
+    if (local.state.frozen) return
+    this.#adjustVoters()
+    if (!local.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
+    this.#updateRoster()
+    this.#updateTopics()
+    this.#assignHorizon()
   }
 
-  /** One command at a time per purpose; another is proposed only if the first got no result for a while. */
+  /** Proposes a command, at most once per round for each purpose. */
   propose(purpose: string, command: Command): void {
     const at = this.#proposed.get(purpose)
     if (at !== undefined && this.#tick - at < ROUND) return
-    const { random, seat } = this.#parts
+    const { random, local } = this.#parts
     const key = `${purpose} ${random.below(0x1_0000_0000).toString(16)}`
-    if (seat.propose(key, command)) this.#proposed.set(purpose, this.#tick)
+    if (local.propose(key, command)) this.#proposed.set(purpose, this.#tick)
   }
 
   get candidates(): readonly Candidate[] {
-    const { healthy, isGuest, own, peers, seat } = this.#parts
-    return Object.values(seat.state.roster).map(({ draining, member, node, role }) => {
-      const now = member === seat.member || (peers.hasMember(member) && healthy(node))
+    const { healthy, isGuest, own, peers, local } = this.#parts
+    return Object.values(local.state.roster).map(({ draining, member, node, role }) => {
+      const now = member === local.member || (peers.hasMember(member) && healthy(node))
       let seen = this.#seen.get(member)
       if (seen?.healthy !== now) this.#seen.set(member, (seen = { healthy: now, at: this.#tick }))
       return {
@@ -115,25 +115,25 @@ export class LeaderDuties {
         healthy: now,
         since: this.#tick - seen.at,
         leaving: draining,
-        sleeps: member === seat.member ? own().sleeps === true : peers.sleeps(node),
-        caughtUp: seat.raft.status.peers.some((peer) => peer.member === member && peer.caughtUp),
+        sleeps: member === local.member ? own().sleeps === true : peers.sleeps(node),
+        caughtUp: local.raft.status.peers.some((peer) => peer.member === member && peer.caughtUp),
       }
     })
   }
 
-  #voters(): void {
-    const { emit, seat } = this.#parts
-    const { config } = seat
+  #adjustVoters(): void {
+    const { emit, local } = this.#parts
+    const { config } = local
     const { candidates } = this
     const target = plan({
       config,
       candidates,
-      votersMax: Number(settingOf(seat.state, 'voters.max')),
-      votersMin: Number(settingOf(seat.state, 'voters.min')),
+      votersMax: Number(settingOf(local.state, 'voters.max')),
+      votersMin: Number(settingOf(local.state, 'voters.min')),
       young: config.voters.length === 1,
     })
-    if (target && seat.change(target)) {
-      const names = target.voters.map((member) => seat.state.roster[member]?.name ?? nodeOfMember(member))
+    if (target && local.change(target)) {
+      const names = target.voters.map((member) => local.state.roster[member]?.name ?? nodeOfMember(member))
       emit({
         do: 'note',
         level: 'info',
@@ -141,49 +141,49 @@ export class LeaderDuties {
       })
       return this.wake()
     }
-    const better = preferred(config, candidates, seat.member)
-    if (better && !target && this.#tick - this.#transferred >= TRANSFER_EVERY && seat.transfer(better))
+    const better = preferred(config, candidates, local.member)
+    if (better && !target && this.#tick - this.#transferred >= TRANSFER_EVERY && local.transfer(better))
       this.#transferred = this.#tick
   }
 
   /** Connected members with their roster entries and presence messages. */
-  get #here(): readonly (readonly [SwarmState['roster'][MemberId], Presence])[] {
-    const { own, peers, seat } = this.#parts
-    const said = [
-      [seat.member, own()] as const,
+  get #connectedMembers(): readonly (readonly [SwarmState['roster'][MemberId], Presence])[] {
+    const { own, peers, local } = this.#parts
+    const reports = [
+      [local.member, own()] as const,
       ...peers.presences.map(([, presence]) => [presence.place?.member, presence] as const),
     ]
-    return said.flatMap(([member, presence]) => {
-      const entry = member && seat.state.roster[member]
+    return reports.flatMap(([member, presence]) => {
+      const entry = member && local.state.roster[member]
       return entry ? [[entry, presence] as const] : []
     })
   }
 
   /** Updates the roster for members that were started with another role, name or topics. */
-  #changed(): void {
-    for (const [{ member, name, node, role, topics }, now] of this.#here) {
+  #updateRoster(): void {
+    for (const [{ member, name, node, role, topics }, now] of this.#connectedMembers) {
       if (now.name === name && now.role === role && now.topics.join() === topics.join()) continue
       const enrol = { member, node, name: now.name, role: now.role, topics: now.topics, floor: 0 }
       this.propose(`enrol ${serialOf(member)}`, { do: 'enrol', ...enrol })
     }
   }
 
-  #topics(): void {
-    const here = this.#here.filter(([{ draining }]) => !draining)
+  #updateTopics(): void {
+    const here = this.#connectedMembers.filter(([{ draining }]) => !draining)
     const table = specialists(here.map(([{ node }, { topics }]) => ({ node, topics })))
-    if (JSON.stringify(table) !== JSON.stringify(this.#parts.seat.state.topics))
+    if (JSON.stringify(table) !== JSON.stringify(this.#parts.local.state.topics))
       this.propose('specialise', { do: 'specialise', table })
   }
 
-  /** Assigns the job `horizon` to a healthy member, preferably not the leader. It stays while that member is healthy. */
-  #horizon(): void {
-    const { seat } = this.#parts
-    const { jobs, roster } = seat.state
+  /** Assigns the `horizon` job to a healthy member, preferably not the leader, unless a healthy member holds it. */
+  #assignHorizon(): void {
+    const { local } = this.#parts
+    const { jobs, roster } = local.state
     const fit = this.candidates
       .filter(({ healthy, leaving }) => healthy && !leaving)
       .sort(
         (a, b) =>
-          Number(a.member === seat.member) - Number(b.member === seat.member) ||
+          Number(a.member === local.member) - Number(b.member === local.member) ||
           b.since - a.since ||
           (a.member < b.member ? -1 : 1),
       )
@@ -193,26 +193,27 @@ export class LeaderDuties {
       this.propose('assign horizon', { do: 'assign', job: 'horizon', node: next })
   }
 
-  /** Two histories of one swarm met: the lower one freezes and hands over to a live one. */
-  #meet(): void {
-    const { emit, peers, seat, stranded } = this.#parts
-    const { state } = seat
-    const other = peers.bestLive(seat.lineage)
+  /** Merges two histories of one swarm: the lower one freezes and hands its data to one that has a leader. */
+  #merge(): void {
+    const { emit, peers, local, stranded } = this.#parts
+    const { state } = local
+    const other = peers.bestLive(local.lineage)
     if (!other) {
-      this.#met = 0
-      if (state.frozen) stranded(++this.#alone)
+      this.#otherVisibleTicks = 0
+      if (state.frozen) stranded(++this.#strandedTicks)
       return
     }
-    this.#alone = 0
-    this.#met += 1
+    this.#strandedTicks = 0
+    this.#otherVisibleTicks += 1
     const lower = compareRanks(rankOf(state), rankOf(other.place)) < 0
-    if (!state.frozen && lower && this.#met >= MEET) this.propose('freeze', { do: 'freeze', to: rankOf(other.place) })
-    if (!state.frozen || this.#met % HAND_OVER_EVERY !== 0) return
+    if (!state.frozen && lower && this.#otherVisibleTicks >= MERGE_AFTER)
+      this.propose('freeze', { do: 'freeze', to: rankOf(other.place) })
+    if (!state.frozen || this.#otherVisibleTicks % HAND_OVER_EVERY !== 0) return
     const leader = other.place.leader && nodeOfMember(other.place.leader)
     emit({
       do: 'send',
       to: leader && peers.isUp(leader) ? leader : other.node,
-      message: { kind: 'hand-over', to: other.place.lineage.id, legacy: legacyOf(state, seat.applied.index) },
+      message: { kind: 'hand-over', to: other.place.lineage.id, legacy: legacyOf(state, local.applied.index) },
     })
   }
 }

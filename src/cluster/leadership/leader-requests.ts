@@ -1,10 +1,10 @@
 import { failed, ok, type Result, SwarmError } from '../../common/index.ts'
 import type { AskBody, Reply } from './messages.ts'
 
-/** In ticks of 10 ms. A request that was not answered by then went to a leader that is gone. */
-const TRY_TICKS = 30
-/** First delay when the leader cannot answer: the next is often elected within milliseconds. Grows with each try. */
-const AGAIN_TICKS = 1
+/** Time after which an unanswered request is sent again. Like the following, in ticks of 10 ms. */
+const RESEND_TICKS = 30
+/** Initial backoff after a null reply; short, because a new leader is often elected within milliseconds. */
+const BACKOFF_TICKS = 1
 const DEADLINE_TICKS = 500
 
 interface Pending {
@@ -17,7 +17,7 @@ interface Pending {
   sent: boolean
 }
 
-/** Requests of this node to the leader, repeated until they are answered; the key makes them take effect once. */
+/** This node's requests to the leader, retried until answered. The key makes them idempotent. */
 export class LeaderRequests {
   readonly #pending = new Map<string, Pending>()
   #tick = 0
@@ -36,7 +36,7 @@ export class LeaderRequests {
       )
     const next = this.#tick
     const deadline = next + DEADLINE_TICKS
-    this.#pending.set(key, { key, body, done, deadline, next, wait: AGAIN_TICKS, sent: false })
+    this.#pending.set(key, { key, body, done, deadline, next, wait: BACKOFF_TICKS, sent: false })
   }
 
   get isEmpty(): boolean {
@@ -48,16 +48,16 @@ export class LeaderRequests {
     for (const pending of this.#pending.values()) {
       if (pending.next > this.#tick || !put(pending.key, pending.body)) continue
       pending.sent = true
-      pending.next = this.#tick + TRY_TICKS
+      pending.next = this.#tick + RESEND_TICKS
     }
   }
 
-  /** Called with the present leader: a new one is asked at once, the same one already has the requests. */
+  /** Records the current leader. If it changed, all pending requests are due at once. */
   leads(leader: string): void {
     if (leader !== this.#leader)
       for (const pending of this.#pending.values()) {
         pending.next = this.#tick
-        pending.wait = AGAIN_TICKS
+        pending.wait = BACKOFF_TICKS
       }
     this.#leader = leader
   }
@@ -67,14 +67,14 @@ export class LeaderRequests {
     if (!pending) return
     if (reply === null || (!reply.outcome.ok && reply.outcome.why === 'frozen')) {
       pending.next = this.#tick + pending.wait
-      pending.wait = Math.min(pending.wait + 1, TRY_TICKS)
+      pending.wait = Math.min(pending.wait + 1, RESEND_TICKS)
       return
     }
     this.#pending.delete(key)
     pending.done(ok(reply))
   }
 
-  /** `why`: why there is no leader. `recoverer`: name of the node where `mcp-swarm recover` would help. */
+  /** Fails overdue requests. `why` explains the missing leader; `recoverer` names the node to run `recover` on. */
   tick(why: () => string | null, recoverer: () => string | null = () => null): void {
     this.#tick += 1
     for (const [key, { body, deadline, done, sent }] of this.#pending) {
@@ -85,7 +85,7 @@ export class LeaderRequests {
   }
 }
 
-/** `isSent`: a leader got the change, which may still take effect. */
+/** Builds the timeout error. `isSent`: a leader received the change, so it may still take effect. */
 function overdue(isSent: boolean, why: string | null, recoverer: string | null): SwarmError {
   if (isSent && why === null)
     return new SwarmError(

@@ -6,7 +6,7 @@ import { ClusterHistory, count, historyId, member } from './cluster-history.ts'
 import { Command, Enrolled, Legacy, shortKey, topic, TOPICS_MAX } from './commands.ts'
 
 const id = z.string().min(1).max(80)
-/** Sum of the limits of settings and roster, with space to spare. UTF-16 units. */
+/** Sum of the limits of settings and roster, plus headroom. UTF-16 units. */
 const STATE_UNITS_MAX = 800 * 1024
 /** A command or a whole state as JSON text, parsed where it is used. */
 const text = z.string().max(STATE_UNITS_MAX)
@@ -63,7 +63,7 @@ const RaftBody = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('timeout-now'), term: count }),
 ]) satisfies z.ZodType<RaftMessage>
 
-/** Between two members of one history; dropped by members of another. */
+/** A Raft message between two members of one history; members of other histories drop it. */
 const RaftFrame = z.object({
   kind: z.literal('raft'),
   lineage: historyId,
@@ -73,20 +73,20 @@ const RaftFrame = z.object({
 })
 
 /**
- * A node's position in the swarm, sent with a new connection, after changes, and by group members now and then to a
- * random peer. It tells others whom to join, who leads, and whether there is something newer to fetch.
+ * A node's position in the swarm. Sent on connect and after changes; group members also repeat it periodically to a
+ * random peer. It tells others which history to join, who leads, and whether there are newer entries to fetch.
  */
 const Presence = z.object({
   kind: z.literal('presence'),
   role: z.enum(ROLES),
   name: z.string().regex(NODE_NAME),
-  /** A random text that decides between nodes that found at the same time. */
+  /** Tie-breaker between nodes that would found a history at the same time. */
   lot: z.string().max(64),
   /** Topics that its operator assigned to it. */
   topics: z.array(topic).max(TOPICS_MAX),
-  /** Empty; version 0.1.0 measured and reads it. */
+  /** Always empty; version 0.1.0 requires the field. */
   talents: z.array(z.tuple([topic, count, count])).max(TOPICS_MAX),
-  /** Its machine slept for hours lately. Missing from nodes of older versions. */
+  /** True when the machine recently slept for an hour or more. Older versions omit it. */
   sleeps: z.boolean().optional(),
   /** Null: not in a history yet. */
   place: z
@@ -99,10 +99,10 @@ const Presence = z.object({
       frozen: z.boolean(),
       absorbed: z.array(historyId).max(16),
       term: count,
-      /** The leader it heard within an election time-out, or itself. */
+      /** The leader that the sender heard from within an election timeout; may be the sender itself. */
       leader: member.nullable(),
       applied: count,
-      /** End of the sender's log: decides which node may continue alone. */
+      /** Term and index of the sender's last entry; decides which node may fork. */
       last: z.tuple([count, count]),
       voters: members,
       standbys: members,
@@ -112,7 +112,7 @@ const Presence = z.object({
 export type Presence = z.infer<typeof Presence>
 export type GroupPosition = NonNullable<Presence['place']>
 
-/** A new node asks to be enrolled. `legacy`: what it knows of a history without a leader. */
+/** Asks to be enrolled. `legacy`: the sender's data from a history that has no leader. */
 const Join = z.object({
   kind: z.literal('join'),
   lineage: historyId,
@@ -130,7 +130,7 @@ const Joined = z.object({
   state: text,
 })
 
-/** An observer has everything up to `from`. */
+/** An observer asks for the committed entries after index `from`. */
 const Fetch = z.object({ kind: z.literal('fetch'), lineage: historyId, from: count })
 /** Committed entries after `from`, or the whole state instead. */
 const Fetched = z.object({
@@ -141,7 +141,7 @@ const Fetched = z.object({
   whole: z.object({ index: count, term: count, config: Config, state: text }).nullable(),
 })
 
-/** A request to the leader of that history and term; other nodes drop it. */
+/** A request to the leader of the given history and term; any other node replies with null. */
 const Ask = z.object({
   kind: z.literal('ask'),
   /** Makes a repeated request take effect once. */
@@ -174,7 +174,7 @@ const Answered = z.object({
 })
 export type Reply = NonNullable<z.infer<typeof Answered>['reply']>
 
-/** The leader of a frozen history hands everything over, repeatedly, until the receiver's position confirms it. */
+/** Carries a frozen history's data. Its leader repeats this until the receiver's presence lists it as absorbed. */
 const HandOver = z.object({ kind: z.literal('hand-over'), to: historyId, legacy: Legacy })
 
 export const coordinationMessages = [
@@ -204,10 +204,10 @@ export type CoordinationEffect =
   | { readonly do: 'create'; readonly life: number; readonly state: RaftState }
   /** Read the disk again after a failed write; answered by `opened`. */
   | { readonly do: 'reopen' }
-  /** This machine slept for hours, until now. Remembered for the next start. */
+  /** This machine just woke from a long sleep; persist the time for the next start. */
   | { readonly do: 'slept'; readonly at: number }
   /** A change to the swarm that another node asked for. */
   | { readonly do: 'audit'; readonly auditEvent: AuditEvent }
-  /** A node was removed. `addresses`: it is not dialled again. Only for workers, which dial the others when they return. */
+  /** A node was removed. With `addresses`, stop dialling it; set only for workers, which dial in when they return. */
   | { readonly do: 'forget'; readonly node: NodeId; readonly addresses?: true }
   | { readonly do: 'note'; readonly level: 'debug' | 'info' | 'warn'; readonly text: string }

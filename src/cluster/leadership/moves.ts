@@ -11,9 +11,9 @@ import type { Role } from '../membership/index.ts'
 import type { LeaderRequests } from './leader-requests.ts'
 
 /**
- * Returns the first state of a new history whose only voter is this node, or of a fork that continues what is
- * known of its parent. A fork numbers its entries above the parent's, so that a version which a client read
- * there means nothing else here.
+ * Returns the initial state of a new history with this node as its only voter. With `from`, the history is a fork
+ * that inherits its parent's data. A fork's indexes start above the parent's, so that setting versions are not
+ * reused.
  */
 export function foundingState(
   { name, role, self, topics }: Self,
@@ -38,8 +38,8 @@ export function foundingState(
 /** True right after founding, when no other member can have continued without this node. */
 export const isNew = ({ entries, hard }: RaftState): boolean => entries.length === 0 && hard.vote === null
 
-/** Among nodes without a history the one with the highest priority founds; random numbers decide between equals. */
-function isFirst(own: Pick<Presence, 'role' | 'lot'>, others: readonly Presence[]): boolean {
+/** Returns whether this node should found the history: the highest priority wins, then the tie-breaker. */
+function isFounder(own: Pick<Presence, 'role' | 'lot'>, others: readonly Presence[]): boolean {
   const key = ({ lot, role }: Pick<Presence, 'role' | 'lot'>): string =>
     `${String(100 - PRIORITY[role]).padStart(3, '0')} ${lot}`
   return !others.some((other) => PRIORITY[other.role] > 0 && key(other) < key(own))
@@ -49,9 +49,9 @@ function isFirst(own: Pick<Presence, 'role' | 'lot'>, others: readonly Presence[
 const ORPHANS_WAIT = 3_000
 
 /**
- * Returns how long a node without a history waits for members of a leaderless one. While one of them has the log it
- * may lead again. Observers alone cannot lead: they join the new history and bring what they followed. If this
- * node was their only voter and lost its disk, no leader will return.
+ * Returns how long a node without a history waits for a leaderless one to recover. It waits indefinitely while any
+ * member has the log, because that member may lead again. Observers cannot lead, so they will join the new history
+ * and bring their state. It does not wait at all if it was their only voter and lost its disk.
  */
 function orphansWait(self: NodeId, { places }: Pick<Peers, 'places'>): number {
   if (places.length === 0) return 0
@@ -60,15 +60,15 @@ function orphansWait(self: NodeId, { places }: Pick<Peers, 'places'>): number {
   return own ? 0 : ORPHANS_WAIT
 }
 
-/** Ignores a log of another key: a node with a new key is another member, and the votes in that log are not its own. */
+/** Treats a log written under another node key as damaged, because the votes in it belong to another member. */
 export const ownLog = <T extends { readonly kind: string }>(found: T | RaftFound, self: NodeId): T | RaftFound =>
   found.kind === 'state' && nodeOfMember((found as Extract<RaftFound, { kind: 'state' }>).state.self) !== self
     ? { kind: 'damaged', why: 'the log belongs to an earlier identity of this node' }
     : found
 
 /** In ticks of 10 ms. */
-const EVERY = 30
-const GIVE_UP = 500
+const JOIN_EVERY = 30
+const JOIN_TIMEOUT = 500
 
 /** Joins another history: as a new member, with the data that must not be lost. */
 export class Joining {
@@ -78,8 +78,8 @@ export class Joining {
   /** True when this node's old history has no leader that could hand over: the node brings the data itself. */
   readonly #dormant: boolean
   #ticks = 0
-  /** End of the log whose data it brings. */
-  #brought = 0
+  /** Last index of the data sent with the join request. */
+  #sentIndex = 0
 
   constructor(self: Self, place: GroupPosition, dormant: boolean, random: Random) {
     this.#self = self
@@ -89,31 +89,31 @@ export class Joining {
   }
 
   get isOver(): boolean {
-    return this.#ticks > GIVE_UP
+    return this.#ticks > JOIN_TIMEOUT
   }
 
   /** Returns the request to send now, and to whom; null for none. */
-  tick(peers: Peers, seat: GroupMember | null): Next | null {
-    if (this.#ticks++ % EVERY !== 0) return null
+  tick(peers: Peers, local: GroupMember | null): Next | null {
+    if (this.#ticks++ % JOIN_EVERY !== 0) return null
     const lineage = this.#lineage
     const there = peers.places.filter(({ place }) => place.lineage.id === lineage && place.leader !== null)
     const to = there.find(({ place }) => place.leader === place.member) ?? there[0]
     if (!to) return null
     const { name, role, self, topics } = this.#self
     const enrol = { member: this.#member, node: self, name, role, topics: [...topics] }
-    const whole = this.#dormant && seat ? seat.whole : null
+    const whole = this.#dormant && local ? local.whole : null
     const legacy = whole && legacyOf(whole.state, whole.index)
-    this.#brought = whole?.index ?? 0
-    return { to: to.node, message: { kind: 'join', lineage, enrol, floor: seat?.state.gen ?? 0, legacy } }
+    this.#sentIndex = whole?.index ?? 0
+    return { to: to.node, message: { kind: 'join', lineage, enrol, floor: local?.state.gen ?? 0, legacy } }
   }
 
-  /** Returns the log to start with, if this is the awaited reply, and above all that `seat` obeyed since it asked. */
-  accept(message: Extract<CoordinationMessage, { kind: 'joined' }>, seat: GroupMember | null): RaftState | null {
+  /** Returns the initial log if this is the awaited reply and its generation is higher than this node's. */
+  accept(message: Extract<CoordinationMessage, { kind: 'joined' }>, local: GroupMember | null): RaftState | null {
     const { config, index, member, state, term } = message
     if (member !== this.#member) return null
-    if (seat && (JSON.parse(state) as SwarmState).gen <= seat.state.gen) return null
-    // The old history got a leader after all and decided something: the node asks again, with that included.
-    if (seat && this.#dormant && seat.raft.log.last > this.#brought) return null
+    if (local && (JSON.parse(state) as SwarmState).gen <= local.state.gen) return null
+    // The old history elected a leader after all and its log grew. The next request includes the new entries.
+    if (local && this.#dormant && local.raft.log.last > this.#sentIndex) return null
     return {
       group: this.#lineage,
       self: member,
@@ -126,38 +126,38 @@ export class Joining {
 
 /** In ticks of 10 ms. */
 export const FORK_AFTER = 3_000
-/** Shorter wait when the only voter's host refuses connections: its process is dead, and a restart would be faster. */
+/** Shorter wait when the only voter's host refuses connections: its process is dead, and a restart takes less. */
 const FORK_AFTER_REFUSED = 250
 
 /**
- * Returns the only voter when it has been gone so long that this member continues without it; null when it must not.
- * A standby continues with its log; an observer, from what it followed, if no standby is left.
+ * Returns the only voter if it has been gone long enough for this member to fork; otherwise null. A standby forks
+ * from its log. An observer forks from its applied state, and only if no standby is left.
  */
-function successionOf(seat: GroupMember, peers: Peers, leaderlessTicks: number): MemberId | null {
-  const [sole, ...more] = seat.config.voters
-  if (sole === undefined || more.length > 0 || seat.config.outgoing.length > 0 || seat.kind === 'voter') return null
+function lostSoleVoter(local: GroupMember, peers: Peers, leaderlessTicks: number): MemberId | null {
+  const [sole, ...more] = local.config.voters
+  if (sole === undefined || more.length > 0 || local.config.outgoing.length > 0 || local.kind === 'voter') return null
   const gone = nodeOfMember(sole)
   if (peers.isUp(gone)) return null
-  const wait = peers.wasRefused(gone) && seat.kind === 'standby' ? FORK_AFTER_REFUSED : FORK_AFTER
-  if (leaderlessTicks < wait || moreComplete(seat, peers) !== null) return null
-  // After a restart the committed state is old: later decisions are in the log.
-  return settingOf(seat.whole.state, 'recovery.fork') === 'never' ? null : sole
+  const wait = peers.wasRefused(gone) && local.kind === 'standby' ? FORK_AFTER_REFUSED : FORK_AFTER
+  if (leaderlessTicks < wait || moreComplete(local, peers) !== null) return null
+  // After a restart the applied state is stale; the latest setting may be only in the log.
+  return settingOf(local.whole.state, 'recovery.fork') === 'never' ? null : sole
 }
 
-/** Returns a reachable member of the history that knows more of the log: that one should continue instead. */
-const moreComplete = (seat: GroupMember, peers: Peers): GroupPosition | null =>
-  mostComplete(seat, peers, placeOf(seat))
+/** Returns a reachable member whose log is more up to date, and which should therefore fork instead. */
+const moreComplete = (local: GroupMember, peers: Peers): GroupPosition | null =>
+  mostComplete(local, peers, placeOf(local))
 
-/** Returns the most complete position of `own` and all reachable members that may lead; null for `own`, or none. */
-function mostComplete(seat: GroupMember, peers: Peers, own: GroupPosition | null): GroupPosition | null {
+/** Returns the most up-to-date reachable member that may lead; null if there is none or `own` is better. */
+function mostComplete(local: GroupMember, peers: Peers, own: GroupPosition | null): GroupPosition | null {
   let best = own
   for (const { place, role } of peers.places)
-    if (place.lineage.id === seat.lineage && PRIORITY[role] > 0 && (best === null || knowsMore(place, best)))
+    if (place.lineage.id === local.lineage && PRIORITY[role] > 0 && (best === null || isMoreUpToDate(place, best)))
       best = place
   return best === own ? null : best
 }
 
-function knowsMore(a: GroupPosition, b: GroupPosition): boolean {
+function isMoreUpToDate(a: GroupPosition, b: GroupPosition): boolean {
   const isIn = (place: GroupPosition): boolean => place.seat !== 'observer'
   if (isIn(a) !== isIn(b)) return isIn(a)
   const order = isIn(a) ? a.last[0] - b.last[0] || a.last[1] - b.last[1] : a.applied - b.applied
@@ -172,16 +172,16 @@ export interface Recovered {
   readonly settings: number
 }
 
-/** Returns whether an operator may let this node continue alone: never while there is a leader or could be. */
+/** Checks that an operator may fork the history on this node. Refuses while a leader exists or can be elected. */
 export function recovery(
   role: Role,
-  seat: GroupMember | null,
+  local: GroupMember | null,
   peers: Peers,
   nameOf: (member: MemberId) => string,
   leader: MemberId | null,
 ): Result<Recovered> {
   const refuse = (why: string, next: string): Result<Recovered> => failed(new SwarmError('SWARM_CONFLICT', why, next))
-  if (!seat)
+  if (!local)
     return refuse(
       'this node has no data to recover from',
       'Run it on a node that `mcp-swarm leader` shows as voter or standby.',
@@ -189,42 +189,42 @@ export function recovery(
   if (PRIORITY[role] === 0) return refuse('a worker cannot lead', 'Run it on a node with another role.')
   if (leader !== null)
     return refuse(`${nameOf(leader)} leads, so there is nothing to recover`, 'See `mcp-swarm leader`.')
-  if (peers.bestLive(seat.lineage))
+  if (peers.bestLive(local.lineage))
     return refuse('another part of the swarm has a leader, and this node is about to join it', 'Wait a moment.')
-  const gone = goneOf(seat, (member) => peers.hasMember(member))
-  if (gone.length < seat.config.voters.length / 2)
+  const gone = absentVoters(local, (member) => peers.hasMember(member))
+  if (gone.length < local.config.voters.length / 2)
     return refuse('enough voters are connected, and an election is running', 'Wait a moment.')
-  const better = moreComplete(seat, peers)
+  const better = moreComplete(local, peers)
   if (better) return refuse(`${nameOf(better.member)} has newer data than this node`, 'Run it there.')
-  const { index, state } = seat.whole
+  const { index, state } = local.whole
   const settings = Object.entries(state.settings).filter(([key, { value }]) => value !== null && !isDocumentKey(key))
   return ok({ applied: index, gone: gone.map(nameOf), settings: settings.length })
 }
 
-const goneOf = (seat: GroupMember, isHere: (member: MemberId) => boolean): readonly MemberId[] =>
-  seat.config.voters.filter((member) => member !== seat.member && !isHere(member))
+const absentVoters = (local: GroupMember, isHere: (member: MemberId) => boolean): readonly MemberId[] =>
+  local.config.voters.filter((member) => member !== local.member && !isHere(member))
 
-/** The member on which an operator should run the recovery; null unless too many voters are gone or silent. */
+/** Returns the member on which an operator should run `recover`; null unless the quorum is lost. */
 export function recoverer(
   role: Role,
-  seat: GroupMember | null,
+  local: GroupMember | null,
   peers: Peers,
   leader: MemberId | null,
   answers: (member: MemberId) => boolean,
 ): MemberId | null {
-  if (!seat || leader !== null || peers.bestLive(seat.lineage)) return null
-  if (goneOf(seat, answers).length < seat.config.voters.length / 2) return null
-  if (PRIORITY[role] === 0) return mostComplete(seat, peers, null)?.member ?? null
-  return moreComplete(seat, peers)?.member ?? seat.member
+  if (!local || leader !== null || peers.bestLive(local.lineage)) return null
+  if (absentVoters(local, answers).length < local.config.voters.length / 2) return null
+  if (PRIORITY[role] === 0) return mostComplete(local, peers, null)?.member ?? null
+  return moreComplete(local, peers)?.member ?? local.member
 }
 
-/** In ticks of 10 ms: longest wait of a person for the node to leave. */
+/** Longest time that a user waits for the node to leave. Ticks of 10 ms. */
 const LEAVE_MAX = 300
 /** Retry interval: another change of the voters may be in progress. */
-const AGAIN = 20
+const HAND_OVER_EVERY = 20
 
 export interface Left {
-  /** Null: the node is no longer a member. */
+  /** The reason why leaving failed; null on success. */
   readonly why: string | null
 }
 
@@ -240,7 +240,7 @@ interface LeavingParts {
   readonly blocked: () => string | null
 }
 
-/** Removes this node from the swarm for good: hands over, leaves the roster, and waits until its vote is gone. */
+/** Removes this node permanently: hands over leadership, leaves the roster, and waits until it is not a voter. */
 export class Leaving {
   readonly #parts: LeavingParts
   #ticks = 0
@@ -252,21 +252,21 @@ export class Leaving {
     this.#parts = parts
   }
 
-  tick(seat: GroupMember | null, leader: MemberId | null): void {
+  tick(local: GroupMember | null, leader: MemberId | null): void {
     if (this.#over) return
     const { asks, blocked, handOver, random, reason } = this.#parts
     const waited = this.#ticks++
     // A node without a group has nothing to leave, unless its log cannot be used.
-    if (!seat) return this.#end(blocked())
-    if (this.#dropped && seat.kind !== 'voter') return this.#end(null)
-    const isAlone = Object.keys(seat.state.roster).length === 1 && leader === seat.member
+    if (!local) return this.#end(blocked())
+    if (this.#dropped && local.kind !== 'voter') return this.#end(null)
+    const isAlone = Object.keys(local.state.roster).length === 1 && leader === local.member
     if (isAlone) return this.#end(null)
     if (waited >= LEAVE_MAX) return this.#end(this.#dropped ? null : (reason() ?? 'no other node took over in time'))
-    if (leader === seat.member && waited % AGAIN === 0) handOver()
-    if (this.#asked || leader === null || leader === seat.member) return
+    if (leader === local.member && waited % HAND_OVER_EVERY === 0) handOver()
+    if (this.#asked || leader === null || leader === local.member) return
     this.#asked = true
-    const key = `leave ${random.below(0x1_0000_0000).toString(16)} ${serialOf(seat.member)}`
-    asks.start(key, { do: 'command', command: { do: 'drop', member: seat.member } }, (result) => {
+    const key = `leave ${random.below(0x1_0000_0000).toString(16)} ${serialOf(local.member)}`
+    asks.start(key, { do: 'command', command: { do: 'drop', member: local.member } }, (result) => {
       if (!result.ok) this.#end(result.error.why)
       else if (result.value.outcome.ok || result.value.outcome.why === 'unknown') this.#dropped = true
       else this.#end('the leader refused it')
@@ -280,14 +280,17 @@ export class Leaving {
   }
 }
 
-/** In ticks of 10 ms. Without any peer in sight: discovery may take a moment. */
-const BIRTH_ALONE = 200
+/**
+ * Wait before founding when no peer is visible, since discovery takes a moment. Like the following, in ticks of 10
+ * ms.
+ */
+const FOUND_ALONE_AFTER = 200
 /** Wait for the peer that should found the history. */
-const BIRTH_YIELD = 300
+const FOUNDER_WAIT = 300
 /** After this time without a leader, join a history that has one. */
 const ORPHAN_AFTER = 300
 
-/** The next step of a node between histories. */
+/** A decision to found, join or fork a history. */
 export type Move =
   | { readonly kind: 'found' }
   /** `dormant`: the node's old history has no leader that could hand over. */
@@ -295,32 +298,32 @@ export type Move =
   /** Continue alone, as a fork of its history, without `gone`. */
   | { readonly kind: 'fork'; readonly gone: MemberId }
 
-/** For a node without a history, `age` ticks after its start; it listens until `birth`. */
-export function founderMove(self: Self, lot: string, peers: Peers, age: number, birth: number): Move | null {
+/** Decides the move of a node without a history, `age` ticks after its start. It listens until tick `listenUntil`. */
+export function founderMove(self: Self, lot: string, peers: Peers, age: number, listenUntil: number): Move | null {
   const live = peers.bestLive(null)
   if (live) return { kind: 'join', place: live.place, dormant: false }
   if (PRIORITY[self.role] === 0 || age < orphansWait(self.self, peers)) return null
-  if (age < birth || (peers.count === 0 && age < BIRTH_ALONE)) return null
+  if (age < listenUntil || (peers.count === 0 && age < FOUND_ALONE_AFTER)) return null
   const others = peers.presences.map(([, presence]) => presence)
-  const first = isFirst({ role: self.role, lot }, others)
-  return first || age >= birth + BIRTH_YIELD ? { kind: 'found' } : null
+  const first = isFounder({ role: self.role, lot }, others)
+  return first || age >= listenUntil + FOUNDER_WAIT ? { kind: 'found' } : null
 }
 
-/** For a member whose history had no leader for `leaderless` ticks; 0 while there is one. */
-export function memberMove(self: Self, seat: GroupMember, peers: Peers, leaderless: number): Move | null {
-  const live = peers.bestLive(seat.lineage)
+/** Decides the move of a member whose history has had no leader for `leaderless` ticks (0 if it has one). */
+export function memberMove(self: Self, local: GroupMember, peers: Peers, leaderless: number): Move | null {
+  const live = peers.bestLive(local.lineage)
   if (live) {
     const { place } = live
-    // Another history absorbed this one for good; or this one has no leader and another has.
-    if (place.absorbed.includes(seat.lineage)) return { kind: 'join', place, dormant: false }
-    const isChild = place.lineage.parent === seat.lineage
+    // Join if the other history absorbed this one, or if only the other has a leader.
+    if (place.absorbed.includes(local.lineage)) return { kind: 'join', place, dormant: false }
+    const isChild = place.lineage.parent === local.lineage
     if (leaderless >= ORPHAN_AFTER || (leaderless > 0 && isChild)) return { kind: 'join', place, dormant: true }
   }
   // The group dropped this member after a long absence or a removal: it returns as a new member.
-  const own = peers.places.find(({ place }) => place.lineage.id === seat.lineage && place.leader !== null)
-  if (!(seat.member in seat.state.roster) && own && seat.kind === 'observer')
+  const own = peers.places.find(({ place }) => place.lineage.id === local.lineage && place.leader !== null)
+  if (!(local.member in local.state.roster) && own && local.kind === 'observer')
     return { kind: 'join', place: own.place, dormant: false }
   if (live || leaderless === 0 || PRIORITY[self.role] === 0) return null
-  const gone = successionOf(seat, peers, leaderless)
+  const gone = lostSoleVoter(local, peers, leaderless)
   return gone && { kind: 'fork', gone }
 }

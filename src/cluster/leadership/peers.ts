@@ -15,7 +15,7 @@ interface Sighting {
 export class Peers {
   /** Null until a peer's first message. */
   readonly #peers = new Map<NodeId, Presence | null>()
-  /** Peers whose hosts refused a connection since the last one was lost: their process is dead (D1). */
+  /** Disconnected peers whose host refused a connection, which means that their process is dead. */
   readonly #refused = new Set<NodeId>()
   /** Cached, because it is read many times a second and changes only with presence messages. */
   #places: readonly Sighting[] | null = null
@@ -63,11 +63,11 @@ export class Peers {
     this.#places ??= this.presences.flatMap(([node, { place, role }]) => (place ? [{ node, role, place }] : []))
     return this.#places
   }
-  /** The name that the node gives itself. */
+  /** Returns the name in the node's presence message. */
   nameOf(node: NodeId): string | null {
     return this.#peers.get(node)?.name ?? null
   }
-  /** True when its machine slept for hours lately. */
+  /** True when the node's machine recently slept for an hour or more. */
   sleeps(node: NodeId): boolean {
     return this.#peers.get(node)?.sleeps === true
   }
@@ -75,12 +75,12 @@ export class Peers {
     return this.#peers.get(node)?.place ?? null
   }
 
-  /** True when this very member is connected. */
+  /** True when the member's node is connected and still uses this member id. */
   hasMember(member: MemberId): boolean {
     return this.placeOf(nodeOfMember(member))?.member === member
   }
 
-  /** The newest report on who leads this history. */
+  /** Returns the peer report with the highest term that names a leader of this history. */
   newestOf(lineage: HistoryId): GroupPosition | null {
     let best: GroupPosition | null = null
     for (const { place } of this.places)
@@ -88,7 +88,10 @@ export class Peers {
     return best
   }
 
-  /** Position in the best history, except `own`, with a leader and not frozen; the leader's own when connected. */
+  /**
+   * Returns a peer in the highest-ranked history, other than `own`, that has a leader and is not frozen. Prefers the
+   * leader itself.
+   */
   bestLive(own: HistoryId | null): Sighting | null {
     let best: Sighting | null = null
     for (const sighting of this.places) {
@@ -102,18 +105,18 @@ export class Peers {
 }
 
 /** Returns what group members report, for an observer or a node without a group. */
-export function remoteLeaderView(seat: GroupMember | null, peers: Peers): GroupPosition | null {
-  if (!seat) return peers.bestLive(null)?.place ?? null
-  return seat.kind === 'observer' ? peers.newestOf(seat.lineage) : null
+export function remoteLeaderView(local: GroupMember | null, peers: Peers): GroupPosition | null {
+  if (!local) return peers.bestLive(null)?.place ?? null
+  return local.kind === 'observer' ? peers.newestOf(local.lineage) : null
 }
 
 /** Returns the leader of this member's history, as far as it is known here. */
-export function leaderOf(seat: GroupMember | null, peers: Peers): MemberId | null {
-  if (!seat) return null
-  return seat.kind === 'observer' ? (remoteLeaderView(seat, peers)?.leader ?? null) : seat.raft.leader
+export function leaderOf(local: GroupMember | null, peers: Peers): MemberId | null {
+  if (!local) return null
+  return local.kind === 'observer' ? (remoteLeaderView(local, peers)?.leader ?? null) : local.raft.leader
 }
 
-/** The description that a node gives of itself. */
+/** A node's description of itself. */
 export interface Self {
   readonly self: NodeId
   readonly name: string
@@ -122,22 +125,22 @@ export interface Self {
   readonly topics: readonly string[]
 }
 
-export function placeOf(seat: GroupMember): GroupPosition {
-  const { absorbed, frozen, gen, lineage, mature } = seat.state
-  const { last, lastTerm } = seat.raft.log
-  const { learners, outgoing, voters } = seat.config
+export function placeOf(local: GroupMember): GroupPosition {
+  const { absorbed, frozen, gen, lineage, mature } = local.state
+  const { last, lastTerm } = local.raft.log
+  const { learners, outgoing, voters } = local.config
   return {
-    member: seat.member,
-    seat: seat.kind,
+    member: local.member,
+    seat: local.kind,
     lineage,
     gen,
     mature,
     frozen: frozen !== null,
     absorbed: [...absorbed],
-    term: seat.raft.term,
-    // An observer only heard of the leader, so it does not name one.
-    leader: seat.kind === 'observer' ? null : seat.raft.leader,
-    applied: seat.applied.index,
+    term: local.raft.term,
+    // An observer knows the leader only second-hand, so it does not report one.
+    leader: local.kind === 'observer' ? null : local.raft.leader,
+    applied: local.applied.index,
     last: [lastTerm, last],
     voters: [...new Set([...voters, ...outgoing])],
     standbys: [...learners],
@@ -148,7 +151,7 @@ export function placeOf(seat: GroupMember): GroupPosition {
 export const presenceOf = (
   { name, role, topics }: Self,
   lot: string,
-  seat: GroupMember | null,
+  local: GroupMember | null,
   sleeps: boolean,
 ): Presence => ({
   kind: 'presence',
@@ -158,12 +161,12 @@ export const presenceOf = (
   topics: [...topics],
   talents: [],
   ...(sleeps ? { sleeps } : {}),
-  place: seat && placeOf(seat),
+  place: local && placeOf(local),
 })
 
 /**
- * The part of the state that is sent to all peers when it changes. Leaves out what changes with every log entry, and
- * for observers with every election.
+ * Returns the part of a presence whose change is broadcast. Omits fields that change with every log entry and, for
+ * observers, with every election.
  */
 function newsOf({ place, sleeps }: Presence): string {
   if (place === null) return 'no place'
@@ -172,7 +175,7 @@ function newsOf({ place, sleeps }: Presence): string {
   return JSON.stringify({ ...place, last: null, applied: null, sleeps })
 }
 
-export const counts = ({ learners, outgoing, voters }: GroupConfig, member: MemberId): boolean =>
+export const isInConfig = ({ learners, outgoing, voters }: GroupConfig, member: MemberId): boolean =>
   voters.includes(member) || outgoing.includes(member) || learners.includes(member)
 
 /** In ticks of 10 ms. Group members repeat their position to a random peer, even without changes. */
@@ -180,16 +183,16 @@ const EVERY = 200
 const LEADER_EVERY = 600
 const GAP = 2
 
-/** Observers hear of new entries at this interval: each message makes them fetch once. */
-const HEAD_GAP = 10
+/** Minimum interval for announcing new entries to observers; each announcement triggers one fetch. */
+const ANNOUNCE_GAP = 10
 
-/** Decides when a node sends its position: to all peers after a change, and now and then to one. */
+/** Decides when a node sends its presence: to all peers after a change, and periodically to one. */
 export class PresenceSender {
   #lastNews = ''
   #at = 0
   #dirty = true
-  #head = 0
-  #headAt = 0
+  #announced = 0
+  #announcedAt = 0
 
   /** Called when something changed that other nodes may need to know. */
   mark(): void {
@@ -197,7 +200,7 @@ export class PresenceSender {
   }
 
   /** Returns the presence to send to all peers now, or null. */
-  isNews(tick: number, presence: () => Presence): Presence | null {
+  takeBroadcast(tick: number, presence: () => Presence): Presence | null {
     if (!this.#dirty || (this.#lastNews !== '' && tick - this.#at < GAP)) return null
     this.#dirty = false
     const now = presence()
@@ -209,28 +212,31 @@ export class PresenceSender {
   }
 
   /** Returns the peers to repeat the position to. */
-  now(tick: number, seat: GroupMember | null, peers: Peers, random: Random): readonly NodeId[] {
-    return [...this.#again(tick, seat, peers, random), ...this.#heads(tick, seat, peers)]
+  now(tick: number, local: GroupMember | null, peers: Peers, random: Random): readonly NodeId[] {
+    return [...this.#repeatTargets(tick, local, peers, random), ...this.#observersToNotify(tick, local, peers)]
   }
 
-  /** The leader announces new entries to nodes that do not get the log. */
-  #heads(tick: number, seat: GroupMember | null, { places }: Peers): readonly NodeId[] {
-    if (!seat?.isLeading || seat.applied.index === this.#head || tick - this.#headAt < HEAD_GAP) return []
-    this.#head = seat.applied.index
-    this.#headAt = tick
+  /** Returns the observers to notify of new entries, if this node leads. */
+  #observersToNotify(tick: number, local: GroupMember | null, { places }: Peers): readonly NodeId[] {
+    if (!local?.isLeading || local.applied.index === this.#announced || tick - this.#announcedAt < ANNOUNCE_GAP)
+      return []
+    this.#announced = local.applied.index
+    this.#announcedAt = tick
     return places
-      .filter(({ place }) => place.lineage.id === seat.lineage && place.seat === 'observer')
+      .filter(({ place }) => place.lineage.id === local.lineage && place.seat === 'observer')
       .map(({ node }) => node)
   }
 
-  /** Repeats to a random peer what may have been lost; observers repeat it to the leader. */
-  #again(tick: number, seat: GroupMember | null, peers: Peers, random: Random): readonly NodeId[] {
+  /**
+   * Returns one peer to repeat the presence to, in case it was lost: a random one or, for an observer, the leader.
+   */
+  #repeatTargets(tick: number, local: GroupMember | null, peers: Peers, random: Random): readonly NodeId[] {
     if (tick % EVERY !== 0) return []
     const { nodes } = peers
     const randomPeer = nodes.slice(random.below(Math.max(1, nodes.length))).slice(0, 1)
-    if (seat?.kind !== 'observer') return randomPeer
+    if (local?.kind !== 'observer') return randomPeer
     if (tick % LEADER_EVERY !== 0) return []
-    const leader = leaderOf(seat, peers)
+    const leader = leaderOf(local, peers)
     return leader === null ? randomPeer : [nodeOfMember(leader)]
   }
 }

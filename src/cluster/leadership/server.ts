@@ -8,19 +8,19 @@ import { transferTo } from './autopilot.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
 
-/** Rights that certificates and decisions of members give to a node. */
+/** A node's rights, derived from its certificate and guest status. */
 export interface Rights {
   /** True when the node may change settings, personalities and the list of members. */
   readonly mayGovern: (node: NodeId) => boolean
   readonly isGuest: (node: NodeId) => boolean
 }
 
-/** Characters of the node id in the key of its request; for a drain the log has no other record of the requester. */
+/** Length of the node id suffix in a request key. For a drain, the log has no other record of the requester. */
 export const ID_CHARS = 8
 /** Characters of a value in the audit log. */
 const VALUE_CHARS = 200
 
-/** mayAsk says whether the leader does what a node asks for. Every member may read, and leave. */
+/** Returns whether the leader may serve a node's request. Every member may read and leave. */
 export function mayAsk(from: NodeId, key: string, body: AskBody, state: SwarmState, rights: Rights): boolean {
   if (body.do === 'read') return true
   if (body.do === 'step-down') return rights.mayGovern(from)
@@ -39,14 +39,14 @@ export function mayAsk(from: NodeId, key: string, body: AskBody, state: SwarmSta
       // Any member may hold this job.
       return state.jobs['horizon']?.node === from
     default:
-      // Only leaders write these, by themselves.
+      // Only the leader itself proposes the remaining commands.
       return false
   }
 }
 
 /**
- * legacyFrom returns what a node may bring from another history: everything if it may lead, else only the fact that
- * the history existed. Otherwise a worker or a guest could write settings without asking the leader.
+ * Filters the data that a node brings from another history. Workers and guests bring no data, because they could
+ * otherwise bypass `mayAsk` and write settings.
  */
 export function legacyFrom(from: NodeId, role: Role | undefined, legacy: Legacy, rights: Rights): Legacy {
   if (rights.mayGovern(from) || (role === 'gateway' && !rights.isGuest(from))) return legacy
@@ -54,7 +54,7 @@ export function legacyFrom(from: NodeId, role: Role | undefined, legacy: Legacy,
   return { lineage, index, gen, settings: {}, bans: [] }
 }
 
-/** changeBy returns who asked for a change, with the line for the audit log; null for what leaders do by themselves. */
+/** Returns who requested a change, and its audit event; null for commands that the leader itself initiated. */
 export function changeBy(
   key: string,
   command: Command,
@@ -95,46 +95,45 @@ const isKeyOf = (node: NodeId, key: string): boolean => key.split(' ')[1] === no
 
 type Answer = (reply: Reply | null) => void
 
-/** The leader's side of requests: each is answered when it was applied or read; null when this leader cannot. */
+/** Serves requests on the leader. Answers once the entry is applied or the read confirmed; with null if it cannot. */
 export class Server {
-  readonly #seat: GroupMember
+  readonly #local: GroupMember
   readonly #now: () => number
   readonly #waiting = new Map<string, { readonly setting: string | null; readonly answers: Answer[] }>()
   readonly #reads = new Map<number, { readonly setting: string; readonly answer: Answer }>()
   #read = 0
 
-  constructor(seat: GroupMember, now: () => number) {
-    this.#seat = seat
+  constructor(local: GroupMember, now: () => number) {
+    this.#local = local
     this.#now = now
   }
 
   serve(key: string, body: AskBody, peers: Peers, answer: Answer): void {
     if (body.do === 'command') return this.command(key, body.command, answer)
     if (body.do === 'read') return this.ask(body.setting, answer)
-    const { index } = this.#seat.applied
-    const done = transferTo(this.#seat, peers, body.to)
+    const { index } = this.#local.applied
+    const done = transferTo(this.#local, peers, body.to)
     answer({ outcome: done ? { ok: true, index } : { ok: false, why: 'unfit' }, setting: null })
   }
 
   command(key: string, command: Command, answer: Answer): void {
     const setting = command.do === 'set' ? command.key : null
-    const known = this.#seat.state.answered.find(([answered]) => answered === key)
+    const known = this.#local.state.answered.find(([answered]) => answered === key)
     if (known) return answer(this.#reply(known[1], setting))
     // The history is frozen: an entry would only fill its log.
-    if (this.#seat.state.frozen) return answer(this.#reply({ ok: false, why: 'frozen' }, setting))
+    if (this.#local.state.frozen) return answer(this.#reply({ ok: false, why: 'frozen' }, setting))
     const waiting = this.#waiting.get(key)
     if (waiting) return void waiting.answers.push(answer)
     // The leader sets the time, because members' clocks differ.
     const stamped = command.do === 'set' || command.do === 'redeem' ? { ...command, at: this.#now() } : command
     if (!isReadable(key, stamped)) return answer(this.#reply({ ok: false, why: 'unfit' }, setting))
-    if (!this.#seat.propose(key, stamped)) return answer(null)
+    if (!this.#local.propose(key, stamped)) return answer(null)
     this.#waiting.set(key, { setting, answers: [answer] })
   }
 
   /**
-   * Enrols a new member. Data that it brings from a history without a leader is stored first: it drops its own
-   * copy then, and each new member may bring something else. `later` runs after the entry was applied and this call
-   * returned.
+   * Enrols a new member. Any data from a leaderless history is committed first, because the member then discards its
+   * copy, and each member's copy may differ. `later` defers a callback until the current call has returned.
    */
   enrol(
     { enrol, floor, legacy }: Extract<CoordinationMessage, { kind: 'join' }>,
@@ -143,13 +142,13 @@ export class Server {
   ): void {
     const { member } = enrol
     const welcome = (): void => {
-      const { config, index, term } = this.#seat.applied
-      const state = JSON.stringify(this.#seat.state)
+      const { config, index, term } = this.#local.applied
+      const state = JSON.stringify(this.#local.state)
       send({ kind: 'joined', member, index, term, config, state } as CoordinationMessage)
     }
     const enter = (): void => {
-      const { gen, roster } = this.#seat.state
-      // It asks again with a higher generation: it obeyed another history since.
+      const { gen, roster } = this.#local.state
+      // Enrols again if `floor` has caught up: the member has followed another history in the meantime.
       if (member in roster && gen > floor) return welcome()
       this.command(`enrol ${serialOf(member)} ${floor}`, { do: 'enrol', ...enrol, floor }, (reply) => {
         if (reply?.outcome.ok) later(welcome)
@@ -161,11 +160,11 @@ export class Server {
     })
   }
 
-  /** A linearizable read. */
+  /** Performs a linearizable read (ReadIndex). */
   ask(setting: string, answer: Answer): void {
     const id = ++this.#read
     this.#reads.set(id, { setting, answer })
-    if (this.#seat.read(id)) return
+    if (this.#local.read(id)) return
     this.#reads.delete(id)
     answer(null)
   }
@@ -179,7 +178,7 @@ export class Server {
   read(id: number): void {
     const read = this.#reads.get(id)
     this.#reads.delete(id)
-    read?.answer(this.#reply({ ok: true, index: this.#seat.applied.index }, read.setting))
+    read?.answer(this.#reply({ ok: true, index: this.#local.applied.index }, read.setting))
   }
 
   readLost(id: number): void {
@@ -188,7 +187,7 @@ export class Server {
     read?.answer(null)
   }
 
-  /** Ends open requests when this node stops leading. The next leader may still commit them, so it is asked again. */
+  /** Answers pending requests with null on step-down. The next leader may still commit them, so senders retry. */
   close(): void {
     const open = [
       ...[...this.#waiting.values()].flatMap(({ answers }) => answers),
@@ -200,7 +199,7 @@ export class Server {
   }
 
   #reply(outcome: Outcome, setting: string | null): Reply {
-    const { state } = this.#seat
+    const { state } = this.#local
     const held = setting === null ? undefined : state.settings[setting]
     return {
       outcome,

@@ -29,28 +29,28 @@ import {
 
 type Settings = Record<string, Setting>
 
-/** A quote inside text that is quoted three times takes at most four bytes, with its backslashes. */
-const SIGN_BYTES_MAX = 4
+/** Upper bound for one character after repeated JSON encoding: a quote plus its backslashes. Bytes. */
+const CHAR_BYTES_MAX = 4
 
-/** True when the value fits beside all others. Checked when an entry is applied, so all members get the same result. */
+/** True when the value fits within the limits. Checked on apply, so that all members get the same result. */
 function hasRoomFor(settings: Readonly<Settings>, key: string, value: string | null, othersMax: number): boolean {
   const isDocument = isDocumentKey(key)
   if (value === null && (isDocument || key in settings)) return true
   const alike = Object.entries(settings).filter(([one]) => one !== key && isDocumentKey(one) === isDocument)
   const texts = alike.flatMap(([, held]) => (held.value === null ? [] : [held.value]))
-  // Deleted settings count; deleted documents do not, they are forgotten.
+  // Tombstones of settings count towards the limit; those of documents are pruned separately.
   const isFull = isDocument ? texts.length >= DOCUMENTS_MAX : !(key in settings) && alike.length >= othersMax
   if (isFull) return false
   if (value === null) return true
   const bytesMax = isDocument ? DOCUMENTS_FRAME_BYTES_MAX : SETTINGS_FRAME_BYTES_MAX
   const all = [...texts, value]
   // Counts exactly only when the sum is near the limit.
-  if (all.reduce((sum, text) => sum + text.length * SIGN_BYTES_MAX, 0) <= bytesMax) return true
+  if (all.reduce((sum, text) => sum + text.length * CHAR_BYTES_MAX, 0) <= bytesMax) return true
   return all.reduce((sum, text) => sum + frameBytes(text), 0) <= bytesMax
 }
 
-/** Forgets the oldest deleted documents, so that names do not run out. */
-function forgetGone(settings: Settings): void {
+/** Prunes the oldest document tombstones, so that they do not accumulate. */
+function pruneTombstones(settings: Settings): void {
   const gone = Object.entries(settings).filter(([key, { value }]) => value === null && isDocumentKey(key))
   if (gone.length <= DOCUMENTS_GONE_MAX) return
   gone.sort(([a, one], [b, other]) => one.at - other.at || (a < b ? -1 : 1))
@@ -60,24 +60,24 @@ function forgetGone(settings: Settings): void {
 /*
  * The replicated state machine: equal on all members at the same log index.
  *
- * 1. `gen` and the class (`mature`) never decrease; bans are never removed.
+ * 1. `gen` never decreases, `mature` never reverts, and bans are never removed.
  * 2. A frozen history does not change any more, so its legacy is final once it was sent.
  * 3. A command applied twice under one key takes effect once.
  */
 
-/** A swarm with this many members counts as mature; a younger history with fewer does not for one hour (§3.1). */
+/** A history becomes mature at this many members, or after a leader has run for an hour. */
 const MATURE_MEMBERS = 4
-/** Keys of applied commands that are remembered: a retry comes within seconds. */
+/** Number of applied keys remembered for deduplication; retries arrive within seconds. */
 const ANSWERED_MAX = 512
 const CONFLICTS_MAX = 64
-/** Like the roster's limit. Revocations beyond it still hold: admission keeps many more. */
+/** Bounds the size of the state. Revocations beyond it still apply, because admission keeps its own, longer list. */
 export const BANS_MAX = 512
-/** Counted join tokens in use at the same time, with the nodes that joined by them. */
+/** Maximum number of limited-use tokens in use at once, and of nodes that joined with them. */
 export const TICKETS_MAX = 64
 export const ENTERED_MAX = 512
-/** Like the settings' limits: the whole state must fit a frame. */
+/** Maximum number of members; the whole state must fit a frame. */
 export const ROSTER_MAX = 1_000
-/** Former members that are remembered, as many as the membership lists. */
+/** Number of former members remembered; the same as in the membership module. */
 export const DROPPED_MAX = 100
 
 export type Outcome = Readonly<Reply['outcome']>
@@ -100,7 +100,7 @@ export interface SwarmState {
   topics: Readonly<Record<string, readonly NodeId[]>>
   readonly jobs: Record<string, { readonly node: NodeId; readonly token: Token }>
   bans: readonly NodeId[]
-  /** Nodes that left or were removed, the newest last. Only `nodes` and `status` depend on it: older versions do not update it. */
+  /** Nodes that left or were removed, newest last. For display only, because older versions do not update it. */
   dropped?: readonly NodeId[]
   /** Uses of join tokens. Missing in states of older versions. */
   tickets?: Tickets
@@ -173,7 +173,7 @@ export function apply(
 
 function change(state: SwarmState, command: Command, { index, term }: { term: number; index: number }): Outcome {
   const done: Outcome = { ok: true, index }
-  const no = (why: Extract<Outcome, { ok: false }>['why']): Outcome => ({ ok: false, why })
+  const refuse = (why: Extract<Outcome, { ok: false }>['why']): Outcome => ({ ok: false, why })
   switch (command.do) {
     case 'enrol': {
       const { do: _, floor, ...enrolled } = command
@@ -181,7 +181,7 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
       // A node that returns with a new state is a new member; its old one is removed.
       for (const { member, node } of Object.values(state.roster))
         if (node === enrolled.node) delete state.roster[member]
-      if (Object.keys(state.roster).length >= ROSTER_MAX) return no('full')
+      if (Object.keys(state.roster).length >= ROSTER_MAX) return refuse('full')
       state.roster[enrolled.member] = { ...enrolled, draining }
       if (state.dropped) state.dropped = state.dropped.filter((node) => node !== enrolled.node)
       state.gen = Math.max(state.gen, floor + 1)
@@ -191,17 +191,17 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
     case 'drop': {
       const node = nodeOfMember(command.member)
       state.dropped = [...(state.dropped ?? []).filter((one) => one !== node), node].slice(-DROPPED_MAX)
-      if (!(command.member in state.roster)) return no('unknown')
+      if (!(command.member in state.roster)) return refuse('unknown')
       delete state.roster[command.member]
       return done
     }
     case 'set': {
       const { at, by, expect, key, value } = command
       const held = state.settings[key]
-      if (expect !== null && expect !== versionOf(state, key)) return no('lost')
-      if (!hasRoomFor(state.settings, key, value, SETTINGS_MAX)) return no('full')
-      if (contradicts(state, key, value)) return no('unfit')
-      // Writing the key settles its conflict: the writer saw the result.
+      if (expect !== null && expect !== versionOf(state, key)) return refuse('lost')
+      if (!hasRoomFor(state.settings, key, value, SETTINGS_MAX)) return refuse('full')
+      if (contradicts(state, key, value)) return refuse('unfit')
+      // A write resolves the key's conflict, since the writer has seen the outcome.
       state.conflicts = state.conflicts.filter((conflict) => conflict.key !== key)
       state.settings[key] = {
         value,
@@ -210,18 +210,18 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
         version: index,
         by,
       }
-      forgetGone(state.settings)
+      pruneTombstones(state.settings)
       return done
     }
     case 'drain': {
       const entry = Object.values(state.roster).find(({ node }) => node === command.node)
-      if (!entry) return no('unknown')
+      if (!entry) return refuse('unknown')
       state.roster[entry.member] = { ...entry, draining: command.on }
       return done
     }
     case 'ban':
       if (!state.bans.includes(command.node)) {
-        if (state.bans.length >= BANS_MAX) return no('full')
+        if (state.bans.length >= BANS_MAX) return refuse('full')
         state.bans = [...state.bans, command.node].sort()
       }
       for (const { member, node } of Object.values(state.roster))
@@ -230,7 +230,7 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
     case 'redeem':
       return redeem(state, command, index)
     case 'horizon':
-      if (state.horizon && state.horizon.stamp >= command.stamp) return no('lost')
+      if (state.horizon && state.horizon.stamp >= command.stamp) return refuse('lost')
       state.horizon = { stamp: command.stamp, sum: command.sum }
       return done
     case 'specialise':
@@ -248,7 +248,7 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
       state.mature = true
       return done
     case 'freeze':
-      if (compareRanks(rankOf(state), command.to) >= 0) return no('outranked')
+      if (compareRanks(rankOf(state), command.to) >= 0) return refuse('outranked')
       state.frozen = command.to
       return done
     case 'absorb':
@@ -258,7 +258,7 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
   }
 }
 
-/** The same node may use a token again: a lost reply must not cost a second use. */
+/** Counts one use of a token. A repeat by the same node is free, in case its reply was lost. */
 function redeem(
   state: SwarmState,
   { at, node, ticket, until, uses }: Extract<Command, { do: 'redeem' }>,
@@ -278,7 +278,7 @@ function redeem(
   return { ok: true, index }
 }
 
-/** True when two settings are valid each but contradict each other. */
+/** True when the write would make `voters.min` greater than `voters.max`. */
 function contradicts(state: SwarmState, key: string, value: string | null): boolean {
   if (key !== 'voters.min' && key !== 'voters.max') return false
   const written = value === null ? SWARM_SETTINGS[key].fallback : Number(JSON.parse(value))
@@ -287,7 +287,9 @@ function contradicts(state: SwarmState, key: string, value: string | null): bool
   return min > max
 }
 
-/** After a merge no node's sum matches either watermark: the later one without a sum makes all nodes compare again. */
+/**
+ * Merges two watermarks. If they differ, keeps the later stamp with a sum that no node matches, forcing a recheck.
+ */
 function laterWatermark(ours: GcWatermark | undefined, theirs: GcWatermark | undefined): GcWatermark | undefined {
   if (!ours || !theirs || (ours.stamp === theirs.stamp && ours.sum === theirs.sum)) return ours ?? theirs
   return { stamp: Math.max(ours.stamp, theirs.stamp), sum: 'two lineages' }
@@ -295,8 +297,8 @@ function laterWatermark(ours: GcWatermark | undefined, theirs: GcWatermark | und
 
 const CONFLICT_CHARS = 200
 
-/** A conflict shows only the beginning of a document: all conflicts must fit a frame. */
-function shown(key: string, kept: string | null, lost: string | null): Omit<Conflict, 'from'> {
+/** Truncates the documents in a conflict, because all conflicts must fit a frame. */
+function conflictOf(key: string, kept: string | null, lost: string | null): Omit<Conflict, 'from'> {
   const short = (text: string | null): string | null =>
     text !== null && isDocumentKey(key) && text.length > CONFLICT_CHARS ? `${text.slice(0, CONFLICT_CHARS)}…` : text
   return { key, kept: short(kept), lost: short(lost) }
@@ -320,12 +322,12 @@ function absorb(
       const [kept, lost] = wins ? [theirs.value, ours.value] : [ours.value, theirs.value]
       state.conflicts = [
         ...state.conflicts.slice(1 - CONFLICTS_MAX),
-        { ...shown(key, kept, lost), from: legacy.lineage },
+        { ...conflictOf(key, kept, lost), from: legacy.lineage },
       ]
     }
     if (wins) state.settings[key] = { ...theirs, version: index }
   }
-  forgetGone(state.settings)
+  pruneTombstones(state.settings)
   state.bans = [...new Set([...state.bans, ...legacy.bans])].sort()
   for (const [ticket, { nodes, until }] of Object.entries(legacy.tickets ?? {})) {
     const ours = state.tickets?.[ticket]

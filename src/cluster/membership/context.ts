@@ -11,9 +11,9 @@ import type { z } from 'zod'
 export const SCORE_MAX = 8
 /** A tick this late costs one point, and one more for each further delay of this length. Milliseconds. */
 const LATE_MS = 100
-/** Greatest number of points for one late tick, however long the delay. */
+/** Maximum points for one late tick, however long the delay. */
 const LATE_POINTS_MAX = 4
-/** Punctual ticks that remove one point. */
+/** Number of on-time ticks that remove one point. */
 const PUNCTUAL_TICKS = 10
 
 const bounded = (points: number): number => Math.min(SCORE_MAX - 1, Math.max(0, points))
@@ -38,7 +38,7 @@ export class OwnHealth {
     if (this.#punctual % PUNCTUAL_TICKS === 0) this.#late = bounded(this.#late - 1)
   }
 
-  /** Called when a peer did not answer that others might have reached, or when others wrongly missed this node. */
+  /** Called when a probe failed and this node may be at fault, or when others wrongly suspected this node. */
   missed(): void {
     this.#missed = bounded(this.#missed + 1)
   }
@@ -55,14 +55,14 @@ export interface Member {
   readonly version: string
   readonly since: number
   readonly health: Health
-  /** This node's time of the last change of `health`. */
+  /** Local time of the last change of `health`. */
   readonly healthSince: number
   /** Round trip, milliseconds; null until a probe was answered. */
   readonly rttMs: number | null
   /** The peer's clock minus this node's, milliseconds. */
   readonly offsetMs: number | null
   readonly items: number
-  /** This node's time of the last message from the peer itself. */
+  /** Local time of the last message received directly from the peer. */
   readonly heard: number
 }
 
@@ -71,7 +71,7 @@ export type MembersEffect =
   | { readonly do: 'joined'; readonly member: Member }
   | { readonly do: 'left'; readonly member: Member; readonly why: string }
   | { readonly do: 'digest'; readonly peer: NodeId; readonly digest: string }
-  /** The connection to the peer is open, but may be dead: end it unless something arrives on it. */
+  /** The connection may be half-open: close it unless something arrives on it. */
   | { readonly do: 'check'; readonly peer: NodeId }
   | { readonly do: 'note'; readonly level: 'debug' | 'info' | 'warn'; readonly text: string }
 
@@ -81,16 +81,16 @@ type Mutable = { -readonly [Key in keyof Member]: Member[Key] }
 export interface Peer extends Mutable {
   incarnation: number
   connected: boolean
-  /** Its hello arrived on this connection. */
+  /** True once the peer's hello has arrived on the current connection. */
   greeted: boolean
-  /** Its hello arrived at some time: it stays in the list when the connection closes. */
+  /** True once any hello has arrived; the peer then stays listed after it disconnects. */
   known: boolean
   upTick: number
   /** Tick of its last message on this connection. */
   heardTick: number
   /** Start of the suspicion, this node's health score at that time, and the reason. */
   suspicion: { readonly tick: number; readonly score: number; readonly why: string } | undefined
-  /** Nodes that miss it in its present incarnation. */
+  /** Nodes that suspect the peer in its current incarnation. */
   readonly accusers: Set<NodeId>
   /** A report that it died or left, made while this node's connection to it was still open. */
   claim: { readonly health: 'dead' | 'left'; readonly by: NodeId; readonly tick: number } | undefined
@@ -142,7 +142,7 @@ export class MembershipContext {
   readonly random: Random
   readonly peers = new Map<NodeId, Peer>()
   readonly own = new OwnHealth()
-  /** Grows when this node refutes a report that it is suspect or dead. */
+  /** Incremented when this node refutes a report that it is suspect or dead. */
   incarnation: number
   tick = 0
   readonly #effects: MembersEffect[] = []
@@ -165,7 +165,7 @@ export class MembershipContext {
     return this.peers.get(id)?.name || id
   }
 
-  /** Returns up to `count` random peers that pass. */
+  /** Returns up to `count` random peers that satisfy `passes`. */
   some(count: number, passes: (peer: Peer) => boolean): Peer[] {
     return sample(this.random, [...this.peers.values()].filter(passes), count)
   }

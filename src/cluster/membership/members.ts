@@ -13,34 +13,36 @@ import type { Health, MembershipMessage, Role } from './messages.ts'
 import { type OwnState, Prober } from './prober.ts'
 import { GossipQueue, HealthVerdicts } from './verdicts.ts'
 
-/** Synchronised clocks differ by milliseconds; above this difference a person should look. Milliseconds. */
+/** Clock offset that triggers a warning; synchronised clocks differ by milliseconds. Milliseconds. */
 const CLOCK_OFFSET_MS_MAX = 2_000
 
 /** Compares the members' clocks, and reports once which one is wrong and once when all agree again. */
 class ClockWatch {
-  readonly #here: MembershipContext
+  readonly #context: MembershipContext
   #reported = ''
   #correctionMs = 0
 
-  constructor(here: MembershipContext) {
-    this.#here = here
+  constructor(context: MembershipContext) {
+    this.#context = context
   }
 
-  /** Difference to the clocks of the majority, or to the median of the peers, milliseconds. Null without peers. */
+  /**
+   * Offset to the majority's clocks or, without a majority, to the peers' median, milliseconds. Null without peers.
+   */
   get offsetMs(): number | null {
     const offsets = this.#offsets
-    return offsets.length === 0 ? null : (this.#most ?? offsets[offsets.length >> 1] ?? null)
+    return offsets.length === 0 ? null : (this.#majorityOffset ?? offsets[offsets.length >> 1] ?? null)
   }
 
   /** How far this clock is behind the majority; 0 when it is close, or when there is no majority. */
   get behindMs(): number {
-    const most = this.#most ?? 0
+    const most = this.#majorityOffset ?? 0
     return Math.abs(most) > CLOCK_OFFSET_MS_MAX ? most : 0
   }
 
   /**
-   * What to add to this clock for the median of all members' clocks, its own included, so that every member gets the
-   * same time. 0 when it is close; the last known value without peers.
+   * The offset from this clock to the median of all members' clocks (including this one), so that every member
+   * derives the same time. 0 if it is small; the last known value if there are no peers.
    */
   get correctionMs(): number {
     const peers = this.#offsets
@@ -53,8 +55,8 @@ class ClockWatch {
     return this.#correctionMs
   }
 
-  /** Difference to a group of close clocks, more than half of all, this one included; null when there is none. */
-  get #most(): number | null {
+  /** Offset to the median clock if a majority of all clocks (including this one) is close to it; otherwise null. */
+  get #majorityOffset(): number | null {
     const all = [...this.#offsets, 0].sort((a, b) => a - b)
     const middle = all[all.length >> 1] ?? 0
     const near = all.filter((offset) => Math.abs(offset - middle) <= CLOCK_OFFSET_MS_MAX)
@@ -66,8 +68,8 @@ class ClockWatch {
   }
 
   get #measured(): readonly { readonly name: string; readonly offsetMs: number }[] {
-    return [...this.#here.peers.values()].flatMap(({ connected, id, offsetMs }) =>
-      connected && offsetMs !== null ? [{ name: this.#here.nameOf(id), offsetMs }] : [],
+    return [...this.#context.peers.values()].flatMap(({ connected, id, offsetMs }) =>
+      connected && offsetMs !== null ? [{ name: this.#context.nameOf(id), offsetMs }] : [],
     )
   }
 
@@ -78,16 +80,16 @@ class ClockWatch {
     const wrong = [...(isOwn ? ["this machine's"] : []), ...others.map(({ name }) => name)].join(', ')
     if (wrong === this.#reported) return
     this.#reported = wrong
-    if (wrong === '') return this.#here.note('info', 'the clocks agree again')
+    if (wrong === '') return this.#context.note('info', 'the clocks agree again')
     const far = (ms: number): string => `${Math.round(Math.abs(ms) / 1000)} s`
     if (isOwn)
-      this.#here.note(
+      this.#context.note(
         'warn',
         `this machine's clock is ${far(offset)} ${offset > 0 ? 'behind' : 'ahead of'} its peers': check the time (timedatectl)`,
       )
     for (const { name, offsetMs } of others) {
       const where = offsetMs > offset ? 'ahead' : 'behind'
-      this.#here.note('warn', `the clock of ${name} is ${far(offsetMs - offset)} ${where}: check the time there`)
+      this.#context.note('warn', `the clock of ${name} is ${far(offsetMs - offset)} ${where}: check the time there`)
     }
   }
 }
@@ -124,55 +126,55 @@ interface MembersParts {
 
 export class Members {
   readonly #self: MembersParts['self']
-  readonly #here: MembershipContext
+  readonly #context: MembershipContext
   readonly #clocks: ClockWatch
   readonly #prober: Prober
   readonly #verdicts: HealthVerdicts
-  /** Nodes that were removed from the swarm while they were gone; after a start, those that its log names. */
+  /** Nodes removed from the swarm while offline. After a restart it is refilled from the Raft log. */
   readonly #removed = new Set<NodeId>()
 
   constructor({ clock, random, self }: MembersParts) {
     this.#self = self
-    // The start time grows with each start; if the clock was set back, the node refutes until its incarnation is high
-    // enough.
-    this.#here = new MembershipContext(self.id, Math.max(0, self.since), clock, random)
-    this.#clocks = new ClockWatch(this.#here)
-    const rumours = new GossipQueue()
-    this.#verdicts = new HealthVerdicts(this.#here, rumours, (peer) => this.#prober.check(peer))
-    this.#prober = new Prober(this.#here, rumours, this.#verdicts)
+    // The start time is the initial incarnation, because it increases across restarts. If the clock was set back,
+    // refutations raise the incarnation far enough.
+    this.#context = new MembershipContext(self.id, Math.max(0, self.since), clock, random)
+    this.#clocks = new ClockWatch(this.#context)
+    const gossip = new GossipQueue()
+    this.#verdicts = new HealthVerdicts(this.#context, gossip, (peer) => this.#prober.check(peer))
+    this.#prober = new Prober(this.#context, gossip, this.#verdicts)
   }
 
   /** Peers that sent a hello, by name; disconnected ones last. */
   list(): readonly Member[] {
-    const known = [...this.#here.peers.values()].filter((peer) => peer.known)
+    const known = [...this.#context.peers.values()].filter((peer) => peer.known)
     const byName = (a: Member, b: Member): number =>
       a.name === b.name ? (a.id < b.id ? -1 : 1) : a.name < b.name ? -1 : 1
-    const here = known.filter((peer) => !isGone(peer)).sort(byName)
-    return [...here, ...known.filter(isGone).sort(byName)].map(view)
+    const live = known.filter((peer) => !isGone(peer)).sort(byName)
+    return [...live, ...known.filter(isGone).sort(byName)].map(view)
   }
 
   /** True when no peer is known, or all are gone. */
   get isAlone(): boolean {
-    return this.#here.peers.values().every((peer) => !peer.known || isGone(peer))
+    return this.#context.peers.values().every((peer) => !peer.known || isGone(peer))
   }
 
   /** Local health score: 1 (healthy) to 8; slows down this node's own time-outs. */
   get score(): number {
-    return this.#here.own.score
+    return this.#context.own.score
   }
 
   /** Undefined for a node that was never met. */
   healthOf(peer: NodeId): Health | undefined {
-    const known = this.#here.peers.get(peer)
+    const known = this.#context.peers.get(peer)
     return known?.known ? known.health : undefined
   }
 
   /** True when the peer runs a later version and may send messages that this one does not know. */
   isNewer(peer: NodeId): boolean {
-    return isLater(this.#here.peers.get(peer)?.version ?? '', this.#self.version)
+    return isLater(this.#context.peers.get(peer)?.version ?? '', this.#self.version)
   }
 
-  /** What to add to this machine's clock for the time that the members agree on, milliseconds. */
+  /** The offset from this machine's clock to the time that the members agree on, milliseconds. */
   get clockCorrectionMs(): number {
     return this.#clocks.correctionMs
   }
@@ -188,34 +190,34 @@ export class Members {
   }
 
   up(id: NodeId): readonly MembersEffect[] {
-    const now = this.#here.clock.now()
-    const peer = this.#here.peers.get(id) ?? createPeer(id, now)
-    this.#here.peers.set(id, peer)
-    Object.assign(peer, { connected: true, greeted: false, upTick: this.#here.tick })
+    const now = this.#context.clock.now()
+    const peer = this.#context.peers.get(id) ?? createPeer(id, now)
+    this.#context.peers.set(id, peer)
+    Object.assign(peer, { connected: true, greeted: false, upTick: this.#context.tick })
     this.#removed.delete(id)
     this.#hello(peer, false)
-    return this.#here.takeEffects()
+    return this.#context.takeEffects()
   }
 
   down(id: NodeId, why: string): readonly MembersEffect[] {
-    const peer = this.#here.peers.get(id)
+    const peer = this.#context.peers.get(id)
     if (!peer?.connected) return []
     Object.assign(peer, { connected: false, greeted: false })
     if (peer.known) this.#verdicts.closed(peer, why)
-    else this.#here.peers.delete(id)
-    return this.#here.takeEffects()
+    else this.#context.peers.delete(id)
+    return this.#context.takeEffects()
   }
 
   /** The peer's host refuses connections at every address: its process is gone. */
   refused(id: NodeId): readonly MembersEffect[] {
-    const peer = this.#here.peers.get(id)
+    const peer = this.#context.peers.get(id)
     if (peer) this.#verdicts.refused(peer)
-    return this.#here.takeEffects()
+    return this.#context.takeEffects()
   }
 
-  /** The node was removed from the swarm: it is listed again only when it returns. */
+  /** Marks an offline node as removed from the swarm, until it reconnects. */
   forget(id: NodeId): void {
-    const peer = this.#here.peers.get(id)
+    const peer = this.#context.peers.get(id)
     if (!peer || (isGone(peer) && !peer.connected)) this.#removed.add(id)
   }
 
@@ -225,43 +227,44 @@ export class Members {
 
   /** `state` is sent with probes; `lateMs` is the delay of this tick in the event loop. */
   tick(state: OwnState, lateMs = 0): readonly MembersEffect[] {
-    const here = this.#here
-    here.tick += 1
-    here.own.tick(lateMs)
-    for (const peer of here.peers.values()) {
-      const ticks = here.tick - peer.upTick
+    const context = this.#context
+    context.tick += 1
+    context.own.tick(lateMs)
+    for (const peer of context.peers.values()) {
+      const ticks = context.tick - peer.upTick
       if (peer.connected && !peer.greeted && ticks > 0 && ticks % HELLO_TICKS === 0) this.#hello(peer, true)
     }
     this.#prober.tick(state)
     this.#verdicts.tick()
-    return here.takeEffects()
+    return context.takeEffects()
   }
 
-  /** Pings members at once, so that their health, items and digests are those of this moment. */
-  look(nodes: Iterable<NodeId> = this.#here.peers.keys()): readonly MembersEffect[] {
+  /** Probes members immediately, to refresh their health, item counts and digests. */
+  look(nodes: Iterable<NodeId> = this.#context.peers.keys()): readonly MembersEffect[] {
     for (const node of nodes) {
-      const peer = this.#here.peers.get(node)
+      const peer = this.#context.peers.get(node)
       if (peer) this.#prober.check(peer)
     }
-    return this.#here.takeEffects()
+    return this.#context.takeEffects()
   }
 
   receive(from: NodeId, message: MembershipMessage): readonly MembersEffect[] {
-    const peer = this.#here.peers.get(from)
+    const peer = this.#context.peers.get(from)
     if (!peer?.connected) return []
-    peer.heard = this.#here.clock.now()
+    peer.heard = this.#context.clock.now()
     if (message.kind !== 'hello' && message.kind !== 'goodbye') this.#verdicts.contact(peer)
-    this.#take(peer, message)
-    return this.#here.takeEffects()
+    this.#dispatch(peer, message)
+    return this.#context.takeEffects()
   }
 
-  /** Says goodbye to all peers when this node stops on purpose. */
+  /** Sends `goodbye` to all peers on a graceful shutdown. */
   goodbye(): readonly MembersEffect[] {
-    for (const { connected, id } of this.#here.peers.values()) if (connected) this.#here.send(id, { kind: 'goodbye' })
-    return this.#here.takeEffects()
+    for (const { connected, id } of this.#context.peers.values())
+      if (connected) this.#context.send(id, { kind: 'goodbye' })
+    return this.#context.takeEffects()
   }
 
-  #take(peer: Peer, message: MembershipMessage): void {
+  #dispatch(peer: Peer, message: MembershipMessage): void {
     const { id } = peer
     switch (message.kind) {
       case 'hello': {
@@ -281,7 +284,7 @@ export class Members {
         else this.#prober.acked(peer, message)
         this.#clocks.check()
         // A node that has just started does not know its digest yet.
-        if (message.digest !== '') this.#here.push({ do: 'digest', peer: id, digest: message.digest })
+        if (message.digest !== '') this.#context.push({ do: 'digest', peer: id, digest: message.digest })
         return
       case 'reach':
         return this.#prober.reach(id, message.seq, message.target)
@@ -298,7 +301,7 @@ export class Members {
 
   #hello(peer: Peer, reply: boolean): void {
     const { name, role, since, version } = this.#self
-    const { incarnation } = this.#here
-    this.#here.send(peer.id, { kind: 'hello', name, role, version, since, incarnation, reply })
+    const { incarnation } = this.#context
+    this.#context.send(peer.id, { kind: 'hello', name, role, version, since, incarnation, reply })
   }
 }

@@ -5,7 +5,7 @@ import { isNodeId } from '../../common/index.ts'
 export const ROLES = ['auto', 'leader', 'backup', 'worker', 'gateway'] as const
 export type Role = (typeof ROLES)[number]
 
-/** `left`: it said goodbye. `dead`: it is gone without one. `suspect`: it may be gone, and may still refute that. */
+/** `left`: shut down gracefully. `dead`: failed. `suspect`: may have failed, but can still refute that. */
 export const HEALTHS = ['healthy', 'suspect', 'dead', 'left'] as const
 export type Health = (typeof HEALTHS)[number]
 
@@ -16,7 +16,7 @@ const millis = z.int()
 export const node = z.string().refine(isNodeId)
 const count = z.int().nonnegative()
 
-/** A report about a peer. Of two reports the one with the higher incarnation is newer. */
+/** A gossip update about a peer. The update with the higher incarnation is the newer one. */
 export const News = z.object({
   about: node,
   health: z.enum(HEALTHS),
@@ -52,19 +52,19 @@ const digestFields = {
 /** Ping of one peer. */
 export const Probe = z.object({ kind: z.literal('probe'), ...digestFields })
 
-/** Answer to a probe. Its clock and the round trip give the clock difference. */
+/** Reply to a probe. `wall` and the round-trip time give the clock offset. */
 export const Ack = z.object({ kind: z.literal('ack'), ...digestFields, wall: millis })
 
-/** Asks the receiver to ping a third node. */
+/** SWIM's ping-req: asks the receiver to ping a third node. */
 export const Reach = z.object({ kind: z.literal('reach'), seq: count, target: node })
 
-/** Result of that ping. */
+/** The result of a ping-req. */
 export const Reached = z.object({ kind: z.literal('reached'), seq: count, answered: z.boolean() })
 
 /** Gossip that does not wait for the next probe. */
 export const GossipUpdate = z.object({ kind: z.literal('rumour'), news })
 
-/** The sender stops on purpose. */
+/** Announces a graceful shutdown. */
 export const Goodbye = z.object({ kind: z.literal('goodbye') })
 
 export const membershipMessages = [Hello, Probe, Ack, Reach, Reached, GossipUpdate, Goodbye] as const

@@ -5,12 +5,12 @@ import type { GossipQueue, HealthVerdicts } from './verdicts.ts'
 import type { z } from 'zod'
 
 /*
- * Pings the peers (SWIM): one every 1.2 s, in an order drawn anew each round. A peer that does not answer in time is
- * pinged again, by this node and by up to three others, and then becomes suspect. Ticks of 100 ms; all time-outs are
- * multiplied by the health score.
+ * SWIM's failure detector: pings one peer every 1.2 s, in an order shuffled each round. A peer that does not answer
+ * in time is pinged again, directly and through up to three others, and then becomes suspect. Ticks are 100 ms;
+ * timeouts are multiplied by the local health score.
  */
 
-/** Interval between pings. Each costs four packets with their acknowledgements; a second would cost too many. */
+/** Protocol period. A ping costs four packets with TCP acknowledgements, so one per second would be too many. */
 const PERIOD_TICKS = 12
 /** Time-out of a ping; the same again for the second ping and the indirect ones. */
 const TIMEOUT_TICKS = 5
@@ -29,189 +29,192 @@ const RTT_MS_MAX = 60_000
 interface PendingProbe {
   readonly seq: number
   readonly peer: NodeId
-  /** `turn`: regular ping; `check`: after a report about the peer; `again`: a suspect; `relay`: for another node. */
+  /** `turn`: regular ping; `check`: on demand; `again`: to a suspect; `relay`: on behalf of another node. */
   readonly why: 'turn' | 'check' | 'again' | 'relay'
   readonly tick: number
-  /** This node's clock at the ping; undefined when the answer no longer tells the round trip. */
+  /** Local time of the ping; undefined after a retry, when an ack cannot give the round-trip time. */
   wall: number | undefined
   /** Nodes asked to ping the peer; undefined before that. */
   helpers: readonly NodeId[] | undefined
   /** How many of them reported that they cannot reach it either. */
-  refusals: number
+  nacks: number
   readonly relayFor?: { readonly peer: NodeId; readonly seq: number }
 }
 
-/** What this node sends about itself in probes and acks. */
+/** The state that this node piggybacks on probes and acks. */
 export interface OwnState {
   readonly digest: string
   readonly items: number
 }
 
 export class Prober {
-  readonly #here: MembershipContext
-  readonly #rumours: GossipQueue
+  readonly #context: MembershipContext
+  readonly #gossip: GossipQueue
   readonly #verdicts: HealthVerdicts
-  readonly #open = new Map<number, PendingProbe>()
+  readonly #pending = new Map<number, PendingProbe>()
   #state: OwnState = { digest: '', items: 0 }
   /** Peers still to be pinged in this round. */
   #round: NodeId[] = []
   #seq = 0
   #nextTick: number
 
-  constructor(here: MembershipContext, rumours: GossipQueue, verdicts: HealthVerdicts) {
-    this.#here = here
-    this.#rumours = rumours
+  constructor(context: MembershipContext, gossip: GossipQueue, verdicts: HealthVerdicts) {
+    this.#context = context
+    this.#gossip = gossip
     this.#verdicts = verdicts
-    this.#nextTick = 1 + here.random.below(PERIOD_TICKS)
+    this.#nextTick = 1 + context.random.below(PERIOD_TICKS)
   }
 
   /** Pings a new member at once, since its round trip and clock are unknown, and adds it to this round. */
   greeted(peer: Peer): void {
     if (!this.#round.includes(peer.id))
-      this.#round.splice(this.#here.random.below(this.#round.length + 1), 0, peer.id)
+      this.#round.splice(this.#context.random.below(this.#round.length + 1), 0, peer.id)
     this.check(peer)
   }
 
   /** Pings out of turn, unless the peer was just pinged. */
   check(peer: Peer): void {
-    const { tick } = this.#here
-    const asked = [...this.#open.values()].some((open) => open.peer === peer.id && open.tick === tick)
-    if (peer.greeted && !asked) this.#ask(peer, 'check')
+    const { tick } = this.#context
+    const asked = [...this.#pending.values()].some((open) => open.peer === peer.id && open.tick === tick)
+    if (peer.greeted && !asked) this.#startProbe(peer, 'check')
   }
 
   tick(state: OwnState): void {
     this.#state = state
-    for (const open of this.#open.values()) this.#expire(open)
-    this.#askSuspects()
-    if (this.#here.tick < this.#nextTick) return
-    this.#nextTick = this.#here.tick + PERIOD_TICKS * this.#here.own.score
+    for (const open of this.#pending.values()) this.#expire(open)
+    this.#probeSuspects()
+    if (this.#context.tick < this.#nextTick) return
+    this.#nextTick = this.#context.tick + PERIOD_TICKS * this.#context.own.score
     const peer = this.#next()
-    if (peer) this.#ask(peer, 'turn')
+    if (peer) this.#startProbe(peer, 'turn')
   }
 
   probed(peer: Peer, { seq }: z.infer<typeof Probe>): void {
-    this.#here.send(peer.id, { kind: 'ack', ...this.#digestFields(seq, peer), wall: this.#here.clock.now() })
+    this.#context.send(peer.id, { kind: 'ack', ...this.#digestFields(seq, peer), wall: this.#context.clock.now() })
   }
 
   acked(peer: Peer, { seq, wall }: z.infer<typeof Ack>): void {
-    const open = this.#open.get(seq)
+    const open = this.#pending.get(seq)
     if (open?.peer !== peer.id) return
-    this.#open.delete(seq)
+    this.#pending.delete(seq)
     if (open.wall !== undefined) measure(peer, wall, peer.heard - open.wall)
     if (open.relayFor) this.#answer(open.relayFor, true)
-    else if (open.why === 'turn') this.#here.own.answered()
+    else if (open.why === 'turn') this.#context.own.answered()
   }
 
   reach(from: NodeId, seq: number, target: NodeId): void {
-    const peer = this.#here.peers.get(target)
-    const relays = [...this.#open.values()].filter(({ why }) => why === 'relay').length
+    const peer = this.#context.peers.get(target)
+    const relays = [...this.#pending.values()].filter(({ why }) => why === 'relay').length
     if (!peer?.greeted || isGone(peer) || relays >= RELAYS_MAX) return this.#answer({ peer: from, seq }, false)
-    this.#ask(peer, 'relay', { peer: from, seq })
+    this.#startProbe(peer, 'relay', { peer: from, seq })
   }
 
   reached(from: NodeId, seq: number, answered: boolean): void {
-    const open = this.#open.get(seq)
+    const open = this.#pending.get(seq)
     if (!open?.helpers?.includes(from)) return
-    open.refusals += 1
+    open.nacks += 1
     if (!answered) return
-    this.#open.delete(seq)
-    if (open.why === 'turn') this.#here.own.answered()
-    const peer = this.#here.peers.get(open.peer)
+    this.#pending.delete(seq)
+    if (open.why === 'turn') this.#context.own.answered()
+    const peer = this.#context.peers.get(open.peer)
     if (peer) this.#verdicts.reachable(peer)
   }
 
   #next(): Peer | undefined {
-    const { peers } = this.#here
-    const asks = (peer: Peer): boolean => (peer.greeted ? peer.health !== 'left' : peer.known && !isGone(peer))
+    const { peers } = this.#context
+    const isProbed = (peer: Peer): boolean => (peer.greeted ? peer.health !== 'left' : peer.known && !isGone(peer))
     for (let attempt = 0; attempt < 2; attempt++) {
       for (let id = this.#round.pop(); id !== undefined; id = this.#round.pop()) {
         const peer = peers.get(id)
-        if (peer && asks(peer)) return peer
+        if (peer && isProbed(peer)) return peer
       }
-      this.#round = this.#here.some(peers.size, asks).map(({ id }) => id)
+      this.#round = this.#context.some(peers.size, isProbed).map(({ id }) => id)
     }
     return undefined
   }
 
-  #askSuspects(): void {
-    const { peers, size, tick } = this.#here
+  #probeSuspects(): void {
+    const { peers, size, tick } = this.#context
     const every = Math.max(RECHECK_TICKS, Math.ceil(size / 4))
     for (const peer of peers.values()) {
       const ticks = peer.suspicion && tick - peer.suspicion.tick
       if (!ticks || ticks % (peer.greeted ? every : RECHECK_INDIRECT_TICKS) !== 0) continue
-      this.#ask(peer, 'again')
+      this.#startProbe(peer, 'again')
     }
   }
 
-  #ask(peer: Peer, why: PendingProbe['why'], relayFor?: PendingProbe['relayFor']): void {
+  #startProbe(peer: Peer, why: PendingProbe['why'], relayFor?: PendingProbe['relayFor']): void {
     this.#seq += 1
     const open: PendingProbe = {
       seq: this.#seq,
       peer: peer.id,
       why,
-      tick: this.#here.tick,
-      wall: this.#here.clock.now(),
+      tick: this.#context.tick,
+      wall: this.#context.clock.now(),
       helpers: undefined,
-      refusals: 0,
+      nacks: 0,
       ...(relayFor ? { relayFor } : {}),
     }
-    this.#open.set(open.seq, open)
+    this.#pending.set(open.seq, open)
     if (peer.greeted) this.#probe(peer, open.seq)
-    else this.#askOthers(open)
+    else this.#probeIndirectly(open)
   }
 
   #probe(peer: Peer, seq: number): void {
-    this.#here.send(peer.id, { kind: 'probe', ...this.#digestFields(seq, peer) })
+    this.#context.send(peer.id, { kind: 'probe', ...this.#digestFields(seq, peer) })
   }
 
-  #askOthers(open: PendingProbe): void {
+  #probeIndirectly(open: PendingProbe): void {
     const { peer: target, seq } = open
-    const helpers = this.#here.some(HELPERS_MAX, (peer) => fits(peer, target))
+    const helpers = this.#context.some(HELPERS_MAX, (peer) => canRelay(peer, target))
     open.helpers = helpers.map(({ id }) => id)
-    for (const { id } of helpers) this.#here.send(id, { kind: 'reach', seq, target })
+    for (const { id } of helpers) this.#context.send(id, { kind: 'reach', seq, target })
   }
 
   #expire(open: PendingProbe): void {
-    const peer = this.#here.peers.get(open.peer)
-    const ticks = this.#here.tick - open.tick
-    const limit = TIMEOUT_TICKS * this.#here.own.score
-    if (!peer) this.#open.delete(open.seq)
+    const peer = this.#context.peers.get(open.peer)
+    const ticks = this.#context.tick - open.tick
+    const limit = TIMEOUT_TICKS * this.#context.own.score
+    if (!peer) this.#pending.delete(open.seq)
     else if (open.relayFor) {
       if (ticks < RELAY_TICKS) return
-      this.#open.delete(open.seq)
+      this.#pending.delete(open.seq)
       this.#answer(open.relayFor, false)
     } else if (ticks >= limit * 2 || (ticks >= limit && open.why === 'again')) this.#fail(open, peer)
     else if (ticks >= limit && !open.helpers) {
       open.wall = undefined
-      this.#askOthers(open)
+      this.#probeIndirectly(open)
       if (peer.greeted) this.#probe(peer, open.seq)
     }
   }
 
   #fail(open: PendingProbe, peer: Peer): void {
-    this.#open.delete(open.seq)
+    this.#pending.delete(open.seq)
     // The peer sent something meanwhile: the ping or its answer was lost.
     if (peer.greeted && peer.heardTick > open.tick) return
-    const seconds = ((this.#here.tick - open.tick) / 10).toFixed(1)
+    const seconds = ((this.#context.tick - open.tick) / 10).toFixed(1)
     this.#verdicts.missed(peer, peer.greeted ? `it did not answer in ${seconds} s` : 'no node can reach it')
     if (open.why !== 'turn' || isGone(peer)) return
-    // Helpers that cannot reach the peer either show that this node is not at fault. Silent ones, or none, do not.
+    // A nack from every helper shows that this node is not at fault (Lifeguard). Otherwise it may be.
     const asked = open.helpers?.length ?? 0
-    if (asked === 0 || open.refusals < asked) this.#here.own.missed()
+    if (asked === 0 || open.nacks < asked) this.#context.own.missed()
   }
 
   #answer({ peer, seq }: { readonly peer: NodeId; readonly seq: number }, answered: boolean): void {
-    this.#here.send(peer, { kind: 'reached', seq, answered })
+    this.#context.send(peer, { kind: 'reached', seq, answered })
   }
 
   #digestFields(seq: number, peer: Peer): Omit<Extract<MembershipMessage, { kind: 'probe' }>, 'kind'> {
     const about = this.#verdicts.accusationOf(peer)
-    const others = this.#rumours.take(this.#here.size).filter((news) => about.length === 0 || news.about !== peer.id)
+    const others = this.#gossip
+      .take(this.#context.size)
+      .filter((news) => about.length === 0 || news.about !== peer.id)
     return { seq, ...this.#state, news: [...about, ...others] }
   }
 }
 
-const fits = (peer: Peer, target: NodeId): boolean => peer.greeted && peer.health === 'healthy' && peer.id !== target
+const canRelay = (peer: Peer, target: NodeId): boolean =>
+  peer.greeted && peer.health === 'healthy' && peer.id !== target
 
 /** Estimates the clock difference as NTP does (RFC 5905 §8): half the round trip for each direction. */
 function measure(peer: Peer, wall: number, rtt: number): void {

@@ -174,7 +174,7 @@ test('an entry that 0.1.0 cannot read is not proposed', () => {
 test('a node with a changed role is enrolled by an entry that 0.1.0 can read', () => {
   const { seat, settle, written } = leading()
   const duties = new LeaderDuties({
-    seat,
+    local: seat,
     peers: new Peers(),
     own: () => ({ name: 'a', role: 'backup', topics: [], talents: [], place: null }) as never,
     random,
