@@ -18,7 +18,7 @@ export interface LeadingParts {
   readonly limits: RaftLimits
   /** The longest recent silence of earlier leaders, ticks. */
   readonly stalled: number
-  /** The commit index advanced: apply what can be applied. */
+  /** Called when the commit index advances. */
   readonly committed: () => void
 }
 
@@ -34,7 +34,7 @@ export class Leading {
   #sinceTransfer = 0
   #round = 0
   #transfer: MemberId | null = null
-  /** No entry of an older term counts as committed before this one is (Raft §5.4.2). */
+  /** Index of this term's first entry. Older entries count as committed only once it is (Raft §5.4.2). */
   readonly #firstIndex: number
 
   constructor(parts: LeadingParts) {
@@ -42,14 +42,14 @@ export class Leading {
     this.#stalls = new Stalls(parts.timing)
     this.#stalls.note(parts.stalled)
     this.#firstIndex = parts.log.last + 1
-    // Assumes that the logs match, so that proposals need not wait for the first answer; a member whose log does not
-    // match refuses.
+    // Optimistically assumes that all logs match, so that proposals need not wait for a probe. A member whose log
+    // differs rejects the append.
     for (const [, progress] of this.#others()) progress.become('replicate', progress.next)
     this.#append({ kind: 'noop' })
     this.broadcast()
   }
 
-  /** An entry of its own term is committed: the leader knows what is committed, and may read and change the group. */
+  /** True once an entry of this term is committed. Only then may the leader serve reads and change the group. */
   get isSettled(): boolean {
     return this.#parts.log.commit >= this.#firstIndex
   }
@@ -68,7 +68,7 @@ export class Leading {
     return this.#stalls.factor * this.#parts.timing.electionMin
   }
 
-  /** Returns false when it must step down: no quorum answered within an election time-out, or a transfer failed. */
+  /** Advances one tick. Returns false to step down: CheckQuorum failed, or a removed leader's transfer timed out. */
   tick(): boolean {
     const { timing } = this.#parts
     this.#sinceCheck += 1
@@ -118,7 +118,7 @@ export class Leading {
     return true
   }
 
-  /** Hands a group that this leader no longer belongs to, to the most complete voter. Returns false without one. */
+  /** Transfers leadership to the most up-to-date voter after this leader was removed. Returns false without one. */
   leave(): boolean {
     if (this.#transfer !== null) return true
     const match = (member: MemberId): number => this.#progress.get(member)?.match ?? 0
@@ -136,7 +136,7 @@ export class Leading {
     return true
   }
 
-  /** Reads that this leader will not answer any more. */
+  /** Returns the ids of the unanswered reads. */
   openReads(): readonly number[] {
     return this.#reads.map(({ id }) => id)
   }
@@ -150,14 +150,16 @@ export class Leading {
     switch (message.kind) {
       case 'append-reply':
         if (message.ok) this.#accepted(from, progress, message.index)
-        else if (progress.refused(message.index, this.#parts.log.meeting(message.hintIndex, message.hintTerm)))
+        else if (
+          progress.refused(message.index, this.#parts.log.findConflictByTerm(message.hintIndex, message.hintTerm))
+        )
           this.#send(from, progress)
         return
       case 'heartbeat-reply':
         progress.round = Math.max(progress.round, message.round)
         progress.resume()
         // An empty append finds out what was lost (etcd: heartbeat_resp_recovers_from_probing).
-        if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.mayBeSent))
+        if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.canSend))
           this.#send(from, progress)
         // The request to start an election may be lost as well.
         else if (this.#transfer === from) this.#continueTransfer(from)
@@ -168,7 +170,7 @@ export class Leading {
     }
   }
 
-  /** Own entries up to `stable` are on disk and count from now on. */
+  /** Called when the leader's own entries are on disk up to `log.stable`, so that they count towards the quorum. */
   stable(): void {
     const own = this.#progress.get(this.#parts.self)
     if (own) own.match = Math.max(own.match, this.#parts.log.stable)
@@ -176,14 +178,14 @@ export class Leading {
   }
 
   broadcast(): void {
-    for (const [member, progress] of this.#others()) if (progress.mayBeSent) this.#send(member, progress)
+    for (const [member, progress] of this.#others()) if (progress.canSend) this.#send(member, progress)
   }
 
   heartbeat(): void {
     this.#sinceHeartbeat = 0
     const { log, out, term } = this.#parts
     const others = this.#others()
-    // A new round is answered at once: what was lost is sent again then.
+    // Followers answer a new round immediately, and their replies trigger retransmission.
     if (this.#transfer !== null || others.some(([, { match }]) => match < log.last)) this.#round += 1
     for (const [member, { match }] of others)
       out.send(member, { kind: 'heartbeat', term, commit: Math.min(match, log.commit), round: this.#round }, 0)
@@ -239,7 +241,7 @@ export class Leading {
   #accepted(from: MemberId, progress: Progress, index: number): void {
     const moved = progress.accepted(index)
     if (moved) this.#commit()
-    while (progress.next <= this.#parts.log.last && progress.mayBeSent) this.#send(from, progress)
+    while (progress.next <= this.#parts.log.last && progress.canSend) this.#send(from, progress)
     if (this.#transfer === from) this.#continueTransfer(from)
   }
 
@@ -247,10 +249,12 @@ export class Leading {
     const { log, out, term } = this.#parts
     const progress = this.#progress.get(target)
     if (progress?.match === log.last) out.send(target, { kind: 'timeout-now', term }, 0)
-    else if (progress?.mayBeSent) this.#send(target, progress)
+    else if (progress?.canSend) this.#send(target, progress)
   }
 
-  /** Commits an entry when a majority has it and it is of the current term; older ones with it (Raft figure 8). */
+  /**
+   * Commits the highest entry of the current term that a majority has, and with it all earlier ones (Raft figure 8).
+   */
   #commit(): void {
     const { committed, log, term } = this.#parts
     const index = reached(log.config, (member) => this.#progress.get(member)?.match ?? 0)
@@ -283,10 +287,10 @@ export class Leading {
 
   #isCaughtUp(member: MemberId): boolean {
     const progress = this.#progress.get(member)
-    return progress !== undefined && progress.lately && progress.match + CAUGHT_UP >= this.#parts.log.last
+    return progress !== undefined && progress.recentlyActive && progress.match + CAUGHT_UP >= this.#parts.log.last
   }
 
-  /** True when it leads a group that it no longer belongs to, and that change is committed. */
+  /** True when a committed configuration has removed this leader from the voters. */
   get isObsolete(): boolean {
     const { log, self } = this.#parts
     return log.configIndex <= log.commit && !isVoter(log.config, self)

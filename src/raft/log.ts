@@ -103,13 +103,16 @@ export class RaftLog {
     this.stable = follows ? Math.max(this.stable, snapshot.index) : snapshot.index
   }
 
-  /** True when a log with this end contains everything committed here (Raft §5.4.1). */
+  /** True when a log that ends at this index and term is at least as up-to-date as this one (Raft §5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm !== this.lastTerm ? lastTerm > this.lastTerm : lastIndex >= this.last
   }
 
-  /** The last index at or before `index` whose term is at most `term`: where two logs may match. */
-  meeting(index: number, term: number): number {
+  /**
+   * Returns the last index at or before `index` whose term is at most `term`: the last point where the logs may
+   * match.
+   */
+  findConflictByTerm(index: number, term: number): number {
     let at = Math.min(index, this.last)
     while (at > this.#snapshot.index && (this.termAt(at) ?? 0) > term) at -= 1
     return at

@@ -4,8 +4,8 @@ import { encodeBatch, encodeRecord, encodeState, follow, imageOf, recover, refus
 
 export interface MemoryRaftStoreOptions {
   /**
-   * Called once for every call of the store; running `run` performs and answers the oldest waiting call. It must not
-   * run before `defer` returned. A simulated crash never runs it.
+   * Schedules `run`, which completes the oldest pending call. Called once per store call; must not invoke `run`
+   * synchronously. After a simulated crash `run` is never invoked.
    */
   readonly defer: (run: () => void) => void
   /** The log of an earlier store. */
@@ -20,14 +20,14 @@ interface Write {
   readonly done: Done<void>
   encode(): Uint8Array
   /** Called when the data is on disk. */
-  kept(): void
+  onSynced(): void
 }
 
-/** A call that waits for the disk. A whole file is written completely or not at all; records may be cut. */
+/** A call that waits for the disk. A whole file is written atomically; appended records may be torn. */
 interface Waiting {
   readonly bytes: Uint8Array
   readonly place: FilePart
-  answer(wrong?: SwarmError): void
+  answer(problem?: SwarmError): void
 }
 
 const PLACE = 'the log'
@@ -61,7 +61,7 @@ export class MemoryRaftStore implements RaftStore {
 
   open(): Promise<RaftFound> {
     return new Promise((resolve, reject) => {
-      this.#ask('none', NONE, () => {
+      this.#enqueue('none', NONE, () => {
         try {
           resolve(this.#open())
         } catch (thrown) {
@@ -71,7 +71,7 @@ export class MemoryRaftStore implements RaftStore {
     })
   }
 
-  /** Like `open`, at once: the simulation does not wait for promises. Throws what `open` rejects with. */
+  /** Synchronous `open`, because the simulation cannot await promises. Throws where `open` rejects. */
   openNow(): RaftFound {
     // Waiting calls refer to the log as it was before.
     this.#waiting = this.#waiting.map(({ answer }) => ({
@@ -88,7 +88,7 @@ export class MemoryRaftStore implements RaftStore {
       place: 'whole',
       done,
       encode: () => whole(state, this.#swarm),
-      kept: () => {
+      onSynced: () => {
         this.#image = image
         this.#broken = undefined
       },
@@ -100,7 +100,7 @@ export class MemoryRaftStore implements RaftStore {
       place: 'tail',
       done,
       encode: () => encodeRecord([encodeBatch(batch)]),
-      kept: () => {
+      onSynced: () => {
         if (this.#image) follow(this.#image, batch)
       },
     })
@@ -108,7 +108,7 @@ export class MemoryRaftStore implements RaftStore {
 
   close(): Promise<void> {
     return new Promise((resolve) => {
-      this.#ask('none', NONE, () => {
+      this.#enqueue('none', NONE, () => {
         this.#isOpen = false
         this.#broken = notOpen()
         resolve()
@@ -131,7 +131,7 @@ export class MemoryRaftStore implements RaftStore {
         break
       }
       left -= bytes.length
-      this.#keep(place, bytes)
+      this.#store(place, bytes)
       if (place === 'whole') broken = false
     }
     this.#waiting = []
@@ -173,7 +173,7 @@ export class MemoryRaftStore implements RaftStore {
     return { kind: 'damaged', why: `${PLACE} was damaged (${found.why})` }
   }
 
-  #write({ done, encode, kept, place }: Write): void {
+  #write({ done, encode, onSynced, place }: Write): void {
     let bytes: Uint8Array = NONE
     let tooLarge: SwarmError | undefined
     try {
@@ -181,14 +181,14 @@ export class MemoryRaftStore implements RaftStore {
     } catch (thrown) {
       tooLarge = asSwarmError(thrown)
     }
-    this.#ask(place, bytes, (late) => {
-      const wrong = late ?? this.#refused(place) ?? tooLarge
-      if (wrong) {
-        if (!late) this.#broken ??= wrong
-        return done(failed(wrong))
+    this.#enqueue(place, bytes, (late) => {
+      const problem = late ?? this.#refused(place) ?? tooLarge
+      if (problem) {
+        if (!late) this.#broken ??= problem
+        return done(failed(problem))
       }
-      kept()
-      this.#keep(place, bytes)
+      onSynced()
+      this.#store(place, bytes)
       done(ok(undefined))
     })
   }
@@ -199,7 +199,7 @@ export class MemoryRaftStore implements RaftStore {
     return this.full ? diskFull() : undefined
   }
 
-  #ask(place: FilePart, bytes: Uint8Array, answer: Waiting['answer']): void {
+  #enqueue(place: FilePart, bytes: Uint8Array, answer: Waiting['answer']): void {
     this.#waiting.push({ place, bytes, answer })
     this.#defer(() => this.#run())
   }
@@ -209,7 +209,7 @@ export class MemoryRaftStore implements RaftStore {
     if (!this.#isDead) this.#waiting.shift()?.answer()
   }
 
-  #keep(place: FilePart, bytes: Uint8Array): void {
+  #store(place: FilePart, bytes: Uint8Array): void {
     if (place === 'tail') this.#log.push(bytes)
     if (place === 'whole') this.#log = [bytes]
   }

@@ -1,6 +1,8 @@
 import type { Entry, GroupConfig, HardState, MemberId, Snapshot } from './types.ts'
 
-/** Messages between members. `term` is the sender's; in a pre-vote the one it would start, which no member adopts. */
+/**
+ * Messages between members. `term` is the sender's term; in a pre-vote it is the proposed term, which nobody adopts.
+ */
 export type RaftMessage =
   | { readonly kind: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }
   | { readonly kind: 'pre-vote-reply'; readonly term: number; readonly proposed: number; readonly granted: boolean }
@@ -27,7 +29,7 @@ export type RaftMessage =
       readonly ok: boolean
       /** When accepted: everything up to here matches. When refused: the index of the append that did not match. */
       readonly index: number
-      /** When refused: the sender can go back to this index at once; its term follows. */
+      /** When refused: the index from which the leader may retry, and its term. */
       readonly hintIndex: number
       readonly hintTerm: number
     }
@@ -74,13 +76,13 @@ export type RaftEffect =
   | { readonly do: 'state'; readonly role: RaftRole; readonly term: number; readonly leader: MemberId | null }
   /** When the state machine has applied everything up to `index`, it can answer this read linearizably. */
   | { readonly do: 'read'; readonly id: number; readonly index: number }
-  /** This node can no longer answer this read or proposal: ask the leader. */
+  /** This node lost leadership before it could answer the read; retry on the new leader. */
   | { readonly do: 'read-lost'; readonly id: number }
 
 /** What a leader knows about another member. */
 export interface RaftPeer {
   readonly member: MemberId
-  /** Its log matches the leader's up to here. */
+  /** Highest index at which the member's log is known to match the leader's. */
   readonly match: number
   /** True when it could become a voter: it has nearly all of the log, and answered recently. */
   readonly caughtUp: boolean

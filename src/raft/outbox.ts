@@ -8,7 +8,7 @@ export class Outbox {
   #done = 0
   #hard = 0
 
-  /** The newest write with a term and vote. */
+  /** Id of the latest write of the hard state. */
   get hard(): number {
     return this.#hard
   }

@@ -1,9 +1,9 @@
-/** Heartbeats answered without progress on a snapshot chunk, after which it is taken as lost and sent again. */
+/** Heartbeat replies without snapshot progress after which the current chunk is sent again. */
 const STALLED_MAX = 10
 
 /**
- * What the leader knows about one member. `probe`: its log may not match, one message at a time. `replicate`: it
- * matches, batches are sent ahead of their acknowledgements. `snapshot`: it lacks entries that the log no longer has.
+ * The leader's replication state for one member, as in etcd. `probe`: its log may not match, so one message is sent
+ * at a time. `replicate`: it matches, so batches are pipelined. `snapshot`: it needs entries that were compacted.
  */
 export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe'
@@ -11,10 +11,10 @@ export class Progress {
   next: number
   /** A message arrived since the last quorum check; true at first. */
   active = true
-  /** True when it answered this leader in the present or the previous interval between quorum checks. */
-  lately = false
+  /** True when the member answered in the current or the previous CheckQuorum interval. */
+  recentlyActive = false
   #answered = false
-  /** The last heartbeat round that it answered. */
+  /** The last heartbeat round that the member answered. */
   round = 0
   /** The snapshot being sent, and how much of its data was acknowledged. */
   snapshotIndex = 0
@@ -30,21 +30,21 @@ export class Progress {
     this.next = next
   }
 
-  get mayBeSent(): boolean {
+  get canSend(): boolean {
     return this.state === 'replicate' ? this.#inflight.length < this.#inflightMax : !this.#waiting
   }
 
-  /** A message from it arrived. */
+  /** Records a message from the member. */
   heard(): void {
     this.active = true
-    this.lately = true
+    this.recentlyActive = true
     this.#answered = true
   }
 
-  /** The quorum was checked. */
+  /** Starts a new CheckQuorum interval. */
   checked(): void {
     this.active = false
-    this.lately = this.#answered
+    this.recentlyActive = this.#answered
     this.#answered = false
   }
 
@@ -57,7 +57,7 @@ export class Progress {
     this.next = last + 1
   }
 
-  /** Returns true when its log advanced. */
+  /** Records a successful append. Returns true if `match` advanced. */
   accepted(index: number): boolean {
     this.#waiting = false
     this.#inflight = this.#inflight.filter((last) => last > index)
@@ -69,7 +69,7 @@ export class Progress {
     return moved
   }
 
-  /** An append at `index` did not match. Replies older than what is known already are ignored. */
+  /** Records a rejected append at `index` and backs up to `back`. Returns false for a stale reply. */
   refused(index: number, back: number): boolean {
     if (this.state === 'replicate' ? index <= this.match : index !== this.next - 1) return false
     this.become('probe')
@@ -77,7 +77,7 @@ export class Progress {
     return true
   }
 
-  /** Continues when the member answers a heartbeat: what is not acknowledged by then is lost and sent again. */
+  /** Unblocks sending after a heartbeat reply; anything still unacknowledged is assumed lost. */
   resume(): void {
     if (this.state === 'snapshot' && ++this.#stalled < STALLED_MAX) return
     this.#stalled = 0
@@ -85,7 +85,7 @@ export class Progress {
     if (this.#inflight.length >= this.#inflightMax) this.#inflight.shift()
   }
 
-  /** Notes how much of the snapshot's data the member has. Returns false when that was known. */
+  /** Records how much of the snapshot the member has. Returns false if that is unchanged. */
   received(offset: number): boolean {
     if (offset === this.offset) return false
     this.offset = offset

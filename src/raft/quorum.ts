@@ -20,7 +20,7 @@ export function tally({ outgoing, voters }: GroupConfig, votes: ReadonlyMap<Memb
   return both.includes('open') ? 'open' : 'won'
 }
 
-/** The greatest value that a majority of each set has reached. */
+/** Returns the highest value that a majority of each voter set has reached. */
 export function reached({ outgoing, voters }: GroupConfig, of: (member: MemberId) => number): number {
   return Math.min(majorityReached(voters, of), majorityReached(outgoing, of))
 }

@@ -22,8 +22,8 @@ import {
  *
  * 1. A vote and a term are on disk before any message that depends on them is sent.
  * 2. A pre-vote changes neither term nor vote.
- * 3. A node that heard from a leader within `calmMin`, or `electionMin` after a stall, does not help to replace it,
- *    unless its own connection to that leader is closed, or the leader itself asked for the election or for votes.
+ * 3. Leader stickiness: a node that heard from a leader within `calmMin` (`electionMin` after a stall) grants no
+ *    vote, unless its connection to the leader closed, or the leader started a transfer or stepped down.
  * 4. Nothing is applied before it is committed and on disk here.
  */
 
@@ -55,19 +55,19 @@ export class Raft {
   #leading: Leading | undefined
   #elapsed = 0
   #timeout: number
-  /** Heartbeats since the last one that was answered, and the round of that one. */
+  /** Heartbeats received since the last reply, and the round of that reply. */
   #unanswered = 0
   #answered = -1
   /** Elections since this member last knew a leader. */
   #attempts = 0
   /** Ticks until the pre-vote that follows the loss of the connection to the leader. */
-  #hint: number | null = null
+  #earlyCampaignIn: number | null = null
   #leaderLost = false
   /** True when this member gave way to another member's pre-vote since it last knew a leader. */
   #hasYielded = false
-  /** The leader that stepped down last. This member does not give way to it, because it may hear nothing. */
+  /** The last leader that stepped down. This member does not yield to it, because it may be unable to receive. */
   #steppedDown: MemberId | null = null
-  /** Silences of leaders that came back. */
+  /** Recent stalls of leaders that turned out to be alive. */
   readonly #stalls: Stalls
   /** Ticks since the term began. */
   #termTicks = 0
@@ -126,8 +126,8 @@ export class Raft {
   }
 
   /**
-   * Ticks until exact time counts: for the next heartbeat of a leader, and for an election without a leader or when its
-   * heartbeats are missing. Infinite when ticks may be counted later.
+   * Ticks until the core needs a punctual tick: the leader's next heartbeat, or the next tick if an election may be
+   * near. Infinity when the caller may deliver ticks late, in a batch.
    */
   get due(): number {
     if (this.#leading) return this.#leading.due
@@ -151,27 +151,28 @@ export class Raft {
       if (!fit) this.#stepDown()
     } else {
       this.#elapsed += 1
-      if (this.#hint !== null) this.#hint -= 1
-      if (this.#elapsed >= this.#timeout || (this.#hint !== null && this.#hint <= 0)) this.#campaign()
+      if (this.#earlyCampaignIn !== null) this.#earlyCampaignIn -= 1
+      if (this.#elapsed >= this.#timeout || (this.#earlyCampaignIn !== null && this.#earlyCampaignIn <= 0))
+        this.#campaign()
     }
     return this.#takeEffects()
   }
 
   /**
-   * The connection to a member closed. If it was the leader, voters start an election early, by `rank`: 20 ms
-   * apart, plus up to 10 ms until the next tick. Randomness on top could make two ranks collide.
+   * Called when the connection to a member closed. If it was the leader, voters campaign early, staggered by `rank`:
+   * 20 ms apart, plus up to 10 ms until the next tick. There is no jitter, which could make two ranks collide.
    */
   peerLost(member: MemberId, rank: number): readonly RaftEffect[] {
     if (member === this.#leader && !this.#leading) {
       this.#leaderLost = true
-      this.#hint = 1 + 2 * rank
+      this.#earlyCampaignIn = 1 + 2 * rank
     }
     return this.#takeEffects()
   }
 
   /** The process or the machine was suspended: everything this node knows may be outdated. */
   resumed(): readonly RaftEffect[] {
-    if (this.#leading) this.#follow(this.#term, null)
+    if (this.#leading) this.#becomeFollower(this.#term, null)
     this.#elapsed = 0
     return this.#takeEffects()
   }
@@ -199,7 +200,7 @@ export class Raft {
     return { ok, effects: this.#takeEffects() }
   }
 
-  /** Replaces the log up to `applied` by this state of the state machine. */
+  /** Replaces the log up to `applied` with a snapshot; `data` is the serialized state machine. */
   compact(data: string): readonly RaftEffect[] {
     const index = this.#log.applied
     const term = this.#log.termAt(index)
@@ -221,7 +222,7 @@ export class Raft {
     this.#writing = this.#writing.filter((writing) => writing.id > id)
     if (this.#role === 'candidate' && this.#ownVote !== 0 && id >= this.#ownVote) {
       this.#ownVote = 0
-      this.#count(this.#self, true)
+      this.#countVote(this.#self, true)
     }
     this.#leading?.stable()
     this.#afterStep()
@@ -241,25 +242,25 @@ export class Raft {
     if (kind === 'pre-vote-reply' && message.granted) return true
     if (term > this.#term) {
       if (kind === 'vote' && !message.transfer && this.#isSticky()) return false
-      const led = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot'
+      const isFromLeader = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot'
       // A last heartbeat tells all members that the replaced leader was only busy.
-      if (led) this.#leading?.heartbeat()
-      this.#follow(term, led ? from : null)
+      if (isFromLeader) this.#leading?.heartbeat()
+      this.#becomeFollower(term, isFromLeader ? from : null)
       return true
     }
     if (term === this.#term) return true
     // A leader or candidate of an older term learns the new one from the answer.
     if (kind === 'append' || kind === 'heartbeat' || kind === 'snapshot') {
-      this.#noteReturn()
+      this.#noteDeposedLeader()
       this.#reply(from, false, 0)
     } else if (kind === 'vote') this.#out.send(from, { kind: 'vote-reply', term: this.#term, granted: false })
     return false
   }
 
-  /** A leader that comes back soon after it was replaced, and later than a message on its way, was busy, not hung. */
-  #noteReturn(): void {
+  /** Records a stall if a deposed leader is heard soon after its term ended, but too late for a message in flight. */
+  #noteDeposedLeader(): void {
     const { electionMin, heartbeat } = this.#timing
-    const [waited] = this.#silence
+    const [waited] = this.#timeoutRange
     const soon = Math.max(electionMin, 2 * waited)
     if (this.#termTicks > heartbeat && this.#termTicks < soon) this.#stalls.note(waited + this.#termTicks)
   }
@@ -271,32 +272,33 @@ export class Raft {
       case 'vote':
         return this.#voteFor(from, message)
       case 'pre-vote-reply':
-        if (this.#role === 'pre-candidate' && message.proposed === this.#term + 1) this.#count(from, message.granted)
+        if (this.#role === 'pre-candidate' && message.proposed === this.#term + 1)
+          this.#countVote(from, message.granted)
         return
       case 'vote-reply':
-        if (this.#role === 'candidate') this.#count(from, message.granted)
+        if (this.#role === 'candidate') this.#countVote(from, message.granted)
         return
       case 'append':
-        this.#hear(from)
+        this.#heardFromLeader(from)
         return this.#append(from, message)
       case 'heartbeat':
         this.#unanswered += 1
-        this.#hear(from)
+        this.#heardFromLeader(from)
         this.#log.commit = Math.max(this.#log.commit, Math.min(message.commit, this.#log.last))
         if (this.#unanswered < ANSWER_EVERY && message.round === this.#answered) return
         this.#unanswered = 0
         this.#answered = message.round
-        // Waits for the term's write only: followers with slow disks must not cost a leader its quorum.
+        // Waits only for the hard state's write: followers with slow disks must not cost a leader its quorum.
         return this.#out.send(
           from,
           { kind: 'heartbeat-reply', term: this.#term, round: message.round },
           this.#out.hard,
         )
       case 'snapshot':
-        this.#hear(from)
+        this.#heardFromLeader(from)
         return this.#snapshot(from, message)
       case 'timeout-now':
-        if (this.mayCampaign) this.#stand(true)
+        if (this.mayCampaign) this.#becomeCandidate(true)
         return
       case 'append-reply':
       case 'heartbeat-reply':
@@ -312,21 +314,21 @@ export class Raft {
   /** True when it heard from a leader recently, or is one: no election is needed. */
   #isSticky(): boolean {
     if (this.#leading) return true
-    return this.#leader !== null && this.#elapsed < this.#silence[0] && !this.#leaderLost
+    return this.#leader !== null && this.#elapsed < this.#timeoutRange[0] && !this.#leaderLost
   }
 
-  /** Time that a leader may be silent: the least and, exclusive, the greatest number of ticks. */
-  get #silence(): readonly [number, number] {
+  /** The range of the election timeout in ticks, upper bound exclusive. */
+  get #timeoutRange(): readonly [number, number] {
     const { calmMax, calmMin, electionMax, electionMin } = this.#timing
     const { factor, longest } = this.#stalls
     return longest > 0 ? [factor * electionMin, factor * electionMax] : [calmMin, calmMax]
   }
 
   /**
-   * True when this member is a voter of the newest configuration, committed or not, or, while that is not known to be
-   * committed, of the one before it: only a member of the old set may hold the entry that lets the new one elect
-   * (thesis §4.2.2). Waiting until its own admission is committed is not needed for safety with joint
-   * configurations, and would stop a group whose members all restarted, since none knows what is committed.
+   * True when this member is a voter in the newest configuration or, while that is uncommitted, in the previous one:
+   * a removed voter may be the only holder of the entry that the new set needs (thesis §4.2.2). A new voter does not
+   * wait for its promotion to commit. Joint consensus makes that safe, and waiting would deadlock a group whose
+   * members all restarted, since none of them knows the commit index.
    */
   get mayCampaign(): boolean {
     const { commit, config, configIndex } = this.#log
@@ -334,32 +336,32 @@ export class Raft {
     return configIndex > commit && isVoter(this.#log.configAt(configIndex - 1), this.#self)
   }
 
-  /** The pre-vote that follows soon tells the followers, which would otherwise wait a whole time-out. */
+  /** Steps down and campaigns soon: the pre-vote tells the followers, which would otherwise wait a full time-out. */
   #stepDown(): void {
-    this.#follow(this.#term, null)
+    this.#becomeFollower(this.#term, null)
     this.#timeout = this.#timing.retryMin
   }
 
   #campaign(): void {
-    this.#hint = null
+    this.#earlyCampaignIn = null
     this.#elapsed = 0
     this.#timeout = this.#drawElection()
-    // A member that may not campaign lost its leader all the same, and must not keep others from electing one.
+    // A learner also forgets its leader, so that stickiness does not make it block an election.
     if (!this.mayCampaign) return this.#become('follower', null)
     this.#timeout = this.#drawRetry()
     this.#attempts += 1
     this.#become('pre-candidate', null)
     this.#votes.clear()
     const { last: lastIndex, lastTerm } = this.#log
-    for (const member of this.#electors())
+    for (const member of this.#otherVoters())
       this.#out.send(member, { kind: 'pre-vote', term: this.#term + 1, lastIndex, lastTerm })
-    this.#count(this.#self, true)
+    this.#countVote(this.#self, true)
   }
 
   /** Starts a real election: a new term, with a vote for itself. */
-  #stand(transfer: boolean): void {
-    this.#hint = null
-    // Votes take as long as the pre-votes did, and two writes to disk.
+  #becomeCandidate(transfer: boolean): void {
+    this.#earlyCampaignIn = null
+    // Allows for a round trip as slow as the pre-vote's, plus two disk writes.
     this.#timeout = this.#drawRetry() + (transfer ? 0 : 2 * this.#elapsed)
     this.#elapsed = 0
     this.#term += 1
@@ -369,11 +371,11 @@ export class Raft {
     this.#votes.clear()
     this.#ownVote = this.#persistHard()
     const { last: lastIndex, lastTerm } = this.#log
-    for (const member of this.#electors())
+    for (const member of this.#otherVoters())
       this.#out.send(member, { kind: 'vote', term: this.#term, lastIndex, lastTerm, transfer })
   }
 
-  #electors(): readonly MemberId[] {
+  #otherVoters(): readonly MemberId[] {
     const { outgoing, voters } = this.#log.config
     return [...new Set([...voters, ...outgoing])].filter((member) => member !== this.#self)
   }
@@ -381,7 +383,7 @@ export class Raft {
   #preVote(from: MemberId, { lastIndex, lastTerm, term }: Extract<RaftMessage, { kind: 'pre-vote' }>): void {
     // A leader asks for votes only after it stepped down.
     if (from === this.#leader && term > this.#term) {
-      this.#follow(this.#term, null)
+      this.#becomeFollower(this.#term, null)
       this.#timeout = this.#drawRetry() + this.#patience
       this.#steppedDown = from
     }
@@ -391,14 +393,14 @@ export class Raft {
   }
 
   /**
-   * Lets another member go first, so that votes are not split; of two that ask at once the lesser id goes on. Once
-   * only: a member that hears nothing asks again and again.
+   * Postpones this member's campaign to avoid a split vote; of two pre-candidates the lower id continues. Yields only
+   * once, because a member that can send but not receive would repeat its pre-vote forever.
    */
   #yieldTo(other: MemberId): void {
     if (this.#hasYielded || this.#role === 'candidate' || (this.#role === 'pre-candidate' && this.#self < other))
       return
     this.#hasYielded = true
-    this.#hint = null
+    this.#earlyCampaignIn = null
     this.#timeout = Math.max(this.#timeout, this.#elapsed + this.#timing.retryMax + 2 * this.#stalls.longest)
     if (this.#role === 'pre-candidate') this.#become('follower', null)
   }
@@ -418,22 +420,22 @@ export class Raft {
     this.#out.send(from, { kind: 'vote-reply', term: this.#term, granted })
   }
 
-  #count(from: MemberId, granted: boolean): void {
+  #countVote(from: MemberId, granted: boolean): void {
     if (!this.#votes.has(from)) this.#votes.set(from, granted)
     const verdict = tally(this.#log.config, this.#votes)
     if (verdict === 'lost') this.#giveUp()
-    else if (verdict === 'won' && this.#role === 'pre-candidate') this.#stand(false)
-    else if (verdict === 'won' && this.#role === 'candidate') this.#lead()
+    else if (verdict === 'won' && this.#role === 'pre-candidate') this.#becomeCandidate(false)
+    else if (verdict === 'won' && this.#role === 'candidate') this.#becomeLeader()
   }
 
-  /** A split vote is tried again soon; a member that was refused waits like any other. */
+  /** Ends a lost election. A candidate retries soon (split vote); a pre-candidate waits a full election time-out. */
   #giveUp(): void {
     const split = this.#role === 'candidate'
-    this.#follow(this.#term, null)
+    this.#becomeFollower(this.#term, null)
     if (split) this.#timeout = this.#drawRetry()
   }
 
-  #lead(): void {
+  #becomeLeader(): void {
     this.#become('leader', this.#self)
     this.#leading = new Leading({
       self: this.#self,
@@ -447,7 +449,7 @@ export class Raft {
     })
   }
 
-  #follow(term: number, leader: MemberId | null): void {
+  #becomeFollower(term: number, leader: MemberId | null): void {
     for (const id of this.#leading?.openReads() ?? []) this.#out.emit({ do: 'read-lost', id })
     this.#leading = undefined
     this.#elapsed = 0
@@ -455,7 +457,7 @@ export class Raft {
     if (term > this.#term) {
       this.#term = term
       this.#termTicks = 0
-      this.#hint = null
+      this.#earlyCampaignIn = null
       this.#vote = null
       this.#persistHard()
     }
@@ -479,17 +481,17 @@ export class Raft {
   }
 
   /** Called for each message of the leader of this term. */
-  #hear(from: MemberId): void {
+  #heardFromLeader(from: MemberId): void {
     assert(this.#role !== 'leader', 'two leaders of one term')
     if (this.#leader === from) this.#stalls.note(this.#elapsed)
-    // Also because a candidate's short time-out would expire between two heartbeats of the leader.
+    // Redraws the time-out, because a candidate's short one would expire between two heartbeats.
     this.#timeout = this.#drawElection()
     if (this.#role !== 'follower' || this.#leader !== from) {
       this.#become('follower', from)
       this.#answered = -1
     }
     this.#elapsed = 0
-    this.#hint = null
+    this.#earlyCampaignIn = null
     this.#leaderLost = false
     this.#hasYielded = false
   }
@@ -502,7 +504,7 @@ export class Raft {
     // An old append: what is committed matches already.
     if (prevIndex < log.commit) return this.#reply(from, true, log.commit)
     if (log.termAt(prevIndex) !== prevTerm)
-      return this.#reply(from, false, prevIndex, log.meeting(prevIndex, prevTerm))
+      return this.#reply(from, false, prevIndex, log.findConflictByTerm(prevIndex, prevTerm))
     const fresh = entries.findIndex(({ index, term }) => log.termAt(index) !== term)
     if (fresh !== -1) this.#write(entries.slice(fresh))
     const last = prevIndex + entries.length
@@ -520,7 +522,7 @@ export class Raft {
     const first = entries[0]
     if (!first) return
     if (first.index <= this.#log.last) this.#log.truncate(first.index)
-    // Writes of replaced entries say nothing about their successors, even at the same index.
+    // A pending write of a replaced entry must not mark the new entry at that index as stable.
     this.#writing = this.#writing.filter(({ index }) => index < first.index)
     this.#log.append(entries)
     this.#out.persist({ entries })
@@ -543,11 +545,11 @@ export class Raft {
     this.#reply(from, true, index)
   }
 
-  // --- what follows from a step
+  // --- after each step
 
   #afterStep(): void {
     this.#apply()
-    if (this.#leading?.isObsolete && !this.#leading.leave()) this.#follow(this.#term, null)
+    if (this.#leading?.isObsolete && !this.#leading.leave()) this.#becomeFollower(this.#term, null)
   }
 
   #apply(): void {
@@ -567,10 +569,10 @@ export class Raft {
   }
 
   #drawElection(): number {
-    return this.#draw(...this.#silence) + this.#patience
+    return this.#draw(...this.#timeoutRange) + this.#patience
   }
 
-  /** Doubles with each attempt: on busy machines votes take longer than the first pause, and would always come too late. */
+  /** Draws the election backoff. It doubles with each attempt, because on busy machines votes arrive late. */
   #drawRetry(): number {
     const { electionMax, electionMin, retryMax, retryMin } = this.#timing
     const times = 2 ** Math.max(0, this.#attempts - 1)

@@ -1,10 +1,10 @@
 import type { Timing } from './types.ts'
 
-/** Time for which a stall counts: a machine that was busy is soon busy again. Ticks of 10 ms. */
+/** How long a stall is remembered, since a busy machine tends to stay busy. Ticks of 10 ms. */
 const MEMORY = 6000
 /** A time-out is this many times the longest stall, in steps of `electionMin`. */
 const MARGIN = 3
-/** Most steps: a leader that hangs is replaced after some seconds, however busy the machines were. */
+/** Maximum factor, so that a hung leader is replaced within seconds however busy the machines were. */
 const FACTOR_MAX = 4
 
 /** Remembers the longest recent silence of members that were only busy, so that time-outs allow for it. */
@@ -17,24 +17,24 @@ export class Stalls {
     this.#timing = timing
   }
 
-  /** Ticks; 0 when all were on time for a minute. */
+  /** The longest recent stall in ticks; 0 if there was none. */
   get longest(): number {
     return this.#longest
   }
 
-  /** The factor for `electionMin` and `electionMax`, 1 at least. */
+  /** The multiplier for `electionMin` and `electionMax`; at least 1. */
   get factor(): number {
     return Math.min(FACTOR_MAX, Math.max(1, Math.ceil((MARGIN * this.#longest) / this.#timing.electionMin)))
   }
 
-  /** Notes a silence that ended. Short ones do not keep a long one in memory. */
+  /** Records a stall that has ended. A short stall does not extend the memory of a long one. */
   note(ticks: number): void {
     if (ticks <= 2 * this.#timing.heartbeat || 2 * ticks < this.#longest) return
     this.#longest = Math.min(Math.max(this.#longest, ticks), 2 * this.#timing.electionMin)
     this.#left = MEMORY
   }
 
-  /** Without such a stall for a minute, the time-outs shrink by half; after short stalls they end. */
+  /** Halves the remembered stall after a quiet minute, and forgets it once it is short. */
   tick(): void {
     if (this.#left === 0 || --this.#left > 0) return
     const half = this.#longest / 2

@@ -8,7 +8,7 @@ export interface RaftBatch {
   readonly snapshot?: Snapshot | undefined
 }
 
-/** Everything that a member must not forget. `group` names its log. */
+/** A member's persistent state. `group` identifies its log. */
 export interface RaftState {
   readonly group: string
   readonly self: MemberId
@@ -21,22 +21,22 @@ export type RaftFound =
   | { readonly kind: 'nothing' }
   /** `torn`: bytes of an unfinished write that were cut off at the end. */
   | { readonly kind: 'state'; readonly state: RaftState; readonly torn: number }
-  /** The member may not vote with this log any more. It was set aside; `why` contains its new name. */
+  /** The log must not be used for voting again. It was renamed; `why` contains the new name. */
   | { readonly kind: 'damaged'; readonly why: string }
 
-/** Stores a node's Raft state, one group at a time. Calls are performed in order and answered after they returned. */
+/** Stores a node's Raft state, one group at a time. Calls run in order, and `done` is never called synchronously. */
 export interface RaftStore {
   /**
-   * What it returns is synced. May be called again after a failure. Rejects with SWARM_RAFT_NEWER and
-   * SWARM_RAFT_FOREIGN without changing anything, and with errors of the disk.
+   * Reads the state and syncs it. May be called again after a failure. Rejects with a disk error, or with
+   * SWARM_RAFT_NEWER or SWARM_RAFT_FOREIGN, which leave the file untouched.
    */
   open(): Promise<RaftFound>
   /** Starts a new log with this state; the old one is set aside for some days. Done when file and folder are synced. */
   create(state: RaftState, done: Done<void>): void
   /**
-   * Done when synced. After a failure every later write fails too, until `open` or `create`: it would leave a gap,
-   * and the core takes a finished write as proof of all before it. `open` may find the failed write, as after a
-   * crash. A batch that does not continue the log is a broken invariant.
+   * Appends a batch; done when it is synced. After a failure all later writes fail too, until `open` or `create`,
+   * because the core takes a completed write as proof of all earlier ones. `open` may still find the failed write, as
+   * after a crash. A batch that does not continue the log violates an invariant.
    */
   write(batch: RaftBatch, done: Done<void>): void
   close(): Promise<void>
@@ -45,7 +45,7 @@ export interface RaftStore {
 /*
  * The state that a member's log file describes, read batch by batch.
  *
- * 1. Terms never decrease, and a vote given in a term stays.
+ * 1. Terms never decrease, and a vote never changes within a term.
  * 2. Entries are numbered without gaps from snapshot.index + 1, and their terms never decrease.
  * 3. No entry has a later term than the hard state: the core writes a term before anything that belongs to it.
  */
@@ -62,12 +62,13 @@ export class RaftImage {
     return { ...this.#state, entries: [...this.#entries] }
   }
 
-  /** Returns what is wrong with the batch, if anything; the image is unusable afterwards. */
+  /** Applies a batch, or returns what is wrong with it; after an error the image is unusable. */
   apply({ entries, hard, snapshot }: RaftBatch): string | undefined {
-    const wrong =
-      (hard && this.#keepHard(hard)) ?? (snapshot && this.#restore(snapshot)) ?? (entries && this.#append(entries))
+    const problem =
+      (hard && this.#setHard(hard)) ?? (snapshot && this.#restore(snapshot)) ?? (entries && this.#append(entries))
     return (
-      wrong ?? (this.#lastTerm > this.#state.hard.term ? 'an entry has a later term than the hard state' : undefined)
+      problem ??
+      (this.#lastTerm > this.#state.hard.term ? 'an entry has a later term than the hard state' : undefined)
     )
   }
 
@@ -78,7 +79,7 @@ export class RaftImage {
     return this.#entries.at(-1)?.term ?? this.#state.snapshot.term
   }
 
-  #keepHard(hard: HardState): string | undefined {
+  #setHard(hard: HardState): string | undefined {
     const { term, vote } = this.#state.hard
     if (hard.term < term) return 'the term decreases'
     if (hard.term === term && vote !== null && hard.vote !== vote) return 'there are two votes in one term'
@@ -89,9 +90,9 @@ export class RaftImage {
   #restore(snapshot: Snapshot): string | undefined {
     const { index, term } = this.#state.snapshot
     if (snapshot.index < index) return 'a snapshot is older than the one before'
-    const met = snapshot.index === index ? term : this.#entries[snapshot.index - index - 1]?.term
+    const termAtIndex = snapshot.index === index ? term : this.#entries[snapshot.index - index - 1]?.term
     // Entries that contradict the snapshot were never committed.
-    this.#entries = met === snapshot.term ? this.#entries.slice(snapshot.index - index) : []
+    this.#entries = termAtIndex === snapshot.term ? this.#entries.slice(snapshot.index - index) : []
     this.#state = { ...this.#state, snapshot }
     return undefined
   }

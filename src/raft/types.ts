@@ -4,15 +4,15 @@
  */
 export type MemberId = string & { readonly __brand: 'MemberId' }
 
-/** What must survive a restart beside the log (Raft, figure 2). */
+/** The state that must survive a restart, besides the log (Raft figure 2). */
 export interface HardState {
   readonly term: number
   readonly vote: MemberId | null
 }
 
 /**
- * The members that count. While `outgoing` is not empty the configuration is joint: every decision needs a majority
- * of `voters` and one of `outgoing` (Raft thesis §4.3). Learners have the log and do not count.
+ * The members of a group. While `outgoing` is not empty the configuration is joint: every decision needs a majority
+ * of both `voters` and `outgoing` (Raft thesis §4.3). Learners replicate the log but do not vote.
  */
 export interface GroupConfig {
   readonly voters: readonly MemberId[]
@@ -22,7 +22,7 @@ export interface GroupConfig {
   readonly learnersNext: readonly MemberId[]
 }
 
-/** The members that a group is to have. */
+/** The desired members of a group. */
 export type GroupTarget = Pick<GroupConfig, 'voters' | 'learners'>
 
 export interface Entry {
@@ -31,7 +31,7 @@ export interface Entry {
   /** `noop`: the first entry of a leader's term. */
   readonly body:
     | { readonly kind: 'noop' }
-    /** `key` makes a repeated proposal one change: the state machine applies it once. */
+    /** `key` deduplicates retried proposals: the state machine applies each key once. */
     | { readonly kind: 'data'; readonly key: string; readonly data: string }
     | { readonly kind: 'config'; readonly config: GroupConfig }
 }
@@ -47,20 +47,20 @@ export interface Snapshot {
 /** In ticks; each maximum is exclusive. */
 export interface Timing {
   readonly heartbeat: number
-  /** Wait for a silent leader; a message of the leader counts for `calmMin` (stickiness). */
+  /** The normal election timeout. Leader stickiness lasts for `calmMin`. */
   readonly calmMin: number
   readonly calmMax: number
-  /** The same for a minute after a leader was silent and came back. `electionMin` is also the time of CheckQuorum. */
+  /** The election timeout after a recent stall. `electionMin` is also the CheckQuorum interval. */
   readonly electionMin: number
   readonly electionMax: number
-  /** Wait of a candidate that was not elected; short, so that a split vote costs little. */
+  /** Backoff after a failed election; short, so that a split vote costs little. */
   readonly retryMin: number
   readonly retryMax: number
 }
 
 /**
- * A follower answers each third heartbeat, and the first one of each round: a leader needs one answer per election
- * time-out to know its quorum, and an idle swarm spends most of its processor time on messages.
+ * A follower answers every third heartbeat, and the first of each round. CheckQuorum needs only one reply per
+ * election time-out, and an idle swarm spends most of its CPU time on messages.
  */
 export const ANSWER_EVERY = 3
 
@@ -71,7 +71,7 @@ export const timings = {
   wan: { heartbeat: 50, calmMin: 300, calmMax: 500, electionMin: 300, electionMax: 500, retryMin: 20, retryMax: 80 },
 } as const satisfies Record<string, Timing>
 
-/** Limits of what one member holds back or sends at once. */
+/** Limits on what one member buffers or sends at once. */
 export interface RaftLimits {
   /** Entries in one append. */
   readonly batchEntriesMax: number

@@ -23,8 +23,8 @@ export function crc32c(bytes: Uint8Array): number {
  *
  *   magic u32 | CRC-32C u32 of all that follows | length u32 | JSON in UTF-8, `length` bytes
  *
- * 1. The first record is the header. The frame, and `format` in the header, are the same in every version to come.
- * 2. The second record contains hard state and snapshot. A file appears with both or not at all.
+ * 1. The first record is the header. Every future version keeps the frame and the header's `format` field.
+ * 2. The second record holds the hard state and the snapshot. A file is created atomically with both records.
  * 3. Every later record is a list of batches. One write of a store is one record, so a power failure never leaves a
  *    bad record before a good one, whatever order its pages reached the disk in.
  */
@@ -84,7 +84,7 @@ export function recover(bytes: Uint8Array, swarm: string): Recovered {
   }
 }
 
-/** The same, pausing after each record. */
+/** Like `recover`, but yields after each record. */
 export function* recovering(bytes: Uint8Array, swarm: string): Generator<void, Recovered> {
   if (bytes.length === 0) return { kind: 'nothing' }
   let at = endOf(bytes, 0)
@@ -114,13 +114,13 @@ export function imageOf(state: RaftState): RaftImage {
   return image
 }
 
-/** Throws when a batch does not continue the log: in the file that would look like damage. */
+/** Applies a batch. Throws if it does not continue the log, because in the file it would look like damage. */
 export function follow(image: RaftImage, batch: RaftBatch): void {
-  const wrong = image.apply(batch)
-  assert(wrong === undefined, `a batch does not follow those before it: ${wrong}`)
+  const problem = image.apply(batch)
+  assert(problem === undefined, `a batch does not follow those before it: ${problem}`)
 }
 
-/** Returns why a store leaves the file alone and does not open. `place` is the file. */
+/** Returns the error for a log that the store refuses to open. `place` names the file. */
 export function refusal(found: Extract<Recovered, { kind: 'newer' | 'foreign' }>, place: string): SwarmError {
   const away = `or move ${place} away: then this node joins as a new member.`
   return found.kind === 'newer'
@@ -184,8 +184,8 @@ function replay(before: RaftImage | undefined, { group, self }: Header, batches:
     for (const batch of batches as readonly RaftBatch[]) {
       const { hard, snapshot } = batch
       image ??= hard && snapshot && new RaftImage({ group, self, hard, snapshot })
-      const wrong = image ? image.apply(batch) : NO_HARD_STATE
-      if (wrong !== undefined) return wrong
+      const problem = image ? image.apply(batch) : NO_HARD_STATE
+      if (problem !== undefined) return problem
     }
     return image ?? NO_HARD_STATE
   } catch {

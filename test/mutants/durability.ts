@@ -49,7 +49,7 @@ export const durability: readonly Mutant[] = [
     why: 'a group of one leads a term, crashes, and leads the same term again with other entries',
     file: 'raft.ts',
     find: 'this.#ownVote = this.#persistHard()',
-    replace: 'this.#persistHard()\n    this.#count(this.#self, true)',
+    replace: 'this.#persistHard()\n    this.#countVote(this.#self, true)',
     seedsMax: 100,
     directed: 'a vote for itself counts when it is on the disk',
   },

@@ -165,7 +165,7 @@ export const leading: readonly Mutant[] = [
     name: 'no second try after a loss',
     why: 'an append that was lost is sent again only when a user proposes',
     file: 'leading.ts',
-    find: "if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.mayBeSent))",
+    find: "if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.canSend))",
     replace: 'if (0 > 1)',
     seedsMax: 500,
   },

@@ -33,7 +33,7 @@ class Dumb {
     const found = this.entries.findLast(({ body, index: at }) => at <= index && body.kind === 'config')
     return found?.body.kind === 'config' ? found.body.config : groups[0]
   }
-  meeting(index: number, term: number): number {
+  findConflictByTerm(index: number, term: number): number {
     for (let at = Math.min(index, this.last); at > this.base; at--) if ((this.termAt(at) ?? 0) <= term) return at
     return Math.min(index, this.last, Math.max(this.base, 0))
   }
@@ -93,7 +93,8 @@ function same(log: RaftLog, dumb: Dumb): void {
     assert.equal(log.termAt(index), dumb.termAt(index), `the term of ${index}`)
     if (index >= dumb.base) assert.deepEqual(log.configAt(index), dumb.configAt(index), `the group at ${index}`)
     for (const term of [0, 1, 2, 3])
-      if (index >= dumb.base) assert.equal(log.meeting(index, term), dumb.meeting(index, term), `${index} ${term}`)
+      if (index >= dumb.base)
+        assert.equal(log.findConflictByTerm(index, term), dumb.findConflictByTerm(index, term), `${index} ${term}`)
   }
   assert.deepEqual(log.config, dumb.configAt(dumb.last))
   assert.deepEqual(log.committedConfig, dumb.configAt(dumb.commit))
@@ -183,8 +184,8 @@ test('two logs that step back in turn find their last common entry, or an earlie
       let at = mine.last
       for (let rounds = 0; yours.termAt(at) !== mine.termAt(at); rounds++) {
         assert.ok(rounds <= 12)
-        const hint = yours.meeting(at, mine.termAt(at) ?? 0)
-        const next = Math.min(at - 1, mine.meeting(hint, yours.termAt(hint) ?? 0))
+        const hint = yours.findConflictByTerm(at, mine.termAt(at) ?? 0)
+        const next = Math.min(at - 1, mine.findConflictByTerm(hint, yours.termAt(hint) ?? 0))
         assert.ok(next < at)
         at = next
       }

@@ -17,25 +17,25 @@ function replicating(match: number): Progress {
 
 test('a probe is one message, and no other is sent before its reply', () => {
   const progress = new Progress(0, 8, INFLIGHT)
-  assert.ok(progress.mayBeSent)
+  assert.ok(progress.canSend)
   progress.sent(9)
-  assert.deepEqual([progress.mayBeSent, progress.next], [false, 8], 'nothing is taken for granted')
+  assert.deepEqual([progress.canSend, progress.next], [false, 8], 'nothing is taken for granted')
   progress.resume()
-  assert.ok(progress.mayBeSent, 'a heartbeat came back, so the probe is lost')
+  assert.ok(progress.canSend, 'a heartbeat came back, so the probe is lost')
 })
 
 test('replication starts after the accepted probe', () => {
   const progress = new Progress(0, 8, INFLIGHT)
   progress.sent(9)
   assert.equal(progress.accepted(9), true)
-  assert.deepEqual([progress.state, progress.match, progress.next, progress.mayBeSent], ['replicate', 9, 10, true])
+  assert.deepEqual([progress.state, progress.match, progress.next, progress.canSend], ['replicate', 9, 10, true])
 })
 
 test('a refused probe steps back to a possible match, by at least one entry', () => {
   const progress = new Progress(2, 10, INFLIGHT)
   progress.sent(10)
   assert.ok(progress.refused(9, 5))
-  assert.deepEqual([progress.next, progress.mayBeSent], [6, true])
+  assert.deepEqual([progress.next, progress.canSend], [6, true])
   assert.ok(progress.refused(5, 9))
   assert.equal(progress.next, 5, 'a hint beyond the refused index is none')
   assert.ok(progress.refused(4, 0))
@@ -65,28 +65,28 @@ test('during replication next runs ahead of match, and a refusal leads to a prob
 test('at most four batches are in flight', () => {
   const progress = replicating(0)
   for (let batch = 1; batch <= INFLIGHT; batch++) {
-    assert.ok(progress.mayBeSent)
+    assert.ok(progress.canSend)
     progress.sent(batch)
   }
-  assert.equal(progress.mayBeSent, false)
+  assert.equal(progress.canSend, false)
   progress.accepted(2)
   progress.sent(5)
   progress.sent(6)
-  assert.equal(progress.mayBeSent, false)
+  assert.equal(progress.canSend, false)
   progress.resume()
-  assert.ok(progress.mayBeSent, 'a heartbeat frees one')
+  assert.ok(progress.canSend, 'a heartbeat frees one')
   progress.sent(7)
-  assert.equal(progress.mayBeSent, false)
+  assert.equal(progress.canSend, false)
 })
 
 test('acknowledging the newest batch frees all of them; an old acknowledgement frees none', () => {
   const progress = replicating(0)
   for (let batch = 1; batch <= INFLIGHT; batch++) progress.sent(batch)
   assert.equal(progress.accepted(0), false)
-  assert.equal(progress.mayBeSent, false)
+  assert.equal(progress.canSend, false)
   assert.equal(progress.accepted(INFLIGHT), true)
   for (let batch = 1; batch <= INFLIGHT; batch++) {
-    assert.ok(progress.mayBeSent)
+    assert.ok(progress.canSend)
     progress.sent(INFLIGHT + batch)
   }
 })
@@ -96,7 +96,7 @@ test('a snapshot is sent piece by piece, and then the log continues', () => {
   progress.become('snapshot')
   progress.snapshotIndex = 40
   progress.sent(40)
-  assert.equal(progress.mayBeSent, false)
+  assert.equal(progress.canSend, false)
   progress.accepted(7)
   assert.equal(progress.state, 'snapshot', 'an old acknowledgement does not end it')
   progress.accepted(40)
@@ -124,7 +124,7 @@ test('in any order of replies match never falls, next stays above it, and at mos
       let unanswered = 0
       for (const { back, index, kind } of events) {
         const { match } = progress
-        if (kind === 'send' && progress.mayBeSent) {
+        if (kind === 'send' && progress.canSend) {
           progress.sent(progress.next + (index % 3))
           unanswered += 1
         } else if (kind === 'accepted') progress.accepted(index)
