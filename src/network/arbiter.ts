@@ -2,12 +2,12 @@ import { BoundedMap, type NodeId } from '../common/index.ts'
 import type { Hello } from './hello.ts'
 
 /*
- * Decides which connection counts when two nodes dial each other at the same moment. The node with the lower id
- * decides: it keeps the first connection it commits to (its own when it sends the hello, the other's when it answers
- * the hello) and refuses any other. The other node follows.
+ * Chooses which connection to keep when two nodes dial each other at the same time. The node with the lower id
+ * decides: it keeps the first connection it commits to (an outbound one by sending the hello, an inbound one by
+ * answering it) and refuses any other. The other node follows that choice.
  *
- * The kept connection may be dead without a notice (a crash, a cable). The other side's hello proves that: it comes
- * from another process, or names the lost connection.
+ * The kept connection may have died unnoticed (a crash, a pulled cable). The peer's new hello proves this if it comes
+ * from another process or names the lost connection.
  */
 
 interface CurrentLink {
@@ -26,7 +26,7 @@ export function judge(selfIsLower: boolean, held: CurrentLink | undefined, hello
   return restarted || hello.after === held.link ? 'replace' : 'refuse'
 }
 
-/** A copy that was not heard for this long has ended, or got its own key. Milliseconds. */
+/** A copy that has been silent this long has stopped, or has got a new key. Milliseconds. */
 const HEARD_MS = 60_000
 const NODES_MAX = 4_096
 /** Processes remembered per node. */
@@ -55,13 +55,13 @@ export class Copies {
     this.#processes.set(node, [...others, boot].slice(-PROCESSES_MAX))
   }
 
-  /** True when this process returns after another one: a restart never brings back an earlier process. */
+  /** True when an earlier process reappears after a later one. A restart cannot cause that, so one is a copy. */
   isBack(node: NodeId, boot: string): boolean {
     const known = this.#processes.get(node) ?? []
     return known.includes(boot) && known.at(-1) !== boot
   }
 
-  /** Returns true when it was not known. */
+  /** Records a copied node. Returns true if it was not listed yet. */
   found(node: NodeId, hosts: readonly string[]): boolean {
     const isNews = !this.list.some((one) => one.node === node)
     this.#found.set(node, { hosts, at: this.#now() })

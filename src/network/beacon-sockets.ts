@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram'
 import { networkInterfaces } from 'node:os'
 import { codeOf, messageOf } from '../common/index.ts'
 
-/** Interfaces served. A host with more (container bridges, tunnels) lists its real ones first. */
+/** Maximum number of interface addresses. A host with more (container bridges, tunnels) lists real ones first. */
 const INTERFACES_MAX = 16
 /** Site-local multicast (RFC 2365), and link-local for IPv6. */
 const GROUP4 = '239.77.77.77'
@@ -29,7 +29,7 @@ export interface BeaconSockets {
   send(packet: Buffer): void
   /** Interfaces by name with the last error; undefined when sending works. */
   states(): ReadonlyMap<string, string | undefined>
-  /** Why other nodes on the beacon port cannot be heard, if so. */
+  /** Returns why the beacon port cannot be listened on, if that is so. */
   deaf(): string | undefined
   close(): void
 }
@@ -49,7 +49,7 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
   let deaf: string | undefined
   let closed = false
 
-  function wire(socket: Socket): void {
+  function onMessages(socket: Socket): void {
     socket.on('message', (packet, from) => {
       if (closed) return
       options.heard({
@@ -67,7 +67,7 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
     const socket = createSocket({ type: `udp${family}`, reuseAddr: true, ipv6Only: family === 6 })
     const listener = { socket, joined: new Set<string>(), ready: false }
     listeners.set(family, listener)
-    wire(socket)
+    onMessages(socket)
     socket.on('error', (error) => {
       if (family === 4) deaf = reasonOf(error)
       listeners.delete(family)
@@ -82,7 +82,7 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
   function joinGroups(): void {
     for (const [family, listener] of listeners) {
       if (!listener.ready) continue
-      for (const at of places().filter((place) => place.family === family)) {
+      for (const at of interfaces().filter((entry) => entry.family === family)) {
         if (listener.joined.has(at.key)) continue
         try {
           if (family === 4) listener.socket.addMembership(GROUP4, at.address)
@@ -99,7 +99,7 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
     const socket = createSocket({ type: `udp${at.family}` })
     const sender: Sender = { at, socket, ready: false, error: undefined }
     senders.set(at.key, sender)
-    wire(socket)
+    onMessages(socket)
     socket.on('error', (error) => {
       sender.error = reasonOf(error)
       sender.ready = false
@@ -130,8 +130,8 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
     }
   }
 
-  function places(): InterfaceAddress[] {
-    return listInterfaces().filter((place) => place.internal || !options.loopbackOnly)
+  function interfaces(): InterfaceAddress[] {
+    return listInterfaces().filter((entry) => entry.internal || !options.loopbackOnly)
   }
 
   function close(socket: Socket): void {
@@ -145,15 +145,15 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
   return {
     refresh() {
       if (closed) return
-      const now = places()
+      const now = interfaces()
       for (const [key, sender] of senders) {
-        if (now.some((place) => place.key === key) && (sender.ready || sender.error === undefined)) continue
+        if (now.some((entry) => entry.key === key) && (sender.ready || sender.error === undefined)) continue
         senders.delete(key)
         close(sender.socket)
       }
       for (const at of now) if (!senders.has(at.key)) openSender(at)
       for (const family of [4, 6] as const) {
-        if (!listeners.has(family) && now.some((place) => place.family === family)) listen(family)
+        if (!listeners.has(family) && now.some((entry) => entry.family === family)) listen(family)
       }
       joinGroups()
     },
@@ -191,19 +191,19 @@ interface InterfaceAddress {
 }
 
 function listInterfaces(): InterfaceAddress[] {
-  const places: InterfaceAddress[] = []
+  const interfaces: InterfaceAddress[] = []
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     for (const { family, address, netmask, internal } of addresses ?? []) {
-      const place = { key: `${name} ${address}`, name, address, internal }
+      const entry = { key: `${name} ${address}`, name, address, internal }
       if (family === 'IPv4') {
         const broadcast = broadcastOf(address, netmask)
-        places.push({ ...place, family: 4, targets: broadcast === undefined ? [GROUP4] : [GROUP4, broadcast] })
+        interfaces.push({ ...entry, family: 4, targets: broadcast === undefined ? [GROUP4] : [GROUP4, broadcast] })
       } else if (address.startsWith('fe80:')) {
-        places.push({ ...place, family: 6, targets: [`${GROUP6}%${name}`] })
+        interfaces.push({ ...entry, family: 6, targets: [`${GROUP6}%${name}`] })
       }
     }
   }
-  return places.slice(0, INTERFACES_MAX)
+  return interfaces.slice(0, INTERFACES_MAX)
 }
 
 /** Undefined for a point-to-point address. */

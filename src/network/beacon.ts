@@ -25,7 +25,7 @@ const BeaconWords = z.object({
   tcp: z.int().min(1).max(65_535),
   /** True when the sender wants an answer. Answers never ask, so two nodes do not answer each other forever. */
   ask: z.boolean(),
-  /** Founding time of its swarm, milliseconds since 1970; and whether that belongs to one user on one machine. */
+  /** Founding time of the sender's swarm (milliseconds since 1970), and whether it has one user on one machine. */
   founded: z.int().catch(0),
   alone: z.boolean().catch(false),
   /** Id of the sender's process. Missing in version 0.1.0. */
@@ -67,13 +67,13 @@ export function parseBeacon(packet: Uint8Array, tag: string, key: Uint8Array): B
 
 /** Shared by the nodes of one host. */
 const BEACON_PORT = 7777
-/** Repeats at the start, since a packet may be lost and a neighbour may start a moment later. Milliseconds. */
+/** Initial burst, since a packet may be lost and a neighbour may start a moment later. Milliseconds. */
 const BURST_MS = [150, 500, 1_500]
-/** Later interval: costs 40 bytes/s, and finds a newly connected cable within seconds. Milliseconds. */
+/** Interval after the burst: costs 40 bytes/s, and finds a newly connected network within seconds. Milliseconds. */
 const BEAT_MS = 5_000
 /**
- * A node skips one beacon for so many connected nodes that it hears, and at most SKIPPED_MAX in a row: every node reads
- * every beacon, and one of a swarm is enough for others to find it.
+ * A node skips one beacon for every PEERS_PER_SKIP connected peers that it hears, up to SKIPPED_MAX in a row. Every
+ * node must process every beacon, and one beacon per swarm is enough for discovery.
  */
 const PEERS_PER_SKIP = 4
 const SKIPPED_MAX = 5
@@ -91,25 +91,25 @@ export interface BeaconOptions {
   readonly loopbackOnly: boolean
   readonly random: Random
   readonly timers: Timers
-  /** Where this node listens at present. */
+  /** Returns the port and addresses that this node currently listens on. */
   listening(): { readonly tcp: number; readonly addresses: readonly string[] }
   looks(): { readonly founded: number; readonly alone: boolean }
   /** True when the peer needs no answer. */
   connected(peer: NodeId): boolean
   seen(peer: NodeId, addresses: readonly string[]): void
-  unknownSwarm(stranger: UnknownSwarm): void
+  unknownSwarm(swarm: UnknownSwarm): void
   /** Called when another process, on that host, uses this node's key. */
   copied(host: string): void
   note(level: 'debug' | 'info' | 'warn', text: string): void
   readonly sockets?: typeof openBeaconSockets
 }
 
-/** Sends at once, so listeners must be running. Network errors are ignored. */
+/** Starts the beacon. It sends immediately, so the node must already be listening. Network errors are ignored. */
 export function startBeacon(options: BeaconOptions): DiscoverySource {
   const { random, self, secrets, timers } = options
   const found = new Set<NodeId>()
   const boot = random.below(0x1_0000_0000).toString(16)
-  const strangers = new Set<string>()
+  const otherSwarms = new Set<string>()
   let forged = 0
   let answered = new Set<NodeId>()
   let answeredSince = timers.monotonic()
@@ -147,10 +147,10 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
       if (options.connected(id)) return
       options.seen(id, all)
     } else {
-      noteStranger(read.tag)
+      noteOtherSwarm(read.tag)
       options.unknownSwarm({ tag: read.tag, id, addresses: all, founded, alone })
     }
-    // The node of another swarm may look for one to join, so it gets an answer too.
+    // Also answers nodes of other swarms, which may be looking for one to join.
     if (ask && mayAnswer(id)) answer(words(false))
   }
 
@@ -165,9 +165,9 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     return true
   }
 
-  function noteStranger(tag: string): void {
-    if (strangers.has(tag) || strangers.size >= UNKNOWN_SWARMS_MAX) return
-    strangers.add(tag)
+  function noteOtherSwarm(tag: string): void {
+    if (otherSwarms.has(tag) || otherSwarms.size >= UNKNOWN_SWARMS_MAX) return
+    otherSwarms.add(tag)
     options.note('info', `another swarm is on this network (${tag})`)
   }
 
@@ -176,8 +176,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     const connected = [...found].filter((peer) => options.connected(peer)).length
     skipped = skipped < Math.min(SKIPPED_MAX, Math.floor(connected / PEERS_PER_SKIP)) ? skipped + 1 : 0
     if (skipped === 0) sockets.send(words(true))
-    const mute = [...sockets.states()].filter(([, error]) => error !== undefined)
-    const text = mute.map(([name, error]) => `${name}: ${error}`).join(', ')
+    const failing = [...sockets.states()].filter(([, error]) => error !== undefined)
+    const text = failing.map(([name, error]) => `${name}: ${error}`).join(', ')
     if (text !== noted && text !== '') options.note('debug', `the beacon cannot be sent on ${text}`)
     noted = text
   }
@@ -197,14 +197,14 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     report() {
       const states = [...sockets.states()]
       const works = [...new Set(states.filter(([, error]) => error === undefined).map(([name]) => name))]
-      const mute = states.filter(([, error]) => error !== undefined).map(([name, error]) => `${name} (${error})`)
+      const failing = states.filter(([, error]) => error !== undefined).map(([name, error]) => `${name} (${error})`)
       const deaf = sockets.deaf()
       const parts = [
         works.length > 0 ? `sent on ${works.join(', ')}` : 'could not be sent',
-        ...(mute.length > 0 ? [`not on ${mute.join(', ')}`] : []),
+        ...(failing.length > 0 ? [`not on ${failing.join(', ')}`] : []),
         ...(deaf === undefined ? [] : [`cannot listen on port ${options.port ?? BEACON_PORT} (${deaf})`]),
         `heard ${peersText(found.size)}`,
-        ...(strangers.size > 0 ? [`and another swarm (${[...strangers].join(', ')})`] : []),
+        ...(otherSwarms.size > 0 ? [`and another swarm (${[...otherSwarms].join(', ')})`] : []),
         ...(forged > 0 ? [`and ${forged} packets with an invalid signature`] : []),
       ]
       return discovery('beacon', found.size, parts.join('; '), works.length > 0)

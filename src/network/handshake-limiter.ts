@@ -8,47 +8,47 @@ import { BoundedMap, type Clock, Limiter } from '../common/index.ts'
 /** Unfinished handshakes per address, and of all unknown addresses together. */
 const PENDING_MAX = 8
 const UNKNOWN_PEERS_MAX = 64
-/** The same for an address from which members are connected: all nodes of a host may start at once. */
+/** The per-address limit once a member has connected from it, since all nodes of a host may start at once. */
 const MEMBER_PENDING_MAX = 128
-/** Handshakes that an unknown address may begin: 24 at once, then 4 a second. Each costs milliseconds. */
-const BEGUN = { quota: 24, windowMs: 6_000 }
+/** Rate limit per unknown address: a burst of 24, then 4 a second. Each handshake costs milliseconds of CPU. */
+const RATE = { quota: 24, windowMs: 6_000 }
 const ADDRESSES_MAX = 4_096
 
 interface Address {
   pending: number
   /** Handshakes begun while no member was known at the address. */
-  strange: number
+  unknown: number
 }
 
 export class HandshakeLimiter {
   /** Addresses with unfinished handshakes. */
   readonly #addresses = new Map<string, Address>()
   readonly #members = new BoundedMap<string, true>(ADDRESSES_MAX)
-  readonly #begun: Limiter
-  #strangers = 0
+  readonly #rate: Limiter
+  #unknownPending = 0
 
   constructor(clock: Clock) {
-    this.#begun = new Limiter(BEGUN, clock)
+    this.#rate = new Limiter(RATE, clock)
   }
 
-  /** A member is connected from this address. */
+  /** Records that a member connected from this address. */
   member(ip: string): void {
     this.#members.set(ip, true)
   }
 
   /** Returns whether a connection from `ip` may begin. Call `left` once for each true. */
   enter(ip: string): boolean {
-    const address = this.#addresses.get(ip) ?? { pending: 0, strange: 0 }
+    const address = this.#addresses.get(ip) ?? { pending: 0, unknown: 0 }
     const isMember = this.#members.has(ip)
     const full = isMember
       ? address.pending >= MEMBER_PENDING_MAX
-      : address.pending >= PENDING_MAX || this.#strangers >= UNKNOWN_PEERS_MAX || !this.#begun.take(ip).ok
+      : address.pending >= PENDING_MAX || this.#unknownPending >= UNKNOWN_PEERS_MAX || !this.#rate.take(ip).ok
     if (full) return false
     this.#addresses.set(ip, address)
     address.pending += 1
     if (!isMember) {
-      address.strange += 1
-      this.#strangers += 1
+      address.unknown += 1
+      this.#unknownPending += 1
     }
     return true
   }
@@ -59,8 +59,8 @@ export class HandshakeLimiter {
     if (!address) return
     address.pending -= 1
     if (address.pending === 0) this.#addresses.delete(ip)
-    if (address.strange === 0) return
-    address.strange -= 1
-    this.#strangers -= 1
+    if (address.unknown === 0) return
+    address.unknown -= 1
+    this.#unknownPending -= 1
   }
 }

@@ -21,12 +21,12 @@ const Hello = z.object({
   link: shortId,
   /** Id of the sender's process; another one means that it restarted. */
   boot: shortId,
-  /** The last connection with the receiver that was established at the sender and lost; '' for none. */
+  /** Id of the sender's last established connection to the receiver that was lost; '' for none. */
   after: shortId,
 })
 export type Hello = Readonly<z.infer<typeof Hello>>
 
-/** Of these, only those that `parseAddresses` accepts. */
+/** Schema for a list of multiaddrs; drops those that `parseAddresses` rejects. */
 export const addresses = z
   .unknown()
   .default([])

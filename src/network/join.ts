@@ -54,7 +54,7 @@ export function multiaddrText(ip: string, port: number, websocket: boolean, peer
   return `/${family}/${ip}/tcp/${port}${websocket ? '/ws' : ''}${peer === undefined ? '' : `/p2p/${peer}`}`
 }
 
-/** Returns the multiaddr of a WebSocket over TLS. The name stays, because the certificate is for it. */
+/** Returns the multiaddr of a WebSocket over TLS. Keeps the host name, which the TLS certificate must match. */
 export const secureText = ({ host, peer, port }: JoinAddress): string =>
   `/${isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`}/${host}/tcp/${port}/tls/ws${peer === undefined ? '' : `/p2p/${peer}`}`
 

@@ -3,14 +3,14 @@ import type { NodeId, Random } from '../common/index.ts'
 /*
  * Decides which peers to dial, and when. Pure: monotonic time (milliseconds) and randomness are passed in.
  *
- * 1. A target is given up only by `forget`: every failure is followed by another attempt, at most BACKOFF_MS_MAX
- *    after the start of the last one.
- * 2. Of two nodes that found each other the one with the lower id dials at once, the other a little later if nothing
- *    happened: one connection per pair.
- * 3. A peer that a discovery source names anew is dialled at once, whatever the back-off.
- * 4. After an unannounced loss both dial almost at once: a refusal shows that the process has ended, and a brief
- *    network failure is repaired.
- * 5. Failing targets never take the last free dials, so dead peers do not delay a live one.
+ * 1. Only `forget` abandons a target: every failure is followed by another attempt, at most BACKOFF_MS_MAX after the
+ *    start of the previous one.
+ * 2. When two nodes discover each other, the lower id dials immediately and the higher one only after a delay, so
+ *    that a pair normally opens one connection.
+ * 3. A peer that is rediscovered is dialled immediately, regardless of the backoff.
+ * 4. After an unannounced disconnect both sides dial almost immediately: a refusal proves that the process has
+ *    exited, and a brief network failure is repaired quickly.
+ * 5. Some dial slots are reserved for targets that have not failed, so dead peers cannot delay a live one.
  */
 
 /** First wait after a failure: about the time of a restart. */
@@ -24,11 +24,11 @@ const YIELD_MS = 400
 const LOSS_MS = 10
 /** The same for the higher id: simultaneous dials are resolved, but cost both sides a handshake. */
 const LOSS_YIELD_MS = 40
-/** Shortest interval between dials of a target that is named repeatedly, since anyone can send such packets. */
+/** Minimum interval between dials of a rediscovered target, since anyone can send discovery packets. */
 const GAP_MS = 1_000
 /** Concurrent dials. libp2p has the same limit, so that none waits inside it. */
 export const DIALS_MAX = 160
-/** The part of them for targets that failed before (rule 5). A silent one takes 16 s at most: 240 of them in 30 s. */
+/** Concurrent dials of targets that failed before (rule 5). At up to 16 s per dial, that covers 240 in 30 s. */
 const RETRIES_MAX = 128
 /** Peers remembered. Above this, peers that never answered are removed. */
 const TARGETS_MAX = 2048
@@ -45,14 +45,14 @@ interface Target {
   startedAt: number
   notBefore: number
   fails: number
-  /** Named again since its last failure: treated as new (rule 5). */
+  /** True when new, connected or rediscovered since the last failure; exempt from the retry limit (rule 5). */
   urgent: boolean
-  /** Named again during a dial, whose failure says little about the new address. */
-  renamed: boolean
+  /** True when rediscovered during a dial, whose failure then says little about the new address. */
+  rediscovered: boolean
   everReached: boolean
   seenAt: number
   /** For join addresses: the peers that answered there. Satisfied while one of them is connected. */
-  ledTo: Set<NodeId>
+  answeredBy: Set<NodeId>
 }
 
 export function createRedial(self: NodeId, random: Random) {
@@ -65,7 +65,7 @@ export function createRedial(self: NodeId, random: Random) {
   const yielding = (key: TargetKey): number => (isJoinKey(key) || self < key ? 0 : YIELD_MS * (1 + random.next()))
 
   const satisfied = (target: Target): boolean =>
-    isJoinKey(target.key) ? [...target.ledTo].some((peer) => peer === self || up.has(peer)) : up.has(target.key)
+    isJoinKey(target.key) ? [...target.answeredBy].some((peer) => peer === self || up.has(peer)) : up.has(target.key)
 
   function add(now: number, key: TargetKey): Target | undefined {
     if (targets.size >= TARGETS_MAX && !evict()) return undefined
@@ -76,10 +76,10 @@ export function createRedial(self: NodeId, random: Random) {
       notBefore: now + yielding(key),
       fails: 0,
       urgent: true,
-      renamed: false,
+      rediscovered: false,
       everReached: false,
       seenAt: now,
-      ledTo: new Set(),
+      answeredBy: new Set(),
     }
     targets.set(key, target)
     return target
@@ -104,7 +104,7 @@ export function createRedial(self: NodeId, random: Random) {
   }
 
   return {
-    /** A discovery source names a peer: new, with a new address, or alive again. */
+    /** Records that a discovery source reported a peer: a new one, a new address, or one that is alive again. */
     seen(now: number, peer: NodeId): void {
       if (peer === self) return
       const target = targets.get(peer)
@@ -114,7 +114,7 @@ export function createRedial(self: NodeId, random: Random) {
       }
       target.seenAt = now
       if (up.has(peer)) return
-      if (target.dialling) target.renamed = true
+      if (target.dialling) target.rediscovered = true
       else freshStart(now, target)
     },
 
@@ -140,7 +140,7 @@ export function createRedial(self: NodeId, random: Random) {
     disconnected(now: number, peer: NodeId, announced: boolean): void {
       up.delete(peer)
       for (const target of targets.values()) {
-        const lost = target.key === peer || (target.ledTo.has(peer) && !satisfied(target))
+        const lost = target.key === peer || (target.answeredBy.has(peer) && !satisfied(target))
         if (!lost || target.dialling) continue
         // Both ends notice a lost connection at about the same time, so the rule of the lower id applies again.
         const wait = announced || isJoinKey(target.key) ? yielding(target.key) : self < peer ? LOSS_MS : LOSS_YIELD_MS
@@ -148,13 +148,13 @@ export function createRedial(self: NodeId, random: Random) {
       }
     },
 
-    /** All addresses of a name answered, with these peers; if it was only this node, nothing is left to do. */
+    /** Records the peers that answered at all addresses of a join target. If that is only this node, it is done. */
     led(now: number, key: JoinKey, peers: readonly NodeId[]): void {
       const target = targets.get(key)
       if (target === undefined) return
       target.dialling = false
       target.everReached = true
-      target.ledTo = new Set(peers)
+      target.answeredBy = new Set(peers)
       target.urgent = true
       target.fails = 0
       target.notBefore = now + BACKOFF_MS_MIN
@@ -165,34 +165,34 @@ export function createRedial(self: NodeId, random: Random) {
       if (target === undefined || !target.dialling) return
       target.dialling = false
       target.fails += 1
-      target.urgent = target.renamed
+      target.urgent = target.rediscovered
       // Counted from the start of the attempt, so that a hanging one does not prolong the wait.
-      target.notBefore = target.renamed ? target.startedAt + GAP_MS : target.startedAt + backoff(target.fails)
+      target.notBefore = target.rediscovered ? target.startedAt + GAP_MS : target.startedAt + backoff(target.fails)
       target.notBefore = Math.max(target.notBefore, now)
-      target.renamed = false
+      target.rediscovered = false
     },
 
     /** Returns the targets to dial now. Each must be answered by `connected`, `led` or `failed`. */
     due(now: number): TargetKey[] {
-      let flying = 0
+      let inFlight = 0
       let retrying = 0
       const waiting: Target[] = []
       for (const target of targets.values()) {
         if (target.dialling) {
-          flying++
+          inFlight++
           if (!target.urgent) retrying++
         } else if (target.notBefore <= now && !satisfied(target)) waiting.push(target)
       }
       waiting.sort((a, b) => a.notBefore - b.notBefore)
       const keys: TargetKey[] = []
       for (const target of waiting) {
-        if (flying >= DIALS_MAX) break
+        if (inFlight >= DIALS_MAX) break
         if (!target.urgent && retrying >= RETRIES_MAX) continue
         if (!target.urgent) retrying++
-        flying++
+        inFlight++
         target.dialling = true
         target.startedAt = now
-        target.renamed = false
+        target.rediscovered = false
         keys.push(target.key)
       }
       return keys

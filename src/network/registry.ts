@@ -36,9 +36,9 @@ const ENTRY_BYTES_MAX = 8 * 1024
 /** Returns undefined for anything that is not an entry of this version. */
 export const parseEntry = (text: string): RegistryEntry | undefined => Entry.safeParse(readJson(text)).data
 
-/** Time between two scans where the system reports new files, and where it does not. Milliseconds. */
+/** Scan interval with and without file system notifications. Milliseconds. */
 const SCAN_MS = { reported: 5_000, unreported: 1_000 }
-/** Interval at which the own file is touched, so that a node in another container can tell it from a leftover. */
+/** Interval for touching this node's file, so that a node in another container can tell it is not stale. */
 const TOUCH_MS = 10_000
 /** A file from another process namespace that was not touched for this long is a leftover. */
 const STALE_MS = 45_000
@@ -55,12 +55,12 @@ interface RegistryOptions {
   readonly clock: Clock
   readonly timers: Timers
   addresses(): readonly string[]
-  /** A new peer, or one whose file changed. */
+  /** Called for a new peer, or one whose file changed. */
   seen(peer: NodeId, addresses: readonly string[]): void
   note(level: 'debug' | 'info' | 'warn', text: string): void
 }
 
-/** Lets nodes of one user on one machine find each other through files. A directory without access is only reported. */
+/** Lets one user's nodes on one machine find each other through files. An unusable directory is logged, not fatal. */
 export function startRegistry(options: RegistryOptions): DiscoverySource {
   const { directory, self, clock, timers } = options
   const own = join(directory, `${self}.json`)
@@ -69,7 +69,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
   const versions = new Map<string, { mtimeMs: number; text: string; entry: RegistryEntry | undefined }>()
   const found = new Set<NodeId>()
   let error: string | undefined
-  let strangers = 0
+  let otherSwarmNodes = 0
   let written = ''
   let touched = 0
 
@@ -104,13 +104,13 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
       .filter((file) => file.endsWith('.json'))
       .slice(0, FILES_MAX)
     for (const file of versions.keys()) if (!files.includes(file)) versions.delete(file)
-    strangers = 0
+    otherSwarmNodes = 0
     for (const file of files) {
-      if (file !== `${self}.json`) look(file)
+      if (file !== `${self}.json`) readEntry(file)
     }
   }
 
-  function look(file: string): void {
+  function readEntry(file: string): void {
     const path = join(directory, file)
     const { mtimeMs, size } = statSync(path, { throwIfNoEntry: false }) ?? { mtimeMs: 0, size: 0 }
     if (size === 0 || size > ENTRY_BYTES_MAX) return
@@ -127,7 +127,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
     if (!alive(entry, mtimeMs)) {
       versions.delete(file)
       if (Math.abs(clock.now() - mtimeMs) > REMOVE_MS) unlinkQuietly(path)
-    } else if (entry.tag !== options.tag) strangers++
+    } else if (entry.tag !== options.tag) otherSwarmNodes++
     else if (changed) {
       found.add(entry.id)
       options.seen(entry.id, entry.addresses)
@@ -155,7 +155,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
 
   return {
     report() {
-      const others = strangers > 0 ? `; ${strangers} of another swarm` : ''
+      const others = otherSwarmNodes > 0 ? `; ${otherSwarmNodes} of another swarm` : ''
       const text = error ?? `${peersText(found.size)} named in ${directory}${others}`
       return discovery('registry', found.size, text, error === undefined)
     },
@@ -168,7 +168,7 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
   }
 }
 
-/** Calls `changed` when an entry is new or another. Returns undefined where the system cannot report that. */
+/** Calls `changed` when an entry file changes. Returns a stop function, or undefined if watching is unsupported. */
 function watchQuietly(directory: string, timers: Timers, changed: () => void): (() => void) | undefined {
   let cancel = (): void => {}
   try {

@@ -4,7 +4,7 @@ import { type NodeId, sha256 } from '../common/index.ts'
 /** The secret that all members of a swarm share, received at admission: 32 bytes. It does not prove membership. */
 export type GroupKey = Uint8Array & { readonly __brand: 'GroupKey' }
 
-/** Keys that the transport derives from it. */
+/** Values that the transport derives from the swarm id and the group key. */
 export interface SwarmSecrets {
   /** 32 bytes: authenticates beacons, so that others cannot make nodes dial. */
   readonly beaconKey: Uint8Array

@@ -75,8 +75,10 @@ export interface Transport {
   readonly self: NodeId
   /** Resolves when it listens; events follow. May be called once. */
   start(events: TransportEvents): Promise<void>
-  /** Returns false when the frame was dropped: no connection, a full queue, or a bad size. It must not change later. */
-  send(peer: NodeId, frame: Uint8Array, lane: StreamClass): boolean
+  /**
+   * Returns false if the frame was dropped (no connection, full queue, bad size). Do not modify `frame` afterwards.
+   */
+  send(peer: NodeId, frame: Uint8Array, streamClass: StreamClass): boolean
   /**
    * Sends to every other node by gossip: each gets it at most once, possibly never. Frames must have 1 to
    * GOSSIP_BYTES_MAX bytes. They arrive as a `frame` of their author, who need not be connected.
@@ -84,9 +86,9 @@ export interface Transport {
   publish(frame: Uint8Array): void
   /** Disconnects a peer that is no longer a member or misbehaves. A `down` follows. */
   disconnect(peer: NodeId, why: string): void
-  /** Disconnects a peer if its connection turns out to be dead. Missing where every connection ends for both sides. */
+  /** Disconnects a peer if its connection is half-open. Omitted by transports where that cannot happen. */
   check?(peer: NodeId): void
-  /** Stops dialling a peer until it is found again. Missing where no addresses are kept. */
+  /** Stops dialling a peer until it is rediscovered. Omitted by transports that keep no addresses. */
   forget?(peer: NodeId): void
   peers(): readonly NodeId[]
   report(): Promise<TransportReport>
@@ -94,13 +96,13 @@ export interface Transport {
   stop(): Promise<void>
 }
 
-/** Decides who may connect: asked for every connection, after Noise has proven the other key, before anything else. */
+/** Decides who may connect. Consulted on every connection, right after Noise has authenticated the peer's key. */
 export interface Gate {
   /** This node's credentials: JSON, at most GATE_BYTES_MAX. */
   shown(): string
   /** Returns null when `shown` proves that `peer` is a member; else the reason in one sentence. */
   judge(peer: NodeId, shown: string): string | null
-  /** Handles the join request of an unknown peer. The returned JSON is all that it gets. */
+  /** Handles the join request of an unknown peer, which receives nothing but the returned JSON. */
   knock(peer: NodeId, from: string, request: string): Promise<string>
 }
 

@@ -57,7 +57,7 @@ const cases: readonly (readonly [string, readonly Buffer[], readonly Buffer[], R
   ['an empty data frame', [hello, frame('data', new Uint8Array(0))], [alive], /an empty frame/],
   ['a second hello', [hello, hello], [alive], /an invalid greeting/],
   ['peers that are no list', [hello, frame('peers', text('{}'))], [alive], /an invalid list of peers/],
-  ['a hello on the bulk lane', [hello], [alive, hello], /"hello" on the bulk lane/],
+  ['a hello on the bulk stream', [hello], [alive, hello], /"hello" on the bulk stream/],
 ]
 
 for (const [name, control, bulk, why] of cases) {

@@ -6,7 +6,7 @@ import type { AddressBook } from '../addresses.ts'
 import { type JoinAddress, parseJoin } from '../join.ts'
 import { createRedial, isJoinKey, type JoinKey, joinKey, type TargetKey } from '../redial.ts'
 import { discovery, type DiscoveryReport, peersText, type Timers } from '../transport.ts'
-import { directOnes, relayIn, type Relays, withoutPeer } from './relay.ts'
+import { directAddresses, relayIn, type Relays, withoutPeer } from './relay.ts'
 import type { Sources } from './sources.ts'
 import { dialJoin, explainDial, hostOf, isRefusal, joinLevel, latestReason, NOT_ADMITTED } from './join-dialler.ts'
 import { DIAL_ADDRESSES_MAX, DIAL_MS_MAX, type Node } from './node.ts'
@@ -17,7 +17,7 @@ const WAKE_MS_MIN = 20
 const LINK_MS_MAX = 25_000
 /** Direct addresses tried before a relay. Each may take ADDRESS_MS_MAX. */
 const DIRECT_FIRST = 2
-/** A peer that only restarts answers by then, and needs no relay. Milliseconds. */
+/** How long dials must fail before a relay is used; a restarting peer is back by then. Milliseconds. */
 const RESTART_MS = 3_000
 /** Shortest interval between two attempts to replace a relay. Milliseconds. */
 const LEAVE_RELAY_MS = 30_000
@@ -34,18 +34,18 @@ export interface DiallerParts {
   readonly random: Random
   readonly timers: Timers
   readonly join: readonly JoinAddress[]
-  /** Those of `join` that the user did not give: no warning when they are outdated. */
+  /** The `join` addresses that the user did not configure; their failures are not warnings. */
   readonly remembered: readonly string[]
   /** True while this node's swarm has no other machine. */
   readonly isAlone: () => boolean
   /** True when the peer's link is up. */
   readonly isUp: (peer: NodeId) => boolean
-  /** True while a connection is a link, or may become one. */
+  /** Returns true while a connection is a link, or may become one. */
   readonly isLink: (connection: Connection) => boolean
   readonly relays: Relays
   /** Address of a peer with a direct connection. */
   readonly directTo: (peer: NodeId) => string | undefined
-  /** The host of a formerly connected peer refuses connections. */
+  /** Called when the host of a formerly connected peer refuses connections. */
   readonly refused: (peer: NodeId) => void
   readonly note: (level: 'debug' | 'info' | 'warn', text: string) => void
 }
@@ -68,11 +68,11 @@ export function createDialler(parts: DiallerParts) {
   /** Hosts from which peers were last connected. */
   const hosts = new BoundedMap<NodeId, string>(ERRORS_MAX)
   const joins = new Map<JoinKey, Join>()
-  /** Since when dials of a peer fail: it may be behind a NAT or a firewall, and need a relay. */
+  /** When dials to a peer started failing; it may be behind a NAT or firewall and need a relay. */
   const failingSince = new BoundedMap<NodeId, number>(ERRORS_MAX)
   /** Peers that were last connected through a relay: it is tried first. */
   const behindRelay = new Set<NodeId>()
-  /** Peers on this network since they were last connected: a dial that fails is repeated, and needs no relay. */
+  /** Peers discovered on the local network since their last disconnect. They never need a relay. */
   const near = new RecentMap<NodeId, true>(ERRORS_MAX)
   /** When a direct connection was last tried to a peer that is connected through a relay. */
   const leftRelayAt = new BoundedMap<NodeId, number>(ERRORS_MAX)
@@ -86,13 +86,13 @@ export function createDialler(parts: DiallerParts) {
   }
 
   /** Starts due dials, and sets the timer for the next ones. */
-  function turn(): void {
+  function dialDue(): void {
     if (stopping.signal.aborted || !started) return
     for (const key of redial.due(timers.monotonic()))
       dial(key).catch((thrown: unknown) => fail(key, explainDial(thrown)))
     cancel()
     const next = redial.wakeAt()
-    if (next !== undefined) cancel = timers.after(Math.max(WAKE_MS_MIN, next - timers.monotonic()), turn)
+    if (next !== undefined) cancel = timers.after(Math.max(WAKE_MS_MIN, next - timers.monotonic()), dialDue)
   }
 
   function needsRelay(peer: NodeId): boolean {
@@ -101,9 +101,9 @@ export function createDialler(parts: DiallerParts) {
     return behindRelay.has(peer) || now - (failingSince.get(peer) ?? now) >= RESTART_MS
   }
 
-  /** Returns the addresses of a peer without those that lead to this node, such as the loopback address of another machine. */
+  /** Returns a peer's addresses, except those that would reach this node, such as another machine's loopback. */
   function addressesOf(peer: NodeId): string[] {
-    const own = new Set(directOnes(node.getMultiaddrs()).map(withoutPeer))
+    const own = new Set(directAddresses(node.getMultiaddrs()).map(withoutPeer))
     return book.of(peer).filter((address) => !own.has(withoutPeer(address)))
   }
 
@@ -119,7 +119,7 @@ export function createDialler(parts: DiallerParts) {
       if (needsRelay(key)) void parts.relays.reserveFor(key, parts.directTo)
     }
     if (addresses.length === 0) {
-      // Machines behind two routers may have the same address.
+      // The peer's addresses equal this node's, as happens behind two different NATs.
       if (book.of(key).length > 0) unreached()
       return fail(key, 'its address is unknown')
     }
@@ -152,7 +152,7 @@ export function createDialler(parts: DiallerParts) {
     } catch (thrown) {
       // libp2p notices a dial to itself at either end, whichever is first.
       if (thrown instanceof Error && /dial self/i.test(thrown.message)) return self
-      // Of two connections to one node, such as by an address and a token, the other end closes one.
+      // If two connections reach one node (say, by a join address and by a token), that node closes one of them.
       const open = node
         .getConnections()
         .find((one) => withoutPeer(one.remoteAddr.toString()) === withoutPeer(address))
@@ -182,7 +182,7 @@ export function createDialler(parts: DiallerParts) {
     const isNew = parts.isAlone() && outcome.sentence.endsWith('is of another swarm')
     const sentence = latestReason(join.outcome, isNew ? NOT_ADMITTED : outcome.sentence)
     if (logged.size >= REASONS_MAX || (peers.length > 0 && sentence !== join.outcome)) logged.clear()
-    // Each reason once: a machine that is away alternates between two of them.
+    // Logs each reason once, because an offline machine alternates between two errors.
     if (!logged.has(sentence))
       parts.note(
         parts.remembered.includes(text) ? 'info' : joinLevel({ peers, sentence }),
@@ -191,20 +191,20 @@ export function createDialler(parts: DiallerParts) {
     logged.add(sentence)
     join.outcome = sentence
     for (const peer of peers) if (peer !== self) sources.found('join', peer)
-    // The nodes at the silent addresses may form a part of their own, which only this name leads to.
+    // Keeps retrying silent addresses: their nodes may form a partition that only this name leads to.
     if (outcome.isComplete) redial.led(timers.monotonic(), key, peers)
     else redial.failed(timers.monotonic(), key)
-    turn()
+    dialDue()
   }
 
-  /** Replaces a relay by a direct connection, since peers lose each other when their relay stops or hangs. */
+  /** Tries to replace a relayed connection with a direct one, which does not depend on the relay staying up. */
   async function leaveRelay(peer: NodeId): Promise<void> {
     const now = timers.monotonic()
     if (now - (leftRelayAt.get(peer) ?? Number.NEGATIVE_INFINITY) < LEAVE_RELAY_MS) return
     leftRelayAt.set(peer, now)
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(DIAL_MS_MAX)])
     const targets = addressesOf(peer).map((address) => withPeer(address, peer))
-    // A firewall may stand between the two: then the relay stays.
+    // A firewall may block the direct connection; the relay then stays in use.
     if (targets.length > 0) await node.dial(targets.slice(0, DIAL_ADDRESSES_MAX), { signal }).catch(() => {})
   }
 
@@ -215,14 +215,14 @@ export function createDialler(parts: DiallerParts) {
       errors.set(key, latestReason(errors.get(key), why))
     }
     redial.failed(timers.monotonic(), key)
-    turn()
+    dialDue()
   }
 
   return {
     /** The node can dial from now on. */
     start(): void {
       started = true
-      turn()
+      dialDue()
     },
     seen(source: string, peer: NodeId, addresses: readonly string[]): void {
       if (peer === self || stopping.signal.aborted) return
@@ -233,10 +233,10 @@ export function createDialler(parts: DiallerParts) {
       if (sources.found(source, peer)) parts.note('debug', `${source} named ${peer}`)
       const fresh = book.note(source, peer, addresses)
       if (ALIVE.has(source) && parts.isUp(peer) && parts.directTo(peer) === undefined) void leaveRelay(peer)
-      // Only a source that shows that the peer is alive, or a new address, justifies a dial at once. Members name their
-      // connected peers, which a node behind a relay hears from no one else.
+      // Dials immediately only for a new address or a sign of life. For a relayed peer, a report from a member is the
+      // only sign of life available.
       if (fresh || ALIVE.has(source) || behindRelay.has(peer)) redial.seen(timers.monotonic(), peer)
-      turn()
+      dialDue()
     },
     /** `from`: the address of the other end. */
     connected(peer: NodeId, from: string): void {
@@ -247,12 +247,12 @@ export function createDialler(parts: DiallerParts) {
       else behindRelay.delete(peer)
       hosts.set(peer, isRelayed ? '' : (hostOf(from) ?? ''))
       redial.connected(timers.monotonic(), peer)
-      turn()
+      dialDue()
     },
     disconnected(peer: NodeId, announced: boolean): void {
       near.delete(peer)
       redial.disconnected(timers.monotonic(), peer, announced)
-      turn()
+      dialDue()
     },
     forget(peer: NodeId): void {
       // libp2p needs this node's own entry in the peer store.
@@ -280,7 +280,7 @@ export function createDialler(parts: DiallerParts) {
   }
 }
 
-/** Sources that hear the peer itself, so a report of theirs means that it is running. */
+/** Sources that hear from the peer directly, so their reports prove that it is running. */
 const ALIVE = new Set(['registry', 'beacon', 'mdns'])
 
 const withPeer = (address: string, peer: NodeId): ReturnType<typeof multiaddr> =>

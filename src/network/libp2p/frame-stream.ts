@@ -35,7 +35,7 @@ export class FrameStream {
 
   constructor(stream: Stream, limits: FrameStreamLimits, events: FrameStreamEvents) {
     this.#stream = stream
-    thriftyWindow(stream)
+    coalesceWindowUpdates(stream)
     this.#limits = limits
     this.#events = events
     // libp2p does not repeat these events: the stream may have ended before this listener was added.
@@ -133,9 +133,9 @@ export class FrameStream {
 }
 
 /*
- * Reduces yamux's window updates. Yamux tells the sender how much more it may send after every frame, which doubles
- * the packets of a quiet connection. This sends the update when half of the window is used, as other implementations
- * do. The sender never waits longer, because the window is larger than what is in transit.
+ * Yamux sends a window update after every frame, which doubles the packets on a quiet connection. This patch sends
+ * one only when half of the window is used, as other implementations do. It does not slow the sender, because the
+ * window is larger than the data in flight.
  */
 
 interface YamuxStream {
@@ -145,16 +145,16 @@ interface YamuxStream {
   sendWindowUpdate(): void
 }
 
-/** A yamux state; before it these frames also open the stream. */
+/** Yamux's stream state after the opening handshake; until then window updates also carry SYN and ACK. */
 const ESTABLISHED = 3
 
-/** Leaves a stream unchanged if it does not look like one of yamux. */
-export function thriftyWindow(stream: Stream): void {
+/** Applies the patch. Leaves the stream unchanged if it does not look like a yamux stream. */
+export function coalesceWindowUpdates(stream: Stream): void {
   const yamux = stream as Stream & Partial<YamuxStream>
   if (typeof yamux.sendWindowUpdate !== 'function' || typeof yamux.recvWindowCapacity !== 'number') return
-  const tell = yamux.sendWindowUpdate.bind(yamux)
+  const sendUpdate = yamux.sendWindowUpdate.bind(yamux)
   yamux.sendWindowUpdate = () => {
     const { recvWindow = 0, recvWindowCapacity = 0, state } = yamux
-    if (state !== ESTABLISHED || recvWindowCapacity * 2 < recvWindow) tell()
+    if (state !== ESTABLISHED || recvWindowCapacity * 2 < recvWindow) sendUpdate()
   }
 }

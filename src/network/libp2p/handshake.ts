@@ -19,10 +19,10 @@ import { type Gate, GATE_BYTES_MAX } from '../transport.ts'
  *   refusal  {"no": <sentence>}        from the listener; the end
  */
 
-/** Name of this exact exchange, so that other versions do not match. */
+/** A custom protocol name, so that plain Noise peers and other versions of this exchange do not match. */
 export const HANDSHAKE_PROTOCOL = '/mcp-swarm/noise/1'
 /** Time for the last message to arrive before the connection is reset. Milliseconds. */
-const LAST_WORD_MS = 2_000
+const LINGER_MS = 2_000
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true })
 
@@ -47,48 +47,51 @@ const addressOf = (connection: MessageStream): string => {
 export const memberHandshake =
   (gate: Gate, events: HandshakeEvents) =>
   (components: Components): ConnectionEncrypter =>
-    over(components, {
+    encrypter(components, {
       async outbound(frames, peer, options) {
         await write(frames, { member: gate.shown() }, options)
-        const said = await read(frames, options)
-        if (typeof said['no'] === 'string') throw new Refused(`it refused this node: ${said['no'].slice(0, 200)}`)
-        const why = typeof said['member'] === 'string' ? gate.judge(peer, said['member']) : 'it showed no certificate'
+        const message = await read(frames, options)
+        if (typeof message['no'] === 'string')
+          throw new Refused(`it refused this node: ${message['no'].slice(0, 200)}`)
+        const why =
+          typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
         if (why !== null) throw new Refused(`this node refused it: ${why}`)
       },
       async inbound(frames, peer, from, options) {
-        const said = await read(frames, options)
-        if (typeof said['knock'] === 'string') {
-          const answer = await gate.knock(peer, from, said['knock'])
-          await lastWord(frames, { answer }, options)
+        const message = await read(frames, options)
+        if (typeof message['knock'] === 'string') {
+          const answer = await gate.knock(peer, from, message['knock'])
+          await writeFinal(frames, { answer }, options)
           throw new Refused('it asked to join')
         }
-        const why = typeof said['member'] === 'string' ? gate.judge(peer, said['member']) : 'it showed no certificate'
+        const why =
+          typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
         if (why === null) return write(frames, { member: gate.shown() }, options)
         events.refused(peer, from, why)
-        await lastWord(frames, { no: why }, options)
+        await writeFinal(frames, { no: why }, options)
         throw new Refused(why)
       },
-      over: (from) => events.inboundOver(from),
+      ended: (from) => events.inboundOver(from),
     })
 
 /** Sends a join request; the connection ends after the answer. */
 export const joinHandshake =
   (request: string, answered: (peer: NodeId, answer: string) => void) =>
   (components: Components): ConnectionEncrypter =>
-    over(components, {
+    encrypter(components, {
       async outbound(frames, peer, options) {
         await write(frames, { knock: request }, options)
-        const said = await read(frames, options)
-        if (typeof said['answer'] === 'string') answered(peer, said['answer'])
+        const message = await read(frames, options)
+        if (typeof message['answer'] === 'string') answered(peer, message['answer'])
         throw new Refused('it answered')
       },
       inbound: async () => {
         throw new Refused('this node accepts no join requests')
       },
-      over: () => {},
+      ended: () => {},
     })
 
-/** Why a handshake ended. */
+/** Aborts a handshake; the message gives the reason. */
 class Refused extends Error {
   override name = 'Refused'
 }
@@ -96,10 +99,10 @@ class Refused extends Error {
 interface Exchange {
   outbound(frames: Frames, peer: NodeId, options: Options): Promise<void>
   inbound(frames: Frames, peer: NodeId, from: string, options: Options): Promise<void>
-  over(from: string): void
+  ended(from: string): void
 }
 
-function over(components: Components, exchange: Exchange): ConnectionEncrypter {
+function encrypter(components: Components, exchange: Exchange): ConnectionEncrypter {
   const inner = noise()(components)
   const framed = ({ connection }: SecuredConnection): Frames =>
     lpStream(connection, { maxDataLength: GATE_BYTES_MAX + 64 })
@@ -118,13 +121,15 @@ function over(components: Components, exchange: Exchange): ConnectionEncrypter {
         await exchange.inbound(frames, peerOf(secured), addressOf(connection), options)
         return { ...secured, connection: frames.unwrap() }
       } finally {
-        exchange.over(addressOf(connection))
+        exchange.ended(addressOf(connection))
       }
     },
   }
 }
 
-/** Writes each Noise message in one piece: its length would be a packet of its own without Nagle's algorithm. */
+/**
+ * Writes each Noise message in one call. With Nagle's algorithm off, the length prefix would be a separate packet.
+ */
 function inOnePiece(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection)
   connection.send = (data) => send(data instanceof Uint8Array ? data : data.subarray())
@@ -133,18 +138,18 @@ function inOnePiece(connection: MessageStream): MessageStream {
 
 const peerOf = ({ remotePeer }: SecuredConnection): NodeId => nodeId(remotePeer.toString())
 
-const write = (frames: Frames, said: object, options: Options): Promise<void> =>
-  frames.write(encoder.encode(JSON.stringify(said)), options)
+const write = (frames: Frames, message: object, options: Options): Promise<void> =>
+  frames.write(encoder.encode(JSON.stringify(message)), options)
 
 async function read(frames: Frames, options: Options): Promise<Record<string, unknown>> {
   const frame = await frames.read(options)
-  const said: unknown = JSON.parse(decoder.decode(frame.subarray()))
-  if (!isObject(said)) throw new Refused('it sent an invalid message')
-  return said
+  const message: unknown = JSON.parse(decoder.decode(frame.subarray()))
+  if (!isObject(message)) throw new Refused('it sent an invalid message')
+  return message
 }
 
-/** The other side closes after reading it; an earlier reset would discard the message. */
-async function lastWord(frames: Frames, said: object, options: Options): Promise<void> {
-  await write(frames, said, options)
-  await frames.read({ signal: AbortSignal.timeout(LAST_WORD_MS) }).catch(() => {})
+/** Writes a final message and waits for the peer to close, because an early reset would discard the message. */
+async function writeFinal(frames: Frames, message: object, options: Options): Promise<void> {
+  await write(frames, message, options)
+  await frames.read({ signal: AbortSignal.timeout(LINGER_MS) }).catch(() => {})
 }

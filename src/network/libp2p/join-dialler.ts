@@ -16,7 +16,7 @@ const RESOLVED_MAX = 8
 const RESOLVE_MS_MAX = 5_000
 
 interface JoinOutcome {
-  /** The nodes that answered; this node only if no other one did, and no address failed. */
+  /** The nodes that answered. Includes this node only if no other answered and no address failed. */
   readonly peers: readonly NodeId[]
   /** True when every address of the name answered. */
   readonly isComplete: boolean
@@ -29,12 +29,12 @@ const RESET = 'it closed the connection; check that this is the port for nodes'
 export const NOT_ADMITTED = 'its swarm has not admitted this node'
 const REFUSAL = /^(?:it refused this node|this node refused it): /
 
-/** Matches the reasons for a connection that ended without a word. */
+/** Matches the reasons for a connection that closed without a `bye`. */
 const ENDED = /^the (?:last )?connection /
 
 /**
- * Returns the reason to show after another dial. A peer resets connections of a node that it has refused many times,
- * and those that it has dialled itself.
+ * Returns the reason to show after another dial. Keeps an earlier refusal if the new reason is just a reset, because
+ * a peer resets connections from a node that it has refused repeatedly or is dialling itself.
  */
 export const latestReason = (before: string | undefined, now: string): string =>
   before !== undefined &&
@@ -43,7 +43,7 @@ export const latestReason = (before: string | undefined, now: string): string =>
     ? before
     : now
 
-/** The level of an outcome in the log. After a closed one of two connections the other one stays. */
+/** Returns the log level of an outcome. CLOSED is harmless, because the other of the two connections remains. */
 export const joinLevel = ({ peers, sentence }: Pick<JoinOutcome, 'peers' | 'sentence'>): 'info' | 'warn' =>
   peers.length > 0 || sentence === CLOSED || sentence === NOT_ADMITTED ? 'info' : 'warn'
 
@@ -102,19 +102,19 @@ export function explainDial(thrown: unknown): string {
   // libp2p wraps the handshake's own message in its own error.
   const refusal = errors.find(({ message }) => REFUSAL.test(message))
   if (refusal) return refusal.message.slice(0, 300)
-  // A peer's loopback addresses are this machine: what answers there says nothing about the peer.
+  // Prefers errors from remote addresses: a peer's loopback address reaches this machine, not the peer.
   const remote = errors.filter(({ message }) => /connect E[A-Z]+ (?!127\.|::1:)|timeout|aborted/i.test(message))
-  const telling = remote.length > 0 ? remote : errors
-  const texts = telling.map((error) => `${error.name} ${codeOf(error)} ${error.message}`)
+  const relevant = remote.length > 0 ? remote : errors
+  const texts = relevant.map((error) => `${error.name} ${codeOf(error)} ${error.message}`)
   // The most specific first.
   for (const [pattern, sentence] of SENTENCES) if (texts.some((text) => pattern.test(text))) return sentence
   return errors[0]?.message.slice(0, 200) ?? 'it failed without a reason'
 }
 
 /**
- * True when the peer's host refused every address that was dialled there: no process of it listens any more. `host`:
- * the IP address from which it was last connected. Other addresses do not count: a loopback address of another
- * machine is this one, and silence may mean a network that only the peer has.
+ * True when the peer's host refused every dialled port, so the peer's process is gone. `host` is the IP address from
+ * which the peer last connected. Other addresses are ignored: a loopback address reaches this machine, and silence
+ * may only mean that the address is on a network this machine cannot reach.
  */
 export function isRefusal(thrown: unknown, host: string, dialled: readonly string[]): boolean {
   const expected = new Set(dialled.flatMap((address) => endpointOf(address) ?? []).filter((one) => isAt(one, host)))
@@ -169,15 +169,15 @@ export type JoinRequestResult =
 
 /** Asks the node at `address` (see `parseJoin`) to admit `key`. Never throws. */
 export async function sendJoinRequest(key: NodeKey, address: string, request: string): Promise<JoinRequestResult> {
-  let knocked: JoinRequestResult | undefined
+  let reply: JoinRequestResult | undefined
   const { sentence } = await dialJoin(parseJoin(address), key.self, async (at) => {
     const one = await sendOnce(key, at, request)
     if (!one.ok) throw new Error(one.why)
-    // The name may stand for this node too, whose own answer says nothing about the others.
-    if (knocked === undefined || (knocked.ok && knocked.peer === key.self)) knocked = one
+    // The name may also resolve to this node; prefers the answer of any other.
+    if (reply === undefined || (reply.ok && reply.peer === key.self)) reply = one
     return one.peer
   })
-  return knocked ?? { ok: false, why: sentence }
+  return reply ?? { ok: false, why: sentence }
 }
 
 async function sendOnce(key: NodeKey, address: string, request: string): Promise<JoinRequestResult> {

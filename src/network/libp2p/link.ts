@@ -10,23 +10,23 @@ import {
   type PeerAddresses,
   WIRE_VERSION,
 } from '../hello.ts'
-import type { StreamClass as LaneName } from '../transport.ts'
+import type { StreamClass } from '../transport.ts'
 import { FrameStream, type FrameStreamLimits } from './frame-stream.ts'
 
 /** Heartbeats and requests: two full frames. Anything that waits longer is useless to its receiver. */
 const CONTROL: FrameStreamLimits = { queueBytesMax: 2 * 1024 * 1024 + 64, queueFramesMax: 4096 }
 /** Pages: enough to keep a connection busy with a slow receiver. */
 const BULK: FrameStreamLimits = { queueBytesMax: 4 * 1024 * 1024, queueFramesMax: 1024 }
-/** Ticks from the first question to a silent peer until it counts as gone. */
+/** Ticks after the first unanswered keep-alive ping at which the link is closed. */
 const UNANSWERED_TICKS_MAX = 2
-/** Body of an `alive` frame that asks for an answer. */
-const PLEASE = Uint8Array.of(1)
+/** Body of an `alive` frame that requests a reply. */
+const PING = Uint8Array.of(1)
 const NOTHING = new Uint8Array(0)
 
 export interface LinkEvents {
-  /** The dialler's hello arrived at the other side, or its answer at the dialler's. */
+  /** Called when the peer's hello has arrived and both streams are open. */
   greeted(link: Link, hello: Hello): void
-  /** The peer receives this node's gossip. */
+  /** Called when the peer confirms that it receives this node's gossip. */
   ready(link: Link): void
   peersReceived(link: Link, peers: readonly PeerAddresses[]): void
   frame(link: Link, frame: Uint8Array): void
@@ -34,18 +34,18 @@ export interface LinkEvents {
   broken(link: Link, why: string): void
 }
 
-/** One connection with its two streams. The dialler opens both and says hello; the other answers if it wants it. */
+/** One connection with its two streams. The dialler opens both and sends a hello; the listener replies to accept. */
 export class Link {
   readonly connection: Connection
   readonly peer: NodeId
   readonly dialled: boolean
   readonly #events: LinkEvents
-  readonly #lanes = new Map<LaneName, FrameStream>()
+  readonly #streams = new Map<StreamClass, FrameStream>()
   #hello: Hello | undefined
   #closed = false
   #announced = false
   #silentTicks = 0
-  /** False from a question of `ask` until anything arrives. */
+  /** False from a `ping` until anything arrives. */
   #hasAnswered = true
 
   constructor(connection: Connection, events: LinkEvents) {
@@ -74,55 +74,57 @@ export class Link {
     return this.#announced
   }
 
-  attach(name: LaneName, stream: Stream): void {
-    if (this.#closed || this.#lanes.has(name)) {
-      stream.abort(new Error('this lane stands already'))
+  attach(name: StreamClass, stream: Stream): void {
+    if (this.#closed || this.#streams.has(name)) {
+      stream.abort(new Error('this stream is already open'))
       return
     }
-    const lane = new FrameStream(stream, name === 'control' ? CONTROL : BULK, {
-      frame: (frame) => this.#take(name, frame),
+    const frames = new FrameStream(stream, name === 'control' ? CONTROL : BULK, {
+      frame: (frame) => this.#receive(name, frame),
       broken: (why) => this.#break(why),
     })
-    this.#lanes.set(name, lane)
+    this.#streams.set(name, frames)
     if (name === 'bulk' && this.dialled) {
       // A stream exists for the other side only after its first bytes.
-      lane.send('alive', NOTHING)
+      frames.send('alive', NOTHING)
     }
-    if (!this.dialled) this.#greetedIfWhole()
+    if (!this.dialled) this.#greetIfComplete()
   }
 
   greet(hello: Hello): void {
-    this.#lanes.get('control')?.send('hello', encodeHello(hello))
+    this.#streams.get('control')?.send('hello', encodeHello(hello))
   }
 
   sayReady(): void {
-    this.#lanes.get('control')?.send('ready', NOTHING)
+    this.#streams.get('control')?.send('ready', NOTHING)
   }
 
-  tell(peers: readonly PeerAddresses[]): void {
-    if (peers.length > 0) this.#lanes.get('control')?.send('peers', encodePeers(peers))
+  sendPeers(peers: readonly PeerAddresses[]): void {
+    if (peers.length > 0) this.#streams.get('control')?.send('peers', encodePeers(peers))
   }
 
-  send(frame: Uint8Array, lane: LaneName): boolean {
-    return this.#lanes.get(lane)?.send('data', frame) ?? false
+  send(frame: Uint8Array, name: StreamClass): boolean {
+    return this.#streams.get(name)?.send('data', frame) ?? false
   }
 
-  /** Called every 5 s: a peer that was silent for `quietTicks` calls is asked for an answer, and then given up. */
+  /**
+   * Called every 5 s. Pings a peer that has been silent for `quietTicks` calls, and closes the link if it stays so.
+   */
   tick(quietTicks: number): void {
-    // Counts ticks, not milliseconds: a process that was itself suspended finds one tick and the peer's bytes.
+    // Counts ticks, not milliseconds, so that a process that was suspended does not blame the peer.
     this.#silentTicks = this.#takeReceived() ? 0 : this.#silentTicks + 1
     if (this.#silentTicks >= quietTicks + UNANSWERED_TICKS_MAX)
       this.#break(`the peer was silent for ${this.#silentTicks * 5} seconds`)
-    else if (this.#silentTicks >= quietTicks) this.#lanes.get('control')?.send('alive', PLEASE)
+    else if (this.#silentTicks >= quietTicks) this.#streams.get('control')?.send('alive', PING)
   }
 
-  /** Asks the peer for an answer; `giveUpIfSilent` then says whether one came. */
-  ask(): void {
+  /** Pings the peer; a later `giveUpIfSilent` closes the link unless something has arrived. */
+  ping(): void {
     this.#takeReceived()
-    // The time to answer counts from the first question.
+    // The timeout runs from the first unanswered ping.
     if (!this.#hasAnswered) return
     this.#hasAnswered = false
-    this.#lanes.get('control')?.send('alive', PLEASE)
+    this.#streams.get('control')?.send('alive', PING)
   }
 
   giveUpIfSilent(why: string): void {
@@ -134,7 +136,7 @@ export class Link {
   close(why: string): void {
     this.#announced = true
     if (!this.#closed) {
-      const control = this.#lanes.get('control')
+      const control = this.#streams.get('control')
       control?.send('bye', Buffer.from(why.slice(0, 200)))
       control?.flush()
     }
@@ -147,14 +149,14 @@ export class Link {
   /** Returns whether anything arrived since the last call. */
   #takeReceived(): boolean {
     let received = false
-    for (const lane of this.#lanes.values()) received = lane.takeReceived() || received
+    for (const frames of this.#streams.values()) received = frames.takeReceived() || received
     this.#hasAnswered ||= received
     return received
   }
 
   #end(): void {
     this.#closed = true
-    for (const lane of this.#lanes.values()) lane.close()
+    for (const frames of this.#streams.values()) frames.close()
   }
 
   #break(why: string): void {
@@ -164,25 +166,25 @@ export class Link {
     this.#events.broken(this, why)
   }
 
-  /** The muxer throws when its connection is closed already; then nothing is left to end. */
+  /** Aborts the connection. The muxer throws if it is already closed, which is harmless. */
   #abort(why: string): void {
     try {
       this.connection.abort(new Error(why))
     } catch {}
   }
 
-  #take(name: LaneName, { kind, body }: Frame): void {
+  #receive(name: StreamClass, { kind, body }: Frame): void {
     if (name === 'bulk' && kind !== 'data' && kind !== 'alive')
-      return this.#break(`it sent "${kind}" on the bulk lane`)
+      return this.#break(`it sent "${kind}" on the bulk stream`)
     if (kind !== 'hello' && kind !== 'alive' && kind !== 'bye' && this.#hello === undefined) {
       return this.#break(`it sent "${kind}" before its hello`)
     }
     switch (kind) {
       case 'alive':
-        if (body.length > 0) this.#lanes.get('control')?.send('alive', NOTHING)
+        if (body.length > 0) this.#streams.get('control')?.send('alive', NOTHING)
         return
       case 'hello':
-        return this.#takeHello(body)
+        return this.#receiveHello(body)
       case 'ready':
         return this.#events.ready(this)
       case 'data':
@@ -190,7 +192,7 @@ export class Link {
         return this.#events.frame(this, body)
       case 'bye':
         this.#announced = true
-        return this.#break(lastWords(body))
+        return this.#break(printableReason(body))
       case 'peers': {
         const peers = parsePeers(body)
         return peers === undefined
@@ -202,7 +204,7 @@ export class Link {
     }
   }
 
-  #takeHello(body: Uint8Array): void {
+  #receiveHello(body: Uint8Array): void {
     const hello = parseHello(body)
     if (hello === undefined || this.#hello !== undefined) return this.#break('it sent an invalid greeting')
     if (hello.v !== WIRE_VERSION) {
@@ -210,16 +212,16 @@ export class Link {
     }
     this.#hello = hello
     if (this.dialled) this.#events.greeted(this, hello)
-    else this.#greetedIfWhole()
+    else this.#greetIfComplete()
   }
 
-  #greetedIfWhole(): void {
-    if (this.#hello !== undefined && this.#lanes.size === 2) this.#events.greeted(this, this.#hello)
+  #greetIfComplete(): void {
+    if (this.#hello !== undefined && this.#streams.size === 2) this.#events.greeted(this, this.#hello)
   }
 }
 
 /** Makes a peer's reason printable and short, because it goes to the log. */
-const lastWords = (body: Uint8Array): string =>
+const printableReason = (body: Uint8Array): string =>
   Buffer.from(body.subarray(0, 200))
     .toString('utf8')
     .replaceAll(/[^\x20-\x7e]/g, '?') || 'the peer said goodbye'

@@ -23,11 +23,11 @@ const LOST_MAX = 4_096
 const TICK_MS = 5_000
 /** 20 s. */
 const QUIET_TICKS_MIN = 4
-/** After this machine lost an address, what peers had sent before is read first. Milliseconds. */
+/** Delay after losing an address, to drain data that peers sent before the loss. Milliseconds. */
 const READ_MS = 1_000
-/** Time that peers then have to answer. Milliseconds. */
+/** Time that a peer has to answer a ping. Milliseconds. */
 const ANSWER_MS_MAX = 3_000
-/** With 50 nodes the limit is a minute of silence. */
+/** Scales the keep-alive interval with the swarm: about a minute with 50 nodes. */
 const LINKS_PER_QUIET_TICK = 4
 
 interface LinksParts {
@@ -94,14 +94,14 @@ export class Links {
     return this.#held.get(peer)?.up === true
   }
 
-  send(peer: NodeId, frame: Uint8Array, lane: StreamClass): boolean {
+  send(peer: NodeId, frame: Uint8Array, streamClass: StreamClass): boolean {
     if (frame.length === 0 || frame.length > FRAME_BYTES_MAX) return false
     const held = this.#held.get(peer)
-    return held?.up === true && held.link.send(frame, lane)
+    return held?.up === true && held.link.send(frame, streamClass)
   }
 
-  tell(peer: NodeId, peers: readonly PeerAddresses[]): void {
-    this.#held.get(peer)?.link.tell(peers)
+  sendPeers(peer: NodeId, peers: readonly PeerAddresses[]): void {
+    this.#held.get(peer)?.link.sendPeers(peers)
   }
 
   /** A libp2p connection opened, in either direction. */
@@ -116,13 +116,13 @@ export class Links {
   }
 
   /** A peer opened one of the streams. */
-  incoming(lane: StreamClass, stream: Stream, connection: Connection): void {
+  incoming(streamClass: StreamClass, stream: Stream, connection: Connection): void {
     const link = this.#linkOf(connection)
     if (link === undefined) stream.abort(new Error('this node is stopping'))
-    else link.attach(lane, stream)
+    else link.attach(streamClass, stream)
   }
 
-  /** The peer's gossip arrives here, as its subscription did. */
+  /** Called when the peer's topic subscription arrives, which shows that its gossip reaches this node. */
   subscriptionArrived(peer: NodeId): void {
     const held = this.#held.get(peer)
     if (held?.greeted !== true) return
@@ -137,21 +137,21 @@ export class Links {
     for (const link of this.#links.values()) if (link.peer === peer) this.#drop(link, why)
   }
 
-  /** This machine lost an address, and with it some connections, which no end notices: finds out which. */
+  /** Called when this machine lost an address. Pings all links, because those that used it break silently. */
   addressLost(): void {
     this.#parts.timers.after(READ_MS, () =>
-      this.#ask([...this.#links.values()], 'it did not answer after this machine changed its address'),
+      this.#ping([...this.#links.values()], 'it did not answer after this machine changed its address'),
     )
   }
 
   /** Ends the connection with a peer if nothing arrives on it for a while. */
   check(peer: NodeId): void {
     const held = this.#held.get(peer)
-    if (held?.up) this.#ask([held.link], 'it does not answer')
+    if (held?.up) this.#ping([held.link], 'it does not answer')
   }
 
-  #ask(links: readonly Link[], why: string): void {
-    for (const link of links) link.ask()
+  #ping(links: readonly Link[], why: string): void {
+    for (const link of links) link.ping()
     this.#parts.timers.after(ANSWER_MS_MAX, () => {
       for (const link of links) link.giveUpIfSilent(why)
     })
@@ -213,12 +213,12 @@ export class Links {
 
   #greeted(link: Link, hello: Hello): void {
     const held = this.#held.get(link.peer)
-    // Not only when it is up: two copies can replace each other before that, again and again.
+    // Checks before the link is up, because two copies can keep displacing each other at that stage.
     if (held?.greeted === true && this.#parts.copies.isBack(link.peer, hello.boot))
       return this.#refuseCopy(link, held.link)
     this.#parts.copies.greeted(link.peer, hello.boot)
     if (link.dialled) {
-      if (held?.link === link && held.id === hello.link) this.#stands(held)
+      if (held?.link === link && held.id === hello.link) this.#established(held)
       else this.#drop(link, 'another connection with this peer exists')
       return
     }
@@ -229,7 +229,7 @@ export class Links {
     if (link.closed) return
     const next = this.#hold(link, hello.link)
     link.greet({ v: WIRE_VERSION, link: hello.link, boot: this.#boot, after: '' })
-    this.#stands(next)
+    this.#established(next)
   }
 
   /** Refuses a second process with the same key: otherwise the two would replace each other forever. */
@@ -239,7 +239,7 @@ export class Links {
     this.#drop(link, `the machine at ${there} runs with the same node key: a copied state directory`)
   }
 
-  #stands(held: Held): void {
+  #established(held: Held): void {
     held.greeted = true
     held.cancel = this.#parts.timers.after(GOSSIP_MS_MAX, () => this.#up(held))
     if (!this.#parts.subscribed(held.link.peer)) return
@@ -294,7 +294,7 @@ export class Links {
   }
 }
 
-/** Ticks of silence before a question. In a large swarm most links are silent, and questions would be most traffic. */
+/** Returns the ticks of silence before a ping. In a large swarm most links are idle, and pings would dominate. */
 const quietTicksOf = (links: number): number => Math.max(QUIET_TICKS_MIN, Math.ceil(links / LINKS_PER_QUIET_TICK))
 
 const isRelayed = ({ connection }: Link): boolean => relayIn(connection.remoteAddr.toString()) !== undefined

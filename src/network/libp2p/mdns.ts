@@ -3,12 +3,12 @@ import { mdns, type MulticastDNSComponents } from '@libp2p/mdns'
 import type { Random } from '../../common/index.ts'
 import type { Timers } from '../transport.ts'
 
-/** Longest time between two queries on a network: after a start they only replace lost packets. Milliseconds. */
+/** Maximum time between two queries on a network; after startup they only make up for lost packets. Milliseconds. */
 export const MDNS_MS = 20_000
-/** The longest interval of a timer, for that of the library. Milliseconds. */
+/** The longest possible timer delay; disables the library's own periodic query. Milliseconds. */
 const NEVER_MS = 2 ** 31 - 1
 
-/** The socket of `@libp2p/mdns`, which its type lacks. */
+/** The socket of `@libp2p/mdns`, which its type declarations omit. */
 export interface MdnsSocket {
   on(event: 'query', heard: (packet: { readonly questions: readonly { readonly name: string }[] }) => void): unknown
   query(name: string, type: 'PTR'): void
@@ -42,8 +42,8 @@ export function mdnsServices(
 }
 
 /**
- * Queries when no node has for some time (RFC 6762, section 7.3). All nodes answer each query, and all hear each answer:
- * if each asked for itself, the work of a node would grow with the square of their number. Returns a function that stops it.
+ * Queries only when no node has done so recently (duplicate question suppression, RFC 6762 §7.3). Every node answers
+ * each query and hears each answer, so without this a node's work would grow quadratically. Returns a stop function.
  */
 export function queryInTurns(
   socket: MdnsSocket,
@@ -56,7 +56,7 @@ export function queryInTurns(
   const wait = (): void => {
     cancel()
     if (isStopped) return
-    // Nodes wait for different times, so that one of them is the first.
+    // Jitter makes one node query first, which resets the others' timers.
     cancel = timers.after(everyMs * (1 - random.next() / 4), () => {
       wait()
       socket.query(name, 'PTR')

@@ -10,7 +10,7 @@ import {
   type PeerDiscovery,
   peerDiscoverySymbol,
 } from '@libp2p/interface'
-import type * as Table from '@libp2p/kad-dht'
+import type * as Kad from '@libp2p/kad-dht'
 import type { KadDHT, KadDHTComponents } from '@libp2p/kad-dht'
 import { ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
@@ -52,7 +52,7 @@ export interface NodeParts {
   readonly store: LevelDatastore | undefined
   readonly limiter: HandshakeLimiter
   readonly relays: Relays
-  /** A peer reserves here, because it cannot reach another member. */
+  /** Called when a peer reserves a relay slot here, because it cannot reach another member. */
   reserved(peer: NodeId): void
   readonly timers: Timers
   /** True when this node listens on WebSockets or joins through one. */
@@ -60,7 +60,7 @@ export interface NodeParts {
   /** Called each time a source names a peer; libp2p's own event comes only once per peer. */
   found(source: 'mdns' | 'dht', peer: string, addresses: readonly string[]): void
   refused: HandshakeEvents['refused']
-  /** Why a peer is excluded whatever it shows, or null. */
+  /** Returns why a peer is blocked regardless of its certificate, or null. */
   shut(peer: NodeId): string | null
 }
 
@@ -73,9 +73,9 @@ export async function createNode(parts: NodeParts): Promise<Node> {
     judge: (peer, shown) => parts.shut(peer) ?? options.gate.judge(peer, shown),
   }
   // Loaded only when needed: 6 MB of code each.
-  const table = options.dht === true ? await import('@libp2p/kad-dht') : undefined
+  const kad = options.dht === true ? await import('@libp2p/kad-dht') : undefined
   const sockets = parts.websockets ? await import('@libp2p/websockets') : undefined
-  // For routers that forget idle connections. The links detect silent peers.
+  // TCP keep-alive is for routers that drop idle connections; the links detect silent peers themselves.
   const socket = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 120_000 }
   const streams = { protocolPrefix: PREFIX, maxInboundStreams: 8, maxOutboundStreams: 8, timeout: HANDSHAKE_MS_MAX }
   return createLibp2p({
@@ -123,7 +123,7 @@ export async function createNode(parts: NodeParts): Promise<Node> {
       // The address book orders the addresses; libp2p would sort them by kind.
       addressSorter: () => 0,
     },
-    // It aborts healthy connections of a busy host. The links have their own, slower check.
+    // The monitor aborts healthy connections on a busy host. The links have their own, slower check.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: ADDRESS_AGE_MS_MAX, maxPeerAge: PEER_AGE_MS_MAX },
     peerDiscovery: options.mdns === false ? [] : mdnsOf(parts),
@@ -133,7 +133,7 @@ export async function createNode(parts: NodeParts): Promise<Node> {
       ping: ping(streams),
       relay: relayService(),
       pubsub: gossipsub(gossipOptions),
-      ...(table === undefined ? {} : { dht: (components: KadDHTComponents) => dhtOf(parts, table, components) }),
+      ...(kad === undefined ? {} : { dht: (components: KadDHTComponents) => dhtOf(parts, kad, components) }),
     },
   })
 }
@@ -177,23 +177,23 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
 
 const mdnsOf = (parts: NodeParts): ReturnType<typeof mdnsServices> =>
   mdnsServices(parts.secrets.tag, { random: parts.options.random, timers: parts.timers }).map(
-    (service) => (components) => passOn(parts, 'mdns', service(components)),
+    (service) => (components) => forwardPeers(parts, 'mdns', service(components)),
   )
 
-function dhtOf(parts: NodeParts, table: typeof Table, components: KadDHTComponents): KadDHT {
-  const dht = table.kadDHT({
+function dhtOf(parts: NodeParts, kad: typeof Kad, components: KadDHTComponents): KadDHT {
+  const dht = kad.kadDHT({
     protocol: `/${PREFIX}/kad/1.0.0`,
     clientMode: false,
     allowQueryWithZeroPeers: true,
     // The default removes private addresses, and with them every node of a LAN.
-    peerInfoMapper: table.passthroughMapper,
+    peerInfoMapper: kad.passthroughMapper,
   })(components)
   // The DHT reports peers like any discovery service, through a property that its type lacks.
-  passOn(parts, 'dht', (dht as KadDHT & { readonly [peerDiscoverySymbol]: PeerDiscovery })[peerDiscoverySymbol])
+  forwardPeers(parts, 'dht', (dht as KadDHT & { readonly [peerDiscoverySymbol]: PeerDiscovery })[peerDiscoverySymbol])
   return dht
 }
 
-function passOn(parts: NodeParts, source: 'mdns' | 'dht', discovery: PeerDiscovery): PeerDiscovery {
+function forwardPeers(parts: NodeParts, source: 'mdns' | 'dht', discovery: PeerDiscovery): PeerDiscovery {
   const known = new RecentMap<string, string>(PEERS_KNOWN_MAX)
   discovery.addEventListener('peer', (event) => {
     const { id, multiaddrs } = event.detail

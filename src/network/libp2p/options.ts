@@ -12,7 +12,7 @@ export interface Libp2pTransportOptions {
   readonly group: GroupKey
   /** Decides who is a member. */
   readonly gate: Gate
-  /** Sent to nodes that look for a swarm: founding time, and whether it has other members. */
+  /** Returns what beacons advertise: the swarm's founding time, and whether it has one user on one machine. */
   readonly looks: () => { readonly founded: number; readonly alone: boolean }
   /** The node's name in the registry. */
   readonly name: string

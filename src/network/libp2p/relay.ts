@@ -11,17 +11,17 @@ import { type NodeId, RecentMap } from '../../common/index.ts'
  * Connects members that cannot reach each other, such as two laptops behind NAT, through a third one that both are
  * connected to. Encryption and certificates are those of the two ends; the member between them sees only ciphertext.
  *
- * A relay accepts connections for a node that has a reservation there. A node reserves when it fails to reach a peer,
- * since that peer then fails to reach it too.
+ * A relay accepts connections only for nodes that hold a reservation there. A node makes one when it fails to reach a
+ * peer, because that peer probably cannot reach it either.
  */
 
-/** Reservations of one node: a second one, in case the first relay stops. */
+/** Maximum reservations per node; the second is a fallback in case the first relay stops. */
 const RELAYS_MAX = 2
 /** Nodes that one relay serves: all of a large swarm. */
 const SERVED_MAX = 1_000
 const PEERS_MAX = 4_096
 
-/** Each member relays for others. Without the default limits, which end a connection after two minutes or 128 KiB. */
+/** Returns the relay service that every member runs, without the default limits of two minutes and 128 KiB. */
 export const relayService = (): ReturnType<typeof circuitRelayServer> =>
   circuitRelayServer({
     maxInboundHopStreams: SERVED_MAX,
@@ -30,9 +30,9 @@ export const relayService = (): ReturnType<typeof circuitRelayServer> =>
   })
 
 export class Relays {
-  /** The connected member that last named a peer: the two know each other. */
+  /** For each peer, the connected member that last reported it, and so can relay to it. */
   readonly #namedBy = new RecentMap<NodeId, NodeId>(PEERS_MAX)
-  /** Members at which this node reserves. */
+  /** Members with which this node holds a reservation. */
   readonly #relays = new Set<NodeId>()
   #components: CircuitRelayTransportComponents | undefined
 
@@ -45,14 +45,14 @@ export class Relays {
     this.#namedBy.set(peer, by)
   }
 
-  /** Returns an address of the peer through a member that knows it. `addressOf` returns undefined for relayed ones. */
+  /** Returns a circuit address of the peer. `addressOf` must return a member's direct address, or undefined. */
   addressFor(peer: NodeId, addressOf: (member: NodeId) => string | undefined): string | undefined {
     const relay = this.#namedBy.get(peer)
     const address = relay === undefined ? undefined : addressOf(relay)
     return address && `${withoutPeer(address)}/p2p/${relay}/p2p-circuit/p2p/${peer}`
   }
 
-  /** Reserves at the member that named this peer, so that the peer can connect through it. */
+  /** Makes a reservation with the member that reported this peer, so that the peer can connect through it. */
   async reserveFor(peer: NodeId, addressOf: (member: NodeId) => string | undefined): Promise<void> {
     const relay = this.#namedBy.get(peer)
     const address = relay === undefined ? undefined : addressOf(relay)
@@ -80,6 +80,6 @@ export const withoutPeer = (address: string): string => address.replace(/\/p2p\/
 /** Returns the relay in the address of a connection; undefined for a direct one. */
 export const relayIn = (address: string): string | undefined => /\/p2p\/([^/]+)\/p2p-circuit/.exec(address)?.[1]
 
-/** Returns the addresses without those at relays, which `Relays` makes itself. */
-export const directOnes = (addresses: readonly { toString(): string }[]): string[] =>
+/** Filters out circuit addresses, which `Relays` builds itself. */
+export const directAddresses = (addresses: readonly { toString(): string }[]): string[] =>
   addresses.map(String).filter((address) => relayIn(address) === undefined)

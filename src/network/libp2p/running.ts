@@ -16,15 +16,15 @@ import { Links, protocols } from './links.ts'
 import { createNode, type Node } from './node.ts'
 import type { Libp2pTransportOptions } from './options.ts'
 import { openPeerStore } from './peer-store.ts'
-import { directOnes, relayIn, Relays } from './relay.ts'
+import { directAddresses, relayIn, Relays } from './relay.ts'
 import { type Listening, pickPort, portInUse } from './ports.ts'
 import { StreamLimit } from './stream-limit.ts'
 import { Sources } from './sources.ts'
 
 const HOSTS = ['0.0.0.0', '::']
-/** Interval at which a random neighbour hears of other peers, so that two halves of a swarm connect. Milliseconds. */
-const TELL_MS = 15_000
-/** Interval at which this machine's own addresses are compared. Milliseconds. */
+/** Peer exchange interval: a random neighbour gets a list of peers, which heals a split swarm. Milliseconds. */
+const PEER_EXCHANGE_MS = 15_000
+/** Interval for checking whether this machine's addresses changed. Milliseconds. */
 const ADDRESSES_MS = 2_000
 /** A stop takes tens of milliseconds; the end of the process handles anything that hangs. */
 const STOP_MS_MAX = 2_500
@@ -60,9 +60,9 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   const relays = new Relays()
   const node = await createNode({
     relays,
-    // The members that it cannot reach may not know it.
+    // Announces the peer, because the members that it cannot reach may not know of it.
     reserved(peer) {
-      for (const other of links.peers()) if (other !== peer) links.tell(other, [named(peer)])
+      for (const other of links.peers()) if (other !== peer) links.sendPeers(other, [named(peer)])
     },
     shut: (peer) => streams.shut(peer),
     options,
@@ -75,11 +75,11 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     found: (source, peer, addresses) => dialler.seen(source, nodeId(peer), addresses),
     refused(peer, from, why) {
       // A refused peer tries again and again.
-      const said = `${peer} ${why}`
-      // Two swarms on one network, or a machine that was set up again: the user has to do nothing.
+      const refusal = `${peer} ${why}`
+      // Two swarms on one network, or a reinstalled machine: no action is needed.
       const level = why.endsWith('is of another swarm') ? 'info' : 'warn'
-      note(refusals.has(said) ? 'debug' : level, `${peer} at ${hostOf(from) ?? from} was refused: ${why}`)
-      if (refusals.size < REFUSALS_REPORTED_MAX) refusals.add(said)
+      note(refusals.has(refusal) ? 'debug' : level, `${peer} at ${hostOf(from) ?? from} was refused: ${why}`)
+      if (refusals.size < REFUSALS_REPORTED_MAX) refusals.add(refusal)
     },
   })
   const { pubsub } = node.services
@@ -107,7 +107,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
       const relay = relayIn(from)
       note('info', `connected to ${peer}${relay === undefined ? '' : ` through ${relay}`}`)
       events.up(peer)
-      links.tell(peer, neighbours(peer))
+      links.sendPeers(peer, neighbours(peer))
     },
     down(peer, why, announced) {
       dialler.disconnected(peer, announced)
@@ -146,7 +146,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     links.opened(detail)
   })
   node.addEventListener('peer:identify', ({ detail }) => {
-    book.note('identify', nodeId(detail.peerId.toString()), directOnes(detail.listenAddrs))
+    book.note('identify', nodeId(detail.peerId.toString()), directAddresses(detail.listenAddrs))
   })
   pubsub.addEventListener('subscription-change', ({ detail }) => {
     const joined = detail.subscriptions.some((change) => change.topic === topic && change.subscribe)
@@ -156,12 +156,16 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     if (detail.topic !== topic || detail.type !== 'signed' || detail.data.length === 0) return
     events.frame(nodeId(detail.from.toString()), detail.data)
   })
-  for (const lane of ['control', 'bulk'] as const) {
+  for (const streamClass of ['control', 'bulk'] as const) {
     // oxlint-disable-next-line no-await-in-loop -- two short registrations before the start
-    await node.handle(protocols[lane], (stream, connection) => links.incoming(lane, stream, connection), {
-      maxInboundStreams: 4,
-      maxOutboundStreams: 4,
-    })
+    await node.handle(
+      protocols[streamClass],
+      (stream, connection) => links.incoming(streamClass, stream, connection),
+      {
+        maxInboundStreams: 4,
+        maxOutboundStreams: 4,
+      },
+    )
   }
   const halt = async (): Promise<void> => {
     dialler.stop()
@@ -182,8 +186,8 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     note('info', `port ${wanted} is in use, so the node listens on ${listening.port}`)
   }
   dialler.start()
-  await recall(node, dialler)
-  const addresses = (): readonly string[] => directOnes(node.getMultiaddrs())
+  await loadStoredPeers(node, dialler)
+  const addresses = (): readonly string[] => directAddresses(node.getMultiaddrs())
   const registry =
     options.registryDir === undefined
       ? undefined
@@ -195,7 +199,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
           clock: options.clock,
           timers,
           addresses,
-          seen: (peer, said) => dialler.seen('registry', peer, said),
+          seen: (peer, found) => dialler.seen('registry', peer, found),
           note,
         })
   const beacon =
@@ -215,7 +219,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
           connected: (peer) => directTo(peer) !== undefined,
           looks: options.looks,
           unknownSwarm: (stranger) => events.stranger?.(stranger),
-          seen: (peer, said) => dialler.seen('beacon', peer, said),
+          seen: (peer, found) => dialler.seen('beacon', peer, found),
           copied(host) {
             if (copies.found(self, [host]))
               note(
@@ -225,9 +229,9 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
           },
           note,
         })
-  const stopTelling = timers.every(TELL_MS, () => {
+  const stopPeerExchange = timers.every(PEER_EXCHANGE_MS, () => {
     const peer = pick(random, links.peers())
-    if (peer !== undefined) links.tell(peer, neighbours(peer))
+    if (peer !== undefined) links.sendPeers(peer, neighbours(peer))
   })
   const stopWatching = watchAddresses(timers, () => links.addressLost())
 
@@ -246,7 +250,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     },
     /** No event follows. */
     async stop(): Promise<void> {
-      stopTelling()
+      stopPeerExchange()
       stopWatching()
       beacon?.stop()
       registry?.stop()
@@ -268,14 +272,14 @@ function listensOn(node: Node, { hosts, port }: Listening): boolean {
 }
 
 /** Adds the peers of the last run, which libp2p does not report by itself. */
-async function recall(node: Node, dialler: Dialler): Promise<void> {
+async function loadStoredPeers(node: Node, dialler: Dialler): Promise<void> {
   for (const peer of await node.peerStore.all()) {
-    const addresses = directOnes(peer.addresses.map(({ multiaddr }) => multiaddr))
+    const addresses = directAddresses(peer.addresses.map(({ multiaddr }) => multiaddr))
     dialler.seen('peer store', nodeId(peer.id.toString()), addresses)
   }
 }
 
-/** Calls `lost` when an address of this machine is gone, as when a laptop changes the network. Returns how to stop. */
+/** Calls `lost` when this machine loses an address, as when a laptop changes networks. Returns a stop function. */
 function watchAddresses(timers: Timers, lost: () => void): () => void {
   const own = (): string[] =>
     Object.values(networkInterfaces()).flatMap((ones = []) => ones.map((one) => one.address))

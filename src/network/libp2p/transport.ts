@@ -10,7 +10,7 @@ import {
 } from '../transport.ts'
 import { parseJoins } from './dialler.ts'
 import type { Libp2pTransportOptions } from './options.ts'
-import { directOnes, relayIn } from './relay.ts'
+import { directAddresses, relayIn } from './relay.ts'
 import { run, type Running } from './running.ts'
 import { mdnsReport } from './sources.ts'
 
@@ -48,10 +48,10 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
     self,
     async start(events) {
       assert(starting === undefined && stopping === undefined, 'a transport is started once')
-      starting = runSomewhere(options, untilStopped(events))
+      starting = runWithPortFallback(options, untilStopped(events))
       running = await starting
     },
-    send: (peer, frame, lane) => live()?.links.send(peer, frame, lane) ?? false,
+    send: (peer, frame, streamClass) => live()?.links.send(peer, frame, streamClass) ?? false,
     publish(frame) {
       if (frame.length > 0 && frame.length <= GOSSIP_BYTES_MAX) live()?.publish(frame)
     },
@@ -72,7 +72,7 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
 }
 
 /** If two nodes choose the same free port at once, one fails to listen and takes another port. */
-async function runSomewhere(options: Libp2pTransportOptions, events: TransportEvents): Promise<Running> {
+async function runWithPortFallback(options: Libp2pTransportOptions, events: TransportEvents): Promise<Running> {
   try {
     return await run(options, events)
   } catch (thrown) {
@@ -98,7 +98,7 @@ async function report(options: Libp2pTransportOptions, running: Running | undefi
     ...(options.dht === true ? [counted('dht', 'found with the hash table')] : []),
   ]
   return {
-    listening: directOnes(node.getMultiaddrs()),
+    listening: directAddresses(node.getMultiaddrs()),
     discovery: reports,
     peers: peerReports(options, running),
     copies: running.copies.list,

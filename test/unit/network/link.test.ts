@@ -85,12 +85,12 @@ test('a silent peer is disconnected after 30 s, or later in a large swarm', () =
 test('a peer that is asked after a change of address is given up unless anything arrives', async () => {
   const why = 'it did not answer'
   const gone = create()
-  gone.link.ask()
+  gone.link.ping()
   assert.deepEqual(await gone.said(), [{ kind: 'alive', bytes: 1 }])
   gone.link.giveUpIfSilent(why)
   assert.deepEqual(gone.broken, [why])
   const there = create()
-  there.link.ask()
+  there.link.ping()
   there.hears('alive')
   // The regular check reads the same answer first.
   there.ticks(1)

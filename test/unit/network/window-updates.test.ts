@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Stream } from '@libp2p/interface'
-import { thriftyWindow } from '../../../src/network/libp2p/frame-stream.ts'
+import { coalesceWindowUpdates } from '../../../src/network/libp2p/frame-stream.ts'
 
 function stream(state: number) {
   let reported = 0
@@ -14,7 +14,7 @@ function stream(state: number) {
       fake.recvWindowCapacity = fake.recvWindow
     },
   }
-  thriftyWindow(fake as unknown as Stream)
+  coalesceWindowUpdates(fake as unknown as Stream)
   const read = (bytes: number): number => {
     fake.recvWindowCapacity -= bytes
     fake.sendWindowUpdate()
@@ -34,6 +34,6 @@ test('frames before a stream is open are passed on', () => {
 
 test('another muxer is not changed', () => {
   const other = { id: 'x' } as unknown as Stream
-  thriftyWindow(other)
+  coalesceWindowUpdates(other)
   assert.deepEqual(other, { id: 'x' })
 })
