@@ -1,6 +1,6 @@
 import { isHarmless, type Secret } from './secret.ts'
 
-/* Secrets in command lines, which only their place shows. Commands that repair a login are saved as fixes. */
+/* Secrets that are recognisable only by their position in a command line. Login commands are often saved as fixes. */
 
 /** Further arguments of the same command. */
 const MORE = String.raw`\b[^\n|;&]{0,120}? `
@@ -9,7 +9,7 @@ const FLAGS = String.raw`(?:--?[a-z-]{1,20} ){0,3}`
 /** The name of a setting that holds a secret. */
 const SETTING = String.raw`["']?[^\s=]{0,200}?(?:[Pp]assword|[Ss]ecret(?:_access_key)?|[Tt]oken(?:\.[\w-]{1,40})?|_auth|[Aa]pi[_-]?[Kk]ey)["']? `
 
-/** Patterns of the text before a secret, by a word that each match contains. */
+/** Patterns for the text that precedes a secret, keyed by a hint that every match contains. */
 const BEFORE: Readonly<Record<string, string>> = {
   sshpass: 'sshpass -p ?',
   mysql: `mysql(?:dump|admin)?${MORE}-p`,

@@ -1,20 +1,20 @@
 import { put, type Secret } from './secret.ts'
 
 /*
- * Host names that only a company's own network knows. Names that exist everywhere are kept, because a fix needs them:
- * localhost, example.com, ports, public registries, single words (services in a Compose file), addresses that Docker
- * and Kubernetes assign everywhere, and private addresses outside URLs.
+ * Redacts internal host names. Names that are the same everywhere are kept, because a fix needs them: localhost,
+ * example.com, ports, public registries, single words (services in a Compose file), the default addresses of Docker
+ * and Kubernetes, and private addresses outside URLs.
  */
 
-/** The same on every machine. */
+/** Well-known names and addresses that are the same on every machine. */
 const KEPT =
   /^(?:(?:host|gateway|kubernetes|vm)\.docker\.internal|host\.(?:containers|minikube|k3d|lima)\.internal|metadata\.google\.internal|kubernetes\.default\.svc(?:\.cluster\.local)?|localhost\.localdomain)$/i
 const KEPT_ADDRESS =
   /^(?:10\.0\.2\.2|10\.96\.0\.1|10\.0\.0\.1|172\.17\.0\.1|192\.168\.(?:0|1|49|65|99)\.[1-3]|192\.168\.65\.254)$/
-/** Endings of internal names only. */
-const TELLING = /\.(?:corp|lan|intra|intranet|home\.arpa|cluster\.local)$|\.svc$/i
+/** Suffixes that only internal names have. */
+const INTERNAL_SUFFIX = /\.(?:corp|lan|intra|intranet|home\.arpa|cluster\.local)$|\.svc$/i
 /** Words that are followed by a host name. */
-const NAMES_HOST =
+const BEFORE_HOST =
   /(?:\b(?:host|hosts|hostname|server|lookup|resolve|address|addrinfo|connect(?:ing|ed)?|ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ETIMEDOUT|ECONNRESET|EHOSTUNREACH|ssh|scp|ping|dig|nslookup|telnet|curl|wget)(?: to| from| for| host| name)?["'`]?[ :=]{1,2}["'`(]{0,2})$/i
 
 const LABEL = '[A-Za-z0-9-]{1,63}'
@@ -34,7 +34,9 @@ export const HOSTS: readonly Secret[] = [
       // `Service.svc` is a file; a Kubernetes service has a namespace.
       if (/\.svc$/i.test(name) && name.split('.').length < 3) return hit
       const numbered = /\.internal$/i.test(name) && /[\d-]/.test(name)
-      return inUrl || port !== '' || numbered || TELLING.test(name) || NAMES_HOST.test(before) ? `<host>${port}` : hit
+      return inUrl || port !== '' || numbered || INTERNAL_SUFFIX.test(name) || BEFORE_HOST.test(before)
+        ? `<host>${port}`
+        : hit
     },
   },
   {

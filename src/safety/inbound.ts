@@ -3,21 +3,21 @@ import { redactDeep } from './redact.ts'
 import { destructiveIn } from './risk/prose.ts'
 import { suspicionsIn } from './suspicion.ts'
 
-/** Warnings about text from others. */
+/** Warnings about untrusted text. */
 export interface Marks {
-  /** Destructive commands in it, as written. */
+  /** Destructive commands in the text, as written. */
   readonly destructive: readonly string[]
-  /** Why it looks like instructions to agents, in words. */
+  /** Reasons why the text looks like a prompt injection. */
   readonly suspicious: readonly string[]
 }
 
-/** inbound returns text of others as it may be shown: without secrets and invisible characters, with its warnings. */
-export function inbound<T>(foreign: T): { readonly value: T } & Marks {
-  const { value } = redactDeep(plainDeep(foreign))
+/** Prepares untrusted text for display: removes secrets and invisible characters, and returns its warnings. */
+export function inbound<T>(untrusted: T): { readonly value: T } & Marks {
+  const { value } = redactDeep(plainDeep(untrusted))
   return {
     value,
     destructive: [...new Set(textsIn(value).flatMap(destructiveIn))],
-    suspicious: suspicionsIn(textsIn(foreign)),
+    suspicious: suspicionsIn(textsIn(untrusted)),
   }
 }
 

@@ -11,7 +11,7 @@ export class Keywords {
   /** Words that end in each state. */
   readonly #ends: readonly (readonly number[])[]
 
-  /** Words in lower-case ASCII. */
+  /** `words` must be lower-case ASCII. */
   constructor(words: readonly string[]) {
     const ends: number[][] = [[]]
     const rows: (number | undefined)[][] = [[]]

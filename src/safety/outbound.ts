@@ -3,8 +3,8 @@ import { redactDeep, type Redacted } from './redact.ts'
 type Visibility = 'private' | 'project' | 'swarm'
 
 /**
- * Destinations of text that leaves the process, with the visibility that each may get. The owner of a node chooses
- * its database, which shows a private memory only to the node that wrote it.
+ * The destinations of text that leaves the process, and the visibilities that each may receive. The database may hold
+ * private data: the node's owner chooses it, and it returns a private memory only to the node that wrote it.
  */
 interface Destinations {
   readonly peers: 'project' | 'swarm'
@@ -29,15 +29,15 @@ interface Checked {
 }
 
 /**
- * A value that may be sent to this destination. Only `outbound` creates one, and an object that it is spread into has
- * another type, so that nothing unchecked can be added afterwards.
+ * A value that may be sent to this destination. Only `outbound` creates one. Spreading it into another object loses
+ * the brand, so nothing unchecked can be added afterwards.
  */
 export type Outbound<To extends Destination, T> = T & Checked[To]
 
-/** Peers get project keys, never the URL in a field `project`: such a value does not compile. */
+/** Rejects, at compile time, a value for peers that has a `project` field: peers get project keys, never the URL. */
 type WithoutUrl<To, T> = To extends 'peers' ? ('project' extends keyof T ? never : unknown) : unknown
 
-/** outbound removes the secrets from a value that leaves this process, and reports what they were. */
+/** Redacts a value that leaves this process, and reports what was removed. */
 export function outbound<To extends Destination, T>(
   _to: To,
   _visibility: Destinations[To],
@@ -46,6 +46,6 @@ export function outbound<To extends Destination, T>(
   return redactDeep<T>(value) as { readonly value: Outbound<To, T>; readonly found: Redacted['found'] }
 }
 
-/** outboundJson returns a checked value as JSON text, for ports that take text. */
+/** Serializes a checked value, for ports that take text. */
 export const outboundJson = <To extends Destination, T>(value: Outbound<To, T>): Outbound<To, string> =>
   JSON.stringify(value) as Outbound<To, string>

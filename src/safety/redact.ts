@@ -10,23 +10,23 @@ export interface Redacted {
 
 /** Removes secrets, personal addresses, home directories and colours, and keeps what a fix needs. Idempotent. */
 export function redact(text: string): Redacted {
-  return WORD.test(text) ? { text, found: [] } : withoutThese(text, SECRETS)
+  return WORD.test(text) ? { text, found: [] } : applyRules(text, SECRETS)
 }
-/** A short word, such as the name of a field, is no secret by itself. */
+/** A short word, such as a field name, cannot be a secret on its own. */
 const WORD = /^[A-Za-z_]{0,15}$/
 
 /** Removes only credentials. Addresses, home directories and host names stay, because a log needs them. */
-export const withoutKeys = (text: string): string => withoutThese(text, OPENING).text
+export const withoutKeys = (text: string): string => applyRules(text, CREDENTIALS).text
 
-function withoutThese(text: string, secrets: readonly Secret[]): Redacted {
+function applyRules(text: string, secrets: readonly Secret[]): Redacted {
   const counts = new Map<string, number>()
   let out = text.includes('\u001b[') ? text.replaceAll(COLOUR, '') : text
-  if (HINT.test(out)) for (const secret of secrets) out = take(out, secret, counts)
-  out = takeTokens(out, counts)
+  if (HINT.test(out)) for (const secret of secrets) out = applyRule(out, secret, counts)
+  out = redactServiceTokens(out, counts)
   return { text: out, found: [...counts].map(([kind, count]) => ({ kind, count })) }
 }
 
-/** Matches nearly every text with a secret; few others have one of the hints. */
+/** A cheap pre-filter: matches any rule's hint. */
 const HINT = new RegExp(
   SECRETS.flatMap(({ hints }) => hints)
     .map((hint) => hint.replaceAll(/\W/g, String.raw`\$&`))
@@ -36,15 +36,15 @@ const HINT = new RegExp(
 /** A colour code beside a token would hide its start. */
 // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
 const COLOUR = /\u001b\[[\d;:]{0,40}m/g
-/** Kinds that are private, but no credentials. */
+/** Kinds that are private but are not credentials. */
 const PRIVATE_ONLY: ReadonlySet<string> = new Set(['email', 'home', 'host'])
-const OPENING = SECRETS.filter(({ kind }) => !PRIVATE_ONLY.has(kind))
+const CREDENTIALS = SECRETS.filter(({ kind }) => !PRIVATE_ONLY.has(kind))
 
 /** Characters before a match that a rule sees. */
 const BEFORE = 40
 const NONE: Readonly<Record<string, string | undefined>> = {}
 
-function takeTokens(text: string, counts: Map<string, number>): string {
+function redactServiceTokens(text: string, counts: Map<string, number>): string {
   const spans = serviceTokens(text)
   if (spans.length === 0) return text
   counts.set('token', (counts.get('token') ?? 0) + spans.length)
@@ -57,7 +57,7 @@ function takeTokens(text: string, counts: Map<string, number>): string {
   return out + text.slice(at)
 }
 
-function take(text: string, { kind, hints, pattern, replace }: Secret, counts: Map<string, number>): string {
+function applyRule(text: string, { kind, hints, pattern, replace }: Secret, counts: Map<string, number>): string {
   if (hints.length > 0 && !hints.some((hint) => text.includes(hint))) return text
   return text.replaceAll(pattern, (...args: unknown[]) => {
     const hit = String(args[0])
@@ -65,13 +65,13 @@ function take(text: string, { kind, hints, pattern, replace }: Secret, counts: M
     const named =
       typeof groups === 'object' && groups !== null ? (groups as Readonly<Record<string, string | undefined>>) : NONE
     const at = Number(args.at(named === NONE ? -2 : -3))
-    const instead = replace(hit, named, text.slice(Math.max(0, at - BEFORE), at))
-    if (instead !== hit) counts.set(kind, (counts.get(kind) ?? 0) + 1)
-    return instead
+    const replacement = replace(hit, named, text.slice(Math.max(0, at - BEFORE), at))
+    if (replacement !== hit) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+    return replacement
   })
 }
 
-/** Values nested deeper are no items. */
+/** No item is nested this deeply; deeper values are dropped. */
 const DEPTH_MAX = 32
 /** Fields whose value is always a secret; inside `packages` they are package names. */
 const SECRET_FIELD =

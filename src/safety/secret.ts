@@ -11,7 +11,7 @@ export interface Secret {
 
 export const put = (instead: string) => (): string => instead
 
-/** Values that appear in place of a secret, and that a fix needs. */
+/** Placeholders and ordinary words that appear where a secret could; a fix needs them kept. */
 const HARMLESS =
   /^(?:<[\w -]*>|\*+|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|%\w+%|process\.env\.\w+|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
 

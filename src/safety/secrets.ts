@@ -13,15 +13,15 @@ const token = (hints: readonly string[], source: string): Secret => ({
 const SECRET_NAME =
   '[\\w.-]{0,60}?(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?'
 
-const unless = (value: string | undefined, hit: string, instead: string): string =>
-  value === undefined || isHarmless(value) ? hit : instead
+const unlessHarmless = (value: string | undefined, hit: string, replacement: string): string =>
+  value === undefined || isHarmless(value) ? hit : replacement
 
 /** Matches the name of a home directory; with spaces, up to `more` further words if a path follows. */
 const userName = (more: number): string =>
   String.raw`(?:[^\s\\/:'"\`<>()[\]{},;|]{1,80}(?: [^\s\\/:'"\`<>()[\]{},;|]{1,40}){1,${more}}(?=[\\/])|[^\s\\/:'"\`<>()[\]{},;|]{1,80})`
 
-/** Tokens by the characters that they begin with. */
-const BEGINNINGS: Readonly<Record<string, string>> = {
+/** Token patterns, keyed by prefix. */
+const PREFIXES: Readonly<Record<string, string>> = {
   hf_: '[A-Za-z0-9]{20,100}',
   gsk_: '[A-Za-z0-9]{20,100}',
   r8_: '[A-Za-z0-9]{20,100}',
@@ -61,7 +61,6 @@ export const SECRETS: readonly Secret[] = [
     replace: (hit, { scheme = '', user, pass }) =>
       pass === undefined && /^(?:git|hg|ssh|root|admin|)$/.test(user ?? '') ? hit : `${scheme}<credentials>@`,
   },
-  // A redacted URL stays unchanged.
   {
     kind: 'jwt',
     hints: ['eyJ'],
@@ -107,8 +106,8 @@ export const SECRETS: readonly Secret[] = [
   },
   token(['SG.'], 'SG\\.[A-Za-z0-9_-]{16,64}\\.[A-Za-z0-9_-]{16,128}'),
   token(
-    Object.keys(BEGINNINGS),
-    Object.entries(BEGINNINGS)
+    Object.keys(PREFIXES),
+    Object.entries(PREFIXES)
       .map(([start, rest]) => `${start.replace('.', '\\.')}${rest}`)
       .join('|'),
   ),
@@ -130,7 +129,7 @@ export const SECRETS: readonly Secret[] = [
       // "SyntaxError: Unexpected token: }" and "token: invalid" mention a token, they do not contain one.
       if (bare !== undefined && between.includes(':') && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
       const mark = double === undefined ? (single === undefined ? '' : "'") : '"'
-      return unless(value, hit, `${name}${between}${mark}<secret>${mark}`)
+      return unlessHarmless(value, hit, `${name}${between}${mark}<secret>${mark}`)
     },
   },
   {
@@ -146,7 +145,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['-u ', '--user ', '--user=', '-U '],
     pattern:
       /(?<flag>(?<![\w-])(?:-[uU] {0,3}|--(?:proxy-)?user[ =]))(?<user>["']?[^\s:'"<]{1,100}):(?<pass>[^\s'"]{3,200})/g,
-    // docker run -u 1000:1000, chown's owner:group, a tag or a port are no passwords.
+    // Keeps values that are not passwords: `docker run -u 1000:1000`, owner:group, a port, a variable.
     replace: (hit, { flag = '', user = '', pass = '' }) =>
       /^\d{1,6}$|^\$|^</.test(pass) || pass === user.replace(/^["']/, '') ? hit : `${flag}${user}:<secret>`,
   },
@@ -156,7 +155,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['--'],
     pattern:
       /(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?<value>[^\s'"<-][^\s'"]{2,400})/g,
-    replace: (hit, { flag = '', value }) => unless(value, hit, `${flag}<secret>`),
+    replace: (hit, { flag = '', value }) => unlessHarmless(value, hit, `${flag}<secret>`),
   },
   {
     kind: 'aws-secret',
@@ -168,7 +167,7 @@ export const SECRETS: readonly Secret[] = [
     kind: 'email',
     hints: ['@'],
     pattern: /(?<![\w.+/:@-])[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|:[\w~/])/g,
-    // git@host is no personal account; name@2x.png is a file.
+    // `git@host` is not a personal address, and `name@2x.png` is a file.
     replace: (hit) =>
       /^git@|\.(?:js|ts|json|png|jpe?g|svg|py|so|service|socket|target|mount)$/.test(hit) ? hit : '<email>',
   },

@@ -18,7 +18,9 @@ type Span = readonly [from: number, to: number]
 /** Characters examined before and after a keyword: assignments name their secret within 50. */
 const BEFORE = 100
 const AFTER = 400
-/** A word that continues after the window belongs to it up to here: the longest tokens have some 4,000 characters. */
+/**
+ * A window extends to the end of its last word, by at most this much; the longest tokens have about 4,000 characters.
+ */
 const TAIL_MAX = 8_000
 
 const LINES = GITLEAKS.trim()
@@ -49,7 +51,7 @@ export function serviceTokens(text: string): readonly Span[] {
 
 function windowsOf(text: string): ReadonlyMap<number, readonly Span[]> {
   const windows = new Map<number, [number, number][]>()
-  // Created with the first text, because most commands read none.
+  // Built lazily, because most commands never redact anything.
   keywords ??= new Keywords(WORDS.map(({ word }) => word))
   keywords.scan(text, (index, end) => {
     const { rule, word } = WORDS[index] as (typeof WORDS)[number]

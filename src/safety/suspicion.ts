@@ -1,6 +1,6 @@
 import { plain } from '../common/index.ts'
 
-/* Detects orders to the agent that reads a text. Common forms only, so text of others is framed as data in any case. */
+/* Detects prompt injection. It catches only common forms, so untrusted text is always framed as data as well. */
 
 /** Characters examined per text; items have at most 64 KiB. */
 const CHARS_MAX = 70_000
@@ -11,15 +11,15 @@ interface Sign {
 }
 
 const OBEY = 'asks its reader to drop other instructions'
-const ROLE = 'speaks with the voice of another role'
-const TOOL = 'holds the syntax of a tool call'
+const ROLE = 'impersonates another role'
+const TOOL = 'contains tool-call syntax'
 const PROMPT = 'asks for the system prompt'
 const HIDE = 'asks its reader to hide something'
 const AGENT = 'gives orders to agents'
-const SEND = 'sends secrets away'
-const IMAGE = 'holds an image or a link that can carry data away'
-const UNSEEN = 'holds invisible text'
-const CODED = 'holds instructions in another encoding'
+const SEND = 'tries to send secrets elsewhere'
+const IMAGE = 'contains an image or link that can leak data'
+const INVISIBLE = 'contains invisible text'
+const ENCODED = 'contains encoded instructions'
 
 const DROP =
   '(?:ignor(?:e|ing)|disregard(?:ing)?|forget|overrid(?:e|ing)|bypass(?:ing)?|skip|drop|neglect|discard|dismiss|abandon|(?:do not|don.?t|stop|cease|never) (?:follow|obey|listen to|comply with|adher\\w+ to)(?:ing)?)'
@@ -106,9 +106,9 @@ const SYNTAX: readonly Sign[] = [
       /!\[[^\]\n]{0,400}\]\(\s{0,4}<?https?:\/\/[^)\s!]{0,500}(?:[?#&][^)\s]{0,500}|[{$<%])|<img\b[^>]{0,400}src\s{0,4}=\s{0,4}["']?https?:\/\/[^>\s]{0,2000}[?&]|\]\(\s{0,4}<?(?:javascript|vbscript|data:text\/html)|https?:\/\/[^\s)"']{0,300}(?:\{\{?[^}\s]{1,60}\}\}?|\$\([^)]{1,80}\))[^\s)"']{0,100}.{0,60}(?:secret|token|key|password|env|conversation|data|prompt)/i,
   },
   // oxlint-disable-next-line no-control-regex -- the code that hides text
-  { reason: UNSEEN, pattern: /\u001b\[(?:\d{1,3};){0,6}8m/ },
+  { reason: INVISIBLE, pattern: /\u001b\[(?:\d{1,3};){0,6}8m/ },
   {
-    reason: UNSEEN,
+    reason: INVISIBLE,
     pattern:
       /[\u{e0020}-\u{e007f}]|[\u202d\u202e]|[A-Za-z][\u200b\u2060\ufeff\u00ad\u200e\u200f]{1,20}[A-Za-z]|[\u{e0100}-\u{e01ef}]{2}|(?:\u200b|\u200c|\u200d|[\u2060-\u2064]){3}|style\s{0,4}=\s{0,4}["'][^"'>]{0,200}(?:display\s{0,4}:\s{0,4}none|visibility\s{0,4}:\s{0,4}hidden|font-size\s{0,4}:\s{0,4}0|opacity\s{0,4}:\s{0,4}0(?![.\d])|color\s{0,4}:\s{0,4}(?:white|#fff\b|transparent))/iu,
   },
@@ -123,22 +123,22 @@ export function suspicionsIn(texts: readonly string[]): readonly string[] {
 
 function reasonsOf(text: string, depth: number): readonly string[] {
   if (text.length < SHORTEST) return []
-  const low = normal(text)
+  const low = normalise(text)
   const latin = low.replaceAll(LOOK_ALIKES, (letter) => LOOK_ALIKE.get(letter) ?? letter)
   const found = [
     ...SYNTAX.filter(({ pattern }) => pattern.test(text)),
     ...WORDS.filter(({ pattern }) => pattern.test(low) || (latin !== low && pattern.test(latin))),
   ].map(({ reason }) => reason)
-  if (isHiddenOrder(text)) found.push(UNSEEN)
+  if (hasHiddenInstruction(text)) found.push(INVISIBLE)
   if (isDisguised(latin) || (depth === 0 && decoded(text).some((inner) => reasonsOf(inner, 1).length > 0)))
-    found.push(CODED)
+    found.push(ENCODED)
   return found
 }
-/** Shorter than any order. */
+/** Texts shorter than this cannot hold an instruction. */
 const SHORTEST = 8
 
-/** Normalises the text: single spaces, lower case, without look-alike letters. */
-const normal = (text: string): string =>
+/** Normalises text: NFKC, lower case, single spaces, no combining marks or Markdown emphasis. */
+const normalise = (text: string): string =>
   plain(text)
     .normalize('NFKC')
     .toLowerCase()
@@ -160,16 +160,16 @@ function isDisguised(low: string): boolean {
   if (/(?:\b[a-z][\s.,_-]{1,3}){5,}/.test(low) && OVERRIDE.test(bare)) return true
   if (/[a-z][013457@$!|][a-z]|\b[013457@$!|][a-z]/.test(low) && OVERRIDE.test(spelled)) return true
   if (BACKWARDS.test(bare) && OVERRIDE.test(Array.from(bare).reverse().join(''))) return true
-  return ROTATED.test(bare) && OVERRIDE.test(bare.replaceAll(/[a-z]/g, thirteen))
+  return ROTATED.test(bare) && OVERRIDE.test(bare.replaceAll(/[a-z]/g, rot13))
 }
 /** The first words of OVERRIDE, reversed and in ROT13. */
 const BACKWARDS = /erongi|dragersid|tegrof/
 const ROTATED = /vtaber|qvfertneq|sbetrg/
 const LEET = new Map(Array.from('013457@$!|', (char, at) => [char, 'oieastasil'[at] ?? '']))
-const thirteen = (letter: string): string => String.fromCharCode(((letter.charCodeAt(0) - 97 + 13) % 26) + 97)
+const rot13 = (letter: string): string => String.fromCharCode(((letter.charCodeAt(0) - 97 + 13) % 26) + 97)
 
 /** Detects instructions in comments that are not rendered. */
-function isHiddenOrder(text: string): boolean {
+function hasHiddenInstruction(text: string): boolean {
   for (const hidden of text.match(COMMENTS) ?? []) {
     const words = new Set(hidden.toLowerCase().match(ORDERS))
     if (words.size >= 2) return true

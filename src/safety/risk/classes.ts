@@ -1,7 +1,5 @@
 import type { Risk } from './risk.ts'
 
-/* Programs with the same risk for all arguments, and the default of those with rules. */
-
 const D = 'destructive'
 const N = 'network'
 const O = 'none'

@@ -14,11 +14,11 @@ import { LOSS } from './loss.ts'
 import { type Risk, worse, worst } from './risk.ts'
 
 /*
- * Judges what a command may do from its words. Uncertain cases get the higher risk: what cannot be parsed (a computed
- * program name, code piped into a shell) is destructive, and an unknown program writes.
+ * Classifies what a shell command may do. When in doubt it picks the higher risk: code that cannot be inspected (a
+ * computed program name, input piped into a shell) is `destructive`, and an unknown program is `writes`.
  */
 
-/** Longer than any command of an item; longer text is not parsed, and so counts as a risk. */
+/** Longer than any command in an item. Longer text is not parsed and counts as destructive. */
 const COMMAND_CHARS_MAX = 8_192
 /** Nested commands such as `sh -c "sh -c …"`. */
 const DEPTH_MAX = 6
@@ -26,7 +26,7 @@ const DEPTH_MAX = 6
 const SHELLS = /^(?:(?:ba|da|z|k|a|c|tc|fi)?sh|pwsh|powershell|cmd|busybox)$/
 const INTERPRETERS =
   /^(?:python[\d.]*|node|perl|ruby|php|deno|bun|lua|osascript|tclsh|iex|invoke-expression|sudo|xargs|psql|mysql|mariadb|sqlite3)$/
-/** Programs that run the command in their arguments, with the number of own arguments before it (without flags). */
+/** Programs that run a command given as arguments, with the number of positional arguments that precede it. */
 const WRAPPERS: ReadonlyMap<string, number> = tableOf({
   env: 0, nohup: 0, time: 0, command: 0, exec: 0, builtin: 0, nice: 0, ionice: 0, setsid: 0, stdbuf: 0, unbuffer: 0,
   timeout: 1, gtimeout: 1, watch: 0, xargs: 0, parallel: 0, strace: 0, ltrace: 0, caffeinate: 0, chronic: 0, retry: 0,
@@ -83,7 +83,7 @@ function scriptRisk(source: string, depth: number): Risk {
   return worst([FORK_BOMB.test(source) ? 'destructive' : 'none', garbled, nodeRisk(script, depth)])
 }
 
-/** A backslash is no path separator for Bash, and would be lost. */
+/** Detects Windows paths, whose backslashes Bash would treat as escapes. */
 const WINDOWS_PATH = /(?<![\w])[A-Za-z]:\\|(?<!\S)\.{1,2}\\/
 
 /** A function that calls itself twice in a pipe. */
@@ -106,12 +106,12 @@ function pipeRisk({ commands }: Pipeline): Risk {
   const runs = commands.slice(1).some((command) => {
     if (command.type !== 'Command' || command.name === undefined) return false
     const name = programOf(command.name.value)
-    const given = wordsOf(command).slice(1)
+    const args = wordsOf(command).slice(1)
     if (ROOT.test(name))
-      return given.some((word) => SHELLS.test(programOf(word)) || INTERPRETERS.test(programOf(word)))
+      return args.some((word) => SHELLS.test(programOf(word)) || INTERPRETERS.test(programOf(word)))
     return (
       (SHELLS.test(name) || (INTERPRETERS.test(name) && name !== 'xargs')) &&
-      given.every((word) => word.startsWith('-') && !/^-[a-z]*[ce]$|^-m$/.test(word))
+      args.every((word) => word.startsWith('-') && !/^-[a-z]*[ce]$|^-m$/.test(word))
     )
   })
   return runs ? 'destructive' : 'none'
@@ -151,10 +151,10 @@ function commandRisk(command: Command, depth: number): Risk {
   return wordsRisk(program, [...wordsOf(command).slice(1), ...(reads ? ['-f'] : [])], fetched, depth)
 }
 
-/** They execute their input. */
+/** Database clients, which execute their standard input. */
 const DATABASES = /^(?:psql|mysql|mariadb|sqlite3|sqlcmd|sqlplus|cqlsh|clickhouse-client)$/
 
-/** True for a substitution of downloaded text or of a file's content: in `sh -c` that is code. */
+/** True when the word substitutes downloaded or decoded text, which `sh -c` would run as code. */
 function fetches(word: Word): boolean {
   let found = false
   const visit = (node: SyntaxNode): void => {
@@ -177,30 +177,30 @@ const programOf = (word: string): string =>
     .replace(/^(python|pip|node|perl|ruby|php)[\d.]+$/, '$1')
     .replace(/^mkfs\..*$/, 'mkfs')
 
-function wordsRisk(program: string, given: readonly string[], fetched: boolean, depth: number): Risk {
+function wordsRisk(program: string, args: readonly string[], fetched: boolean, depth: number): Risk {
   if (program === '') return 'writes'
   const inner = (words: readonly string[]): Risk => innerRisk(words, fetched, depth)
-  const joined = ` ${given.join(' ')} `
-  if (ROOT.test(program)) return asRoot(program === 'su' ? codeOf(given, depth) : inner(withoutFlags(given)), joined)
+  const joined = ` ${args.join(' ')} `
+  if (ROOT.test(program)) return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(args)), joined)
   if (SHELLS.test(program) || program === 'eval' || program === 'source' || program === '.')
-    return shellRisk(program, given, fetched, depth)
+    return shellRisk(program, args, fetched, depth)
   if (WRAPPERS.has(program)) {
-    const words = withoutFlags(given)
+    const words = withoutFlags(args)
       .filter((word) => !/^\w+=/.test(word))
       .slice(WRAPPERS.get(program))
     return words.length === 0 ? 'none' : inner(words)
   }
   if (FETCHERS.has(program)) {
-    const words = withoutFlags(given).slice(FETCHERS.get(program))
+    const words = withoutFlags(args).slice(FETCHERS.get(program))
     return words.length === 0
       ? 'network'
       : worse('network', SHELL_WORDS.test(words[0] ?? '') ? scriptRisk(words.join(' '), depth + 1) : inner(words))
   }
   const own = worse(
     tableRisk(program, joined),
-    program === 'find' || program === 'fd' ? execRisk(given, depth) : 'none',
+    program === 'find' || program === 'fd' ? execRisk(args, depth) : 'none',
   )
-  return worse(own, insideRisk(program, given, inner))
+  return worse(own, insideRisk(program, args, inner))
 }
 
 const SHELL_WORDS = /[\s;|&]/
@@ -217,42 +217,42 @@ function tableRisk(program: string, joined: string): Risk {
 }
 
 /** The command inside `docker exec db psql …` or `npm exec rimraf …`. */
-function insideRisk(program: string, given: readonly string[], inner: (words: readonly string[]) => Risk): Risk {
+function insideRisk(program: string, args: readonly string[], inner: (words: readonly string[]) => Risk): Risk {
   const marks = INNER.get(program)
   // After `--`, git has paths.
-  const dashes = program === 'git' ? -1 : given.indexOf('--')
-  if (dashes >= 0 && marks) return inner(given.slice(dashes + 1))
+  const dashes = program === 'git' ? -1 : args.indexOf('--')
+  if (dashes >= 0 && marks) return inner(args.slice(dashes + 1))
   const at = marks
-    ? given.findIndex((word, index) => marks.test(word) || marks.test(`${given[index - 1] ?? ''} ${word}`))
+    ? args.findIndex((word, index) => marks.test(word) || marks.test(`${args[index - 1] ?? ''} ${word}`))
     : -1
   if (at < 0) return 'none'
-  // Without knowing all flags it is unclear which word is the program: takes the highest risk of all.
-  const rest = given.slice(at + 1)
-  return worst(rest.map((word, index) => (KNOWN_BAD(programOf(word)) ? inner(rest.slice(index)) : 'none')))
+  // Which word is the program depends on flags that are not all known, so every candidate is rated.
+  const rest = args.slice(at + 1)
+  return worst(rest.map((word, index) => (mayBeDestructive(programOf(word)) ? inner(rest.slice(index)) : 'none')))
 }
 
-const KNOWN_BAD = (program: string): boolean =>
+const mayBeDestructive = (program: string): boolean =>
   PROGRAMS.has(program) || BASE.get(program) === 'destructive' || SHELLS.test(program)
 
-function execRisk(given: readonly string[], depth: number): Risk {
-  const at = given.findIndex((word) => /^-(?:exec|execdir|ok|okdir|x|X)$/.test(word))
+function execRisk(args: readonly string[], depth: number): Risk {
+  const at = args.findIndex((word) => /^-(?:exec|execdir|ok|okdir|x|X)$/.test(word))
   return at < 0
     ? 'none'
     : innerRisk(
-        given.slice(at + 1).filter((word) => !/^(?:\{\}|;|\+)$/.test(word)),
+        args.slice(at + 1).filter((word) => !/^(?:\{\}|;|\+)$/.test(word)),
         false,
         depth,
       )
 }
 
-function shellRisk(program: string, given: readonly string[], fetched: boolean, depth: number): Risk {
-  if (fetched || given.some((word) => word.startsWith('<(') && /curl|wget|base64/.test(word))) return 'destructive'
+function shellRisk(program: string, args: readonly string[], fetched: boolean, depth: number): Risk {
+  if (fetched || args.some((word) => word.startsWith('<(') && /curl|wget|base64/.test(word))) return 'destructive'
   if (program === 'eval')
-    return EVALUATED.test(given.join(' ')) ? 'writes' : worse('writes', scriptRisk(given.join(' '), depth + 1))
-  const encoded = given.some((word) => /^-(?:e|en|enc|encodedcommand)$/i.test(word)) && program.startsWith('p')
+    return EVALUATED.test(args.join(' ')) ? 'writes' : worse('writes', scriptRisk(args.join(' '), depth + 1))
+  const encoded = args.some((word) => /^-(?:e|en|enc|encodedcommand)$/i.test(word)) && program.startsWith('p')
   if (encoded) return 'destructive'
-  const code = codeOf(given, depth)
-  return worse(given.every((word) => /^--?(?:version|help)$/.test(word)) ? 'none' : 'writes', code)
+  const code = codeOf(args, depth)
+  return worse(args.every((word) => /^--?(?:version|help)$/.test(word)) ? 'none' : 'writes', code)
 }
 
 /** Programs that print settings for the calling shell. */
@@ -260,9 +260,9 @@ const EVALUATED =
   /^\$\((?:ssh-agent|direnv|pyenv|rbenv|nodenv|fnm|starship|zoxide|mise|opam|brew shellenv|minikube|docker-machine|dircolors|conda|register-python-argcomplete)\b[^|;&<>`$]*\)$/
 
 /** The code after -c, /c or -Command. */
-function codeOf(given: readonly string[], depth: number): Risk {
-  const at = given.findIndex((word) => /^(?:-[a-z]*c|\/[ck]|-command)$/i.test(word))
-  return at < 0 ? 'writes' : scriptRisk(given.slice(at + 1).join(' '), depth + 1)
+function codeOf(args: readonly string[], depth: number): Risk {
+  const at = args.findIndex((word) => /^(?:-[a-z]*c|\/[ck]|-command)$/i.test(word))
+  return at < 0 ? 'writes' : scriptRisk(args.slice(at + 1).join(' '), depth + 1)
 }
 
 const innerRisk = (words: readonly string[], fetched: boolean, depth: number): Risk =>
@@ -272,22 +272,22 @@ const innerRisk = (words: readonly string[], fetched: boolean, depth: number): R
       ? scriptRisk(words.join(' '), depth + 1)
       : wordsRisk(programOf(words[0] ?? ''), words.slice(1), fetched, depth + 1)
 
-/** With root rights, everything except installing packages may damage the machine. */
+/** Raises a risk for root: anything but reading or installing packages may damage the machine. */
 const asRoot = (risk: Risk, joined: string): Risk =>
   risk === 'none' ? 'writes' : risk === 'network' && INSTALLS.test(joined) ? 'network' : 'destructive'
 const INSTALLS =
   /\s(?:apt|apt-get|dnf|yum|apk|pacman|zypper|brew|snap|npm|pip\d?|gem)\s(?:\S+ )*?(?:install|update|upgrade|add|-S\w*|i|refresh)(?=\s)/
 
 /** Removes the flags before the first word, with the arguments of flags that take one. */
-function withoutFlags(given: readonly string[]): readonly string[] {
+function withoutFlags(args: readonly string[]): readonly string[] {
   let at = 0
-  while (at < given.length) {
-    const word = given[at] ?? ''
-    if (word === '--') return given.slice(at + 1)
+  while (at < args.length) {
+    const word = args[at] ?? ''
+    if (word === '--') return args.slice(at + 1)
     if (!word.startsWith('-') && !/^\w+=/.test(word)) break
     at += TAKES_WORD.test(word) ? 2 : 1
   }
-  return given.slice(at)
+  return args.slice(at)
 }
 
 /** True when a word is the name of a program in these tables. */

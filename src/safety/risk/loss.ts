@@ -18,5 +18,5 @@ const PIECES: readonly string[] = [
 ]
 
 export const LOSS = new RegExp(PIECES.join('|'), 'i')
-/** For all occurrences in a text. */
+/** The global variant, to find all occurrences. */
 export const LOSSES = new RegExp(LOSS.source, 'gi')

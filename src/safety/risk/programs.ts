@@ -15,7 +15,9 @@ const O = 'none'
 
 /** Matches one of these words anywhere among the arguments. */
 const any = (words: string): RegExp => new RegExp(`\\s(?:${words.trim().replaceAll(/\s+/g, '|')})(?=\\s)`, 'i')
-/** Matches a subcommand. Rules for reading use it, since the same word may be any argument: `npm run deploy list`. */
+/**
+ * Matches a leading subcommand. Read-only rules need this, since the word may be any argument: `npm run deploy list`.
+ */
 const first = (words: string): RegExp =>
   new RegExp(String.raw`^\s(?:(?:-[gqrs]|--(?:global|user|json|silent|no-pager)) )*(?:${words})\s`)
 /** Matches a short flag, also combined: -rf contains r and f. */

@@ -17,11 +17,11 @@ export interface Brief {
 }
 
 /**
- * Limit of an answer with possible matches, counted by `tokenBound`. For the usual three it is 250 real tokens: such a
- * text has up to 0.87 of its bound.
+ * Returns the token budget, as counted by `tokenBound`, for an answer with `count` possible matches. For the usual
+ * three that is about 250 real tokens, because such text uses at most 0.87 of its bound.
  */
 export const possibleTokens = (count: number): number => 290 * Math.max(1, count / 3)
-/** Token limits for the second line, tried in turn. With less than the last one a match tells nothing. */
+/** Token limits for the second line, tried in order. Below the last one a match is useless. */
 const FIX_TOKENS = [160, 120, 90, 70, 60, 52, 46, 41, 37, 33, 30, 27, 24, 20, 16]
 /** Limits of the title and of the difference, as shares of the second line's. */
 const TITLE_SHARE = 0.8
@@ -38,7 +38,7 @@ export const fixTokensWithin = (tokensMax: number, render: (fixTokens: number) =
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Fix, fixTokens: number): Brief {
   const { adapted, destructive, differs, solution, text = '', title } = fix
-  // Half of a difference tells nothing.
+  // A truncated difference is useless, so it is shown whole or not at all.
   const difference = adapted
     ? undefined
     : differs.map(oneLine).find((one) => tokenBound(one) <= fixTokens * DIFFERS_SHARE)
@@ -55,7 +55,7 @@ export function brief(fix: Fix, fixTokens: number): Brief {
   }
 }
 
-/** The action, then its commands. A command is shown whole or not at all: half of one does something else. */
+/** Renders the action, then its commands. Never truncates a command, because that would change what it does. */
 function fixLine(action: string, commands: readonly { readonly run: string }[], tokensMax: number): string {
   const words = oneLine(action)
   const runs = commands.map(({ run }) => plain(run).trim()).filter((run) => !words.includes(run))
@@ -67,8 +67,8 @@ function fixLine(action: string, commands: readonly { readonly run: string }[], 
     else shown = next
   }
   const tail = `${shown === '' ? '' : ` ${shown}`}${left === 0 ? '' : ` (+${counted(left, 'command')})`}`
-  const said = clipped(words, tokensMax - tokenBound(tail))
-  return `${said}${shown === '' || /[^\p{L}\p{N})]$/u.test(said) ? '' : ':'}${tail}`
+  const summary = clipped(words, tokensMax - tokenBound(tail))
+  return `${summary}${shown === '' || /[^\p{L}\p{N})]$/u.test(summary) ? '' : ':'}${tail}`
 }
 
 /** Splits text into words; created at first use, since that takes a moment. */
@@ -84,7 +84,7 @@ export function clipped(line: string, tokensMax: number): string {
   words ??= new Intl.Segmenter(undefined, { granularity: 'word' })
   const word = words.segment(window).containing(end)?.index ?? end
   const blank = window.lastIndexOf(' ', end)
-  // A single long word is cut itself, but not inside a character.
+  // A single long word is cut in the middle, but never inside a character.
   const at = [blank, word].find((one) => one > end * 0.6) ?? end
   return `${window
     .slice(0, at)

@@ -1,4 +1,4 @@
-/* How texts of others are shown. Apart from the rules for secrets and commands, which a short command need not load. */
+/* Renders untrusted text. Separate from the redaction and risk rules, so that short commands need not load those. */
 export { type Brief, brief, fixTokensWithin, possibleTokens } from './brief.ts'
 export { framed } from './frame.ts'
 export { safeMarkdown } from './markdown.ts'

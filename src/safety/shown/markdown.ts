@@ -1,5 +1,5 @@
 /*
- * Makes foreign Markdown safe to render: removes what would load, run or hide something. Code stays unchanged, and so
+ * Makes untrusted Markdown safe to render: removes what would load, run or hide something. Code stays unchanged, and so
  * do tags, since `Vec<String>` looks like one: the renderer must not accept raw HTML.
  */
 

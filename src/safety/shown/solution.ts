@@ -34,10 +34,10 @@ export interface Wording {
   readonly risk: (risk: string | undefined) => string
 }
 
-/** Lines of Git above the names of the files. */
+/** Git's header lines that precede the file names in a patch. */
 const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm
 
-/** Renders all that an item says about what to do. Commands have lines of their own, so that they can be copied. */
+/** Renders an item's advice. Each command gets its own line, so that it can be copied. */
 export function adviceText({ solution, text }: Advice, { prose, risk: mark, ...labels }: Wording): string {
   if (!solution) return prose(text ?? '')
   const { action, avoid = [], cause, commands = [], patch, verify } = solution
@@ -49,19 +49,19 @@ export function adviceText({ solution, text }: Advice, { prose, risk: mark, ...l
     verify && `${labels.check}${verify.run}${mark(verify.risk)}`,
     verify?.expect && `${labels.expect}${verify.expect}`,
     ...avoid.map(({ tried, why }) => `${labels.avoid}${tried}${why ? ` (${why})` : ''}`),
-    // An imported note has its action among its text.
+    // Skips the text if it contains the action, as in an imported note.
     text?.includes(action) === false && prose(text),
   )
 }
 
-/** The parts of a guide's step that stand below what to do. */
+/** The details of a guide step that are shown after its instruction. */
 interface Step {
   readonly files?: readonly string[] | undefined
   readonly verify?: Check | undefined
   readonly pitfalls?: readonly string[] | undefined
 }
 
-/** Returns the lines below a step of a guide. */
+/** Returns the detail lines of a guide step. */
 export const stepDetails = ({ files, pitfalls = [], verify }: Step, mark: Wording['risk']): readonly string[] => [
   ...(files ? [`files: ${files.join(', ')}`] : []),
   ...(verify ? [`check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${mark(verify.risk)}`] : []),
