@@ -41,7 +41,7 @@ export type AuditAction = keyof typeof auditActions
 
 export const isAuditAction = (text: string): text is AuditAction => Object.hasOwn(auditActions, text)
 
-/** Who did what to whom. Never contains a secret: these lines are kept long and read by many. */
+/** An audit event. Must never contain a secret, because audit logs are kept for long and widely read. */
 export interface AuditEvent {
   readonly action: AuditAction
   /** `owner` (the socket), `key <id>`, `session of <actor>`, `node <id>`, `swarm`. */
@@ -62,7 +62,7 @@ export interface AuditFilter {
   readonly since?: string | undefined
 }
 
-/** The newest matching entries, oldest first, and whether the whole log is unchanged. */
+/** The newest matching entries, oldest first, and the result of verifying the log's hash chain. */
 export interface AuditPage {
   readonly entries: readonly AuditEntry[]
   readonly chain: AuditVerdict

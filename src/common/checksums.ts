@@ -15,31 +15,30 @@ export interface HashedFields {
 }
 
 /**
- * The content address of a revision: SHA-256, 64 hex digits. It is here because the store's thread computes it too,
- * and importing `knowledge/` would cost that thread 20 MiB. Missing fields are not hashed, so revisions written
- * before a field existed keep their address.
+ * Returns the content address of a revision: SHA-256, 64 hex digits. It lives here because the store's worker thread
+ * needs it, and importing `knowledge/` would cost that thread 20 MiB. Absent fields are not hashed, so revisions
+ * written before a field existed keep their address.
  */
 export function revisionHash(revision: HashedFields): string {
   const { body, deleted, ext, follows, hlc, item, origin, priority, seq, v } = revision
-  const said: unknown[] = [v, item, origin, seq, hlc, priority, deleted, sha256(body)]
-  if (follows !== undefined || ext !== undefined) said.push(follows ?? [])
-  if (ext !== undefined) said.push(ext)
-  return sha256(JSON.stringify(said))
+  const fields: unknown[] = [v, item, origin, seq, hlc, priority, deleted, sha256(body)]
+  if (follows !== undefined || ext !== undefined) fields.push(follows ?? [])
+  if (ext !== undefined) fields.push(ext)
+  return sha256(JSON.stringify(fields))
 }
 
 /** The short id of a revision, from its content address: 16 hex digits. Unique among the versions of an item. */
 export const versionIdOf = (hash: string): string => hash.slice(0, 16)
 
 /**
- * The sum of the content addresses of a set, modulo 2^256: equal for equal sets, updated with every change, in any
- * order. A member that chooses what it writes could make two sets with one sum (Wagner 2002); the keyed audit detects
- * that.
+ * The sum of a set's content addresses, modulo 2^256: an order-independent checksum that is updated incrementally. A
+ * malicious member could construct two sets with the same sum (Wagner 2002); `KeyedSum` detects that.
  */
 export class SetSum {
   #sum: bigint
   #count: number
 
-  /** `hex`: from `hex` of a sum over `count` elements. */
+  /** Restores a sum from its `hex` and `count`. */
   constructor(hex = '0', count = 0) {
     this.#sum = BigInt(`0x${hex}`)
     this.#count = count

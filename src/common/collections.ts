@@ -1,4 +1,4 @@
-/** A first-in, first-out queue of at most `itemsMax` items. A full one refuses, so that the caller can report it. */
+/** A FIFO queue of at most `itemsMax` items. A full queue rejects new items, so that the caller can report it. */
 export class BoundedQueue<T> {
   readonly #itemsMax: number
   #items: (T | undefined)[] = []
@@ -33,12 +33,12 @@ export class BoundedQueue<T> {
   }
 }
 
-/** A map of at most `entriesMax` entries: the one that was set first is removed first. */
+/** A map of at most `entriesMax` entries that evicts the least recently set one. */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #entriesMax: number
   /**
-   * Iterator for removals that follow each other: a new one steps over all entries that were removed before. It is
-   * dropped in between, because it keeps every earlier table of the map in memory.
+   * Iterator reused for consecutive evictions, because a new one must skip all previously deleted entries. It is
+   * dropped between runs of evictions, because it keeps the map's old hash tables alive.
    */
   #oldest: MapIterator<Key> | undefined
 
@@ -56,7 +56,7 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
   }
 }
 
-/** The same, where an entry that is read stays longer. */
+/** An LRU map: reading an entry also protects it from eviction. */
 export class RecentMap<Key, Value> extends BoundedMap<Key, Value> {
   override get(key: Key): Value | undefined {
     const value = super.get(key)
@@ -71,7 +71,7 @@ export function interleaved(lists: readonly (readonly string[])[]): string[] {
   return Array.from({ length: turns }, (_, turn) => lists.flatMap((list) => list[turn] ?? [])).flat()
 }
 
-/** Returns a function that returns one copy for all equal texts: a million items have a handful of authors. */
+/** Returns a string interner, which saves memory: a million items have only a handful of authors. */
 export function interning(): <Text extends string>(text: Text) => Text {
   const texts = new Map<string, string>()
   return (text) => {
@@ -81,8 +81,8 @@ export function interning(): <Text extends string>(text: Text) => Text {
 }
 
 /**
- * Returns `make` with a memory of its last results: at least for `entriesMax` texts or `totalMax` characters together,
- * at most for twice as many. `make` has no side effects. Texts longer than `charsMax` are not remembered.
+ * Memoizes the pure function `make`. The cache holds between one and two times `entriesMax` texts or `totalMax`
+ * characters. Texts longer than `charsMax` are not cached.
  */
 export function remembering<Value extends object>(
   make: (text: string) => Value,
@@ -92,7 +92,7 @@ export function remembering<Value extends object>(
     totalMax,
   }: Readonly<{ charsMax: number; entriesMax?: number; totalMax: number }>,
 ): (text: string) => Value {
-  // Two generations: to delete the oldest entry of a Map, it looks at all that were deleted before.
+  // Uses two generations, because finding a Map's oldest entry has to skip all previously deleted ones.
   let young = new Map<string, Value>()
   let old = young
   let total = 0

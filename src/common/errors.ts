@@ -13,9 +13,9 @@ export function unreachable(value: never): never {
 }
 
 /**
- * Every failure that a user can meet, with its stable code. `http`: status of the REST and MCP answer; `exit`: exit
- * code of the command line; `retry`: the same call may succeed later. `docs/errors.md` lists the same codes (a test
- * compares them). A retired code is never reused.
+ * Every failure that a user can encounter, by stable code. `http`: status of the REST and MCP response; `exit`: exit
+ * code of the command line; `retry`: the same call may succeed later. A test checks that `docs/errors.md` lists the
+ * same codes. A retired code is never reused.
  */
 export const errorTable = {
   SWARM_BAD_INPUT: { http: 400, exit: 2, retry: false, title: 'The input is not valid' },
@@ -103,7 +103,7 @@ export function codeOf(thrown: unknown): string {
   return typeof code === 'string' ? code : ''
 }
 
-/** Returns the next step for the code of a failed HTTP connection, if an office network is a likely cause. */
+/** Returns a hint for a failed HTTP connection if a corporate proxy or certificate authority is the likely cause. */
 export function connectionHint(code: string): string | undefined {
   if (/^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/.test(code))
     return 'Set NODE_EXTRA_CA_CERTS to the file with the certificate of its authority.'

@@ -8,7 +8,7 @@ const BASE32 = 'abcdefghijklmnopqrstuvwxyz234567'
 
 /** The first `length` characters of the SHA-256 of `text` in lower-case base32 (RFC 4648, no padding). */
 export function shortHash(text: string, length: number): string {
-  // A string of bytes is three times as fast as a buffer.
+  // A binary string is three times as fast as a Buffer.
   const bytes = crypto().hash('sha256', text, 'binary')
   const codes: number[] = []
   for (let bit = 0; codes.length < length && bit + 5 <= 8 * bytes.length; bit += 5) {

@@ -4,7 +4,7 @@ export type NodeId = string & { readonly __brand: 'NodeId' }
 export type ItemId = string & { readonly __brand: 'ItemId' }
 /** A statement about items or authors: `o_` an outcome, `c_` a card, `w_` a withdrawal, `d_` a decision. */
 export type RecordId = string & { readonly __brand: 'RecordId' }
-/** What a revision can be a version of. */
+/** The id of anything that has revisions. */
 export type SubjectId = ItemId | RecordId
 /**
  * A writer of revisions: `<node id>.<epoch>`. The epoch (8 hex digits) is created with the data directory, so that a

@@ -1,7 +1,7 @@
 export type Fields = Readonly<Record<string, unknown>>
 
-/** Fields that nodes compute, and that this node writes anew. */
-const OF_THE_NODE = new Set([
+/** Fields that a node computes, rather than the author. */
+const COMPUTED_FIELDS = new Set([
   'schema',
   'id',
   'v',
@@ -24,7 +24,7 @@ export const isWhole = (json: Fields): boolean => json['kind'] !== undefined && 
 
 /** Removes the computed fields from an item as `knowledge get --json` prints it. */
 export const authored = (item: Fields): Fields =>
-  Object.fromEntries(Object.entries(item).filter(([field]) => !OF_THE_NODE.has(field)))
+  Object.fromEntries(Object.entries(item).filter(([field]) => !COMPUTED_FIELDS.has(field)))
 
 /**
  * Converts an item as `knowledge get` prints it to the fields that `share` takes; other input stays unchanged. The
@@ -46,12 +46,12 @@ export function asShared(json: Fields): Fields {
           ...(solution['verify'] === undefined ? {} : { verify: withoutRisk(solution['verify']) }),
         }
       : {}),
-    ...(isObject(guide) ? { guide: asGiven(guide) } : {}),
+    ...(isObject(guide) ? { guide: withoutStepRisks(guide) } : {}),
   }
 }
 
-/** Steps as their author gave them: each node judges the risk of a check itself. */
-const asGiven = (guide: Fields): Fields => ({
+/** Strips the computed `risk` from a guide's steps; each node rates commands itself. */
+const withoutStepRisks = (guide: Fields): Fields => ({
   ...guide,
   ...(Array.isArray(guide['steps'])
     ? {
@@ -83,7 +83,9 @@ export function fieldDiffs(a: Fields, b: Fields): readonly FieldDiff[] {
     .filter((one) => one.a !== one.b)
 }
 
-/** A list of texts is one field with a line per text; other entries are named by id, else by number from 1. */
+/**
+ * Flattens a value to texts by path. A list of texts is one field; other list entries are keyed by id or position.
+ */
 export function leavesOf(value: unknown, path = ''): ReadonlyMap<string, string> {
   if (typeof value === 'string') return new Map([[path, value]])
   if (Array.isArray(value)) {

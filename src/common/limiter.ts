@@ -7,14 +7,14 @@ export interface RatePolicy {
   readonly windowMs: number
 }
 
-/** Names tracked at once. An attacker may have more addresses; the oldest are forgotten, and have a full bucket again. */
+/** Maximum number of buckets. Beyond it the oldest is evicted, which gives its owner a full bucket again. */
 const NAMES_MAX = 10_000
-/** Rounding errors of tokens that take no whole number of milliseconds. */
+/** Tolerance for rounding when a token takes a fractional number of milliseconds. */
 const ROUNDING_MS = 1e-6
 
 /**
- * A token bucket per name (a key, an address): full at first, one token per request, refilled at a steady pace. It is kept
- * as the time at which it will be full. A clock that was set back fills it.
+ * A token bucket per name (a key, an address): initially full, one token per request, refilled at a steady rate. Each
+ * bucket is stored as the time at which it will be full. Setting the clock back refills it.
  */
 export class Limiter {
   readonly policy: RatePolicy
@@ -26,7 +26,7 @@ export class Limiter {
     this.#clock = clock
   }
 
-  /** Takes `tokens` at once, or none; more than the quota cost a full bucket. */
+  /** Takes all `tokens` or none. A request above the quota costs one full bucket. */
   take(name: string, tokens = 1) {
     const { quota, windowMs } = this.policy
     const now = this.#clock.now()

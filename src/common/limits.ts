@@ -1,21 +1,21 @@
-/** Greatest size of an item: text for a screen; anything longer is a log. UTF-8 bytes of the body. */
+/** Maximum size of an item's body; anything longer is a log, not a fix. UTF-8 bytes. */
 export const ITEM_BYTES_MAX = 64 * 1024
 /** One page of synchronisation: small enough that a heartbeat behind it waits a few milliseconds. UTF-8 bytes. */
 export const PAGE_BYTES_MAX = 384 * 1024
-/** Revisions in one page or one commit: with 256 the sync of the disk costs a few microseconds each. */
+/** Revisions per page or commit; at 256, the fsync costs a few microseconds per revision. */
 export const PAGE_REVISIONS_MAX = 256
 /** Replaced versions of an item that garbage collection keeps. */
 export const HISTORY_KEPT = 16
 /** One frame on the wire: a page, its envelope, and escapes. libp2p buffers at most 4 MiB per stream. */
 export const FRAME_BYTES_MAX = 1024 * 1024
-/** Greatest gossip message. Gossip sends it to several peers; larger content is announced by its number and pulled. */
+/** Maximum gossip message. Gossip goes to several peers, so larger content is only announced and then pulled. */
 export const GOSSIP_BYTES_MAX = 64 * 1024
-/** Terminal text that is read completely; of a longer one the beginning and the end stay: the cause, the result. */
+/** Maximum terminal text that is read in full. Longer text keeps its start (the cause) and end (the result). */
 export const INPUT_BYTES_MAX = 8 * 1024 * 1024
 
 /**
- * Limits of an item's fields, in characters unless the name says otherwise. Longer values are refused with the
- * field's name, never cut: text for a screen fits, and anything else is a log or a document.
+ * Limits of an item's fields, in characters unless the name says otherwise. A longer value is rejected, never
+ * truncated. A screenful of text fits; anything longer is a log or a document.
  */
 export const ITEM_LIMITS = {
   titleMax: 200,
@@ -51,7 +51,7 @@ export const ITEM_LIMITS = {
   goalMax: 500,
   conditionMax: 300,
   conditionEntriesMax: 8,
-  /** More steps are two guides. */
+  /** A guide with more steps should be split. */
   stepEntriesMax: 30,
   stepIdMax: 40,
   stepMax: 800,
@@ -72,20 +72,20 @@ export const ITEM_LIMITS = {
   derivedEntriesMax: 16,
 } as const
 
-/** Greatest nesting of an item's JSON, itself being 1. Real ones have five levels; thousands exhaust the stack. */
+/** Maximum nesting depth of an item's JSON. Real items have five levels; thousands would overflow the stack. */
 export const ITEM_DEPTH_MAX = 16
 
-/** Whether objects and lists are nested deeper than `max`. Does not recurse: the JSON may come from anyone. */
+/** Returns whether objects and arrays are nested deeper than `max`. Iterative, because the JSON is untrusted. */
 export function isDeeper(value: unknown, max: number): boolean {
-  let level = [value].filter(isNest)
+  let level = [value].filter(isContainer)
   for (let depth = 1; level.length > 0; depth++) {
     if (depth > max) return true
-    level = level.flatMap((one) => Object.values(one).filter(isNest))
+    level = level.flatMap((one) => Object.values(one).filter(isContainer))
   }
   return false
 }
 
-const isNest = (value: unknown): value is object => typeof value === 'object' && value !== null
+const isContainer = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /** Limits of a memory, in characters and entries. */
 export const MEMORY_LIMITS = {

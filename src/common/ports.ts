@@ -2,7 +2,7 @@ import type { NodeId } from './ids.ts'
 
 /** Wall time, passed in: the system's in production, a virtual one in the simulation. */
 export interface Clock {
-  /** Milliseconds since 1970 (UTC), whole. May step backwards. */
+  /** Whole milliseconds since 1970 (UTC). May step backwards. */
   now(): number
 }
 
@@ -33,7 +33,7 @@ export function seededRandom(seed: number): Random {
   return { next, below: (bound) => Math.floor(next() * bound) }
 }
 
-/** Returns a random element; undefined for an empty list, which draws a number too. */
+/** Returns a random element, or undefined for an empty list. Always consumes one random number. */
 export const pick = <T>(random: Random, from: readonly T[]): T | undefined =>
   from[random.below(Math.max(1, from.length))]
 

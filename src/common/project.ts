@@ -7,8 +7,8 @@ const SAME_HOST: Readonly<Record<string, string>> = {
 }
 
 /**
- * Returns the name that all clones of a project share, `github.com/owner/repo`, from any form of the URL of its Git
- * remote, without credentials, port and letter case. Undefined for a path, a bundle, or nothing.
+ * Returns the name that all clones of a project share, such as `github.com/owner/repo`, from any form of Git remote
+ * URL. Drops credentials and port, and lower-cases it. Undefined for a local path, a bundle or an empty string.
  */
 export function projectName(remote: string): string | undefined {
   const text = remote.trim()

@@ -5,14 +5,14 @@ import { asSwarmError, type Done, failed, ok, type Result, SwarmError } from './
  *
  *   const heads = yield* node.heads(items)
  *
- * They are not `async`, since promises resume in microtasks between the inputs of the engine. Here each reply is an
- * input of its own, taken in the order of the inbox, so that the simulation can replay a run.
+ * They are not `async`, because promises would resume in microtasks, outside the engine's input queue. Here each
+ * reply is a separate input, handled in queue order, so that the simulation can replay a run.
  */
 
-/** A function under way. Each `yield` starts one call; the function goes on when that call has called `resume`. */
+/** A coroutine. Each `yield` starts one call, and the coroutine continues when that call invokes `resume`. */
 export type Steps<Reply> = Generator<(resume: () => void) => void, Reply, void>
 
-/** waitFor starts a call and returns its value. Throws when the call fails or takes too long. */
+/** Starts a call and returns its value. Throws when the call fails or times out. */
 export function* waitFor<Value>(call: (done: Done<Value>) => void): Steps<Value> {
   const results: Result<Value>[] = []
   yield (resume) =>
@@ -21,31 +21,31 @@ export function* waitFor<Value>(call: (done: Done<Value>) => void): Steps<Value>
       resume()
     })
   const [result] = results
-  if (!result) throw new SwarmError('SWARM_INTERNAL', 'a function went on before its call had ended')
+  if (!result) throw new SwarmError('SWARM_INTERNAL', 'a coroutine resumed before its call had ended')
   return unwrap(result)
 }
 
-/** started starts a call at once, and returns what waits for its value. */
+/** Starts a call immediately, and returns a function that waits for its value. */
 export function started<Value>(call: (done: Done<Value>) => void): () => Steps<Value> {
   let result: Result<Value> | undefined
-  let goOn = (): void => {}
+  let onResult = (): void => {}
   call((one) => {
     result = one
-    goOn()
+    onResult()
   })
   return function* () {
-    if (result === undefined) yield (resume) => (goOn = resume)
-    return unwrap(result ?? failed(new SwarmError('SWARM_INTERNAL', 'a function went on before its call had ended')))
+    if (result === undefined) yield (resume) => (onResult = resume)
+    return unwrap(result ?? failed(new SwarmError('SWARM_INTERNAL', 'a coroutine resumed before its call had ended')))
   }
 }
 
-/** unwrap returns the value of a result, or throws its error. */
+/** Returns the value of a result, or throws its error. */
 export function unwrap<Value>(result: Result<Value>): Value {
   if (result.ok) return result.value
   throw result.error
 }
 
-/** Work in progress, by its key. A second caller with the same key waits for the result of the first. */
+/** Deduplicates concurrent work (single flight): a second caller with the same key gets the first one's result. */
 export class SharedWork<Value> {
   readonly #waiting = new Map<string, Done<Value>[]>()
 

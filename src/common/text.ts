@@ -2,17 +2,20 @@
 const ESCAPES =
   // oxlint-disable-next-line no-control-regex -- control characters are what this is about
   /\u001b(?:\[[0-?]{0,200}[ -/]{0,20}[@-~]?|[\]PX^_][^\u0007\u001b\n]{0,4000}(?:\u0007|\u001b\\)?|[()*+#%][0-9A-Za-z]|[ -/]{0,4}[0-~])?|\u009b[0-?]{0,200}[ -/]{0,20}[@-~]?/g
-/** Line feeds and tabs stay. */
+/** Control characters other than line feed and tab. */
 // oxlint-disable-next-line no-control-regex -- as above
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g
 /** Persian, Hindi and other scripts use joiners inside words, and emoji are composed with them. Latin does not. */
 export const JOINERS = String.raw`(?<=(?!\p{Script=Latin})[\p{L}\p{M}])[\u200c\u200d](?=(?!\p{Script=Latin})[\p{L}\p{M}])|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})|(?<=\p{Extended_Pictographic})\ufe0f`
-/** Direction marks, joiners elsewhere, zero-width spaces, fillers, tags, variation selectors. Group 1: what stays. */
-const UNSEEN = String.raw`(${JOINERS})|\p{Default_Ignorable_Code_Point}|[\ufff9-\ufffb]`
+/**
+ * Invisible characters: direction marks, stray joiners, zero-width spaces, fillers, tags, variation selectors. Group
+ * 1 matches the joiners to keep.
+ */
+const INVISIBLE = String.raw`(${JOINERS})|\p{Default_Ignorable_Code_Point}|[\ufff9-\ufffb]`
 /** Compiled at first use, which takes 3 ms. */
-let unseen: RegExp | undefined
+let invisible: RegExp | undefined
 
-/** Makes foreign text safe to show: it cannot control the terminal, turn the reading direction or hide. Idempotent. */
+/** Makes untrusted text safe to show: strips escape sequences, control and invisible characters. Idempotent. */
 export const plain = (text: string): string =>
   PRINTABLE.test(text)
     ? text
@@ -22,11 +25,11 @@ export const plain = (text: string): string =>
         .replaceAll(/[\u2028\u2029\u0085]/g, '\n')
         .replaceAll(ESCAPES, '')
         .replaceAll(CONTROLS, '')
-        .replaceAll((unseen ??= new RegExp(UNSEEN, 'gu')), (_found, joiner: string | undefined) => joiner ?? '')
-/** Most texts: nothing in them is removed. */
+        .replaceAll((invisible ??= new RegExp(INVISIBLE, 'gu')), (_found, joiner: string | undefined) => joiner ?? '')
+/** Fast path: most text is printable ASCII. */
 const PRINTABLE = /^[\n\t\x20-\x7e]*$/
 
-/** Returns foreign text as one line that is safe to show. */
+/** Returns untrusted text as one line that is safe to show. */
 export const oneLine = (text: string): string => plain(text).replaceAll(/\s+/g, ' ').trim()
 
 /** Applies `plain` to every string of a JSON-like value, field names included. */
@@ -52,7 +55,7 @@ export function matchesIn(text: string, pattern: RegExp): readonly RegExpExecArr
   return matches
 }
 
-/** Returns the bytes of a text as UTF-8. */
+/** Returns the length of a text in UTF-8 bytes. */
 export const utf8Length = (text: string): number => Buffer.byteLength(text)
 
 /** Returns the most similar word, if at most a third of its letters differ: for "did you mean". */
@@ -79,7 +82,7 @@ function distance(a: string, b: string): number {
   return row[b.length] ?? 0
 }
 
-/** Parses JSON that anyone may have written; undefined when it is none. */
+/** Parses untrusted JSON; returns undefined if it is invalid. */
 export function readJson(text: string): unknown {
   try {
     return JSON.parse(text)
@@ -91,7 +94,7 @@ export function readJson(text: string): unknown {
 /** A text, or nothing if its condition is false. */
 export type Part = string | false | null | undefined
 
-/** Joins the parts that there are. */
+/** Joins the non-empty parts. */
 export const joinLines = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n')
 export const joinParagraphs = (...parts: readonly Part[]): string => parts.filter(Boolean).join('\n\n')
 
@@ -99,6 +102,6 @@ export const joinParagraphs = (...parts: readonly Part[]): string => parts.filte
 export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
   `${count} ${count === 1 ? noun : plural}`
 
-/** Returns a text as one word of a POSIX shell, in quotes where it needs them. */
+/** Quotes a text as one POSIX shell word, if it needs quoting. */
 export const shellWord = (text: string): string =>
   /^[\w./@:=,+%-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`

@@ -1,9 +1,9 @@
 /*
- * An upper bound for the number of tokens of a text in a language model. A quarter of the characters is right for
- * prose, but half of the truth for ids, colours and punctuation. The weights were measured with three vocabularies
- * (o200k, cl100k, and Claude's published one) on 2,989 texts: documentation, JSON, source, compiler output, terminal
- * screens. The true number was lower in 99.9 % of them; at worst it was 20 % higher, for a screen full of colour
- * escapes. The median text has 0.7 of this bound.
+ * Estimates an upper bound for a text's token count in a language model. The usual rule of four characters per token
+ * holds for prose, but undercounts ids, colour codes and punctuation by half. The weights were measured with three
+ * vocabularies (o200k, cl100k, and Claude's published one) on 2,989 texts: documentation, JSON, source, compiler
+ * output, terminal screens. The true count was lower in 99.9 % of them; at worst it was 20 % higher, for a screen
+ * full of colour escapes. The median text uses 0.7 of the bound.
  */
 
 const CHUNK = /[A-Za-z0-9]+|\s+|[^\sA-Za-z0-9]+/g
@@ -18,7 +18,7 @@ const DIGITS_CHARS = 1.5
 const PUNCTUATION = 0.75
 /** Vocabularies contain the punctuation between JSON values. */
 const JSON_PUNCTUATION = 0.5
-/** In a longer blank, one token covers this many characters. */
+/** Characters per token in a run of whitespace. */
 const BLANK_CHARS = 16
 
 /** Returns the greatest number of tokens that a common vocabulary needs for this text. Linear in the text. */
@@ -31,7 +31,7 @@ export function tokenBound(text: string): number {
     else if (first.trim() === '') tokens += chunk === ' ' ? 0 : 1 + Math.floor(chunk.length / BLANK_CHARS)
     else {
       const cost = chunk.includes('"') ? JSON_PUNCTUATION : PUNCTUATION
-      for (const sign of chunk) tokens += signTokens(sign.codePointAt(0) ?? 0, cost)
+      for (const char of chunk) tokens += charTokens(char.codePointAt(0) ?? 0, cost)
     }
   }
   return Math.ceil(tokens)
@@ -48,7 +48,7 @@ function wordTokens(chunk: string): number {
 }
 
 /** Tokens of a character, by its length in UTF-8. */
-function signTokens(point: number, ascii: number): number {
+function charTokens(point: number, ascii: number): number {
   if (point < 0x80) return ascii
   return point < 0x800 ? 1 : point < 0x10000 ? 2 : 4
 }

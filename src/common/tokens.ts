@@ -45,10 +45,12 @@ export function terms(text: string, max = Infinity): string[] {
   return out.length > max ? out.slice(0, max) : out
 }
 
-/** The same, each once, in order of first appearance. */
+/** Like `terms`, without duplicates, in order of first appearance. */
 export const distinctTerms = (text: string, max = Infinity): string[] => [...new Set(terms(text))].slice(0, max)
 
-/** Returns the words that every text has that contains this one: only parts, which may be joined differently. */
+/**
+ * Returns the terms that any text containing this one must have. Omits compounds, which may be joined differently.
+ */
 export const wordsOf = (text: string, max: number): string[] => {
   const out: string[] = []
   for (const [part] of text.matchAll(PARTS))

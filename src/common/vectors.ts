@@ -1,21 +1,23 @@
-/** How far an item must stand out to be a candidate by its meaning alone. */
+/** Minimum `standingOut` score for a candidate that matches only by embedding. */
 const MEANING_MIN = 0.25
-/** Candidates that are found by their meaning alone. */
+/** Maximum number of candidates that match only by embedding. */
 export const NEAR_MAX = 10
-/** Random vectors whose cosines give the usual similarity. */
+/** Number of random vectors sampled for the baseline similarity. */
 export const USUAL_SAMPLE = 64
-/** The usual constant of reciprocal rank fusion. */
-const SOFTENED = 60
+/** The standard constant k of reciprocal rank fusion. */
+const RRF_K = 60
 const BYTE_MAX = 127
 
-/** Quantises to one byte per dimension, the greatest value to 127; the cosine stays. Undefined for a zero vector. */
+/**
+ * Quantises to one byte per dimension, scaling the largest to 127, which preserves cosines. Undefined for all zeros.
+ */
 export function quantised(values: readonly number[]): Int8Array | undefined {
-  const most = values.reduce((max, value) => Math.max(max, Math.abs(value)), 0)
-  if (!(most > 0) || !Number.isFinite(most)) return undefined
-  return Int8Array.from(values, (value) => Math.round((value / most) * BYTE_MAX))
+  const largest = values.reduce((max, value) => Math.max(max, Math.abs(value)), 0)
+  if (!(largest > 0) || !Number.isFinite(largest)) return undefined
+  return Int8Array.from(values, (value) => Math.round((value / largest) * BYTE_MAX))
 }
 
-/** -1 to 1; 0 for vectors of different spaces, or zero vectors. */
+/** Returns the cosine similarity, -1 to 1; 0 for vectors of different lengths and for zero vectors. */
 export function cosineOf(a: Int8Array | Float32Array, b: Int8Array | Float32Array): number {
   if (a.length !== b.length) return 0
   let [dot, lengthA, lengthB] = [0, 0, 0]
@@ -28,15 +30,15 @@ export function cosineOf(a: Int8Array | Float32Array, b: Int8Array | Float32Arra
   return dot === 0 ? 0 : dot / Math.sqrt(lengthA * lengthB)
 }
 
-/** The lower median; 1 without values, so that nothing stands out. */
+/** Returns the baseline similarity: the lower median, or 1 without values, so that nothing exceeds it. */
 export function usualOf(cosines: readonly number[]): number {
   const sorted = cosines.toSorted((a, b) => a - b)
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 1
 }
 
 /**
- * How far a cosine exceeds the usual one, 0 to 1. Models differ in the cosine of unrelated texts: 0.1 in some, 0.75
- * in others. The usual cosine gives 0, identical texts give 1.
+ * Rescales a cosine so that the baseline `usual` gives 0 and identical texts give 1. Models differ in the cosine of
+ * unrelated texts: 0.1 in some, 0.75 in others.
  */
 export const standingOut = (cosine: number, usual: number): number =>
   usual >= 1 ? 0 : Math.round(Math.max(0, Math.min(1, (cosine - usual) / (1 - usual))) * 1000) / 1000
@@ -46,9 +48,9 @@ export const isNear = (meaning: number): boolean => meaning >= MEANING_MIN
 interface Ranked {
   /** The question's fingerprints that the candidate has. */
   readonly fingerprints: readonly string[]
-  /** Score of the words; 0 without a common one. */
+  /** Full-text score; 0 without a word in common. */
   readonly score: number
-  /** 0 to 1; undefined without a vector of the question's space. */
+  /** Embedding similarity, 0 to 1; undefined without a vector from the question's model. */
   readonly meaning?: number
 }
 
@@ -57,14 +59,14 @@ interface Ranked {
  * of words and meaning. The input is ordered by fingerprints, then words; ties keep that order.
  */
 export function fused<Of extends Ranked>(candidates: readonly Of[]): readonly Of[] {
-  const met = candidates.filter(({ fingerprints }) => fingerprints.length > 0)
+  const byFingerprint = candidates.filter(({ fingerprints }) => fingerprints.length > 0)
   const rest = candidates.filter(({ fingerprints }) => fingerprints.length === 0)
-  const said = rest.filter(({ score }) => score > 0)
-  const near = rest
+  const byWords = rest.filter(({ score }) => score > 0)
+  const byMeaning = rest
     .filter(({ meaning = 0 }) => isNear(meaning))
     .toSorted((a, b) => (b.meaning ?? 0) - (a.meaning ?? 0))
   const sums = new Map<Of, number>()
-  for (const ranking of [said, near])
-    for (const [at, one] of ranking.entries()) sums.set(one, (sums.get(one) ?? 0) + 1 / (SOFTENED + at))
-  return [...met, ...rest.toSorted((a, b) => (sums.get(b) ?? 0) - (sums.get(a) ?? 0))]
+  for (const ranking of [byWords, byMeaning])
+    for (const [at, one] of ranking.entries()) sums.set(one, (sums.get(one) ?? 0) + 1 / (RRF_K + at))
+  return [...byFingerprint, ...rest.toSorted((a, b) => (sums.get(b) ?? 0) - (sums.get(a) ?? 0))]
 }

@@ -4,8 +4,8 @@ import { codeOf, SwarmError } from '../index.ts'
 import { fileReason } from './state-error.ts'
 
 /**
- * Returns the absolute path of a file to write, after following links. The finished file is renamed to it, which would
- * replace a link, a pipe or a device. Throws SWARM_BAD_INPUT.
+ * Returns the absolute path of an output file, with symlinks resolved. Throws SWARM_BAD_INPUT for a pipe, a device or
+ * a dangling link, because the final rename would replace it.
  */
 export function fileToWrite(file: string): string {
   if (!isTaken(file)) return resolve(file)
@@ -23,7 +23,7 @@ export const outputError = (file: string, thrown: unknown): SwarmError =>
     { cause: thrown },
   )
 
-/** True also for a link that leads nowhere. */
+/** True when anything exists at the path, even a dangling symlink. */
 function isTaken(file: string): boolean {
   try {
     return Boolean(lstatSync(file))

@@ -1,7 +1,7 @@
 import { appendFile, readFile, rename } from 'node:fs/promises'
 import { messageOf } from '../index.ts'
 
-/** Lines that wait while the disk is busy; more are dropped, and that is reported. */
+/** Maximum number of lines waiting for the disk; further ones are dropped. */
 const WAITING_MAX = 10_000
 /** Time for which lines are gathered into one write, milliseconds: opening the file costs more than writing it. */
 const GATHER_MS = 250
@@ -22,9 +22,9 @@ export interface JournalOptions {
 }
 
 /**
- * Opens a file of lines that may lose its end in a crash but should survive a restart. Lines are appended without a
- * sync; at `linesMax` lines the file becomes `.old`, replacing the one before. A line cut by a crash is unreadable
- * and ignored.
+ * Opens an append-only file of lines that should survive a restart but may lose its tail in a crash. Appends are not
+ * synced. At `linesMax` lines the file is rotated to `.old`. A line torn by a crash is returned as it is; callers
+ * skip lines that they cannot parse.
  */
 export async function openJournal({ file, linesMax, onTrouble }: JournalOptions): Promise<Journal> {
   const [old, now] = await Promise.all([linesOf(`${file}.old`), linesOf(file)])
@@ -34,7 +34,7 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
   let timer: NodeJS.Timeout | undefined
   let broken = false
 
-  /** Writes what waits. Lines that come meanwhile are gathered for the next write. */
+  /** Writes the waiting lines. Lines that arrive meanwhile go into the next write. */
   const write = async (): Promise<void> => {
     for (let left = waiting.length; left > 0;) {
       const batch = waiting.splice(0, Math.min(left, linesMax))

@@ -65,7 +65,7 @@ export function takeLock(file: string, name: string): () => void {
         `node "${name}" runs as process ${holder.pid}`,
         `Stop it with \`mcp-swarm stop --name ${name}\`, or start another node with --name.`,
       )
-    putAside(file)
+    removeStale(file)
   }
   throw new SwarmError(
     'SWARM_STATE_DIR',
@@ -75,8 +75,8 @@ export function takeLock(file: string, name: string): () => void {
 }
 
 /**
- * Takes the lock of a node's folder, like `takeLock`. The pid in a lock from another container says nothing here, so
- * that node counts as running while its socket accepts connections.
+ * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a
+ * node counts as running while its socket accepts connections.
  */
 export async function lockNode(paths: Pick<NodePaths, 'lock' | 'socket'>, name: string): Promise<() => void> {
   if (isOfOtherContainer(paths.lock) && (await accepts(paths.socket)))
@@ -88,7 +88,7 @@ export async function lockNode(paths: Pick<NodePaths, 'lock' | 'socket'>, name: 
   return takeLock(paths.lock, name)
 }
 
-/** Returns whether a lock was taken by a process that this one cannot see: one of them is in a container or a sandbox. */
+/** Returns whether the lock was taken in another pid namespace, such as a container or sandbox. */
 export function isOfOtherContainer(file: string): boolean {
   const written = (readJson(readText(file)) as { readonly namespace?: unknown } | undefined)?.namespace
   return written !== undefined && written !== pidNamespace()
@@ -116,8 +116,8 @@ async function accepts(path: string): Promise<boolean> {
   })
 }
 
-/** Renames a dead lock away. Of two processes one succeeds; a slow one may rename the new lock, and puts it back. */
-function putAside(file: string): void {
+/** Removes a stale lock. If two processes race, the slower one may rename the winner's new lock, and restores it. */
+function removeStale(file: string): void {
   const aside = `${file}.${process.pid}.stale`
   try {
     renameSync(file, aside)
@@ -126,14 +126,14 @@ function putAside(file: string): void {
   } catch {}
 }
 
-/** The file appears with its content, never empty: an empty one would look like a dead lock. */
+/** Creates the lock atomically with its content, because an empty file would look stale. */
 function create(file: string): boolean {
   const holder = { pid: process.pid, started: startOf(process.pid), namespace: pidNamespace() }
   return createSecret(file, Buffer.from(JSON.stringify(holder)), 'the lock')
 }
 
 function release(file: string): void {
-  // The folder may have been removed under this process, and belong to another one by now.
+  // The folder may have been deleted and recreated by another process in the meantime.
   if (holderOf(file)) return
   try {
     unlinkSync(file)

@@ -5,7 +5,7 @@ import { stateError } from './state-error.ts'
 
 export interface OutboxOptions<Entry> {
   readonly file: string
-  /** Greatest number of entries, and of bytes; beyond either the queue is full. */
+  /** Maximum number of entries and of bytes; the queue is full when either is reached. */
   readonly entriesMax: number
   readonly bytesMax: number
   /** Returns undefined for an invalid line: cut off, or of another version. */
@@ -17,7 +17,7 @@ export class OutboxFile<Entry> {
   readonly #options: OutboxOptions<Entry>
   #entries: Entry[]
   #bytes: number
-  #turn: Promise<unknown> = Promise.resolve()
+  #queue: Promise<unknown> = Promise.resolve()
 
   private constructor(options: OutboxOptions<Entry>, entries: Entry[], bytes: number) {
     this.#options = options
@@ -53,7 +53,7 @@ export class OutboxFile<Entry> {
   }
 
   add(entry: Entry): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const line = `${JSON.stringify(entry)}\n`
       const bytes = Buffer.byteLength(line)
       const { bytesMax, entriesMax, file } = this.#options
@@ -69,9 +69,9 @@ export class OutboxFile<Entry> {
     })
   }
 
-  /** Removes the oldest entries, which are stored elsewhere now. */
+  /** Removes the oldest entries, once they are stored elsewhere. */
   drop(count: number): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const left = this.#entries.slice(count)
       const text = left.map((entry) => `${JSON.stringify(entry)}\n`).join('')
       const { file } = this.#options
@@ -85,9 +85,9 @@ export class OutboxFile<Entry> {
     })
   }
 
-  #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => undefined)
+  #serialized<Value>(work: () => Promise<Value>): Promise<Value> {
+    const done = this.#queue.then(work)
+    this.#queue = done.catch(() => undefined)
     return done
   }
 }

@@ -51,7 +51,7 @@ export function nodePaths(state: StatePaths, name: string) {
     identity: join(dir, 'node.key'),
     /** The node's certificate, and the revocations it knows. */
     membership: join(dir, 'membership.json'),
-    /** The swarm that the node asked to join, whose four words its user has seen. */
+    /** The swarm that the node asked to join, and whose four words it showed to the user. */
     asked: join(dir, 'asked'),
     origin: join(dir, 'origin.json'),
     /** When the machine last woke up from a long sleep. */
@@ -84,14 +84,17 @@ export function nodePaths(state: StatePaths, name: string) {
     /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
     history: join(dir, 'history.jsonl'),
     workspaces: join(dir, 'workspaces'),
-    /** Ends of commands, with their environment. */
+    /** Finished commands, with their environment. */
     runs: join(dir, 'runs.jsonl'),
     /** Effects of package upgrades on projects. */
     upgrades: join(dir, 'upgrades.jsonl'),
-    /** Folders shared with the user's other machines, with their key, and texts that these replaced. */
+    /**
+     * Folders synchronised with the user's other machines, with their key; and the texts that synchronisation
+     * overwrote.
+     */
     folders: join(dir, 'folders.json'),
     replaced: join(dir, 'replaced'),
-    /** Backups that the node makes by itself. */
+    /** Automatic backups. */
     backups: join(dir, 'backups'),
     /** A backup to be restored at the next start. */
     restore: join(dir, 'restore.backup'),

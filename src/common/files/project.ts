@@ -22,7 +22,7 @@ export const projectHere = async (cwd = process.cwd()): Promise<string | undefin
 
 /** Returns undefined outside a repository. */
 export async function cloneHere(cwd = process.cwd()): Promise<Clone | undefined> {
-  // To start Git takes a tenth of the time of a short command, so it is asked only what it may know.
+  // Starting Git takes a tenth of a short command's run time, so calls that cannot find anything are skipped.
   const folder = process.env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined
   const settings = readText(join(folder, 'config'))

@@ -18,7 +18,7 @@ import { stateError } from './state-error.ts'
 /** A secret has a few lines; a larger file is something else. Bytes. */
 const SECRET_BYTES_MAX = 4096
 
-/** Loaded at first use, as in `hash.ts`. */
+/** Returns a temporary name next to `file`. Loads `node:crypto` lazily, as `hash.ts` does. */
 const draftOf = (file: string): string =>
   `${file}.${process.getBuiltinModule('node:crypto').randomBytes(6).toString('hex')}.new`
 
@@ -120,7 +120,7 @@ function writeSynced(file: string, bytes: Uint8Array): void {
   }
 }
 
-/** Makes changes of the names in a directory last. Windows does that itself. */
+/** Makes created and renamed entries of a directory durable. Not needed on Windows. */
 export function syncDirectory(directory: string): void {
   if (process.platform === 'win32') return
   const handle = openSync(directory, 'r')

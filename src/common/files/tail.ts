@@ -3,7 +3,7 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from '
 /** Enough for some thousand lines; older ones are in the file. Bytes. */
 const TAIL_BYTES_MAX = 1024 * 1024
 
-/** Reads the lines added since the last read, at first those at the end of the file; follows a file that is put aside. */
+/** Reads the end of a file, then the lines appended since the last read. Follows the file when it is rotated. */
 export class Tail {
   readonly #file: string
   #handle: number
