@@ -3,36 +3,36 @@ import type { Engine, SettingView } from '../engine/index.ts'
 
 type GroupMember = NonNullable<Engine['seat']>
 
-/** Keys that are written again and again; all others are written once. */
+/** Prefix of the keys that are written repeatedly; all others are written once. */
 export const CONTESTED = 'x.c-'
 
-/** Values of a cluster history that only grow, as a member saw them at an index. */
-interface Grown {
+/** The monotonic values of a history, as one member saw them at an index. */
+interface Monotonic {
   readonly index: number
   readonly gen: number
   readonly mature: boolean
   readonly bans: readonly string[]
 }
 
-/** An acknowledged write, with the stamp by which two histories agree on one. */
+/** An acknowledged write, with the timestamp that decides between conflicting writes in a merge. */
 interface Acknowledged {
   readonly value: string
   readonly at: number
 }
 
 /**
- * Checks the invariants of coordination after each input of a node, across the histories that a swarm may split into. It costs
- * nothing while nothing changed.
+ * Checks the invariants of coordination after each input of a node, across all histories of a swarm. Returns early
+ * when the node's Raft state has not changed.
  */
 export class CoordinationJudge {
   readonly #leaders = new Map<string, string>()
   /** The state at each index of each history: all members must have the same. */
   readonly #states = new Map<string, string>()
   readonly #frozen = new Map<string, string>()
-  /** The history to which each frozen one yielded. */
-  readonly #yielded = new Map<string, string>()
-  readonly #grown = new Map<string, Grown>()
-  /** Members of each history, and the index since which they are removed. */
+  /** The history that each frozen one is merging into. */
+  readonly #mergeTargets = new Map<string, string>()
+  readonly #monotonic = new Map<string, Monotonic>()
+  /** Members of each history, with the last index at which they were seen and the index of their removal. */
   readonly #members = new Map<string, Map<string, { seen: number; removed: number | null }>>()
   /** Assignments by fencing token. */
   readonly #tokens = new Map<string, string>()
@@ -49,10 +49,10 @@ export class CoordinationJudge {
     if (this.#seen.get(node) === now) return
     this.#seen.set(node, now)
     this.lineages.add(seat.lineage)
-    if (role === 'leader') this.#leader(seat, `${seat.lineage} ${term}`)
-    this.#config(seat)
-    this.#state(seat, index)
-    // A member that changes histories accepts nothing older than before (J2, M4).
+    if (role === 'leader') this.#checkLeader(seat, `${seat.lineage} ${term}`)
+    this.#checkConfig(seat)
+    this.#checkState(seat, index)
+    // A node that changes history must move to a higher generation.
     const before = this.#floors.get(node)
     const { gen } = seat.state
     assert(
@@ -62,26 +62,26 @@ export class CoordinationJudge {
     this.#floors.set(node, { lineage: seat.lineage, gen })
   }
 
-  /** The disk of a node is lost, and with it what the node had accepted. */
+  /** Forgets a node's generation after its disk was lost. */
   forget(node: NodeId): void {
     this.#floors.delete(node)
   }
 
-  #leader({ member, raft: { log } }: GroupMember, epoch: string): void {
+  #checkLeader({ member, raft: { log } }: GroupMember, epoch: string): void {
     const known = this.#leaders.get(epoch)
     assert(known === undefined || known === member, `two leaders of one epoch: ${known} and ${member}`)
     if (known !== undefined) return
     this.#leaders.set(epoch, member)
-    // While a change of voters is not committed, the voters before it may be needed.
+    // While a configuration change is uncommitted, a voter of the previous configuration may be elected.
     const sets = [log.config, log.configAt(log.configIndex - 1)]
     assert(
       sets.some(({ outgoing, voters }) => voters.includes(member) || outgoing.includes(member)),
-      `${member} was elected and is no voter`,
+      `${member} was elected but is not a voter`,
     )
   }
 
-  /** Sets of voters are odd, and one change is under way at the most (R14 b, e). */
-  #config({ config, isLeading, member, raft: { log } }: GroupMember): void {
+  /** Checks that voter sets are odd and that at most one configuration change is in progress. */
+  #checkConfig({ config, isLeading, member, raft: { log } }: GroupMember): void {
     const { outgoing, voters } = config
     assert(voters.length % 2 === 1 || voters.length === 0, `${member} knows an even set of voters`)
     assert(outgoing.length % 2 === 1 || outgoing.length === 0, `${member} comes from an even set of voters`)
@@ -94,40 +94,40 @@ export class CoordinationJudge {
     )
   }
 
-  #state(seat: GroupMember, index: number): void {
+  #checkState(seat: GroupMember, index: number): void {
     const { frozen, jobs, settings } = seat.state
     const at = `${seat.lineage} ${index}`
     const state = shortHash(JSON.stringify(seat.state), 20)
     const known = this.#states.get(at)
     assert(known === undefined || known === state, `${seat.member} has another state at entry ${index}`)
-    this.#grow(seat, index)
+    this.#checkMonotonic(seat, index)
     if (known !== undefined) return
     this.#states.set(at, state)
-    this.#roster(seat, index)
-    for (const [job, { node, token }] of Object.entries(jobs)) this.#token(seat, `${job} ${node}`, token)
+    this.#checkRoster(seat, index)
+    for (const [job, { node, token }] of Object.entries(jobs)) this.#checkToken(seat, `${job} ${node}`, token)
     if (!frozen) return
     const legacy = shortHash(JSON.stringify(settings), 20)
     const final = this.#frozen.get(seat.lineage)
     assert(final === undefined || final === legacy, `a frozen lineage changed (${seat.lineage})`)
     this.#frozen.set(seat.lineage, legacy)
-    this.#yield(seat.lineage, frozen.id)
+    this.#checkMerge(seat.lineage, frozen.id)
   }
 
-  /** Generation and class never fall, and bans are never lifted. */
-  #grow({ member, state: { bans, gen, mature } }: GroupMember, index: number): void {
-    const before = this.#grown.get(member)
-    this.#grown.set(member, { index, gen, mature, bans })
+  /** Checks that generation and maturity never decrease, and that bans are never lifted. */
+  #checkMonotonic({ member, state: { bans, gen, mature } }: GroupMember, index: number): void {
+    const before = this.#monotonic.get(member)
+    this.#monotonic.set(member, { index, gen, mature, bans })
     if (before === undefined || before.index > index) return
     assert(gen >= before.gen, `${member}: the generation fell from ${before.gen} to ${gen}`)
-    assert(mature || !before.mature, `${member}: a lineage became an infant again`)
+    assert(mature || !before.mature, `${member}: a mature history became immature`)
     assert(
       before.bans.every((ban) => bans.includes(ban as NodeId)),
       `${member}: a ban was taken back`,
     )
   }
 
-  /** A removed member never comes back as the same one. */
-  #roster({ lineage, state: { roster } }: GroupMember, index: number): void {
+  /** Checks that a removed member never returns under the same id. */
+  #checkRoster({ lineage, state: { roster } }: GroupMember, index: number): void {
     const members = this.#members.get(lineage) ?? new Map<string, { seen: number; removed: number | null }>()
     this.#members.set(lineage, members)
     for (const member of Object.keys(roster)) {
@@ -142,8 +142,8 @@ export class CoordinationJudge {
     for (const [member, known] of members) if (!(member in roster) && index > known.seen) known.removed ??= index
   }
 
-  /** A token was assigned once, by the leader of its term (F1). */
-  #token(
+  /** Checks that each fencing token belongs to one assignment. */
+  #checkToken(
     { lineage }: GroupMember,
     what: string,
     token: { gen: number; lineage: string; term: number; index: number },
@@ -151,16 +151,16 @@ export class CoordinationJudge {
     if (token.lineage !== lineage) return
     const name = `${token.gen} ${token.lineage} ${token.term} ${token.index}`
     const known = this.#tokens.get(name)
-    assert(known === undefined || known === what, `the token ${name} stands for ${known} and for ${what}`)
+    assert(known === undefined || known === what, `the token ${name} was issued for both ${known} and ${what}`)
     this.#tokens.set(name, what)
   }
 
-  /** A history that yields does so for good, and never in a ring (S4). */
-  #yield(from: string, to: string): void {
-    const known = this.#yielded.get(from)
+  /** Checks that a frozen history never changes its merge target, and that merges form no cycle. */
+  #checkMerge(from: string, to: string): void {
+    const known = this.#mergeTargets.get(from)
     assert(known === undefined || known === to, `${from} yielded to ${known}, and then to ${to}`)
-    this.#yielded.set(from, to)
-    for (let next = this.#yielded.get(to); next !== undefined; next = this.#yielded.get(next))
+    this.#mergeTargets.set(from, to)
+    for (let next = this.#mergeTargets.get(to); next !== undefined; next = this.#mergeTargets.get(next))
       assert(next !== to && next !== from, `lineages yield to each other in a ring: ${from}, ${to}`)
   }
 
@@ -171,7 +171,7 @@ export class CoordinationJudge {
     return [...this.#acknowledged.values()].reduce((sum, { length }) => sum + length, 0)
   }
 
-  /** No acknowledged write is lost, however the swarm was divided: it stands, or a later one does. */
+  /** Checks that every acknowledged write is still present or, for a contested key, replaced by a later one. */
   holds(settings: readonly SettingView[], name: string): void {
     const held = new Map(settings.map((setting) => [setting.key, setting]))
     for (const [key, writes] of this.#acknowledged)

@@ -39,7 +39,7 @@ export const calm: Faults = {
   cut: 0,
 }
 
-/** Each seed draws its own mixture, since a fixed one finds only the faults that it favours. */
+/** Draws the fault mix for a seed. A fixed mix would find only the bugs that it favours. */
 export function drawFaults(random: Random): Faults {
   const upTo = (most: number): number => (random.next() < 0.3 ? 0 : random.next() * most)
   return {
@@ -56,13 +56,13 @@ export function drawFaults(random: Random): Faults {
   }
 }
 
-/** Faults of coordination, per virtual second. */
+/** Probabilities of faults and operator actions in the coordination simulation, per virtual second. */
 export interface Mix {
   readonly crash: number
   /** A crash between two effects of one input. */
   readonly cutShort: number
   readonly restart: number
-  /** A regular stop. */
+  /** A graceful stop. */
   readonly stop: number
   /** All nodes are restarted, one after the other. */
   readonly rolling: number
@@ -72,12 +72,12 @@ export interface Mix {
   readonly heal: number
   readonly pause: number
   readonly sleep: number
-  /** Sleep for longer than connections live. */
+  /** Sleep for longer than the connection timeout. */
   readonly overnight: number
   readonly clock: number
   readonly full: number
   readonly stall: number
-  /** A disk that comes back with a decayed log, or empty. */
+  /** A disk that comes back empty or with a corrupted log. */
   readonly damage: number
   readonly power: number
   readonly bridge: number

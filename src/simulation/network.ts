@@ -4,7 +4,7 @@ import type { Faults } from './faults.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Longest time until a peer notices another, milliseconds. */
-const MEET_MS_MAX = 500
+const CONNECT_MS_MAX = 500
 /** Time from a lost connection to the refusal of the next one, milliseconds. */
 const REFUSED_MS_MAX = 5
 /** A silent connection ends after this time, milliseconds, as in the real transport. */
@@ -14,7 +14,7 @@ interface Host {
   readonly id: NodeId
   events: TransportEvents | undefined
   /** Grows with each start: frames to an earlier process are lost. */
-  life: number
+  incarnation: number
 }
 
 /** The links of a simulation: reachability, delay and loss. */
@@ -24,15 +24,15 @@ export class SimNetwork {
   readonly #timeline: Timeline
   readonly #random: Random
   faults: Faults
-  #apart: ReadonlySet<NodeId> = new Set()
+  #partition: ReadonlySet<NodeId> = new Set()
   /** The network of each node. Nodes of different networks never met. */
   readonly #lan = new Map<NodeId, string>()
-  /** `a b`: frames of a do not reach b, though the connection stands. */
+  /** `a b`: frames from a do not reach b, although the connection stays open. */
   readonly #mute = new Set<string>()
   /** Nodes without a cable, or asleep: no frames in or out, and no connection is closed. */
   readonly #silent = new Map<NodeId, number>()
   readonly #traffic = new Map<NodeId, { second: number; sent: number; unasked: number }>()
-  /** The most frames that one node sent in a second, and of these the ones beyond one for each received frame. */
+  /** Peak frames sent by one node in a second. `unaskedMax` is the same, minus the frames that it received. */
   framesMax = 0
   /** Called with every frame that a node sends, lost ones included. */
   tap: ((from: NodeId, frame: Uint8Array) => void) | undefined
@@ -48,17 +48,17 @@ export class SimNetwork {
 
   /** Returns the transport for the next process of a node. */
   transport(self: NodeId): Transport {
-    const host: Host = this.#hosts.get(self) ?? { id: self, events: undefined, life: 0 }
+    const host: Host = this.#hosts.get(self) ?? { id: self, events: undefined, incarnation: 0 }
     this.#hosts.set(self, host)
     return {
       self,
       start: (events) => {
         host.events = events
-        host.life += 1
-        for (const peer of this.#hosts.values()) this.#plan(host, peer)
+        host.incarnation += 1
+        for (const peer of this.#hosts.values()) this.#scheduleConnect(host, peer)
         return Promise.resolve()
       },
-      send: (peer, frame, lane) => this.#send(self, peer, frame, lane),
+      send: (peer, frame, streamClass) => this.#send(self, peer, frame, streamClass),
       publish: (frame) => this.#publish(self, frame),
       disconnect: (peer, why) => void this.#break(self, peer, why),
       peers: () => [...this.#hosts.keys()].filter((peer) => this.#isUp(self, peer)),
@@ -95,10 +95,10 @@ export class SimNetwork {
 
   plug(node: NodeId): void {
     this.#silent.delete(node)
-    this.#meetAll()
+    this.#connectAll()
   }
 
-  /** Pauses a process or its machine: frames to it wait, unless its peers give up. */
+  /** Pauses a node. Short pauses only delay its frames; longer ones make its connections time out. */
   still(node: NodeId, ms: number): void {
     if (ms <= SILENT_MS_MAX) return
     this.unplug(node)
@@ -107,22 +107,22 @@ export class SimNetwork {
 
   /** Connects nodes that can reach each other, as the real transport does all the time. */
   redial(): void {
-    this.#meetAll()
+    this.#connectAll()
   }
 
-  /** Divides the nodes: these reach only each other. */
+  /** Partitions the network: the given nodes reach only each other. */
   cut(nodes: readonly NodeId[]): void {
-    this.#apart = new Set(nodes)
+    this.#partition = new Set(nodes)
     for (const a of this.#hosts.keys())
       for (const b of this.#hosts.keys())
         if (a < b && !this.#reachable(a, b)) this.#break(a, b, 'the network was cut')
-    this.#meetAll()
+    this.#connectAll()
   }
 
   heal(): void {
-    this.#apart = new Set()
+    this.#partition = new Set()
     this.#mute.clear()
-    this.#meetAll()
+    this.#connectAll()
   }
 
   place(node: NodeId, lan: string): void {
@@ -132,17 +132,17 @@ export class SimNetwork {
   /** Joins all networks. */
   bridge(): void {
     this.#lan.clear()
-    this.#meetAll()
+    this.#connectAll()
   }
 
-  /** Blocks one direction: the other side still hears, and no connection closes. */
+  /** Drops frames in one direction only, without closing the connection. */
   mute(from: NodeId, to: NodeId): void {
     this.#mute.add(`${from} ${to}`)
   }
 
   #reachable(a: NodeId, b: NodeId): boolean {
     const plugged = !this.#silent.has(a) && !this.#silent.has(b)
-    return plugged && this.#apart.has(a) === this.#apart.has(b) && this.#lan.get(a) === this.#lan.get(b)
+    return plugged && this.#partition.has(a) === this.#partition.has(b) && this.#lan.get(a) === this.#lan.get(b)
   }
 
   #key(a: NodeId, b: NodeId): string {
@@ -153,17 +153,18 @@ export class SimNetwork {
     return a !== b && this.#links.get(this.#key(a, b))?.up === true
   }
 
-  #meetAll(): void {
-    for (const a of this.#hosts.values()) for (const b of this.#hosts.values()) if (a.id < b.id) this.#plan(a, b)
+  #connectAll(): void {
+    for (const a of this.#hosts.values())
+      for (const b of this.#hosts.values()) if (a.id < b.id) this.#scheduleConnect(a, b)
   }
 
   /** Connects two nodes after a while, if nothing prevents it then. */
-  #plan(a: Host, b: Host): void {
+  #scheduleConnect(a: Host, b: Host): void {
     if (a === b || !a.events || !b.events || this.#isUp(a.id, b.id) || !this.#reachable(a.id, b.id)) return
-    this.#timeline.after(1 + this.#random.below(MEET_MS_MAX), () => this.#meet(a, b))
+    this.#timeline.after(1 + this.#random.below(CONNECT_MS_MAX), () => this.#connect(a, b))
   }
 
-  #meet(a: Host, b: Host): void {
+  #connect(a: Host, b: Host): void {
     if (!a.events || !b.events || this.#isUp(a.id, b.id) || !this.#reachable(a.id, b.id)) return
     if (this.gate && !this.gate(a.id, b.id)) return
     this.#links.set(this.#key(a.id, b.id), { up: true, lastAt: {} })
@@ -171,7 +172,7 @@ export class SimNetwork {
     b.events?.up(a.id)
   }
 
-  /** Sends a frame; false without a connection. */
+  /** Closes a connection; returns false if there was none. */
   #break(a: NodeId, b: NodeId, why: string): boolean {
     const link = this.#links.get(this.#key(a, b))
     if (!link?.up) return false
@@ -181,31 +182,31 @@ export class SimNetwork {
     return true
   }
 
-  #send(from: NodeId, to: NodeId, frame: Uint8Array, lane: StreamClass): boolean {
+  #send(from: NodeId, to: NodeId, frame: Uint8Array, streamClass: StreamClass): boolean {
     this.tap?.(from, frame)
     if (!this.#isUp(from, to)) return false
     this.#count(from, 1, 0)
     if (this.#mute.has(`${from} ${to}`)) return true
     if (this.#random.next() < this.faults.frameLoss) return true
-    this.#deliver(from, to, frame, lane)
-    // A repeated frame has an order of its own, as over a second path.
+    this.#deliver(from, to, frame, streamClass)
+    // A duplicate is ordered independently, as if it took a second path.
     const { frameTwice } = this.faults
-    if (frameTwice > 0 && this.#random.next() < frameTwice) this.#deliver(from, to, frame, `${lane} again`)
+    if (frameTwice > 0 && this.#random.next() < frameTwice) this.#deliver(from, to, frame, `${streamClass} again`)
     return true
   }
 
-  /** A process reads a frame. It may have been paused since the frame arrived. */
+  /** Counts a frame when the process reads it, which after a pause is later than its arrival. */
   took(node: NodeId): void {
     this.#count(node, 0, 1)
   }
 
-  #count(node: NodeId, sent: number, came: number): void {
+  #count(node: NodeId, sent: number, received: number): void {
     const second = Math.floor(this.#timeline.now / 1000)
     const known = this.#traffic.get(node)
     const traffic = known?.second === second ? known : { second, sent: 0, unasked: 0 }
     if (traffic !== known) this.#traffic.set(node, traffic)
     traffic.sent += sent
-    traffic.unasked += sent - came
+    traffic.unasked += sent - received
     this.framesMax = Math.max(this.framesMax, traffic.sent)
     this.unaskedMax = Math.max(this.unaskedMax, traffic.unasked)
   }
@@ -221,19 +222,19 @@ export class SimNetwork {
   }
 
   /** Frames of one stream class keep their order; those of a broken connection are lost. */
-  #deliver(from: NodeId, to: NodeId, frame: Uint8Array, lane: string): void {
+  #deliver(from: NodeId, to: NodeId, frame: Uint8Array, streamClass: string): void {
     const link = this.#links.get(this.#key(from, to))
     const target = this.#hosts.get(to)
     if (!link || !target) return
-    const { life } = target
-    const direction = `${from} ${lane}`
+    const { incarnation } = target
+    const direction = `${from} ${streamClass}`
     const at = Math.max(
       this.#timeline.now + 1 + this.#random.below(this.faults.delayMsMax),
       link.lastAt[direction] ?? 0,
     )
     link.lastAt[direction] = at
     this.#timeline.after(at - this.#timeline.now, () => {
-      if (!link.up || this.#links.get(this.#key(from, to)) !== link || target.life !== life) return
+      if (!link.up || this.#links.get(this.#key(from, to)) !== link || target.incarnation !== incarnation) return
       if (this.#reachable(from, to)) target.events?.frame(nodeId(from), frame)
     })
   }

@@ -53,16 +53,16 @@ export interface SimNodeParts {
   readonly look?: (node: NodeId, engine: Engine) => void
 }
 
-/** Permanent disk failures: a bit of the log decays, or everything is gone. */
+/** Permanent disk failures: a flipped bit in the Raft log, or a wiped disk. */
 export type Damage = 'flip' | 'wipe'
 
-/** Longest wait of a regular stop for a new leader, milliseconds. */
+/** Time that a graceful stop allows for a new leader, milliseconds. */
 const STOP_MS_MAX = 300
-/** The first bytes of a log are its header and state. Damage there is never a torn end. */
+/** Bits are flipped only in the log's header and initial state, where damage cannot pass for a torn write. */
 const FLIP_BYTES = 400
 
-/** The process ends between two of its effects. */
-class Cut extends Error {}
+/** Thrown to crash a process between two effects. */
+class PlannedCrash extends Error {}
 
 /** 2026-01-01: the start of every simulation. */
 export const EPOCH_MS = 1_767_225_600_000
@@ -82,21 +82,21 @@ export class SimNode {
   #skewMs: number
   #pausedUntil = 0
   /** Inputs that came during a pause. */
-  readonly #late: Input[] = []
+  readonly #backlog: Input[] = []
   #sleptMs = 0
   #sleptAt: number | undefined
   #nightMs = 0
   #engine: Engine | undefined
-  #life = 0
+  #incarnation = 0
   #epoch = 0
   #disk = new MemoryDisk()
   #raft: MemoryRaftStore | undefined
-  /** While the disk stalls: what continues the calls that wait. */
+  /** Continuations of the calls that wait for a stalled disk; undefined while it is not stalled. */
   #stalled: (() => void)[] | undefined
   #seat: Engine['seat'] = null
   readonly #shown: Shown[] = []
-  /** Effects until the process ends between two of them; 0: it does not. */
-  #fuse = 0
+  /** Number of effects until a planned crash; 0 for none. */
+  #effectsUntilCrash = 0
 
   constructor(parts: SimNodeParts) {
     this.id = parts.id
@@ -121,11 +121,11 @@ export class SimNode {
   get isAwake(): boolean {
     return this.#pausedUntil <= this.#parts.timeline.now
   }
-  /** Whether it slept for hours within a week, by its own clock. */
+  /** True when the machine slept for hours in the past week, by its own clock. */
   get sleeps(): boolean {
     return sleepsAtTimes(this.#sleptAt, this.#clock().now())
   }
-  /** Its place in the Raft group; the last known one while it has none or does not run. */
+  /** The node's Raft group member; the last known one while it has none or is down. */
   get seat(): Engine['seat'] {
     return this.#engine?.seat ?? this.#seat
   }
@@ -133,12 +133,12 @@ export class SimNode {
   /** Starts the process. With `full` its log cannot be opened. */
   start(full = false): void {
     const { id, network, onEvent, random } = this.#parts
-    this.#life += 1
-    const life = this.#life
-    const defer = this.#defer(life)
+    this.#incarnation += 1
+    const incarnation = this.#incarnation
+    const defer = this.#defer(incarnation)
     const { state, store } = this.#disk.openKnowledge(defer)
     // Every start builds the index again, as after the loss of its file.
-    const search = openMemorySearch({ defer: this.#defer(life, this.#parts.faults().indexMsMax) })
+    const search = openMemorySearch({ defer: this.#defer(incarnation, this.#parts.faults().indexMsMax) })
     const stallable = (run: () => void): void =>
       defer(() => (this.#stalled ? void this.#stalled.push(() => stallable(run)) : run()))
     const tasks = this.#disk.openTasks(stallable)
@@ -159,15 +159,15 @@ export class SimNode {
     const wire = network.transport(id)
     const transport: typeof wire = {
       ...wire,
-      send: (peer, frame, lane) => {
-        this.#burn()
-        return wire.send(peer, frame, lane)
+      send: (peer, frame, streamClass) => {
+        this.#countEffect()
+        return wire.send(peer, frame, streamClass)
       },
     }
     const log: RaftStore = {
       open: () => raft.open(),
-      create: (begin, done) => (this.#burn(), raft.create(begin, done)),
-      write: (batch, done) => (this.#burn(), raft.write(batch, done)),
+      create: (begin, done) => (this.#countEffect(), raft.create(begin, done)),
+      write: (batch, done) => (this.#countEffect(), raft.write(batch, done)),
       close: () => raft.close(),
     }
     let beats: Beats | undefined
@@ -185,7 +185,7 @@ export class SimNode {
         search,
         tasks: {
           ...tasks,
-          store: { ...tasks.store, put: (rows, done) => (this.#burn(), tasks.store.put(rows, done)) },
+          store: { ...tasks.store, put: (rows, done) => (this.#countEffect(), tasks.store.put(rows, done)) },
         },
         raft: log,
         found: found.ok ? found.value : { kind: 'unusable', why: found.error.message },
@@ -208,36 +208,38 @@ export class SimNode {
     )
     this.#engine = engine
     void transport.start({
-      up: (peer) => this.#give({ kind: 'up', peer }, life),
+      up: (peer) => this.#deliver({ kind: 'up', peer }, incarnation),
       down: (peer, why) => {
         if (this.isAwake) beats?.catchUp()
-        this.#give({ kind: 'down', peer, why }, life)
+        this.#deliver({ kind: 'down', peer, why }, incarnation)
       },
-      refused: (peer) => this.#give({ kind: 'refused', peer }, life),
+      refused: (peer) => this.#deliver({ kind: 'refused', peer }, incarnation),
       frame: (peer, frame) => {
         if (this.isAwake) beats?.catchUp()
-        this.#give({ kind: 'frame', peer, frame }, life)
+        this.#deliver({ kind: 'frame', peer, frame }, incarnation)
       },
       note: () => {},
     })
-    // An observer follows in memory. From here on its disk counts.
+    // An observer's progress is only in memory, so the checks must restart from what is on disk.
     this.#parts.look?.(id, engine)
-    beats = this.#startBeats(engine, life)
+    beats = this.#startBeats(engine, incarnation)
   }
 
-  /** Pauses the process; its inputs wait. With `asleep` the machine sleeps, and its monotonic clock stands still too. */
+  /**
+   * Pauses the process; its inputs queue up. With `asleep` the machine sleeps, which also stops its monotonic clock.
+   */
   pause(ms: number, asleep: boolean): void {
     const { timeline } = this.#parts
     this.#pausedUntil = Math.max(this.#pausedUntil, timeline.now + ms)
     if (asleep) this.#sleptMs += ms
   }
 
-  /** Makes a sleep longer for the node than it is for the simulation, in which a night would take long. */
+  /** Adds sleep that only this node perceives, because simulating a whole night would be slow. */
   oversleep(ms: number): void {
     this.#nightMs += ms
   }
 
-  /** Sets the wall clock: its error in milliseconds. */
+  /** Sets the wall clock's skew, milliseconds. */
   setClock(skewMs: number): void {
     this.#skewMs = skewMs
   }
@@ -254,9 +256,9 @@ export class SimNode {
     if (!stalled) for (const go of waiting) go()
   }
 
-  /** Ends the process after so many effects: between a write and the message after it. */
+  /** Crashes the process after this many effects, for example between a write and the message that follows it. */
   crashIn(effects: number): void {
-    this.#fuse = effects
+    this.#effectsUntilCrash = effects
   }
 
   /** Sends a request without letting time pass. */
@@ -265,35 +267,35 @@ export class SimNode {
     if (engine) this.#survives(() => engine.request(request, done))
   }
 
-  /** Stops the process regularly: it transfers leadership first. */
+  /** Stops the process gracefully, transferring leadership first. */
   stop(): void {
     const { network, timeline } = this.#parts
     const engine = this.#engine
-    const life = this.#life
+    const incarnation = this.#incarnation
     if (!engine || !this.#survives(() => engine.handOver())) return
     timeline.after(STOP_MS_MAX, () => {
-      if (this.#life !== life || !this.#survives(() => engine.stop())) return
+      if (this.#incarnation !== incarnation || !this.#survives(() => engine.stop())) return
       this.#end()
       network.vanish(this.id, 'it stopped')
     })
   }
 
-  /** Gives an input to the process, in the order of arrival, when it runs again. */
-  #give(input: Input, life: number): void {
-    if (this.#life !== life || !this.#engine) return
-    if (this.isAwake && this.#late.length === 0) return this.#take(input)
-    this.#late.push(input)
-    if (this.#late.length === 1) this.#wake(life)
+  /** Delivers an input now or, if the process is paused, in arrival order when it resumes. */
+  #deliver(input: Input, incarnation: number): void {
+    if (this.#incarnation !== incarnation || !this.#engine) return
+    if (this.isAwake && this.#backlog.length === 0) return this.#take(input)
+    this.#backlog.push(input)
+    if (this.#backlog.length === 1) this.#wake(incarnation)
   }
 
-  #wake(life: number): void {
+  #wake(incarnation: number): void {
     const { timeline } = this.#parts
     timeline.after(this.#pausedUntil - timeline.now, () => {
-      if (this.#life !== life) return
-      if (!this.isAwake) return this.#wake(life)
-      for (let [next] = this.#late; next && this.#life === life; [next] = this.#late) {
+      if (this.#incarnation !== incarnation) return
+      if (!this.isAwake) return this.#wake(incarnation)
+      for (let [next] = this.#backlog; next && this.#incarnation === incarnation; [next] = this.#backlog) {
         this.#take(next)
-        this.#late.shift()
+        this.#backlog.shift()
       }
     })
   }
@@ -308,18 +310,18 @@ export class SimNode {
     look?.(this.id, engine)
   }
 
-  #burn(): void {
-    if (this.#fuse === 0) return
-    this.#fuse -= 1
-    if (this.#fuse === 0) throw new Cut()
+  #countEffect(): void {
+    if (this.#effectsUntilCrash === 0) return
+    this.#effectsUntilCrash -= 1
+    if (this.#effectsUntilCrash === 0) throw new PlannedCrash()
   }
 
-  /** False when the process ended during the step. */
+  /** Runs a step; returns false if the process crashed during it. */
   #survives(step: () => unknown): boolean {
     try {
       step()
     } catch (error) {
-      if (!(error instanceof Cut)) throw error
+      if (!(error instanceof PlannedCrash)) throw error
       this.#parts.onCut?.(this.id)
       this.crash()
       return false
@@ -337,14 +339,14 @@ export class SimNode {
   }
 
   #end(): void {
-    this.#life += 1
-    this.#fuse = 0
-    this.#late.length = 0
+    this.#incarnation += 1
+    this.#effectsUntilCrash = 0
+    this.#backlog.length = 0
     this.#pausedUntil = 0
     this.#engine = undefined
   }
 
-  /** Damages the disk while the node is down. Without its promises the node must return as a new member. */
+  /** Damages the disk of a stopped node. Having lost its votes, the node must return as a new member. */
   damage(how: Damage): void {
     assert(!this.#engine, 'the disk of a running node does not fail')
     this.#seat = null
@@ -355,29 +357,29 @@ export class SimNode {
     } else this.#raft?.flip(this.#parts.random.below(FLIP_BYTES))
   }
 
-  #startBeats(engine: Engine, life: number): Beats {
+  #startBeats(engine: Engine, incarnation: number): Beats {
     const { timeline } = this.#parts
     return new Beats({
       timing: timings.lan,
       dueMs: () => engine.beatMs,
-      take: (beat) => this.#give({ kind: 'beat', ...beat }, life),
-      tick: () => this.#give({ kind: 'tick' }, life),
+      take: (beat) => this.#deliver({ kind: 'beat', ...beat }, incarnation),
+      tick: () => this.#deliver({ kind: 'tick' }, incarnation),
       mono: () => timeline.now - this.#sleptMs,
       wall: () => this.#clock().now(),
       // A timer that is due during a pause fires once afterwards.
       after: (ms, run) =>
         timeline.after(Math.max(ms, this.#pausedUntil - timeline.now), () => {
-          if (this.#life === life) run()
+          if (this.#incarnation === incarnation) run()
         }),
     })
   }
 
   /** Delays answers of the disk. They never reach a process that ended meanwhile. */
-  #defer(life: number, msMax = 0): (run: () => void) => void {
+  #defer(incarnation: number, msMax = 0): (run: () => void) => void {
     return (run) => {
       const ms = 1 + this.#parts.random.below(msMax || this.#parts.faults().diskMsMax)
       this.#parts.timeline.after(ms, () => {
-        if (this.#life === life) this.#survives(run)
+        if (this.#incarnation === incarnation) this.#survives(run)
       })
     }
   }

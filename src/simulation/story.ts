@@ -25,8 +25,8 @@ const PROBLEMS = [
 ] as const
 
 /**
- * Runs a swarm under the faults that the seed draws, with writes everywhere, and then repairs it. Throws when an acknowledged
- * write is missing on any node, when the nodes do not agree, or when one cannot answer.
+ * Runs a swarm with writes on all nodes under the seed's faults, then repairs it. Throws when an acknowledged write
+ * is missing on any node, when the nodes do not converge, or when one cannot answer.
  */
 export function story({ nodes, seed }: { readonly seed: number; readonly nodes: number }): Verdict {
   const faults = drawFaults(seededRandom(seed ^ 0x5eed))
@@ -85,7 +85,7 @@ function trouble(world: World, faults: { readonly crash: number; readonly cut: n
   else if (world.random.next() < 0.1) world.heal()
 }
 
-/** Checks that every acknowledged item is on this node, and that its newest problem is answered there. */
+/** Checks that every acknowledged item is on this node. */
 function checkAll(world: World, name: string, acknowledged: ReadonlyMap<ItemId, string>): void {
   for (const item of acknowledged.keys()) {
     let found = false

@@ -6,21 +6,21 @@ import { healthyCore, leaderOf, Trouble, write } from './trouble.ts'
 import { drawFrames, drawMix, LIFE_ROLES, type Mix } from './faults.ts'
 import { simulate, type World } from './world.ts'
 
-/** Duration of the faults, virtual seconds. Then everything is repaired, and the swarm must be one and work. */
+/** Duration of the faults, virtual seconds. Afterwards everything is repaired and the swarm must converge. */
 const TROUBLE_S = 60
-/** Longest time until it is one, ticks of 100 ms: elections, histories that join, voters that are replaced. */
-const ONE_TICKS_MAX = 1_800
-/** Longest time until a separated quorum accepts a write, ticks. One history may have to yield first. */
+/** Time allowed for convergence (elections, merges, voter replacement), ticks of 100 ms. */
+const CONVERGE_TICKS_MAX = 1_800
+/** Time allowed for an isolated quorum to accept a write, ticks. It may have to merge histories first. */
 const CORE_TICKS_MAX = 900
-/** Ticks for which it must stay one. */
+/** Ticks for which the swarm must stay converged. */
 const STEADY_TICKS = 50
 /** More settings would be refused (`SETTINGS_MAX`). */
 const WRITES_MAX = 90
-/** Settings that are written again and again, on both sides of every cut. */
+/** Number of settings that are written repeatedly, on both sides of every partition. */
 const CONTESTED_KEYS = 4
 /**
- * Most frames of one node in a second: beyond one for each received frame, and in all. A node that wakes up answers everything
- * that waited. These are twice what thousands of runs needed.
+ * Limits on the frames that one node sends in a second: net of those it received, and in total. The total is higher
+ * because a node that wakes up answers its whole backlog. Both are twice the peak of thousands of runs.
  */
 const UNASKED_MAX = 1_200
 const SENT_MAX = 4_000
@@ -29,17 +29,18 @@ export interface SwarmVerdict {
   readonly transcript: readonly string[]
   readonly writes: number
   readonly refused: number
-  /** Histories on the way. */
+  /** Number of histories that existed during the run. */
   readonly lineages: number
   readonly ticksToOne: number
   readonly traffic: World['traffic']
 }
 
 /**
- * Runs a minute in which a swarm forms and falls apart: starts in any order on several networks, crashes, cuts, sleep, wrong
- * clocks, disks that are full, hang or fail, power cuts, nodes that come and go, changes of leader and voters. Checked after
- * every input. Then a part with a quorum must decide while the rest is away. At the end everything is repaired: there must
- * be one history with one leader and the right voters, with every acknowledged write, that accepts a new one and stays so.
+ * Simulates a minute of coordination under faults: staggered starts on several networks, crashes, partitions, sleep,
+ * clock skew, full, stalled and failed disks, power cuts, churn, and changes of leader and voters. Invariants are
+ * checked after every input. Next, an isolated quorum must accept a write. Finally everything is repaired, and the
+ * swarm must converge on one history with one leader, the right voters and every acknowledged write, and accept a new
+ * write.
  */
 export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly nodes: number }): SwarmVerdict {
   const random = seededRandom(seed ^ 0x51fe)
@@ -65,9 +66,9 @@ export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly
     writer.step(second)
     world.run(10)
   }
-  decideInPart(world)
+  checkIsolatedQuorum(world)
   world.calmDown()
-  const ticksToOne = becomeOne(world)
+  const ticksToOne = converge(world)
   checkEnd(world)
   const { sent, unasked } = world.traffic
   assert(unasked <= UNASKED_MAX && sent <= SENT_MAX, `a node sent ${sent} frames in a second, ${unasked} unasked`)
@@ -112,8 +113,8 @@ class Writer {
 }
 
 /** Checks that a quorum is enough, whatever the other nodes do. */
-function decideInPart(world: World): void {
-  // The disks decide, so nodes that are down start first.
+function checkIsolatedQuorum(world: World): void {
+  // Quorums are computed from the disks, so stopped nodes are started first.
   world.calmDown()
   const core = healthyCore(world)
   if (!core || core.length === world.names.length) return
@@ -133,18 +134,18 @@ function decideInPart(world: World): void {
   assert(false, `a quorum decided nothing in ${CORE_TICKS_MAX} ticks:\n${world.transcript.slice(-40).join('\n')}`)
 }
 
-/** Waits until the swarm is one. Drained nodes and members that are gone for good are removed. */
-function becomeOne(world: World): number {
+/** Waits until the swarm has converged. Meanwhile undrains nodes and removes the members that are gone for good. */
+function converge(world: World): number {
   const before = world.timeline.now
   world.run(60)
   let steady = 0
-  for (let tick = 0; tick < ONE_TICKS_MAX && steady < STEADY_TICKS; tick++) {
+  for (let tick = 0; tick < CONVERGE_TICKS_MAX && steady < STEADY_TICKS; tick++) {
     if (tick % 60 === 0) tidy(world)
     world.run(1)
     steady = isOne(world) ? steady + 1 : 0
   }
   if (steady === 0) for (const name of world.names) world.say(describe(world, name))
-  assert(steady > 0, `not one after ${ONE_TICKS_MAX} ticks:\n${world.transcript.slice(-60).join('\n')}`)
+  assert(steady > 0, `not one after ${CONVERGE_TICKS_MAX} ticks:\n${world.transcript.slice(-60).join('\n')}`)
   return Math.round((world.timeline.now - before) / 100) - steady
 }
 
@@ -163,7 +164,7 @@ const setting = (world: World, name: string, key: string): unknown => {
   return text === null || text === undefined ? undefined : JSON.parse(text)
 }
 
-/** Whether there is one history with one leader that all know, with everyone enrolled and the right number of voters. */
+/** Returns whether all nodes agree on one history and leader, are enrolled, and have the right number of voters. */
 export function isOne(world: World): boolean {
   const views = world.names.map((name) => leaderOf(world, name))
   const [first] = views

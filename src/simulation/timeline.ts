@@ -1,7 +1,7 @@
-/** Virtual time. Callbacks run in the order of their time, then in the order in which they were planned. */
+/** Virtual time. Callbacks run in time order, then in the order in which they were scheduled. */
 export class Timeline {
   #now = 0
-  /** The next one last. */
+  /** Sorted in descending order, so that the next callback is last. */
   readonly #planned: { readonly at: number; readonly run: () => void }[] = []
 
   /** Milliseconds since the start of the simulation. */
@@ -14,7 +14,7 @@ export class Timeline {
     this.#planned.splice(this.#planned.findLastIndex((one) => one.at > at) + 1, 0, { at, run })
   }
 
-  /** Runs the next callback planned at or before `until`. False without one: the time is `until` then. */
+  /** Runs the next callback due by `until`. If there is none, advances the time to `until` and returns false. */
   step(until: number): boolean {
     const first = this.#planned.at(-1)
     if (!first || first.at > until) {

@@ -5,12 +5,12 @@ import { LIFE_ROLES, type Mix } from './faults.ts'
 
 type GroupMember = NonNullable<ReturnType<World['node']>['seat']>
 
-/** Disks and quorums: which disks may fail without a loss, and which nodes are enough to go on. */
+/* Disks and quorums: which disks may fail without losing data, and which nodes can make progress alone. */
 
-const isMost = (few: number, all: number): boolean => all === 0 || few > all / 2
+const isMajority = (few: number, all: number): boolean => all === 0 || few > all / 2
 
-/** Members of a history, by the disks of `nodes`. */
-const wholeOf = (world: World, lineage: string, nodes: readonly string[]): ReadonlySet<string> =>
+/** Returns the members of a history that `nodes` hold on their disks. */
+const membersOn = (world: World, lineage: string, nodes: readonly string[]): ReadonlySet<string> =>
   new Set(
     nodes.flatMap((name) => {
       const { seat } = world.node(name)
@@ -18,12 +18,12 @@ const wholeOf = (world: World, lineage: string, nodes: readonly string[]): Reado
     }),
   )
 
-function hasMajorities({ config: { outgoing, voters } }: GroupMember, whole: ReadonlySet<string>): boolean {
-  const of = (set: readonly string[]): number => set.filter((member) => whole.has(member)).length
-  return isMost(of(voters), voters.length) && isMost(of(outgoing), outgoing.length)
+function hasMajorities({ config: { outgoing, voters } }: GroupMember, intact: ReadonlySet<string>): boolean {
+  const of = (set: readonly string[]): number => set.filter((member) => intact.has(member)).length
+  return isMajority(of(voters), voters.length) && isMajority(of(outgoing), outgoing.length)
 }
 
-/** Whether a quorum of disks stays whole in every set of voters that any node knows, when this disk is lost. */
+/** Returns whether every voter set that any node knows keeps a quorum of intact disks if this one is lost. */
 function mayLose(world: World, name: NodeId): boolean {
   const own = world.node(name).seat
   if (!own) return false
@@ -33,11 +33,11 @@ function mayLose(world: World, name: NodeId): boolean {
     if (!seat) return true
     const { outgoing, voters } = seat.config
     if (!voters.includes(own.member) && !outgoing.includes(own.member)) return true
-    return hasMajorities(seat, wholeOf(world, seat.lineage, others))
+    return hasMajorities(seat, membersOn(world, seat.lineage, others))
   })
 }
 
-/** Returns a small group of awake nodes that can decide in some history. */
+/** Returns a small group of awake nodes that forms a quorum in some history. */
 export function healthyCore(world: World): readonly NodeId[] | null {
   for (let size = 1; size <= world.names.length; size++)
     for (let attempt = 0; attempt < 8; attempt++) {
@@ -47,30 +47,30 @@ export function healthyCore(world: World): readonly NodeId[] | null {
         .sort((a, b) => a.lot - b.lot)
         .slice(0, size)
         .map(({ name }) => name)
-      if (isEnough(world, core)) return core
+      if (canElect(world, core)) return core
     }
   return null
 }
 
-/** Whether one of them can be elected by voters whose logs are no longer than its own. */
-function isEnough(world: World, core: readonly NodeId[]): boolean {
+/** Returns whether one of these nodes can win an election with only their votes. */
+function canElect(world: World, core: readonly NodeId[]): boolean {
   const seats = core.flatMap((name) => world.node(name).seat ?? [])
   return seats.some((candidate) => {
     if (candidate.kind !== 'voter') return false
-    const fellows = seats.filter(({ lineage }) => lineage === candidate.lineage)
+    const peers = seats.filter(({ lineage }) => lineage === candidate.lineage)
     const { last, lastTerm } = candidate.raft.log
-    const electors = fellows.filter(({ raft: { log } }) =>
+    const electors = peers.filter(({ raft: { log } }) =>
       log.lastTerm !== lastTerm ? log.lastTerm < lastTerm : log.last <= last,
     )
     return hasMajorities(candidate, new Set(electors.map(({ member }) => member)))
   })
 }
 
-/** The alphabet has no more names. */
+/** Maximum number of nodes that churn may create, including departed ones. */
 const NODES_MAX = 14
 /** Time between two stops of a rolling restart, virtual seconds. */
 const ROLL_S = 3
-/** Longer than a silent connection lives, and than a standby waits for the only voter. */
+/** Longer than the connection timeout, and than a standby's wait for the only voter. */
 const NIGHT_MS = 45_000
 
 const TUNINGS: readonly (readonly [key: string, value: unknown])[] = [
@@ -98,7 +98,7 @@ export function write(
   world.ask(name, { kind: 'write-setting', input: { key, value, expect: null, idempotencyKey: null } }, done)
 }
 
-/** Causes the faults of one virtual second after the other. */
+/** Injects faults, one virtual second at a time. */
 export class Trouble {
   readonly #world: World
   readonly #mix: Mix
@@ -119,13 +119,13 @@ export class Trouble {
     this.#second += 1
     for (const name of world.names) if (!world.node(name).engine && this.#chance(mix.restart)) world.restart(name)
     this.#roll()
-    const struck = this.#victim()
-    if (struck === undefined) return
-    this.#network(struck)
-    this.#time(struck)
-    this.#machines(struck)
+    const victim = this.#victim()
+    if (victim === undefined) return
+    this.#network(victim)
+    this.#time(victim)
+    this.#machines(victim)
     const asked = this.#victim()
-    if (asked !== undefined) this.#people(asked)
+    if (asked !== undefined) this.#operators(asked)
   }
 
   #chance(probability: number): boolean {
@@ -151,44 +151,44 @@ export class Trouble {
     })
   }
 
-  #network(struck: NodeId): void {
+  #network(victim: NodeId): void {
     const world = this.#world
     const mix = this.#mix
     if (this.#chance(mix.cut))
-      world.cut([struck, ...world.names.filter((name) => name !== struck && this.#chance(0.4))])
+      world.cut([victim, ...world.names.filter((name) => name !== victim && this.#chance(0.4))])
     else if (this.#chance(mix.heal)) world.heal()
-    for (const other of world.names) if (other !== struck && this.#chance(mix.mute)) world.mute(struck, other)
-    if (this.#chance(mix.unplug)) world.unplug(struck)
+    for (const other of world.names) if (other !== victim && this.#chance(mix.mute)) world.mute(victim, other)
+    if (this.#chance(mix.unplug)) world.unplug(victim)
     else if (this.#chance(mix.heal)) for (const name of world.names) world.plug(name)
     if (this.#chance(mix.bridge)) world.bridge()
   }
 
-  #time(struck: NodeId): void {
+  #time(victim: NodeId): void {
     const world = this.#world
     const mix = this.#mix
-    if (this.#chance(mix.pause)) world.pause(struck, world.random.below(3_000))
-    if (this.#chance(mix.sleep)) world.pause(struck, world.random.below(20_000), true)
-    if (this.#chance(mix.overnight)) world.pause(struck, NIGHT_MS + world.random.below(NIGHT_MS), true)
-    if (this.#chance(mix.clock)) world.node(struck).setClock(world.random.below(120_000) - 60_000)
+    if (this.#chance(mix.pause)) world.pause(victim, world.random.below(3_000))
+    if (this.#chance(mix.sleep)) world.pause(victim, world.random.below(20_000), true)
+    if (this.#chance(mix.overnight)) world.pause(victim, NIGHT_MS + world.random.below(NIGHT_MS), true)
+    if (this.#chance(mix.clock)) world.node(victim).setClock(world.random.below(120_000) - 60_000)
   }
 
-  #machines(struck: NodeId): void {
+  #machines(victim: NodeId): void {
     const world = this.#world
     const mix = this.#mix
-    if (this.#chance(mix.full)) world.node(struck).diskFull = this.#chance(0.5)
-    if (this.#chance(mix.stall)) world.stall(struck, world.random.below(3_000))
-    if (this.#chance(mix.damage) && mayLose(world, struck)) world.damage(struck, this.#chance(0.5) ? 'wipe' : 'flip')
-    else if (this.#chance(mix.crash)) world.crash(struck)
-    else if (this.#chance(mix.cutShort)) world.crashIn(struck, 1 + world.random.below(30))
-    else if (this.#chance(mix.stop)) world.stop(struck)
+    if (this.#chance(mix.full)) world.node(victim).diskFull = this.#chance(0.5)
+    if (this.#chance(mix.stall)) world.stall(victim, world.random.below(3_000))
+    if (this.#chance(mix.damage) && mayLose(world, victim)) world.damage(victim, this.#chance(0.5) ? 'wipe' : 'flip')
+    else if (this.#chance(mix.crash)) world.crash(victim)
+    else if (this.#chance(mix.cutShort)) world.crashIn(victim, 1 + world.random.below(30))
+    else if (this.#chance(mix.stop)) world.stop(victim)
     if (this.#chance(mix.power)) for (const name of world.alive) world.crash(name)
     if (!this.#chance(mix.churn)) return
-    if (this.#chance(0.5) && mayLose(world, struck)) world.retire(struck)
+    if (this.#chance(0.5) && mayLose(world, victim)) world.retire(victim)
     else if (world.names.length + world.gone.length < NODES_MAX)
       world.grow(pick(world.random, LIFE_ROLES) ?? 'auto', `lan ${world.random.below(this.#lans)}`)
   }
 
-  #people(asked: NodeId): void {
+  #operators(asked: NodeId): void {
     const world = this.#world
     const mix = this.#mix
     if (this.#chance(mix.stepDown)) world.ask(asked, { kind: 'step-down', input: { to: null } }, ignore)

@@ -16,14 +16,14 @@ const TICK_MS = 100
 const ANSWER_MS_MAX = 20_000
 
 export interface WorldOptions {
-  /** The same seed gives the same run, to the letter. */
+  /** The same seed gives exactly the same run. */
   readonly seed: number
   /** At least one, with the names a, b, c …, z, n26, n27 … */
   readonly nodes: number
   readonly faults?: Faults
   /** Role of each node, in their order; `auto` by default. */
   readonly roles?: readonly Role[]
-  /** Nodes that are not started. */
+  /** True to create the nodes without starting them. */
   readonly asleep?: boolean
   /** Network of each node, in their order; one for all by default. */
   readonly lans?: readonly string[]
@@ -34,7 +34,7 @@ export interface WorldOptions {
   readonly gate?: (a: NodeId, b: NodeId) => boolean
   /** Facts about authors. */
   readonly trust?: (node: NodeId) => TrustParts
-  /** Whether nodes ask others what they do not know. */
+  /** Controls whether nodes ask peers when they have no answer. */
   readonly questions?: NonNullable<SimNodeParts['questions']>
   /** Revisions on a node's disk before its first start. */
   readonly disk?: (node: NodeId) => readonly Revision[]
@@ -81,7 +81,7 @@ export class World {
   get gone(): readonly NodeId[] {
     return [...this.#gone]
   }
-  /** The most frames that one node sent in a second; `unasked`: beyond one for each received frame. */
+  /** Peak frames sent by one node in a second; `unasked` subtracts the frames that it received. */
   get traffic(): { readonly sent: number; readonly unasked: number } {
     return { sent: this.#network.framesMax, unasked: this.#network.unaskedMax }
   }
@@ -142,7 +142,7 @@ export class World {
     return this
   }
 
-  /** Blocks frames of `from` to `to`; their connection stands. */
+  /** Drops frames from `from` to `to`; their connection stays open. */
   mute(from: string, to: string): this {
     this.say(`${to} does not hear ${from}`)
     this.#network.mute(nodeId(from), nodeId(to))
@@ -197,7 +197,7 @@ export class World {
     return this
   }
 
-  /** Ends a process after so many effects. */
+  /** Crashes a process after this many effects. */
   crashIn(name: string, effects: number): this {
     this.node(name).crashIn(effects)
     return this
@@ -283,7 +283,7 @@ export class World {
     return result.value as Exchange[Kind]['reply']
   }
 
-  /** Whether all running nodes hold the same revisions. */
+  /** Returns whether all running nodes hold the same revisions. */
   replicasEqual(): boolean {
     const digests = new Set(this.alive.map((name) => this.status(name).digest))
     return digests.size === 1
@@ -301,14 +301,14 @@ export class World {
       ...(this.#ports.trust ? { trust: this.#ports.trust(id) } : {}),
       ...(this.#ports.questions ? { questions: this.#ports.questions } : {}),
       ...(this.#ports.disk ? { disk: this.#ports.disk(id) } : {}),
-      onEvent: (event) => this.#tell(id, event),
+      onEvent: (event) => this.#record(id, event),
       onCut: (cut) => this.say(`${cut} crashes in the midst of its effects`),
       look: (watched, engine) => engine.seat && this.judge.look(watched, engine.seat),
     })
     this.#nodes.set(id, node)
   }
 
-  #tell(node: NodeId, event: NodeEvent): void {
+  #record(node: NodeId, event: NodeEvent): void {
     switch (event.type) {
       case 'joined':
         return this.say(`${node} sees ${event.member.name}`)
