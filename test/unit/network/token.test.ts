@@ -12,6 +12,7 @@ import {
   swarmTag,
 } from '../../../src/network/index.ts'
 import { deriveSecrets } from '../../../src/network/secrets.ts'
+import { redact } from '../../../src/safety/index.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
 
 const refused = (text: string): SwarmError => {
@@ -70,4 +71,8 @@ test('the public tag of a swarm reveals nothing about its secret', () => {
   const [group, another] = [groupKeyOf(randomBytes(32)), groupKeyOf(randomBytes(32))]
   assert.equal(deriveSecrets(one, group).tag, deriveSecrets(one, another).tag)
   assert.notDeepEqual(deriveSecrets(one, group).beaconKey, deriveSecrets(one, another).beaconKey)
+})
+
+test('a token is redacted', () => {
+  assert.equal(redact(`echo ${encodeToken(aToken())} > invite`).text, 'echo <token> > invite')
 })
