@@ -70,6 +70,17 @@ const ROOT = /^(?:sudo|doas|su|pkexec|runas|gsudo)$/
 /** Flags of wrappers that take the next word. */
 const TAKES_WORD =
   /^-(?:[uUgCDhpRTrnIPLsde]|-user|-group|-chdir|-env|-workdir|-namespace|-container|-max-args|-replace|-delimiter|-signal|-kill-after|-package|-profile|-entrypoint|-name|-network|-volume|-publish|-output)$/
+/** Replaces TAKES_WORD for programs whose short flags differ from it: `xargs -r` takes no word, `ssh -i` does. */
+const OWN_FLAGS: ReadonlyMap<string, RegExp> = tableOf({
+  command: /(?!)/,
+  flock: /^-(?:[wE]|-timeout|-wait)$/,
+  ionice: /^-[cnpPu]$/,
+  ssh: /^-[BbcDEeFIiJLlmOoPpQRSWw]$/,
+  time: /^-(?:[fo]|-format|-output)$/,
+  timeout: /^-(?:[ks]|-kill-after|-signal)$/,
+  watch: /^-(?:n|-interval)$/,
+  xargs: /^-(?:[adEIJLnPs]|-arg-file|-delimiter|-max-args|-max-procs)$/,
+})
 
 export function riskOf(command: string): Risk {
   if (command.length > COMMAND_CHARS_MAX) return 'destructive'
@@ -181,17 +192,18 @@ function wordsRisk(program: string, args: readonly string[], fetched: boolean, d
   if (program === '') return 'writes'
   const inner = (words: readonly string[]): Risk => innerRisk(words, fetched, depth)
   const joined = ` ${args.join(' ')} `
-  if (ROOT.test(program)) return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(args)), joined)
+  if (ROOT.test(program))
+    return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(program, args)), joined)
   if (SHELLS.test(program) || program === 'eval' || program === 'source' || program === '.')
     return shellRisk(program, args, fetched, depth)
   if (WRAPPERS.has(program)) {
-    const words = withoutFlags(args)
+    const words = withoutFlags(program, args)
       .filter((word) => !/^\w+=/.test(word))
       .slice(WRAPPERS.get(program))
     return words.length === 0 ? 'none' : inner(words)
   }
   if (FETCHERS.has(program)) {
-    const words = withoutFlags(args).slice(FETCHERS.get(program))
+    const words = withoutFlags(program, args).slice(FETCHERS.get(program))
     return words.length === 0
       ? 'network'
       : worse('network', SHELL_WORDS.test(words[0] ?? '') ? scriptRisk(words.join(' '), depth + 1) : inner(words))
@@ -279,13 +291,14 @@ const INSTALLS =
   /\s(?:apt|apt-get|dnf|yum|apk|pacman|zypper|brew|snap|npm|pip\d?|gem)\s(?:\S+ )*?(?:install|update|upgrade|add|-S\w*|i|refresh)(?=\s)/
 
 /** Removes the flags before the first word, with the arguments of flags that take one. */
-function withoutFlags(args: readonly string[]): readonly string[] {
+function withoutFlags(program: string, args: readonly string[]): readonly string[] {
+  const takesWord = OWN_FLAGS.get(program) ?? TAKES_WORD
   let at = 0
   while (at < args.length) {
     const word = args[at] ?? ''
     if (word === '--') return args.slice(at + 1)
     if (!word.startsWith('-') && !/^\w+=/.test(word)) break
-    at += TAKES_WORD.test(word) ? 2 : 1
+    at += takesWord.test(word) ? 2 : 1
   }
   return args.slice(at)
 }

@@ -169,6 +169,17 @@ aws s3 ls
 npm test && npm install
 `,
   destructive: String.raw`
+find . -name '*.log' | xargs -r rm -rf
+lsof -ti:3000 | xargs -r kill -9
+xargs -a list.txt rm
+ssh -T host rm -rf /srv
+ssh -i key -o BatchMode=yes host rm -rf /srv
+command -p rm -rf build
+/usr/bin/time -p rm -rf build
+flock -n /tmp/lock rm -rf build
+watch -d rm -rf build
+timeout -k 5 10 rm -rf build
+ionice -c 3 rm -rf build
 rm -rf node_modules
 rm file.txt
 rm -r -f /
