@@ -57,7 +57,8 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
         address: from.address,
         // Ignores errors: the peer or the route may be gone, and its next beacon asks again.
         answer: (reply) => {
-          if (!closed) socket.send(reply, from.port, from.address, () => {})
+          // A packet may have source port 0, for which `send` throws.
+          if (!closed && from.port > 0) socket.send(reply, from.port, from.address, () => {})
         },
       })
     })
