@@ -1,7 +1,7 @@
 import { renameSync } from 'node:fs'
 import { LevelDatastore } from 'datastore-level'
 import { Level } from 'level'
-import { SwarmError } from '../../common/index.ts'
+import { codeOf, SwarmError } from '../../common/index.ts'
 import { makeDirectory } from '../../common/files/index.ts'
 
 /**
@@ -18,7 +18,7 @@ export async function openPeerStore(
     return await open(directory)
   } catch (thrown) {
     const why = reason(thrown)
-    if (/LOCK|lock/.test(why)) {
+    if (thrown instanceof Error && codeOf(thrown.cause) === 'LEVEL_LOCKED') {
       throw new SwarmError('SWARM_ALREADY_RUNNING', `another process uses ${directory}`, undefined, { cause: thrown })
     }
     if (/ENOSPC|No space left/.test(why)) {
