@@ -79,7 +79,8 @@ export class GroupMember {
     this.#applied = { index: snapshot.index, term: snapshot.term, config: snapshot.config }
     this.#compacted = snapshot.index
     for (const { body } of entries) {
-      const command = body.kind === 'data' ? Command.parse(JSON.parse(body.data)) : null
+      // An entry of a newer version is reported when it is applied.
+      const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)).data : null
       if (command?.do === 'enrol') this.#names.set(command.member, command.name)
     }
     this.#updatePatience()

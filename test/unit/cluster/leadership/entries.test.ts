@@ -124,8 +124,9 @@ const commands: { readonly [Kind in Command['do']]: Extract<Command, { do: Kind 
 }
 
 /** The only voter of its swarm, with its writes. */
-function leading(keep: readonly Entry[] = []) {
+function started(keep: readonly Entry[] = []) {
   const written: Entry[] = []
+  const stuck: string[] = []
   const nothing = (): void => {}
   const state = foundingState(self, null, random)
   const seat = new GroupMember(
@@ -142,7 +143,7 @@ function leading(keep: readonly Entry[] = []) {
       voted: nothing,
       read: nothing,
       readLost: nothing,
-      stuck: nothing,
+      stuck: (why) => stuck.push(why),
     },
     { ...state, entries: keep },
   )
@@ -151,8 +152,13 @@ function leading(keep: readonly Entry[] = []) {
   }
   seat.campaign()
   settle()
-  assert.ok(seat.isLeading)
-  return { seat, written, settle }
+  return { seat, written, settle, stuck }
+}
+
+function leading(keep: readonly Entry[] = []) {
+  const group = started(keep)
+  assert.ok(group.seat.isLeading)
+  return group
 }
 
 test('0.1.0 can read every kind of proposed entry', () => {
@@ -204,4 +210,9 @@ test('a longer key written by 0.1.0 is read and passed on in a readable form', (
   const received = decode(encode(fetched as never))
   assert.ok(received.ok && received.value.kind === 'fetched')
   assert.deepEqual(received.value.entries, [kept])
+})
+
+test('a node that restarts with an entry of a newer version in its log asks to be updated', () => {
+  const entry: Entry = { index: 2, term: 1, body: { kind: 'data', key: 'k', data: '{"do":"something-new"}' } }
+  assert.match(started([entry]).stuck.join(), /entry 2 .* newer version of mcp-swarm: update this node/)
 })
