@@ -8,7 +8,7 @@ import {
   rmSync,
   statSync,
   unlinkSync,
-  writeSync,
+  writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, SwarmError } from '../index.ts'
@@ -113,7 +113,8 @@ function publish(draft: string, file: string, bytes: Uint8Array): boolean {
 function writeSynced(file: string, bytes: Uint8Array): void {
   const handle = openSync(file, 'wx', 0o600)
   try {
-    writeSync(handle, bytes)
+    // Unlike `writeSync`, this throws after a short write.
+    writeFileSync(handle, bytes)
     fsyncSync(handle)
   } finally {
     closeSync(handle)
