@@ -17,6 +17,8 @@ export class OutboxFile<Entry> {
   readonly #options: OutboxOptions<Entry>
   #entries: Entry[]
   #bytes: number
+  /** True after a failed append, which may have left a line without its end. */
+  #mayBeTorn = false
   #queue: Promise<unknown> = Promise.resolve()
 
   private constructor(options: OutboxOptions<Entry>, entries: Entry[], bytes: number) {
@@ -63,7 +65,10 @@ export class OutboxFile<Entry> {
           `${this.size} entries are waiting to be stored, the maximum`,
           'Fix the connection to the memory; see `mcp-swarm memory status`.',
         )
-      await synced(file, 'a', line)
+      const text = this.#mayBeTorn ? `\n${line}` : line
+      this.#mayBeTorn = true
+      await synced(file, 'a', text)
+      this.#mayBeTorn = false
       this.#entries.push(entry)
       this.#bytes += bytes
     })

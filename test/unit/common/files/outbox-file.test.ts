@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { open as openFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
@@ -51,4 +52,19 @@ test('a full queue refuses new entries, and keeps the others', async (t) => {
   await small.add(1)
   await small.add(2)
   await assert.rejects(small.add(3), { code: 'SWARM_OVERLOADED' })
+})
+
+test('an entry that is added after a partial write survives a restart', async (t) => {
+  const file = place(t)
+  const outbox = await open(file)
+  await outbox.add(1)
+  await using handle = await openFile(file)
+  const diskFills = (): never => {
+    appendFileSync(file, '{"to')
+    throw Object.assign(new Error('no space left'), { code: 'ENOSPC' })
+  }
+  t.mock.method(Object.getPrototypeOf(handle) as typeof handle, 'appendFile', diskFills, { times: 1 })
+  await assert.rejects(outbox.add(2), { code: 'SWARM_DISK_FULL' })
+  await outbox.add(3)
+  assert.deepEqual((await open(file)).oldest(9), [1, 3])
 })
