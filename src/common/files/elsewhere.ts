@@ -1,7 +1,8 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { shortHash } from '../index.ts'
+import { makeDirectory } from './make-directory.ts'
 import { statePaths } from './paths.ts'
 
 /*
@@ -18,10 +19,11 @@ export function noteStateDir(root: string): () => void {
   if (root === usualRoot()) return () => {}
   const note = join(folder(), `${shortHash(root, 12)}-${process.pid}`)
   try {
-    mkdirSync(folder(), { recursive: true, mode: 0o700 })
+    makeDirectory(folder())
     writeFileSync(note, root, { mode: 0o600 })
   } catch {
     // Services often have a home that cannot be written to; no agent starts there.
+    return () => {}
   }
   return () => rmSync(note, { force: true })
 }
