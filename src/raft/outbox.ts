@@ -3,7 +3,7 @@ import type { Entry, HardState, MemberId, Snapshot } from './types.ts'
 
 /** Collects effects, and tracks which writes are on their way to disk. */
 export class Outbox {
-  #effects: RaftEffect[] = []
+  readonly #effects: RaftEffect[] = []
   #issued = 0
   #done = 0
   #hard = 0
@@ -42,8 +42,6 @@ export class Outbox {
   }
 
   take(): readonly RaftEffect[] {
-    const effects = this.#effects
-    this.#effects = []
-    return effects
+    return this.#effects.splice(0)
   }
 }

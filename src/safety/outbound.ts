@@ -1,6 +1,5 @@
+import type { Visibility } from '../common/index.ts'
 import { redactDeep, type Redacted } from './redact.ts'
-
-type Visibility = 'private' | 'project' | 'swarm'
 
 /**
  * The destinations of text that leaves the process, and the visibilities that each may receive. The database may hold

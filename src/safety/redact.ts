@@ -58,7 +58,7 @@ function redactServiceTokens(text: string, counts: Map<string, number>): string 
 }
 
 function applyRule(text: string, { kind, hints, pattern, replace }: Secret, counts: Map<string, number>): string {
-  if (hints.length > 0 && !hints.some((hint) => text.includes(hint))) return text
+  if (!hints.some((hint) => text.includes(hint))) return text
   return text.replaceAll(pattern, (...args: unknown[]) => {
     const hit = String(args[0])
     const groups = args.at(-1)

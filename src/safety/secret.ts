@@ -1,7 +1,7 @@
 /** One kind of private text. */
 export interface Secret {
   readonly kind: string
-  /** Every text with such a secret contains one of these: a cheap test before the pattern. Empty: always tried. */
+  /** Every text with such a secret contains one of these: a cheap test before the pattern. */
   readonly hints: readonly string[]
   /** Uses only bounded repetitions, so that matching is linear. */
   readonly pattern: RegExp

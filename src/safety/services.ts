@@ -84,7 +84,7 @@ function merged(spans: Span[]): readonly Span[] {
 }
 
 /** Shannon entropy in bits per character: low for words, high for random text. */
-export function entropyOf(text: string): number {
+function entropyOf(text: string): number {
   const counts = new Map<string, number>()
   for (const char of text) counts.set(char, (counts.get(char) ?? 0) + 1)
   let sum = 0

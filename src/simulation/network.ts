@@ -1,4 +1,4 @@
-import { type NodeId, nodeId, type Random } from '../common/index.ts'
+import type { NodeId, Random } from '../common/index.ts'
 import type { StreamClass, Transport, TransportEvents } from '../network/index.ts'
 import type { Faults } from './faults.ts'
 import type { Timeline } from './timeline.ts'
@@ -235,7 +235,7 @@ export class SimNetwork {
     link.lastAt[direction] = at
     this.#timeline.after(at - this.#timeline.now, () => {
       if (!link.up || this.#links.get(this.#key(from, to)) !== link || target.incarnation !== incarnation) return
-      if (this.#reachable(from, to)) target.events?.frame(nodeId(from), frame)
+      if (this.#reachable(from, to)) target.events?.frame(from, frame)
     })
   }
 }

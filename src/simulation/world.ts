@@ -1,8 +1,15 @@
 import { assert, type NodeId, nodeId, type Random, type Result, seededRandom } from '../common/index.ts'
-import type { Answer, Exchange, NewItem, Shared, TrustParts } from '../engine/index.ts'
+import type {
+  Answer,
+  Exchange,
+  NewItem,
+  NodeEvent,
+  NodeStatus,
+  Request,
+  Shared,
+  TrustParts,
+} from '../engine/index.ts'
 import type { Revision } from '../knowledge/index.ts'
-import type { NodeEvent, NodeStatus } from '../engine/index.ts'
-import type { Request } from '../engine/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import { CoordinationJudge } from './coordination-judge.ts'
 import { calm, type Faults } from './faults.ts'

@@ -116,7 +116,6 @@ export class Admission {
     this.appointing = new Appointing({
       authority: this.authority,
       clock,
-      self: identity.self,
       signer: identity,
       issuer: () => this.#issuer,
       electors: () => this.electors,

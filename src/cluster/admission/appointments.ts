@@ -31,7 +31,6 @@ interface Round {
 export interface AppointingParts {
   readonly authority: Authority
   readonly clock: Clock
-  readonly self: NodeId
   readonly signer: Signer
   readonly issuer: () => Issuer | null
   /** Members that may admit and are not revoked, this node and disconnected ones included. */
@@ -71,7 +70,7 @@ export class Appointing {
 
   /** Asks the members to sign the key `to`. `connected` lists all connected members, to detect older versions. */
   start(to: NodeId, graceMs: number, connected: readonly Certificate[], done: Done<Appointment>): void {
-    const { authority, clock, electors, issuer, self, signer } = this.#parts
+    const { authority, clock, electors, issuer, signer } = this.#parts
     const refuse = (why: string, next: string): void => done(failed(new SwarmError('SWARM_CONFLICT', why, next)))
     const nameOf = (node: NodeId): string => connected.find((one) => one.node === node)?.name ?? node
     const mine = issuer()
@@ -94,7 +93,7 @@ export class Appointing {
     const votes = [signAppointment(wish, mine.mandates, signer)]
     this.#signed = { to, at }
     this.#round = { wish, votes, waiting: new Set(asked), ends: at + VOTE_TIMEOUT_MS, done }
-    for (const node of asked) if (node !== self) this.#parts.send(node, { kind: 'appoint', wish })
+    for (const node of asked) this.#parts.send(node, { kind: 'appoint', wish })
     this.tick()
   }
 

@@ -148,13 +148,14 @@ export function preferred(config: GroupConfig, candidates: readonly Candidate[],
   return better && better.priority > (own?.priority ?? 0) ? better.member : null
 }
 
+const priorityOf = (roster: SwarmState['roster'], member: MemberId): number =>
+  PRIORITY[roster[member]?.role ?? 'worker']
+
 /** Orders members by priority, then by `among`, then by id: the same order on every node. */
 const byPriority =
   ({ state: { roster } }: GroupMember, among: (a: MemberId, b: MemberId) => number = () => 0) =>
-  (a: MemberId, b: MemberId): number => {
-    const of = (member: MemberId): number => PRIORITY[roster[member]?.role ?? 'worker']
-    return of(b) - of(a) || among(a, b) || (a < b ? -1 : 1)
-  }
+  (a: MemberId, b: MemberId): number =>
+    priorityOf(roster, b) - priorityOf(roster, a) || among(a, b) || (a < b ? -1 : 1)
 
 /** Returns this member's rank among the leader's possible successors; rank 0 starts the election first. */
 export function rankAfter(local: GroupMember, leader: MemberId): number {
@@ -169,9 +170,8 @@ export function patienceOf(
   voters: readonly MemberId[],
   roster: SwarmState['roster'],
 ): number {
-  const of = (member: MemberId): number => PRIORITY[roster[member]?.role ?? 'worker']
-  const own = roster[self] ? of(self) : PRIORITY[role]
-  return Math.round(0.3 * Math.max(0, ...voters.map((member) => of(member) - own)))
+  const own = PRIORITY[roster[self]?.role ?? role]
+  return Math.round(0.3 * Math.max(0, ...voters.map((member) => priorityOf(roster, member) - own)))
 }
 
 /** Transfers leadership to the connected voter on `to`, or to the best one. Returns false when there is none. */

@@ -64,8 +64,7 @@ const FORMER_WAIT = 500
 const SLEEP_MS_MIN = 3_600_000
 /** Time without sleep after which a machine counts as always on. Milliseconds. */
 const AWAKE_MS = 7 * 86_400_000
-/** Interval for recording the uptime, ticks. */
-const NOTE_TIME_EVERY = 100
+/** One second in ticks. */
 const SECOND = 100
 /** A pause of this length is logged: it explains the lost connections that follow. Milliseconds. */
 const PAUSE_MS_MIN = 10_000
@@ -182,7 +181,7 @@ export class Coordinator {
 
   #countTick(): void {
     this.#tick += 1
-    if (this.#tick % NOTE_TIME_EVERY === 0) this.#ranAt = this.#parts.uptime()
+    if (this.#tick % SECOND === 0) this.#ranAt = this.#parts.uptime()
     this.#stepMember()
     this.#duties?.tick()
     // An observer scans all peers to find the leader, so it checks only every tenth tick.

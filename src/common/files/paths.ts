@@ -7,7 +7,7 @@ import { shortHash } from '../index.ts'
 const SOCKET_PATH_MAX = 103
 
 /** systemd separates several directories of a unit by colons. */
-export const firstDirectory = (list: string | undefined): string | undefined => list?.split(':')[0]
+const firstDirectory = (list: string | undefined): string | undefined => list?.split(':')[0]
 
 /** Returns this user's folder inside the system's temporary one. */
 export const temporaryFolder = (): string => join(tmpdir(), `mcp-swarm-${userInfo().uid}`)
