@@ -102,7 +102,7 @@
     - do: Add a test that all languages have the same keys.
       files: [src/locales]
       check: { js: 'locales', run: npm test }
-  done: [No text of the interface stands in a component, A missing translation fails a test]
+  done: [No UI text is hard-coded in a component, A missing translation fails a test]
 
 - id: react-form
   title: Build a validated form in React

@@ -419,7 +419,7 @@
 
 - id: node-websocket
   title: Send live updates to browsers with WebSockets
-  goal: Open pages show changes at once, reconnect by themselves, and dead connections are closed.
+  goal: Open pages show changes at once, reconnect automatically, and dead connections are closed.
   also: [real-time messages, bidirectional connection between page and server, live collaboration]
   for: { ws: '>=8' }
   tags: [node, websocket, realtime]
@@ -567,7 +567,7 @@
       files: [eslint.config.js]
       check: { any: 'no-console' }
       beware: ['Log errors as `log.error({ err }, "what failed")`; in a template string the stack is lost.']
-  done: [One id finds all lines of a request, No secret stands in the logs]
+  done: [One id finds all lines of a request, No secret is in the logs]
 
 - id: node-metrics
   title: Publish metrics of a Node.js service for Prometheus

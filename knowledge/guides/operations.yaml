@@ -51,7 +51,7 @@
 
 - id: kubernetes-secrets
   title: Manage secrets outside the code
-  goal: No secret stands in the repository or in an image; each can be replaced without a release.
+  goal: No secret is in the repository or in an image; each can be replaced without a release.
   also: [secret management, store API keys and credentials safely, rotate credentials, where to keep passwords of the production system]
   for: { git: '>=2' }
   tags: [secrets, security, config]
@@ -136,7 +136,7 @@
       why: Hijacked packages are mostly found within days.
       files: [.github/dependabot.yml]
       check: { run: "grep -snE 'cooldown|minimumReleaseAge' .github/dependabot.yml renovate.json .github/renovate.json | grep ." }
-    - do: Merge patches by themselves only when the tests would notice a break.
+    - do: Merge patches automatically only when the tests would notice a break.
       files: [.github/workflows]
       check: { run: "grep -rsnE 'auto-merge|automerge' .github renovate.json | grep ." }
   done: [An outdated package leads to a tested pull request]
