@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { LEARN_AGENT } from '../agents/capture/index.ts'
-import { BoundedMap, type Clock, DAY_MS, shortHash } from '../common/index.ts'
+import { BoundedMap, type Clock, DAY_MS, type ItemId, shortHash } from '../common/index.ts'
 import type { Answer, NodeEvent, ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
 import type { Ask } from './traffic.ts'
@@ -33,7 +33,7 @@ export const CountedError = z.object({
   message: z.string().max(400),
   /** Questions by day, as days since 1970. */
   days: z.record(z.string(), count),
-  /** Questions with a known fix. */
+  /** Questions with a known fix; 0 once that fix is deleted, withdrawn or failing. */
   known: count,
   /** Milliseconds from the first failure to the success of the command, by day, without long pauses. Not from older nodes. */
   lost: z.record(z.string(), z.number().nonnegative()).default({}),
@@ -51,6 +51,8 @@ interface Line {
   readonly tool: string
   readonly message: string
   readonly known: boolean
+  /** The known fixes, unless one of them is built in. */
+  readonly items?: readonly ItemId[]
   /** True when a private item answered it. */
   readonly isPrivate?: true
 }
@@ -60,6 +62,8 @@ type Counted = {
   days: Record<string, number>
   lost: Record<string, number>
   known: number
+  /** `items` of the last question with a known fix. */
+  items?: Line['items']
   last: number
   /** True while only private items answered it: its message is part of such an item. */
   isPrivate: boolean
@@ -72,7 +76,7 @@ type Counted = {
 } & Pick<CountedError, 'message' | 'tool'>
 
 type Answered = Pick<Answer, 'problem' | 'verdict'> & {
-  readonly fixes?: readonly Pick<Answer['fixes'][number], 'visibility'>[]
+  readonly fixes?: readonly Pick<Answer['fixes'][number], 'band' | 'id' | 'starter' | 'visibility'>[]
 }
 
 interface ErrorJournal {
@@ -83,10 +87,16 @@ interface ErrorJournal {
 export class ErrorCounts {
   readonly #clock: Clock
   readonly #journal: ErrorJournal
+  readonly #isConfirmed: (item: ItemId) => boolean
   readonly #errors = new BoundedMap<string, Counted>(ERRORS_MAX)
 
-  constructor(clock: Clock, journal: ErrorJournal & { readonly lines: readonly string[] }) {
+  constructor(
+    clock: Clock,
+    journal: ErrorJournal & { readonly lines: readonly string[] },
+    isConfirmed: (item: ItemId) => boolean,
+  ) {
     this.#clock = clock
+    this.#isConfirmed = isConfirmed
     this.#journal = journal
     for (const line of journal.lines) {
       try {
@@ -102,11 +112,13 @@ export class ErrorCounts {
   /** Counts an answered question; one without an error is none. */
   count({ fixes = [], problem, verdict }: Answered): void {
     if (problem === null || problem.message.trim() === '') return
+    const known = fixes.filter(({ band }) => band === 'known')
     const line: Line = {
       at: this.#clock.now(),
       tool: problem.tool ?? '',
       message: alike(problem.message),
       known: verdict === 'known',
+      ...(known.length > 0 && !known.some(({ starter }) => starter) ? { items: known.map(({ id }) => id) } : {}),
       ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
     }
     if (this.#add(line)) this.#journal.append(JSON.stringify(line))
@@ -120,7 +132,10 @@ export class ErrorCounts {
       .filter((one) => countOf(one) > 0 && !(forOthers && one.isPrivate))
       .toSorted((a, b) => countOf(b) - countOf(a))
       .slice(0, max)
-      .map(({ days, known, lost, message, tool }) => ({ days, known, lost, message, tool }))
+      .map(({ days, items, known, lost, message, tool }) => {
+        const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))
+        return { days, known: isGone ? 0 : known, lost, message, tool }
+      })
   }
 
   /** Records that the command that had an error passes again. */
@@ -162,9 +177,9 @@ export class ErrorCounts {
   }
 
   /** Returns false for a repeated question. */
-  #add({ at, isPrivate, known, message, tool }: Line): boolean {
+  #add({ at, isPrivate, items, known, message, tool }: Line): boolean {
     const key = `${tool}\n${message}`
-    const one = this.#errors.get(key) ?? {
+    const one: Counted = this.#errors.get(key) ?? {
       tool,
       message,
       form: shortHash(key, FORM_CHARS),
@@ -191,6 +206,7 @@ export class ErrorCounts {
     one.solved = undefined
     if (day > oldest) one.days[day] = (one.days[day] ?? 0) + 1
     one.known += Number(known)
+    if (known) one.items = items
     one.isPrivate &&= isPrivate === true
     one.last = at
     // The map is in the order of the last question.

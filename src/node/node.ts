@@ -257,7 +257,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     random,
   })
   const shown = await journal(paths.shown, SHOWN_MAX, 'the list of shown items')
-  const errors = new ErrorCounts(clock, await journal(paths.errors, ERROR_LINES_MAX, 'recurring errors'))
+  const errors: ErrorCounts = new ErrorCounts(
+    clock,
+    await journal(paths.errors, ERROR_LINES_MAX, 'recurring errors'),
+    (item) => engine.isConfirmed(item),
+  )
   const endpoint = endpointOf(config.embeddings)
   const embedder = opened(endpoint && new EmbeddingEndpoint(endpoint))
   if (endpoint)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { itemId } from '../../../src/common/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import { countingErrors, dayOf, ErrorCounts, formOf } from '../../../src/gateway/open-errors.ts'
 import { Reports } from '../../../src/gateway/reports.ts'
@@ -8,6 +9,7 @@ import { errorsOf, nodesOf, repairsOf } from '../../../src/gateway/activity.ts'
 import { HandClock } from '../../support/gateway.ts'
 
 const DAY = 86_400_000
+const FIX = { id: itemId('k_aaaaaaaaaaaaaaaa'), band: 'known' } as const
 const answer = (message: string, verdict: 'known' | 'nothing' = 'nothing') => ({
   problem: { tool: 'node', type: null, code: null, message },
   verdict,
@@ -17,7 +19,7 @@ test('errors that differ only in numbers and folders are counted together, also 
   const clock = new HandClock()
   const lines: string[] = []
   const journal = { lines, append: (line: string) => void lines.push(line) }
-  const errors = new ErrorCounts(clock, journal)
+  const errors = new ErrorCounts(clock, journal, () => true)
   errors.count(answer("Cannot find module '/srv/a/b.js', line 3"))
   errors.count(answer("Cannot find module '/srv/a/b.js', line 3"))
   clock.pass(60_000)
@@ -28,7 +30,7 @@ test('errors that differ only in numbers and folders are counted together, also 
   errors.solved(formOf(problem))
   errors.solved('unknown')
   const since = dayOf(clock.now())
-  for (const one of [errors, new ErrorCounts(clock, journal)])
+  for (const one of [errors, new ErrorCounts(clock, journal, () => true)])
     assert.deepEqual(one.since(since, 10), [
       {
         tool: 'node',
@@ -48,7 +50,7 @@ function reportingNodes() {
   const swarm = new Map<string, Reports>()
   const sent: string[] = []
   const join = (id: string, isSharing = true): ErrorCounts => {
-    const errors = new ErrorCounts(clock, { lines: [], append: () => {} })
+    const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
     const peers = {
       list: () => [...swarm.keys()].filter((other) => other !== id).map((other) => ({ id: other, name: other })),
       ask: async (other: string, asked: object) => {
@@ -198,7 +200,7 @@ test('an error that only private items answered is not in the reports for other 
   const [ana] = [join('ana'), join('ben')]
   const privately = (message: string) => ({
     ...answer(message, 'known'),
-    fixes: [{ visibility: 'private' as const }],
+    fixes: [{ ...FIX, visibility: 'private' as const }],
   })
   ana.count(answer('asked of others before'))
   clock.pass(60_000)
@@ -213,7 +215,7 @@ test('an error that only private items answered is not in the reports for other 
 })
 
 test('past errors that `learn` asks about are not counted', async () => {
-  const errors = new ErrorCounts(new HandClock(), { lines: [], append: () => {} })
+  const errors = new ErrorCounts(new HandClock(), { lines: [], append: () => {} }, () => true)
   const ask = countingErrors(async () => answer('no schema'), errors)
   await ask('resolve', { text: 'no schema', via: 'api', agent: 'mcp-swarm learn' })
   assert.equal(errors.since(0, 10).length, 0)
@@ -232,4 +234,19 @@ test('the former identity of a machine that answered is not named as missing', (
     nodesOf(answered, { roster, members: [{ ...roster[1], health }] } as never)
   for (const health of ['left', 'dead']) assert.deepEqual(beside(health), { nodes: ['ben'], missing: ['cleo'] })
   assert.deepEqual(beside('healthy'), { nodes: ['ben'], missing: ['ben', 'cleo'] })
+})
+
+test('an error has a known fix only while that fix is offered, also after a restart', () => {
+  const clock = new HandClock()
+  const lines: string[] = []
+  const journal = { lines, append: (line: string) => void lines.push(line) }
+  let isOffered = true
+  const errors = new ErrorCounts(clock, journal, () => isOffered)
+  errors.count({ ...answer('shared', 'known'), fixes: [FIX] })
+  errors.count({ ...answer('built in', 'known'), fixes: [{ ...FIX, starter: true }] })
+  const known = (of: ErrorCounts): readonly number[] => of.since(0, 10).map((one) => one.known)
+  assert.deepEqual(known(errors), [1, 1])
+  isOffered = false
+  assert.deepEqual(known(errors), [0, 1])
+  assert.deepEqual(known(new ErrorCounts(clock, journal, () => isOffered)), [0, 1])
 })
