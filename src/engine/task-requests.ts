@@ -1,6 +1,7 @@
-import { type Done, type NodeId, ok, type Steps } from '../common/index.ts'
+import { type Done, type ItemId, type NodeId, ok, type Steps } from '../common/index.ts'
 import type { Coordinator } from '../cluster/leadership/index.ts'
 import type { Members } from '../cluster/membership/index.ts'
+import { millisOf } from '../knowledge/index.ts'
 import {
   type NewTask,
   type TaskKind,
@@ -12,7 +13,7 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
-import type { Called, NewTaskRequest } from './exchange.ts'
+import type { Answer, Called, Explanation, GuideAnswer, NewTaskRequest } from './exchange.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 
@@ -83,16 +84,16 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
 }
 
 export function* postTask(node: RequestContext, input: Called<NewTaskRequest>): Steps<TaskRequestView> {
-  return viewOf(yield* node.tasks.post({ ...input, ...questionOf(node, input), asker: askerOf(node, input) }))
+  return viewOf(node, yield* node.tasks.post({ ...input, ...questionOf(node, input), asker: askerOf(node, input) }))
 }
 export function* getTask(node: RequestContext, input: Called<TaskQuery>): Steps<TaskRequestView> {
-  return viewOf(yield* node.tasks.get({ ...input, asker: askerOf(node, input) }))
+  return viewOf(node, yield* node.tasks.get({ ...input, asker: askerOf(node, input) }))
 }
 export function* listTasks(node: RequestContext, input: Called<TaskListQuery>): Steps<readonly TaskRequestView[]> {
-  return (yield* node.tasks.list({ ...input, asker: askerOf(node, input) })).map(viewOf)
+  return (yield* node.tasks.list({ ...input, asker: askerOf(node, input) })).map((view) => viewOf(node, view))
 }
 export function* cancelTask(node: RequestContext, input: Called<{ readonly id: string }>): Steps<TaskRequestView> {
-  return viewOf(yield* node.tasks.cancel(input.id, askerOf(node, input)))
+  return viewOf(node, yield* node.tasks.cancel(input.id, askerOf(node, input)))
 }
 
 /** The question as a second node keeps it: without secrets, and with a key for its project. */
@@ -124,13 +125,49 @@ interface Reason {
 
 /** A durable task, as it is shown. Times are milliseconds since 1970. */
 export type TaskRequestView = Readonly<ReturnType<typeof viewOf>>
-function viewOf({ answer, asker: _asker, digest: _digest, sealed: _sealed, seen: _seen, ...view }: TaskView) {
+function viewOf(node: RequestContext, task: TaskView) {
+  const { answer, asker: _asker, digest: _digest, sealed: _sealed, seen: _seen, ...view } = task
   const read: unknown = answer === null ? null : JSON.parse(answer)
   return {
     ...view,
     /** The answer of the route of its kind; null while there is none. */
-    answer: view.state === 'done' ? read : null,
+    answer: view.state === 'done' && read !== null ? withoutWithdrawn(node, task, read) : null,
     /** Why there is no answer. */
     problem: view.state === 'failed' ? (read as Reason) : null,
+  }
+}
+
+/** Removes from a stored answer the items that were deleted, withdrawn, blocked or rejected since it was made. */
+function withoutWithdrawn({ coordinator, trust }: RequestContext, { at, kind }: TaskView, answer: unknown): unknown {
+  // An item that this node does not know is on its way here, unless deletions of that time were removed for good.
+  const isCollected = at <= millisOf(coordinator.state?.horizon?.stamp ?? 0)
+  const stays = (item: ItemId, isBuiltIn = false): boolean => {
+    if (isBuiltIn) return true
+    if (trust.ledger.claims(item).length === 0) return !isCollected
+    const { state } = trust.verdict(item)
+    return state === 'offered' || state === 'failing'
+  }
+  switch (kind) {
+    case 'resolve': {
+      const { avoid = [], ...stored } = answer as Answer
+      const fixes = stored.fixes.filter(({ id, starter }) => stays(id, starter))
+      const avoided = avoid.filter(({ item }) => stays(item))
+      const verdict = fixes.some(({ band }) => band === 'known') ? 'known' : fixes.length > 0 ? 'possible' : 'nothing'
+      const match = fixes[0]?.match ?? 'none'
+      return { ...stored, verdict, match, fixes, ...(avoided.length > 0 ? { avoid: avoided } : {}) }
+    }
+    case 'guide': {
+      const { guide, others } = answer as GuideAnswer
+      const none = guide && !stays(guide.id, guide.starter) ? { guide: null, match: 'none' } : {}
+      return { ...(answer as GuideAnswer), ...none, others: others.filter(({ id }) => stays(id)) }
+    }
+    case 'explain': {
+      // An explanation also lists items that are held back, with their state.
+      const { candidates } = answer as Explanation
+      const shown = candidates.filter(
+        ({ item, starter, state }) => stays(item, starter) || trust.verdict(item).state === state,
+      )
+      return { ...(answer as Explanation), candidates: shown }
+    }
   }
 }

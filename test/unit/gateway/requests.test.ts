@@ -198,3 +198,29 @@ test('secrets are not stored, and private items not used', async () => {
   for (const text of disks) assert.ok(!text.includes(secret))
   assert.ok(disks.some((text) => text.includes(id)))
 })
+
+test('a finished request does not show an item that was purged or deleted since', async () => {
+  const { send, world } = realGateway({ nodes: 2 })
+  const guide = { steps: [{ do: 'create florb.ts' }] }
+  const ids = [
+    { error: ERROR, action: 'stop the other server' },
+    { title: 'Add a florb', guide },
+  ].map((item) => world.wait('b', 'share', { ...item, source: 'api' }).id)
+  world.run(50)
+  const asked = [ASKED, { ...ASKED, kind: 'explain' }, { kind: 'guide', input: { goal: 'Add a florb' } }]
+  const requests: string[] = []
+  for (const one of asked)
+    requests.push((await send('POST', '/v1/requests', one, { prefer: 'wait=10' })).json<Reported>().id)
+  const read = (): Promise<readonly string[]> =>
+    Promise.all(requests.map(async (id) => (await send('GET', `/v1/requests/${id}`)).payload))
+  const areShown = async (): Promise<readonly boolean[]> =>
+    (await read()).map((text) => ids.some((id) => text.includes(id)))
+  assert.deepEqual(await areShown(), [true, true, true])
+  const purge = (await send('POST', '/v1/purges', { author: 'b' })).json<{ readonly id: string }>()
+  assert.deepEqual(await areShown(), [false, false, false])
+  assert.match((await read())[0] ?? '', /"verdict":"nothing","match":"none"/)
+  await send('DELETE', `/v1/purges/${purge.id}`)
+  assert.deepEqual(await areShown(), [true, true, true])
+  for (const id of ids) await send('DELETE', `/v1/items/${id}`)
+  assert.deepEqual(await areShown(), [false, false, false])
+})
