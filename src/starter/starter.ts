@@ -236,6 +236,13 @@ const builtInAnswer = (starter: Load, input: ResolveInput, shared: Answer): Answ
 const builtInGuide = (starter: Load, input: GuideInput, { guide }: GuideAnswer): GuideAnswer | undefined =>
   guide && isKnown(guide) ? undefined : starter()?.guide(input)
 
+/** Adds the built-in fixes to the candidates of an explanation. */
+function explained(starter: Load, input: ResolveInput, shared: Explanation): Explanation {
+  const hasKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
+  const own = starter()?.explain(understand(input), hasKnown ? 'a shared fix is known' : null) ?? []
+  return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
+}
+
 /**
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones.
@@ -252,12 +259,6 @@ export function withStarter(ask: Ask, starter: Load): Ask {
     const both = joined(answer, own, input.limit ?? LIMIT)
     if (both.receipt !== null && both.fixes[0]?.starter) firstOf.set(both.receipt, both.fixes[0].id)
     return both
-  }
-  const explain = async (input: ResolveInput): Promise<Explanation> => {
-    const shared = await ask('explain', input)
-    const hasKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
-    const own = starter()?.explain(understand(input), hasKnown ? 'a shared fix is known' : null) ?? []
-    return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
   }
   /** Returns the built-in item that the swarm did not find; throws any other error again. */
   const builtIn = (id: string, error: unknown): Exchange['get']['reply'] => {
@@ -297,7 +298,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
     })
   const either = async (kind: keyof Exchange, input: unknown): Promise<unknown> => {
     if (kind === 'resolve') return resolve(input as ResolveInput)
-    if (kind === 'explain') return explain(input as ResolveInput)
+    if (kind === 'explain') return explained(starter, input as ResolveInput, await ask(kind, input as ResolveInput))
     if (kind === 'guide') return guide(input as GuideInput)
     if (kind === 'edit') return edit(input as Edit)
     if (kind === 'outcome') {
@@ -324,11 +325,12 @@ export function withStarter(ask: Ask, starter: Load): Ask {
  * the outcome may be reported on another node, which would count it for the shared fix.
  */
 export function orBuiltIn(starter: Load, kind: string, input: unknown, reply: unknown): unknown {
+  if (kind === 'explain') return explained(starter, input as ResolveInput, reply as Explanation)
   if (kind === 'guide') {
     const own = builtInGuide(starter, input as GuideInput, reply as GuideAnswer)
     return own?.guide && (!(reply as GuideAnswer).guide || own.guide.band === 'known') ? own : reply
   }
-  const own = kind === 'resolve' ? builtInAnswer(starter, input as ResolveInput, reply as Answer) : undefined
+  const own = builtInAnswer(starter, input as ResolveInput, reply as Answer)
   return own?.fixes.length && ((reply as Answer).fixes.length === 0 || own.verdict === 'known') ? own : reply
 }
 

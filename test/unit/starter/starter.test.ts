@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { packOf, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
+import { orBuiltIn, packOf, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
 
 const firstOf = (text: string): Fix | undefined => starter.answer(understand({ text }), 3).fixes[0]
@@ -200,6 +200,19 @@ test('explain lists the built-in fix of an answer, and says when a shared one re
   assert.deepEqual([own?.item, own?.band, own?.confidence, own?.held], [fix?.id, 'known', fix?.confidence, null])
   assert.ok(own?.weights.length)
   assert.equal((await explained([{ band: 'known', held: null, confidence: 1 }]))?.held, 'a shared fix is known')
+})
+
+test('a durable explain lists the same built-in fixes as a direct one', async () => {
+  const shared = { candidates: [] }
+  const direct = await withStarter(
+    async () => shared,
+    () => starter,
+  )('explain', { text: TEXT })
+  assert.ok(direct.candidates.length > 0)
+  assert.deepEqual(
+    orBuiltIn(() => starter, 'explain', { text: TEXT }, shared),
+    direct,
+  )
 })
 
 test('a likely built-in match comes before an unlikely one of a colleague, which is still shown', async () => {
