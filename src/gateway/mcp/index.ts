@@ -90,7 +90,7 @@ export const TOOLS = {
       commands: list(object({ run: text() })),
       title: text(),
       text: text(),
-      guide: object({ steps: list(object({ do: text() })) }),
+      guide: object({ steps: list(object({ do: text(), pitfalls: list(text()) })) }),
     }),
     annotations: WRITES,
   },

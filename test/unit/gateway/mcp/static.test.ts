@@ -60,3 +60,7 @@ test('the bridge and the node give the same handshake answers', async (t) => {
   }
   assert.equal(resultWithoutNode({ method: 'tools/call' }, '0'), undefined)
 })
+
+test('share_knowledge declares the pitfalls of a step, which guide_feature promises', () => {
+  assert.match(JSON.stringify(TOOLS.share_knowledge.inputSchema), /"do":\{[^}]*\},"pitfalls":\{"type":"array"/)
+})
