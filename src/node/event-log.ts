@@ -49,7 +49,8 @@ export function writeEvent(log: Log, event: LoggedEvent): void {
         `learned ${event.items} ${event.items === 1 ? 'item' : 'items'} from ${event.from.join(', ')}`,
       )
     case 'fixed':
-      return write('info', `a fix by ${event.from} arrived for: ${event.error}`, { item: event.item })
+      // Without the error: other members read this log, also with `questions: local`.
+      return write('info', `a fix by ${event.from} arrived: ${event.item}`, { item: event.item })
     case 'leader': {
       const { leader, own, reason, term } = event
       if (leader === null) return write('warn', `no leader${reason ? `: ${reason}` : ''}`)

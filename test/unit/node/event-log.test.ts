@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { itemId } from '../../../src/common/index.ts'
 import { LOG_EVENTS, writeEvent } from '../../../src/node/event-log.ts'
 
 test('the docs list every log event with its meaning', () => {
@@ -22,4 +23,12 @@ test('a log line has the name of its event, a remark has none', () => {
     ['debug', 'stage serving', { event: 'stage', stage: 'serving' }],
     ['warn', 'hot', undefined],
   ])
+})
+
+test('the log has no text of a question: other members read it', () => {
+  const lines: unknown[] = []
+  const log = { write: (...line: unknown[]) => void lines.push(line), close: () => {} }
+  const item = itemId('k_aaaaaaaaaaaaaaaa')
+  writeEvent(log, { type: 'fixed', item, from: 'beta', error: 'the vault is sealed' })
+  assert.deepEqual(lines, [['info', `a fix by beta arrived: ${item}`, { event: 'fixed', item }]])
 })
