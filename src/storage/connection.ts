@@ -80,6 +80,16 @@ function addFunctions(db: Database.Database, { functions = {} }: Layout): void {
     db.function(name, { deterministic: true, varargs: true }, compute as (...args: unknown[]) => unknown)
 }
 
+/** Writes the log into the file and empties it, unless another program reads it: waiting would delay all calls. */
+export function checkpointAtOnce(db: Database.Database): void {
+  db.pragma('busy_timeout = 0')
+  try {
+    db.pragma('wal_checkpoint(TRUNCATE)')
+  } finally {
+    db.pragma(`busy_timeout = ${BUSY_MS}`)
+  }
+}
+
 /** Writes the log into the file, then closes. If that fails, the next opening does it. */
 export function disconnect(db: Database.Database): void {
   try {

@@ -1,6 +1,6 @@
 import { type Call, type Methods, type Service, wireError, type WireResult } from './worker.ts'
 import type { Database } from 'better-sqlite3'
-import { disconnect } from './connection.ts'
+import { checkpointAtOnce, disconnect } from './connection.ts'
 import { explain, isDamage, markSuspect, sizeOf } from './database-file.ts'
 
 interface DatabaseHandler<Of extends Methods> {
@@ -77,10 +77,11 @@ export function databaseService<Of extends Methods>(
 
 /** Time without a write after which the log is written into the file. Milliseconds. */
 const IDLE_MS = 5_000
-/** A smaller log is not worth the syncs. Bytes. */
-const LOG_BYTES_MIN = 1024 * 1024
 
-/** Empties the log of an idle database: SQLite does it only in a commit during which no other program reads the log. */
+/**
+ * Empties the log of an idle database, however small: it has the texts of deleted rows. SQLite only reuses a log, and only
+ * in a commit during which no other program reads it.
+ */
 export class IdleCheckpoint {
   readonly #db: Database
   readonly #log: string
@@ -101,13 +102,12 @@ export class IdleCheckpoint {
   }
 
   #empty(): void {
-    if ((sizeOf(this.#log) ?? 0) < LOG_BYTES_MIN) return
     try {
-      if (!this.#db.inTransaction) this.#db.pragma('wal_checkpoint(TRUNCATE)')
+      if (!this.#db.inTransaction) checkpointAtOnce(this.#db)
     } catch {
       // The next write reports the error.
     }
     // Another reader prevented it: tries again.
-    if ((sizeOf(this.#log) ?? 0) >= LOG_BYTES_MIN) this.#timer?.refresh()
+    if ((sizeOf(this.#log) ?? 0) > 0) this.#timer?.refresh()
   }
 }

@@ -85,8 +85,11 @@ function knowledgeHandler(db: Database.Database) {
 export type KnowledgeMethods = ReturnType<typeof knowledgeHandler>['methods']
 
 /** The knowledge store inside its thread, over an open database. */
-export const knowledgeService = (db: Database.Database, file: string): Service<Call<KnowledgeMethods>> =>
-  databaseService(db, file, knowledgeHandler(db))
+export function knowledgeService(db: Database.Database, file: string): Service<Call<KnowledgeMethods>> {
+  // Overwrites removed revisions, which would otherwise stay in free pages of the file and of every backup.
+  db.pragma('secure_delete = ON')
+  return databaseService(db, file, knowledgeHandler(db))
+}
 
 /** Pages per step: half a millisecond, after which waiting commits run. */
 const STEP_PAGES = 64

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import Database from 'better-sqlite3'
+import { connect } from '../../../src/storage/connection.ts'
+import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
+import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
+import { body, revision, scratch, someItem } from '../../support/storage.ts'
+
+const IDLE_MS = 5_000
+
+/** Returns a store from which an item with a password was removed for good. */
+function afterRemoval(t: TestContext) {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const file = join(scratch(t), 'knowledge.db')
+  const service = knowledgeService(connect(file, knowledgeLayout), file)
+  t.after(() => service.close())
+  const item = someItem(1)
+  const written = [
+    revision({ seq: 1, hlc: 1, item, body: body('the password is swordfish '.repeat(20)) }),
+    revision({ seq: 2, hlc: 2, item, body: '', deleted: true }),
+  ]
+  service.answer([{ method: 'commit', args: [written] }])
+  service.answer([{ method: 'collect', args: [10] }])
+  const onDisk = (): boolean => [file, `${file}-wal`].some((one) => readFileSync(one).includes('swordfish'))
+  return { file, onDisk }
+}
+
+test('an item that was removed for good is in no file once the store is idle', (t) => {
+  const { onDisk } = afterRemoval(t)
+  assert.ok(onDisk())
+  t.mock.timers.tick(IDLE_MS)
+  assert.ok(!onDisk())
+})
+
+test('an idle store does not wait for another program that reads its file', (t) => {
+  const { file, onDisk } = afterRemoval(t)
+  const reader = new Database(file, { readonly: true })
+  reader.exec('BEGIN; SELECT * FROM counters')
+  const begun = performance.now()
+  t.mock.timers.tick(IDLE_MS)
+  const ms = performance.now() - begun
+  reader.close()
+  assert.ok(onDisk())
+  assert.ok(ms < 4_000, `it waited ${ms} ms, as for a lock`)
+})
