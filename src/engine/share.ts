@@ -70,7 +70,9 @@ function* write(node: RequestContext, given: Contribution): Steps<Written<Shared
   const draft = head && isItemId(head.item) ? { ...given.draft, item: head.item } : given.draft
   const isDisowned = DISOWNED.has(node.trust.verdict(draft.item).state)
   const compared = head && imported && compareImport(head, item, imported)
-  if (compared && !imported.restore && (compared === 'older' || isDisowned)) {
+  // A fix that `learn` finds in the past has no time: it is older than a deletion.
+  const isOld = compared ? compared === 'older' || isDisowned : head?.deleted && item.provenance.source === 'import'
+  if (head && isOld && !imported?.restore) {
     const visibility = visibilityOf(readItem(head.body) ?? {})
     return { reply: { id: draft.item, duplicate: true, kept: true, visibility, ...report } }
   }

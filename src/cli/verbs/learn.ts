@@ -69,7 +69,9 @@ export async function learn(flags: LearnFlags): Promise<number> {
   for (const { agent, cwd, fix, project } of wanted) {
     const body = { ...fix, source: 'import', agent, project }
     try {
-      kept.push((await call(node, 'POST /v1/items', { body })).id)
+      const { id, kept: staysDeleted } = await call(node, 'POST /v1/items', { body })
+      if (staysDeleted) skipped.add(`${id}: it was deleted; see \`mcp-swarm knowledge history ${id}\``)
+      else kept.push(id)
     } catch (error) {
       // With `share.visibility: project`, the node refuses the fixes of a folder without a project.
       const { code, why } = asSwarmError(error)

@@ -264,3 +264,13 @@ test('a sender that closes the connection is not an internal error', async () =>
   body.destroy(Object.assign(new Error('aborted'), { code: 'ECONNRESET' }))
   await assert.rejects(next, { code: 'SWARM_SLOW_SENDER' })
 })
+
+test('`learn` does not bring back a deleted fix, but a user who shares it does', async () => {
+  const { send } = realGateway()
+  const fix = { error: 'error TS9999: The option zork must be set.', action: 'set zork', source: 'import' }
+  const { id } = (await send('POST', '/v1/items', fix)).json<{ readonly id: string }>()
+  await send('DELETE', `/v1/items/${id}`)
+  assert.equal((await send('POST', '/v1/items', fix)).json<{ readonly kept?: boolean }>().kept, true)
+  assert.equal((await send('GET', `/v1/items/${id}`)).statusCode, 404)
+  assert.equal((await send('POST', '/v1/items', { ...fix, source: 'cli' })).statusCode, 201)
+})
