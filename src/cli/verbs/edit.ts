@@ -103,11 +103,11 @@ export async function knowledgeDelete(
     return 1
   }
   const reply = await change(flags, 'DELETE /v1/items/:id', id, { expected: flags.expected })
-  const { changed, counts, follows, note } = reply
+  const { changed, counts, follows, note, visibility } = reply
   const done = counts ? 'deleted' : 'proposed to delete'
   return show(flags, reply, () => (changed ? `${done} ${id}` : `${id} was deleted already`), [
     note === null
-      ? '  other nodes that have it delete it too, also those that are offline, when they return'
+      ? changed && visibility !== 'private' && '  other nodes delete it too; those that are offline when they return'
       : `  ${plain(note)}`,
     follows[0] !== undefined && `  undo: mcp-swarm knowledge restore ${id} ${follows[0]}`,
   ])

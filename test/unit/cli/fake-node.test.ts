@@ -39,6 +39,13 @@ async function learnt(t: TestContext, settings: string) {
   return home.cli(['learn', '--yes', ...NODE], { env: { HOME: home.dir } })
 }
 
+test('the deletion of a private item does not speak of other nodes', async (t) => {
+  const deleted = { changed: true, counts: true, follows: ['da50'], note: null, visibility: 'private' }
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(deleted)))
+  const { stderr } = await home.cli(['knowledge', 'delete', 'k_aaaaaaaaaaaaaaaa', '--yes', ...NODE])
+  assert.equal(stderr, '  undo: mcp-swarm knowledge restore k_aaaaaaaaaaaaaaaa da50\n')
+})
+
 test('learn skips a folder in which capture is off', async (t) => {
   const { code, stderr, stdout } = await learnt(t, 'capture: off')
   assert.equal(code, 0)
