@@ -285,13 +285,26 @@ export async function dashboard({ print = false, ...flags }: Common & { readonly
     call(node, 'POST /v1/session/tickets'),
   ])
   const url = `${api.url}/#ticket=${ticket}`
-  if (flags.json || print) return show(flags, { url }, () => url)
-  if (await opened(url)) out(`${paint('green', '●')} the dashboard of ${node.name} opens in your browser`)
-  else {
-    say('no browser could be started; open this address within a minute:')
-    out(url)
-  }
-  return 0
+  if (flags.json || print) return show(flags, { url }, () => url, addressHints(api))
+  if (await opened(url))
+    return show(flags, { url }, () => `${paint('green', '●')} the dashboard of ${node.name} opens in your browser`)
+  say('no browser could be started')
+  return show(flags, { url }, () => url, addressHints(api))
+}
+
+/** Local port of the suggested tunnel: the other machine may have a node of its own on 7700. */
+const TUNNEL_PORT = 8700
+
+/** Says how to use the address. It names the loopback interface, because only that one is always open. */
+export function addressHints({ lan, url }: Pick<Status['api'], 'lan' | 'url'>): readonly string[] {
+  const { host } = new URL(url)
+  const [open] = lan?.urls ?? []
+  return [
+    '  it works once, within a minute, in a browser on this machine',
+    open === undefined
+      ? `  on another machine: run \`ssh -L ${TUNNEL_PORT}:${host} THIS_MACHINE\` there, and replace ${host} with 127.0.0.1:${TUNNEL_PORT}`
+      : `  on another machine: replace ${url} with ${open.replace(/\/\/(?:0\.0\.0\.0|\[::\])/, '//THIS_MACHINES_IP')}`,
+  ]
 }
 
 function opened(url: string): Promise<boolean> {
