@@ -75,7 +75,7 @@ $ mcp-swarm forecast
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
   ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine with changed files, the fix is reported as working.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
-  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project".
+  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
 $ mcp-swarm learn
 1 fix found in past sessions of agents
   1  npm test: Cannot find module '../generated/prices'
@@ -102,7 +102,7 @@ $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
 
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
-  'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back. Items of another owner stay on that owner's nodes.
+  'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
   'knowledge fold': `The first item is deleted. Both must be visible to the whole swarm.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
@@ -181,7 +181,7 @@ $ mcp-swarm status
   leader     beta
   raft       standby, follower, last heard from the leader 120 ms ago
   knowledge  1 item, in sync with 1 node`,
-  dashboard: `Shows problems, machines that ask to join, nodes, questions, knowledge, settings and charts. No password is needed on this machine.`,
+  dashboard: `Shows problems, machines that ask to join, nodes, questions, knowledge, settings and charts. No password is needed on this machine. The address is always on 127.0.0.1; --print says how to use it from another machine, through SSH or "api.listen".`,
   logs: `Works without a running node, except for --all.
 $ mcp-swarm logs --follow --level warn`,
   bench: `Asks the node about errors that it knows, and writes the setting x.bench, which is deleted again. Nothing else changes.
@@ -190,7 +190,7 @@ A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.
 A setting is confirmed by the swarm in 4.9 ms.
 ben is 0.6 ms away.`,
-  report: `A repair is a command that failed and succeeded after a known fix was applied or the project's files were changed, under "run" or an agent's hooks. LOST is the time from the first failure to the success, without pauses of more than 15 minutes.
+  report: `A repair is a command that failed and succeeded after a known fix was applied or the project's files were changed, under "run" or an agent's hooks. LOST is the time from the first failure to the success, without pauses of more than 15 minutes. KNOWN FIX: a question got a known fix that is still offered.
 $ mcp-swarm report
 ASKED     BEFORE  LOST    KNOWN FIX  NODES  ERROR
 5 rising  1       12 min  yes        2      node: Cannot find module 'left-pad'
