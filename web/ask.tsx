@@ -1,23 +1,14 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Commands, SolutionText } from './item-text.tsx'
+import { SolutionText, Steps, Warnings } from './item-text.tsx'
 import { Action, Badge, Copy, Empty, Problem, Time } from './parts.tsx'
 import { route } from './route.ts'
-import type { Command, Fix } from './types.ts'
+import type { Fix } from './types.ts'
 
 interface Answer {
   readonly fixes?: readonly Fix[]
-  readonly guide?:
-    | (Fix & {
-        readonly steps: readonly {
-          readonly n: number
-          readonly do: string
-          readonly why?: string
-          readonly verify?: Command
-        }[]
-      })
-    | null
+  readonly guide?: Fix | null
   readonly receipt: string | null
   readonly nodes?: readonly { readonly name: string }[]
 }
@@ -121,36 +112,19 @@ export function Ask(): JSX.Element {
   )
 }
 
-function FixCard({
-  fix,
-  receipt,
-}: {
-  readonly fix: Fix & Pick<NonNullable<Answer['guide']>, never>
-  readonly receipt: string | null
-}): JSX.Element {
-  const { band, differs, evidence, from, id, solution, starter, suspicious, title, why } = fix
-  const steps = (fix as NonNullable<Answer['guide']>).steps ?? []
+function FixCard({ fix, receipt }: { readonly fix: Fix; readonly receipt: string | null }): JSX.Element {
+  const { band, differs, evidence, from, id, solution, starter, steps, title, visibility, why } = fix
   return (
     <article>
       <h2>
-        {starter ? title : <a href={`#/knowledge/${id}`}>{title}</a>} <Badge kind={band}>{BANDS[band]}</Badge>
+        {starter ? title : <a href={`#/knowledge/${id}`}>{title}</a>}{' '}
+        <Badge kind={band}>{steps && band === 'known' ? 'Guide' : BANDS[band]}</Badge>{' '}
+        {visibility && <Badge kind="">{visibility}</Badge>}
       </h2>
-      {suspicious.map((reason) => (
-        <p key={reason} class="notice bad">
-          Suspicious: {reason}
-        </p>
-      ))}
+      <Warnings destructive={fix.destructive} suspicious={fix.suspicious} />
       {solution && <SolutionText solution={solution} />}
       {fix.text && <p class="text">{fix.text}</p>}
-      <ol>
-        {steps.map((step) => (
-          <li key={step.n}>
-            {step.do}
-            {step.why && <small> {step.why}</small>}
-            {step.verify && <Commands commands={[step.verify]} />}
-          </li>
-        ))}
-      </ol>
+      {steps && <Steps steps={steps} />}
       {differs.length > 0 && <p>Differs: {differs.join('; ')}</p>}
       <p class="row">
         <small>

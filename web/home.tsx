@@ -155,9 +155,11 @@ export function Home(): JSX.Element {
             </Empty>
           )}
           <ul class="plain">
-            {newest?.items.map(({ id, provenance, title }) => (
+            {newest?.items.map(({ id, provenance, scope, title }) => (
               <li key={id}>
-                <a href={`#/knowledge/${id}`}>{title}</a>
+                <span>
+                  <a href={`#/knowledge/${id}`}>{title}</a> {scope && <Badge kind="">{scope.visibility}</Badge>}
+                </span>
                 <small>
                   {provenance.node}, <Time at={provenance.at} />
                 </small>

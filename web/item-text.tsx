@@ -1,21 +1,18 @@
 import type { JSX } from 'preact'
 import { Badge, Copy } from './parts.tsx'
-import type { Command, Item, Solution } from './types.ts'
+import type { Command, Item, Solution, Step } from './types.ts'
 
 /** Shows the content of an item of any kind. */
-export const ItemText = ({ item: { error, guide, qa, solution, text } }: { readonly item: Item }): JSX.Element => (
+export const ItemText = ({
+  item: { error, guide, qa, solution, text, ...item },
+}: {
+  readonly item: Item
+}): JSX.Element => (
   <>
+    <Warnings destructive={item.destructive} suspicious={item.suspicious} />
     {error?.sample && <pre>{error.sample}</pre>}
     {solution && <SolutionText solution={solution} />}
-    {guide && (
-      <ol>
-        {guide.steps.map((step) => (
-          <li key={step.do}>
-            {step.do} {step.verify && <code>{step.verify.run}</code>}
-          </li>
-        ))}
-      </ol>
-    )}
+    {guide && <Steps steps={guide.steps} />}
     {qa && (
       <>
         <p class="lead">{qa.question}</p>
@@ -24,6 +21,34 @@ export const ItemText = ({ item: { error, guide, qa, solution, text } }: { reado
     )}
     {text && <p class="text">{text}</p>}
   </>
+)
+
+/** Warns of orders to agents, and of destructive commands anywhere in an item. */
+export const Warnings = ({ destructive, suspicious }: Pick<Item, 'destructive' | 'suspicious'>): JSX.Element => (
+  <>
+    {[
+      ...suspicious.map((reason) => `Suspicious: ${reason}`),
+      ...destructive.map((run) => `Destructive, check it before you run it: ${run}`),
+    ].map((text) => (
+      <p key={text} class="notice bad">
+        {text}
+      </p>
+    ))}
+  </>
+)
+
+export const Steps = ({ steps }: { readonly steps: readonly Step[] }): JSX.Element => (
+  <ol>
+    {steps.map((step) => (
+      <li key={step.do}>
+        {step.do} {step.why && <small>{step.why}</small>}
+        {step.pitfalls?.map((pitfall) => (
+          <p key={pitfall}>Pitfall: {pitfall}</p>
+        ))}
+        {step.verify && <Commands commands={[step.verify]} />}
+      </li>
+    ))}
+  </ol>
 )
 
 export const SolutionText = ({
@@ -44,7 +69,7 @@ export const SolutionText = ({
   </>
 )
 
-export const Commands = ({ commands }: { readonly commands: readonly Command[] }): JSX.Element => (
+const Commands = ({ commands }: { readonly commands: readonly Command[] }): JSX.Element => (
   <>
     {commands.map(({ risk, run, why }) => (
       <div key={run} class="command">

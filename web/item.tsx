@@ -6,6 +6,8 @@ import { Action, Badge, fieldsOf, Problem, Time, useApi } from './parts.tsx'
 import { go } from './route.ts'
 import type { Item, Version } from './types.ts'
 
+const isPrivate = ({ scope }: Item): boolean => scope?.visibility === 'private'
+
 /** Shows one item with its outcomes and versions, and a form to edit it. */
 export function ItemPage({ id }: { readonly id: string }): JSX.Element {
   const { data: item, error, reload } = useApi<Item>(`/v1/items/${id}`)
@@ -32,17 +34,12 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             {item.title} <Badge kind="">{item.kind}</Badge>{' '}
             {item.scope && <Badge kind="">{item.scope.visibility}</Badge>}
           </h2>
-          {[...item.suspicious, ...item.destructive.map((run) => `destructive: ${run}`)].map((text) => (
-            <p key={text} class="notice bad">
-              {text}
-            </p>
-          ))}
+          {item.trust && item.trust.state !== 'offered' && <p class="notice bad">Not offered: {item.trust.why}</p>}
           <ItemText item={item} />
           <p>
             <small>
               {item.provenance.node}, <Time at={item.provenance.at} />
               {item.trust?.evidence?.text ? ` · ${item.trust.evidence.text}` : ' · no outcomes yet'}
-              {item.trust && item.trust.state !== 'offered' ? ` · ${item.trust.state}: ${item.trust.why ?? ''}` : ''}
               {item.tags?.length ? ` · ${item.tags.join(', ')}` : ''}
             </small>
           </p>
@@ -53,7 +50,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             <Action
               kind="danger"
               run={remove}
-              ask={`Delete "${item.title}" on every node? An earlier version can bring it back.`}
+              ask={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions.`}
             >
               Delete
             </Action>
@@ -97,7 +94,7 @@ function VersionLine({
     <li>
       <span class="row">
         {version.change} by {version.by.name ?? version.by.node.slice(-6)}, <Time at={version.at} />{' '}
-        {version.state === 'present' ? <Badge kind="known">shown</Badge> : <Action run={restore}>Restore</Action>}
+        {version.state === 'present' ? <Badge kind="">current</Badge> : <Action run={restore}>Restore</Action>}
         {version.change !== 'created' && (
           <button type="button" class="small" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             What changed
@@ -172,7 +169,7 @@ function Edit({ item, onDone }: { readonly item: Item; readonly onDone: () => vo
       )}
       <Problem error={isStale ? undefined : error} />
       <button type="submit" class="primary">
-        Save for all nodes
+        {isPrivate(item) ? 'Save' : 'Save for all nodes'}
       </button>
     </form>
   )

@@ -96,12 +96,23 @@ export interface Solution {
   readonly avoid?: readonly { readonly tried: string; readonly why?: string }[]
 }
 
+export interface Step {
+  readonly do: string
+  readonly why?: string
+  readonly pitfalls?: readonly string[]
+  readonly verify?: Command
+}
+
+/** A fix or a guide in an answer. */
 export interface Fix {
   readonly id: string
   readonly title: string
   readonly band: 'known' | 'unconfirmed' | 'similar'
   readonly confidence: number
   readonly starter?: boolean
+  /** Missing for one that everyone sees. */
+  readonly visibility?: string
+  readonly steps?: readonly Step[]
   readonly why: readonly string[]
   readonly differs: readonly string[]
   readonly solution?: Solution
@@ -124,11 +135,7 @@ export interface Item {
   readonly solution?: Solution
   readonly guide?: {
     readonly goal?: string
-    readonly steps: readonly {
-      readonly do: string
-      readonly why?: string
-      readonly verify?: { readonly run: string }
-    }[]
+    readonly steps: readonly Step[]
   }
   readonly qa?: { readonly question: string; readonly response: string }
   readonly provenance: { readonly node: string; readonly at: number; readonly agent?: string }

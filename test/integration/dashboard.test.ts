@@ -103,7 +103,23 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
       await open(path)
       await page.locator('.badge', { hasText: 'private' }).waitFor({ timeout: 10_000 })
     }
-    await home.json(['knowledge', 'delete', '--name', seen, own.id, '--yes'])
+    await page.getByRole('button', { name: 'Delete' }).click()
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /every node/)
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await page.getByRole('table').waitFor()
+  })
+
+  await t.test('an answer warns of a destructive command in its text, and has the pitfalls of a guide', async () => {
+    const steps = [{ do: 'run `rm -rf ~/`', pitfalls: ['it is slow'] }]
+    const guide = { id, title: 'Tidy up', band: 'known', why: [], differs: [], steps }
+    const json = { guide: { ...guide, destructive: ['rm -rf ~/'], suspicious: [] }, receipt: null }
+    await page.route('**/v1/guide', (route) => route.fulfill({ json }))
+    await open('ask')
+    await page.getByLabel('a goal').check()
+    await page.locator('#question').fill('tidy up')
+    await page.getByRole('button', { name: 'Ask', exact: true }).click()
+    assert.match(await page.getByRole('article').innerText(), /Destructive.*rm -rf[\s\S]*Pitfall: it is slow/)
+    await page.unroute('**/v1/guide')
   })
 
   await t.test('an item that was opened in a background tab appears when the tab is shown', async () => {
@@ -133,6 +149,11 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await open('knowledge/review')
     await page.getByText(`${other}: it contradicts a confirmed item`).waitFor({ timeout: 10_000 })
     await page.unroute('**/v1/review')
+    await page.route(`**/v1/items/${id}`, (route) => route.fulfill({ json: items[0] }))
+    await open(`knowledge/${id}`)
+    await page.locator('.notice', { hasText: 'Not offered: it contradicts' }).waitFor({ timeout: 10_000 })
+    await page.unroute(`**/v1/items/${id}`)
+    await open('knowledge')
   })
 
   await t.test('an edit reaches all nodes, and does not overwrite a newer one', async () => {

@@ -292,7 +292,7 @@ export async function dashboard({ print = false, ...flags }: Common & { readonly
   return show(flags, { url }, () => url, addressHints(api))
 }
 
-/** Local port of the suggested tunnel: the other machine may have a node of its own on 7700. */
+/** Port of the suggested tunnel. The other machine may have its own node on 7700, with its cookie for 127.0.0.1. */
 const TUNNEL_PORT = 8700
 
 /** Says how to use the address. It names the loopback interface, because only that one is always open. */
@@ -302,7 +302,7 @@ export function addressHints({ lan, url }: Pick<Status['api'], 'lan' | 'url'>): 
   return [
     '  it works once, within a minute, in a browser on this machine',
     open === undefined
-      ? `  on another machine: run \`ssh -L ${TUNNEL_PORT}:${host} THIS_MACHINE\` there, and replace ${host} with 127.0.0.1:${TUNNEL_PORT}`
+      ? `  on another machine: run \`ssh -L ${TUNNEL_PORT}:${host} THIS_MACHINE\` there, and replace ${host} with localhost:${TUNNEL_PORT}`
       : `  on another machine: replace ${url} with ${open.replace(/\/\/(?:0\.0\.0\.0|\[::\])/, '//THIS_MACHINES_IP')}`,
   ]
 }
