@@ -10,9 +10,9 @@ const TABS = [
   ['#/activity', 'Events'],
   ['#/activity?tab=errors', 'Errors'],
   ['#/activity?tab=requests', 'Requests'],
-  ['#/activity?tab=tasks', 'Durable tasks'],
+  ['#/activity?tab=tasks', 'Durable requests'],
   ['#/activity?tab=logs', 'Log'],
-  ['#/activity?tab=audit', 'Who changed what'],
+  ['#/activity?tab=audit', 'Audit log'],
 ] as const
 
 export function Activity(): JSX.Element {
@@ -35,7 +35,7 @@ export function Activity(): JSX.Element {
           textOf={({ data }) =>
             `${data.id} ${data.state}${typeof data.node === 'string' ? ` at ${data.node.slice(-6)}` : ''}`
           }
-          empty="No durable task since this node started. POST /v1/requests creates one."
+          empty="No durable requests since this node started. POST /v1/requests creates one."
         />
       ) : (
         <List key="events" entries={events.value} textOf={({ data }) => sentence(data)} />
@@ -44,9 +44,9 @@ export function Activity(): JSX.Element {
   )
 }
 
-/** Lists entries newest first, with a filter. `Hold` stops the list from moving. */
+/** Lists entries newest first, with a filter. `Pause` stops the list from moving. */
 function List({
-  empty = 'Nothing happened yet.',
+  empty = 'No entries yet.',
   entries,
   textOf,
 }: {
@@ -66,7 +66,7 @@ function List({
           Filter <input type="search" value={words} onInput={({ currentTarget }) => setWords(currentTarget.value)} />
         </label>
         <button type="button" aria-pressed={held !== undefined} onClick={() => setHeld(held ? undefined : entries)}>
-          {held ? 'Go on' : 'Hold'}
+          {held ? 'Resume' : 'Pause'}
         </button>
       </p>
       {shown.length === 0 && <Empty>{empty}</Empty>}
@@ -110,7 +110,7 @@ function Requests(): JSX.Element {
   return (
     <>
       <Problem error={error} />
-      {data?.recent.length === 0 && <Empty>This node was not asked since it started.</Empty>}
+      {data?.recent.length === 0 && <Empty>No requests since this node started.</Empty>}
       {data && data.recent.length > 0 && (
         <table>
           <thead>
@@ -155,7 +155,7 @@ function Errors(): JSX.Element {
       <Problem error={error} />
       {data?.errors.length === 0 && (
         <Empty>
-          No error was asked about this week. Agents ask by themselves after <code>mcp-swarm connect --all</code>.
+          No errors were looked up this week. To let your coding agents ask, run <code>mcp-swarm connect --all</code>.
         </Empty>
       )}
       {data && data.errors.length > 0 && (

@@ -61,7 +61,7 @@ export function Ask(): JSX.Element {
     <>
       <form onSubmit={ask}>
         <fieldset class="row">
-          <legend>What do you have?</legend>
+          <legend>Ask about</legend>
           <label>
             <input type="radio" name="kind" checked={kind === 'resolve'} onChange={() => setKind('resolve')} /> an
             error
@@ -91,9 +91,8 @@ export function Ask(): JSX.Element {
         <section aria-label="Answer" class="answer">
           {answer.fixes?.length === 0 && (
             <Empty>
-              Nothing is known about it. When you found out what helps, keep it for the others:{' '}
-              <code>mcp-swarm share</code>. This page does not search the fixes of a project: run{' '}
-              <code>mcp-swarm resolve</code> in its clone.
+              No fix is known. When you find one, save it for everyone: <code>mcp-swarm share</code>. This page does
+              not search the fixes of a project: run <code>mcp-swarm resolve</code> in its clone.
             </Empty>
           )}
           {answer.guide === null && <Empty>No guide for this goal.</Empty>}
@@ -104,7 +103,7 @@ export function Ask(): JSX.Element {
             {waysOf(state.kind ?? kind, asked ?? '').map(([label, way]) => (
               <Copy key={label} label={label} text={way} />
             ))}
-            {answer.nodes && <small>answered with {answer.nodes.map(({ name }) => name).join(', ')}</small>}
+            {answer.nodes && <small>searched on {answer.nodes.map(({ name }) => name).join(', ')}</small>}
           </p>
         </section>
       )}
@@ -129,7 +128,7 @@ function FixCard({ fix, receipt }: { readonly fix: Fix; readonly receipt: string
       <p class="row">
         <small>
           {starter
-            ? 'comes with mcp-swarm'
+            ? 'built in'
             : from && (
                 <>
                   {from.node}, <Time at={from.at} />

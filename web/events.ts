@@ -56,7 +56,7 @@ export function sentence(event: EventData): string {
     case 'stage':
       return `this node is ${stage}${because}`
     case 'leader':
-      return leader === null ? `no node leads${because}` : `${own ? 'this node' : leader} leads, term ${term}`
+      return leader === null ? `no leader${because}` : `${own ? 'this node' : leader} leads, term ${term}`
     case 'learned':
       return `learned ${items === 1 ? '1 item' : `${items} items`} from ${[from].flat().join(', ')}`
     case 'fixed':

@@ -37,7 +37,7 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
   const notices: readonly (Notice | false)[] = [
     !coordination.leader && {
       kind: 'bad',
-      text: `No node leads${coordination.reason ? `: ${coordination.reason}` : ''}. Knowledge goes on, settings wait.`,
+      text: `No leader${coordination.reason ? `: ${coordination.reason}` : ''}. Questions and sharing work; settings of the swarm cannot be changed.`,
       href: '#/nodes',
       go: 'See the nodes',
     },
@@ -52,7 +52,7 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
       coordination.voters.length > 2 &&
       tolerated < 1 && {
         kind: 'warn',
-        text: 'One more voter away, and settings cannot be changed.',
+        text: 'If one more voter fails, settings of the swarm cannot be changed.',
         href: '#/nodes',
         go: 'See the voters',
       },
@@ -64,7 +64,7 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
     },
     held > 0 && {
       kind: 'info',
-      text: `${review?.more ? 'More than ' : ''}${number(held)} ${held === 1 ? 'item of a guest waits' : 'items of guests wait'} for a review.`,
+      text: `${review?.more ? 'More than ' : ''}${number(held)} ${held === 1 ? 'item of a guest waits' : 'items of guests wait'} for review.`,
       href: '#/knowledge/review',
       go: 'Review',
     },
@@ -76,7 +76,7 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
     },
     swarm.open && {
       kind: 'warn',
-      text: 'This swarm is open: any machine of this network can join and read.',
+      text: 'This swarm is open: any machine on this network can join and read.',
       href: '#/settings?tab=node',
       go: 'See the setting',
     },
@@ -113,7 +113,7 @@ export function Home(): JSX.Element {
           <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(look)}>Ignore</Action>
         </div>
       ))}
-      {notices.length + pending.length === 0 && <p class="notice good">Everything is well.</p>}
+      {notices.length + pending.length === 0 && <p class="notice good">No problems found.</p>}
       {status.helped && <Helped {...status.helped} />}
       <Tiles status={status} all={all} />
       <div class="columns">
@@ -123,8 +123,7 @@ export function Home(): JSX.Element {
             <SwarmMap nodes={all} leader={status.coordination.leader?.id} self={status.node.id} />
             {all.length === 1 && (
               <Empty>
-                You run a swarm of one. Start another node on any machine of this network:{' '}
-                <code>mcp-swarm start</code>
+                This is the only node. Start another node on any machine on this network: <code>mcp-swarm start</code>
               </Empty>
             )}
           </section>
@@ -150,7 +149,7 @@ export function Home(): JSX.Element {
           <h2 id="newest">Newest fixes</h2>
           {newest?.items.length === 0 && (
             <Empty>
-              None yet. When something helped, keep it: <code>mcp-swarm share</code>, or let your agents do it:{' '}
+              None yet. Save a fix with <code>mcp-swarm share</code>, or let your agents save them:{' '}
               <code>mcp-swarm connect --all</code>
             </Empty>
           )}

@@ -160,7 +160,7 @@ function Edit({ item, onDone }: { readonly item: Item; readonly onDone: () => vo
         </label>
       )}
       <label>
-        Tags, with commas between <input name="tags" defaultValue={item.tags?.join(', ') ?? ''} />
+        Tags, separated by commas <input name="tags" defaultValue={item.tags?.join(', ') ?? ''} />
       </label>
       {isStale && (
         <p class="notice warn">

@@ -75,7 +75,7 @@ function Search(): JSX.Element {
         <button type="submit">Search</button>
       </form>
       <Problem error={error} />
-      {data?.items.length === 0 && <Empty>No item matches. Fewer words or filters find more.</Empty>}
+      {data?.items.length === 0 && <Empty>No item matches. Try fewer words or filters.</Empty>}
       {data && data.items.length > 0 && (
         <table>
           <thead>
@@ -130,7 +130,7 @@ function Conflicts(): JSX.Element {
   return (
     <>
       <Problem error={error} />
-      {data?.conflicts.length === 0 && <Empty>No item has two versions.</Empty>}
+      {data?.conflicts.length === 0 && <Empty>No conflicts.</Empty>}
       {data?.conflicts.map(({ id, others, present, title }) => (
         <article key={id}>
           <h2>
@@ -162,7 +162,7 @@ function VersionCard({
   return (
     <div class="card">
       <p>
-        {version.state === 'present' && <Badge kind="known">shown</Badge>} {version.change} by{' '}
+        {version.state === 'present' && <Badge kind="known">current</Badge>} {version.change} by{' '}
         {version.by.name ?? version.by.node.slice(-6)}, <Time at={version.at} />
       </p>
       {data && (data.item ? <ItemText item={data.item} /> : <p>Deleted.</p>)}
@@ -181,7 +181,7 @@ function Review(): JSX.Element {
     <>
       <Problem error={error} />
       {data?.items.length === 0 && (
-        <Empty>Nothing waits. Items of guests come here when they contradict what is confirmed.</Empty>
+        <Empty>Nothing to review. A guest's item is listed here if it contradicts a confirmed one.</Empty>
       )}
       <ul class="plain">
         {data?.items.map(({ id, provenance, title, trust }) => (
@@ -193,7 +193,7 @@ function Review(): JSX.Element {
             <Action kind="primary" run={decide(id, true)}>
               Accept
             </Action>
-            <Action run={decide(id, false)}>Refuse</Action>
+            <Action run={decide(id, false)}>Reject</Action>
           </li>
         ))}
       </ul>
@@ -224,11 +224,11 @@ function Transfer(): JSX.Element {
   return (
     <section class="card">
       <h2>Export</h2>
-      <p>All items except private ones, as lines of JSON.</p>
+      <p>All items as JSON lines, except private, withdrawn and blocked ones.</p>
       <Action run={save}>Save as file</Action>
       <h2>Import</h2>
       <label>
-        File with lines of JSON <input type="file" onChange={(event) => void load(event)} />
+        File with JSON lines <input type="file" onChange={(event) => void load(event)} />
       </label>
       {taken instanceof Error && <Problem error={taken} />}
       {taken && !(taken instanceof Error) && (

@@ -51,12 +51,12 @@ export function Metrics(): JSX.Element {
         </label>
       </p>
       <Problem error={error} />
-      {data && !asked && <Empty>Nothing was asked in that time.</Empty>}
+      {data && !asked && <Empty>No requests in this period.</Empty>}
       {data && asked && (
         <>
           <Chart title="Requests" unit="" data={data} value={(kind) => kind?.asked ?? 0} />
           <Chart
-            title="Processing time, 95 of 100 requests are faster"
+            title="Processing time, 95th percentile"
             unit=" ms"
             data={data}
             value={(kind) => kind?.p95_ms ?? null}
@@ -168,7 +168,7 @@ function ByNode({ nodes }: { readonly nodes: readonly NodeTotal[] }): JSX.Elemen
           <th>Node</th>
           <th class="figure">Requests</th>
           <th class="figure">Median</th>
-          <th class="figure">95 of 100 within</th>
+          <th class="figure">95th percentile</th>
           <th class="figure">Refused or failed</th>
         </tr>
       </thead>

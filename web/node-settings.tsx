@@ -77,7 +77,7 @@ export function NodeSettings(): JSX.Element {
           Only those that are set
         </label>
       </p>
-      {rows?.length === 0 && <Empty>No setting fits.</Empty>}
+      {rows?.length === 0 && <Empty>No setting matches.</Empty>}
       {rows && rows.length > 0 && (
         <table class="stacked">
           <thead>
@@ -133,7 +133,7 @@ function Row({
         {text === undefined ? (
           <span class="row">
             {shown(value)}
-            {next && <Badge kind="warn">then {shown(next.value)}</Badge>}
+            {next && <Badge kind="warn">after restart: {shown(next.value)}</Badge>}
           </span>
         ) : (
           <span class="row">

@@ -40,11 +40,11 @@ export function Nodes(): JSX.Element {
             <th>Health</th>
             <th>Stage</th>
             <th>Role</th>
-            <th>Votes</th>
+            <th>Election</th>
             <th class="figure">Round trip</th>
             <th class="figure">Items</th>
             <th class="figure">Behind</th>
-            <th>Up</th>
+            <th>Uptime</th>
             <th>Version</th>
           </tr>
         </thead>
@@ -119,7 +119,7 @@ function NodeDetail({
         <dt>Addresses</dt>
         <dd>{[...new Set(node.addresses.map((one) => one.replace(/\/p2p\/.*$/, '')))].join(', ') || '–'}</dd>
         <dt>Clock</dt>
-        <dd>{node.clock_offset_ms === null ? 'not known' : `${Math.round(node.clock_offset_ms)} ms off`}</dd>
+        <dd>{node.clock_offset_ms === null ? 'unknown' : `${Math.round(node.clock_offset_ms)} ms off`}</dd>
       </dl>
       <p class="row">
         {isLeader && <Action run={change('POST', '/v1/leader/step-down', {})}>Step down</Action>}
@@ -168,22 +168,22 @@ function Invite(): JSX.Element {
       </p>
       <p class="row">
         <label>
-          It may be{' '}
+          Role{' '}
           <select value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
-            <option value="auto">anything</option>
-            <option value="worker">a worker: asks and shares, changes no setting</option>
-            <option value="gateway">a gateway</option>
+            <option value="auto">auto: full member</option>
+            <option value="worker">worker: asks and shares, cannot change the swarm</option>
+            <option value="gateway">gateway: passes questions to other nodes</option>
           </select>
         </label>
         <Action kind="primary" run={make}>
-          Make a token
+          Create a token
         </Action>
       </p>
       {made && (
         <div class="notice info">
           <p>
-            Good for one machine until {new Date(made.expires).toLocaleString()}. It is not shown again. Put it into a
-            file there, and start with it:
+            Valid for one machine until {new Date(made.expires).toLocaleString()}. It is not shown again. Put it into
+            a file there, and start with it:
           </p>
           <pre>{made.token}</pre>
           <Copy text={made.token} /> <code>mcp-swarm start --token-file FILE</code>

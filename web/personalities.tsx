@@ -24,15 +24,17 @@ interface Whole {
 }
 
 const PHRASES = [
-  ['hit', 'Something is known'],
+  ['hit', 'A fix is known'],
   ['miss', 'Nothing is known'],
-  ['unsure', 'It may fit'],
-  ['done', 'Something was saved'],
+  ['unsure', 'Possible match'],
+  ['done', 'An item was saved'],
 ] as const
 
 export function Personalities(): JSX.Element {
   const { data, error, reload: look } = useApi<{ readonly personalities: readonly Named[] }>('/v1/personalities')
-  const { data: voices, reload } = useApi<{ readonly swarm?: string | null }>('/v1/voices')
+  const { data: voices, reload } = useApi<{ readonly swarm: string | null; readonly node: string | null }>(
+    '/v1/voices',
+  )
   /** Name of the personality in the form; empty for a new one. */
   const [edited, setEdited] = useState<string>()
   const use = (name: string | null) => () => api('PUT', '/v1/voices', { body: { name } }).then(reload)
@@ -42,17 +44,18 @@ export function Personalities(): JSX.Element {
   }
   return (
     <>
-      <p>How answers are worded, never what they say. Nodes with the module personality use it.</p>
+      <p>A personality adds a sentence to answers, on nodes with the module personality. Facts never change.</p>
       <Problem error={error} />
-      {data?.personalities.length === 0 && <Empty>There is none.</Empty>}
+      {data?.personalities.length === 0 && <Empty>No personalities.</Empty>}
       <ul class="plain card">
         {data?.personalities.map(({ changed, description, name, shipped }) => (
           <li key={name} class="row">
             <b>{name}</b> {description}
             <span class="row last">
               {voices?.swarm === name && <Badge kind="known">used</Badge>}
+              {voices?.swarm === null && voices.node === name && <Badge kind="known">used on this node</Badge>}
               <Action run={use(voices?.swarm === name ? null : name)}>
-                {voices?.swarm === name ? 'Use none' : 'Use for the swarm'}
+                {voices?.swarm === name ? 'Stop using' : 'Use for the swarm'}
               </Action>
               <button type="button" aria-label={`Edit ${name}`} onClick={() => setEdited(name)}>
                 Edit
@@ -60,7 +63,7 @@ export function Personalities(): JSX.Element {
               {changed && (
                 <Action
                   kind="danger"
-                  ask={shipped ? `Restore ${name} as it came with the program?` : `Delete ${name}?`}
+                  ask={shipped ? `Restore ${name} to its built-in text?` : `Delete ${name}?`}
                   run={() => api('DELETE', `/v1/personalities/${name}`).then(refresh)}
                 >
                   {shipped ? 'Restore' : 'Delete'}
@@ -118,7 +121,7 @@ function Form({ name, onDone }: { readonly name: string; readonly onDone: () => 
           {when} <input name={key} required maxLength={120} defaultValue={phrases[key] ?? ''} />
         </label>
       ))}
-      <label for="rules">Rules, one a line</label>
+      <label for="rules">Rules, one per line</label>
       <textarea id="rules" name="rules" rows={4} defaultValue={name === '' ? '' : rules.join('\n')} />
       <Problem error={problem} />
       <p class="row">

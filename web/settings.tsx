@@ -40,10 +40,10 @@ interface Setting {
 
 /** Settings defined by mcp-swarm, with their defaults; the user's own start with `x.`. */
 const KNOWN: readonly (readonly [key: string, meaning: string, value: string])[] = [
-  ['voters.max', 'Most nodes that vote for the leader: 1, 3, 5 or 7', '5'],
-  ['voters.min', 'Voters below which the group does not shrink when nodes are away: 1, 3 or 5', '1'],
-  ['deletes.keep', 'How long deletions are remembered at least, in seconds', '86400'],
-  ['recovery.fork', 'Whether a standby goes on alone when the only voter is gone: "auto" or "never"', '"auto"'],
+  ['voters.max', 'Maximum number of voters: 1, 3, 5 or 7', '5'],
+  ['voters.min', 'Minimum number of voters when nodes fail: 1, 3 or 5', '1'],
+  ['deletes.keep', 'Minimum time before a deleted item is removed for good, in seconds', '86400'],
+  ['recovery.fork', 'Whether a standby continues alone when the only voter is gone: "auto" or "never"', '"auto"'],
 ]
 
 function SwarmSettings(): JSX.Element {
@@ -51,7 +51,7 @@ function SwarmSettings(): JSX.Element {
   const own = data?.settings.filter(({ key }) => key.startsWith('x.')) ?? []
   return (
     <>
-      <p>They count on every node. The leader decides each change.</p>
+      <p>These settings apply to every node. A change needs a leader.</p>
       <Problem error={error} />
       <div class="card">
         {data &&
@@ -203,19 +203,19 @@ function Keys(): JSX.Element {
       <p>Programs that cannot use the socket of this machine need a key.</p>
       <form class="row" onSubmit={make}>
         <label>
-          For whom <input name="name" required maxLength={80} />
+          Label <input name="name" required maxLength={80} />
         </label>
         <label>
-          It may{' '}
+          Scope{' '}
           <select name="scope">
-            <option value="contribute">ask and share</option>
-            <option value="read">ask</option>
-            <option value="metrics">read metrics</option>
-            <option value="admin">do everything</option>
+            <option value="contribute">contribute: ask and share</option>
+            <option value="read">read: ask</option>
+            <option value="metrics">metrics: read metrics</option>
+            <option value="admin">admin: everything</option>
           </select>
         </label>
         <button type="submit" class="primary">
-          Make a key
+          Create a key
         </button>
       </form>
       <Problem error={problem ?? error} />
@@ -228,8 +228,8 @@ function Keys(): JSX.Element {
       <table>
         <thead>
           <tr>
-            <th>For whom</th>
-            <th>May</th>
+            <th>Label</th>
+            <th>Scope</th>
             <th>State</th>
             <th>Last used</th>
             <td />
@@ -250,9 +250,9 @@ function Keys(): JSX.Element {
                   <Action
                     kind="danger"
                     run={() => api('DELETE', `/v1/keys/${id}`).then(reload)}
-                    ask={`Take the key of "${name}" back? It stops working at once.`}
+                    ask={`Revoke the key "${name}"? It stops working at once.`}
                   >
-                    Take back
+                    Revoke
                   </Action>
                 )}
               </td>

@@ -44,7 +44,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
   await t.test('a ticket signs in once, and every screen passes axe in light and dark mode', async () => {
     const { stdout } = await home.cli(['dashboard', '--print', '--name', seen])
     await page.goto(stdout.trim())
-    await page.getByText('Everything is well.').waitFor()
+    await page.getByText('No problems found.').waitFor()
     await page.getByText(/questions? since the start/).waitFor()
     await page.getByText(/★ \w+ leads/).waitFor()
     await page.locator('.map a').nth(2).waitFor()
