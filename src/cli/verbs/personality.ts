@@ -28,7 +28,7 @@ export async function personalityList(flags: Common): Promise<number> {
     call(node, 'GET /v1/personalities'),
     call(node, 'GET /v1/voices', { query: { project } }),
   ])
-  const { agents, counts, projects, speaks, swarm } = voices
+  const { agents, counts, node: own, projects, speaks, swarm } = voices
   const rows = personalities.map(({ at, changed, description, languages, name, shipped, version }) => [
     name === counts.name ? paint('bold', `${name} *`) : name,
     String(version),
@@ -37,12 +37,13 @@ export async function personalityList(flags: Common): Promise<number> {
     ageText(at),
     plain(description),
   ])
-  const marked = (name: string): string =>
-    personalities.some((one) => one.name === name) ? name : `${name} (deleted)`
+  const marked = (name: string, missing = 'deleted'): string =>
+    personalities.some((one) => one.name === name) ? name : `${name} (${missing})`
   const heads = ['NAME', 'VERSION', 'LANGUAGES', 'FROM', 'WRITTEN', 'DESCRIPTION']
   return show(flags, { schema: 1, personalities, voices }, () => columns(heads, rows), [
     `* used in this folder: ${WHY[counts.by] ?? counts.by}`,
     swarm !== null && `  the swarm: ${marked(swarm)}`,
+    own !== null && `  this node (personality.voice): ${marked(own, 'does not exist')}`,
     ...Object.entries(projects).map(
       ([tag, name]) => `  project ${tag === voices.project ? 'of this folder' : tag}: ${marked(name)}`,
     ),

@@ -46,6 +46,12 @@ test('the deletion of a private item does not speak of other nodes', async (t) =
   assert.equal(stderr, '  undo: mcp-swarm knowledge restore k_aaaaaaaaaaaaaaaa da50\n')
 })
 
+test('personality names a personality of this node that does not exist', async (t) => {
+  const voices = { agents: {}, projects: {}, swarm: null, node: 'mentr', counts: { name: 'neutral', by: 'default' } }
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify({ ...voices, personalities: [] })))
+  assert.match((await home.cli(['personality', ...NODE])).stderr, /this node .*: mentr \(does not exist\)/)
+})
+
 test('learn skips a folder in which capture is off', async (t) => {
   const { code, stderr, stdout } = await learnt(t, 'capture: off')
   assert.equal(code, 0)
