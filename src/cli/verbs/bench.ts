@@ -17,7 +17,8 @@ const WRITES = 20
 export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<number> {
   const node = runningNode(flags)
   const { items } = await call(node, 'GET /v1/items', { query: { kind: 'fix', limit: FIXES_MAX } })
-  const known = items.flatMap((item) => ('error' in item ? (item.error?.sample ?? []) : []))
+  // A busy node passes questions on, so the error of a private item must not be one.
+  const known = items.flatMap((item) => ('error' in item && !item.scope ? (item.error?.sample ?? []) : []))
   const errors = known.length > 0 ? known : ['Error: nothing like this is known']
   // First, so that a swarm without a leader is reported at once.
   const writes: number[] = []
