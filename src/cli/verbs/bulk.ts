@@ -170,11 +170,16 @@ export async function restore(
   const body = { file: resolve(file), from_another_swarm: anySwarm }
   const restoring = call(node, 'POST /v1/restore', { body, timeoutMs: BACKUP_MS_MAX })
   const reply = await whileWaiting('restoring', restoring)
+  const { swarm } = await call(node, 'GET /v1/status')
   return show(
     flags,
     reply,
     ({ added, at, items, known, node: { name }, refused }) =>
       `restored from the backup of ${at} by ${plain(name)}: ${counted(added, 'new revision')}, ${known} known already, ${refused} refused\n  ${counted(items, 'item')} in all; items that are newer here were kept`,
-    reply.refused > 0 ? ['  refused: invalid signatures, or private items of another node; see mcp-swarm logs'] : [],
+    [
+      reply.refused > 0 && '  refused: invalid signatures, or private items of another node; see mcp-swarm logs',
+      reply.swarm !== swarm.fingerprint &&
+        "  the backup is of another swarm: its authors are guests here, so their purges and their deletions of others' items do not apply; see mcp-swarm purge",
+    ],
   )
 }

@@ -52,6 +52,21 @@ test('personality names a personality of this node that does not exist', async (
   assert.match((await home.cli(['personality', ...NODE])).stderr, /this node .*: mentr \(does not exist\)/)
 })
 
+test('restore says that the purges of another swarm do not apply', async (t) => {
+  const restored = { swarm: 'old', node: { name: 'beta' }, added: 1, known: 0, refused: 0, items: 1 }
+  const home = await homeWith(t, ({ url }, reply) =>
+    reply.end(JSON.stringify(url === '/v1/restore' ? restored : { swarm: { fingerprint: 'new' } })),
+  )
+  assert.match((await home.cli(['restore', 'a.backup', ...NODE])).stderr, /another swarm.* purges .*do not apply/)
+})
+
+test('bench does not ask about the error of a private item', async (t) => {
+  const items = [{ error: { sample: 'the vault is sealed' }, scope: { visibility: 'private' } }]
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify({ items, nodes: [] })))
+  const { stdout } = await home.cli(['bench', '--seconds', '1', '--json', ...NODE])
+  assert.match(stdout, /"known_errors": ?0/)
+})
+
 test('learn skips a folder in which capture is off', async (t) => {
   const { code, stderr, stdout } = await learnt(t, 'capture: off')
   assert.equal(code, 0)
