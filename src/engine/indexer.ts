@@ -139,8 +139,9 @@ export class Indexer {
   #ended(result: Result<unknown>): void {
     this.#busy = false
     if (!result.ok) {
-      const { message } = result.error
-      if (this.#trouble === null) this.#parts.onError(message)
+      const { code, message } = result.error
+      // A node that stops continues at its next start.
+      if (this.#trouble === null && code !== 'SWARM_STOPPING') this.#parts.onError(message)
       this.#trouble = message
       this.#failedAt = this.#tick
       this.#release()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Result } from '../../../src/common/index.ts'
+import { failed, type Result, SwarmError } from '../../../src/common/index.ts'
 import { Indexer, type IndexerParts } from '../../../src/engine/indexer.ts'
 import { steps } from '../../support/node-context.ts'
 
@@ -23,4 +23,20 @@ test('items that arrive while the index is checked count as work', () => {
   assert.equal(indexer.isBusy, true)
   checks[0]?.({ ok: true, value: 0 })
   assert.equal(indexer.isBusy, false)
+})
+
+test('a store that closes because the node stops is no reason for a warning', () => {
+  const warnings: string[] = []
+  const indexer = new Indexer({
+    store: { after: (_row, _max, done) => done(failed(new SwarmError('SWARM_STOPPING', 'the store is closed'))) },
+    search: {} as IndexerParts['search'],
+    heads: () => steps([]),
+    row: 0,
+    onError: (text) => void warnings.push(text),
+    isHeld: () => false,
+    tried: () => ({ helped: [], failed: [] }),
+    onIndexed: () => {},
+  })
+  indexer.kick()
+  assert.deepEqual(warnings, [])
 })
