@@ -71,7 +71,10 @@ const INFRA: readonly Rule[] = [
 ]
 const CONTAINERS: readonly Rule[] = [
   [any('prune rm rmi remove kill wipe'), D],
-  [/\sdown\s(?:.*\s)?(?:-v|--volumes|--rmi\S*)(?=\s)|\svolume (?:rm|prune)\s|\bswarm leave\b/, D],
+  [
+    /\sdown\s(?:.*\s)?(?:-v|--volumes|--rmi\S*)(?=\s)|\svolume (?:rm|prune)\s|\s(?:system|machine) reset\s|\bswarm leave\b/,
+    D,
+  ],
   [/\s--privileged\s|\s-v \/:|\s--volume[ =]\/:|docker\.sock/, D],
   [
     /^\s(?:ps|images|logs|inspect|version|info|stats|top|port|diff|history|events|context (?:ls|show|inspect)|--version)\s/,

@@ -171,6 +171,7 @@ npm test && npm install
   destructive: String.raw`
 find . -name '*.log' | xargs -r rm -rf
 lsof -ti:3000 | xargs -r kill -9
+podman system reset
 xargs -a list.txt rm
 ssh -T host rm -rf /srv
 ssh -i key -o BatchMode=yes host rm -rf /srv
