@@ -104,6 +104,8 @@ const HAND_OVER_LOOK_MS = 5
 /** Interval for writing when keys were last used. Milliseconds. */
 const USE_WRITE_MS = 5 * 60_000
 const GOODBYE_MS = 20
+/** Least time between two warnings about unreadable addresses. Milliseconds. */
+const ADDRESS_WARNING_MS = 60_000
 /** Longest wait for an answer about shared folders. Milliseconds. */
 const FOLDER_MS_MAX = 5_000
 
@@ -555,11 +557,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ),
   )
   const running = parts.move()
+  let warnedAt = 0
   return {
     entered: entered.promise,
     failed: fault.promise,
     uncaught(error) {
-      if (!answerFault(error)) fault.resolve(error)
+      if (answerFault(error)) return
+      // Timers of the network and of its libraries list this machine's addresses, which takes a file descriptor. They try again.
+      if ((error as NodeJS.ErrnoException | null)?.syscall !== 'uv_interface_addresses') return fault.resolve(error)
+      if (clock.now() - warnedAt < ADDRESS_WARNING_MS) return
+      warnedAt = clock.now()
+      remark('warn', 'the addresses of this machine cannot be read: probably too many files are open (ulimit -n)')
     },
     id: identity.self,
     url: gateway.url,
