@@ -19,7 +19,7 @@ const DEPTH_MAX = 12
 const DIRECT_MAX = 200
 /** `POST /v1/resolve` takes 300 names. */
 const RELEVANT_MAX = 250
-/** Searched for names of packages. Failures stand at the end. */
+/** Searched for names of packages. Failures are at the end. */
 const TEXT_CHARS = 20_000
 
 /** `version` may be wrapped: `==2.1`, `v1.4.0`, `18.3.1(react@18.3.1)`. */
@@ -39,16 +39,19 @@ function collected(pairs: Iterable<readonly [name: unknown, version: unknown]>):
 const tomlPackages = (text: string): Versions =>
   collected(list(parseToml(text)['package']).map((one) => [one['name'], one['version']]))
 
-const npmPackages = (text: string): Versions =>
-  collected(
-    Object.entries(fields(fields(JSON.parse(text))['packages'])).map(([place, one]) => [
+function npmPackages(text: string): Versions {
+  // Lockfiles of npm 6 have only `dependencies`.
+  const { dependencies, packages } = fields(JSON.parse(text))
+  return collected(
+    Object.entries(fields(packages ?? dependencies)).map(([place, one]) => [
       // Nested copies are those of one dependency, not of the project.
-      /^node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(place)?.[1],
+      packages ? /^node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(place)?.[1] : place,
       fields(one)['version'],
     ]),
   )
+}
 
-/** The importers stand first, and are small; the rest of the file takes a second to parse. */
+/** The importers come first, and are small; the rest of the file takes a second to parse. */
 function pnpmPackages(text: string): Versions {
   const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
   return collected(
@@ -83,7 +86,7 @@ function pipenvPackages(text: string): Versions {
 const goPackages = (text: string): Versions =>
   collected([...text.matchAll(/^(?:require)?\s+(\S+\/\S+) (v\S+)/gm)].map(([, name, version]) => [name, version]))
 
-/** Direct dependencies; versions may stand in properties. */
+/** Direct dependencies; versions may be given in properties. */
 function mavenPackages(text: string): Versions {
   const plain = text.replaceAll(/<!--[\s\S]*?-->/g, '')
   const field = (part: string, name: string): string =>
@@ -109,6 +112,8 @@ const LOCKFILES: readonly (readonly [file: string, reader: (text: string) => Ver
   ['node_modules/.package-lock.json', npmPackages],
   ['package-lock.json', npmPackages],
   ['pnpm-lock.yaml', pnpmPackages],
+  // A nested copy has the path to it as its key.
+  ['bun.lock', linesWith(/^ {4}"([^"]+)": \["\1@([^"]+)"/gm)],
   ['Cargo.lock', tomlPackages],
   ['uv.lock', tomlPackages],
   ['poetry.lock', tomlPackages],
@@ -122,7 +127,7 @@ const LOCKFILES: readonly (readonly [file: string, reader: (text: string) => Ver
   ['requirements.txt', linesWith(/^([\w.-]+)(?:\[[\w,-]*\])?==([^\s;]+)/gm)],
 ]
 /** Packages of yarn.lock, which does not say which of several versions is the project's own: the first one counts. */
-const yarnPackages = linesWith(/^"?((?:@[\w.-]+\/)?[\w.-]+)@[^\n]*:\n {2}version:? "?([^"\s]+)/gm)
+const yarnPackages = linesWith(/^"?((?:@[\w.-]+\/)?[\w.-]+)@[^\n]*:\r?\n {2}version:? "?([^"\s]+)/gm)
 
 const READERS = new Map([...LOCKFILES, ['yarn.lock', yarnPackages] as const])
 
@@ -164,7 +169,7 @@ export async function installedIn(folder: string): Promise<Versions> {
   return { ...(await inNodeModules(folder, others)), ...locked }
 }
 
-/** Direct dependencies as they stand in `node_modules`, which package managers without a readable lockfile fill too. */
+/** Direct dependencies as they are in `node_modules`, which package managers without a readable lockfile fill too. */
 async function inNodeModules(folder: string, names: readonly string[]): Promise<Versions> {
   const versions = await Promise.all(
     names

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { lockedPackages, lockfileNames, type Versions } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere } from '../../common/files/index.ts'
@@ -9,43 +9,33 @@ import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from '../print.ts'
 
-type Upgrade = Reply<'POST /v1/forecast'>['packages'][number]
+type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
+type Upgrade = Forecast['packages'][number]
 
 /** A lockfile before and after the change; `after` is the text in which lines are found. */
 interface Changed {
   readonly file: string
+  /** The old lockfile has another name if the project changed its package manager. */
+  readonly oldFile: string
   readonly before: string
   readonly after: string
 }
 
-/** The node takes 300 packages of a question. */
+/** Packages in one request: the node accepts no more. */
 const CHANGES_MAX = 300
+const NOTHING: Forecast = { packages: [], missing: [] }
 const GIT_BYTES_MAX = 64 * 1024 * 1024
 
 export async function forecast(from: string | undefined, to: string | undefined, flags: CiFlags): Promise<number> {
   const files = from !== undefined && to !== undefined ? [betweenFiles(from, to)] : changedInGit(from)
   const changes = Object.assign(
     {},
-    ...files.map(({ after, before, file }) =>
-      changesBetween(versionsOf(file, before), versionsOf(file, after), CHANGES_MAX),
+    ...files.map(({ after, before, file, oldFile }) =>
+      changesBetween(versionsOf(oldFile, before), versionsOf(file, after), Infinity),
     ),
   ) as Changes
-  const packages = Object.fromEntries(
-    Object.entries(changes)
-      .slice(0, CHANGES_MAX)
-      .map(([name, [from, to]]) => [name, { from, to }]),
-  )
-  const count = Object.keys(packages).length
-  const post = count === 0 ? undefined : postTo(flags)
-  if (count > 0 && !post)
-    throw new SwarmError(
-      'SWARM_NO_NODE',
-      'no node is running on this machine',
-      'Start one with `mcp-swarm start`, or name another with --node URL.',
-    )
-  const reply = post
-    ? await post('/v1/forecast', { packages }, projectHeader(await projectHere()))
-    : { packages: [], missing: [] }
+  const count = Object.keys(changes).length
+  const reply = count === 0 ? NOTHING : await askAbout(changes, flags)
   const found = reply.packages.map((one) => ({ ...one, ...placeOf(files, one), text: textOf(one) }))
   const text = joinLines(
     `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,
@@ -71,6 +61,26 @@ export async function forecast(from: string | undefined, to: string | undefined,
   return 0
 }
 
+async function askAbout(changes: Changes, flags: CiFlags): Promise<Forecast> {
+  const post = postTo(flags)
+  if (!post)
+    throw new SwarmError(
+      'SWARM_NO_NODE',
+      'no node is running on this machine',
+      'Start one with `mcp-swarm start`, or name another with --node URL.',
+    )
+  const headers = projectHeader(await projectHere())
+  const all = Object.entries(changes).map(([name, [from, to]]) => [name, { from, to }] as const)
+  let reply = NOTHING
+  for (let at = 0; at < all.length; at += CHANGES_MAX) {
+    const packages = Object.fromEntries(all.slice(at, at + CHANGES_MAX))
+    const part = await post('/v1/forecast', { packages }, headers)
+    const missing = [...new Set([...reply.missing, ...part.missing])]
+    reply = { ...part, packages: [...reply.packages, ...part.packages], missing }
+  }
+  return reply
+}
+
 const textOf = ({ broke, from, name, projects, to }: Upgrade): string =>
   `${name} ${from} → ${to}${broke > 0 ? ` broke ${broke} of ${counted(projects, 'project')} here` : ' has known problems'}`
 const fixText = ({ id, title }: Upgrade['fixes'][number]): string => `Known fix: ${title} (${id})`
@@ -79,7 +89,7 @@ function placeOf(
   files: readonly Changed[],
   { name, to }: { readonly name: string; readonly to: string },
 ): { readonly file: string; readonly line: number } {
-  // A Maven package stands in two lines.
+  // The name of a Maven package is split over two lines.
   const last = name.split(':').at(-1) ?? name
   const found = files.find(({ after, file }) => versionsOf(file, after)[name] === to)
   const line = (found?.after.split('\n') ?? []).findIndex((one) => one.includes(last))
@@ -111,7 +121,7 @@ function betweenFiles(before: string, after: string): Changed {
       `neither ${before} nor ${after} has the name of a lockfile`,
       `Supported are ${lockfileNames().join(', ')}.`,
     )
-  return { file: named, before: old, after: fresh }
+  return { file: named, oldFile: isLockfile(before) ? before : named, before: old, after: fresh }
 }
 
 const isLockfile = (file: string): boolean => lockfileNames().includes(basename(file))
@@ -145,8 +155,12 @@ function changedInGit(range = 'HEAD'): readonly Changed[] {
     }
   }
   const here = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '')
-  return names
+  const files = names
     .split('\0')
     .filter((file) => isLockfile(file))
-    .map((file) => ({ file, before: at(base, file), after: target ? at(target, file) : here(file) }))
+    .map((file) => ({ file, oldFile: file, before: at(base, file), after: target ? at(target, file) : here(file) }))
+  return files.map((one) => {
+    const replaced = files.find(({ after, file }) => after === '' && dirname(file) === dirname(one.file))
+    return one.before === '' && replaced ? { ...one, oldFile: replaced.file, before: replaced.before } : one
+  })
 }

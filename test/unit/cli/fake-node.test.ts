@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { Home } from '../../support/cli.ts'
@@ -38,6 +39,28 @@ async function learnt(t: TestContext, settings: string) {
   writeFileSync(join(home.dir, '.mcp-swarm.yaml'), settings)
   return home.cli(['learn', '--yes', ...NODE], { env: { HOME: home.dir } })
 }
+
+test('forecast asks about every changed package, also across a change of the package manager', async (t) => {
+  const sizes: number[] = []
+  const home = await homeWith(t, (request, reply) => {
+    void json(request).then((body) => {
+      sizes.push(Object.keys((body as { packages: object }).packages).length)
+      return reply.end('{"packages":[],"missing":[]}')
+    })
+  })
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
+  const names = Array.from({ length: 310 }, (_, at) => `p${at}`)
+  git('init', '-q')
+  writeFileSync(join(home.dir, 'yarn.lock'), names.map((name) => `${name}@^1:\r\n  version "1.0.0"\r\n`).join(''))
+  git('add', 'yarn.lock')
+  git('commit', '-qm', 'start')
+  rmSync(join(home.dir, 'yarn.lock'))
+  writeFileSync(join(home.dir, 'bun.lock'), names.map((name) => `    "${name}": ["${name}@2.0.0"],\n`).join(''))
+  git('add', 'bun.lock')
+  assert.match((await home.cli(['forecast', ...NODE])).stdout, /^310 packages changed/)
+  assert.deepEqual(sizes, [300, 10])
+})
 
 test('the deletion of a private item does not speak of other nodes', async (t) => {
   const deleted = { changed: true, counts: true, follows: ['da50'], note: null, visibility: 'private' }

@@ -17,6 +17,11 @@ const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, v
     'react-dom',
     '18.3.1',
   ],
+  'bun.lock': [
+    '{\n  "packages": {\n    "x/@a/b": ["@a/b@9.0.0", "", {}],\n    "@a/b": ["@a/b@1.2.3", "", {}],\n  }\n}\n',
+    '@a/b',
+    '1.2.3',
+  ],
   'Cargo.lock': ['version = 4\n\n[[package]]\nname = "tokio"\nversion = "1.40.0"\n', 'tokio', '1.40.0'],
   'uv.lock': ['version = 1\n[[package]]\nname = "pydantic"\nversion = "2.9.2"\n', 'pydantic', '2.9.2'],
   'Pipfile.lock': ['{"default":{"flask":{"version":"==3.0.3"}}}', 'flask', '3.0.3'],
@@ -55,7 +60,7 @@ test('package versions are read from the lockfiles in a folder and above it', as
     'shop/package-lock.json',
     '{"packages":{"node_modules/a":{"version":"1.0.0"},"node_modules/b":{"version":"1.0.0"}}}',
   )
-  write('shop/web/package-lock.json', '{"packages":{"node_modules/a":{"version":"2.0.0"}}}')
+  write('shop/web/package-lock.json', '{"lockfileVersion":1,"dependencies":{"a":{"version":"2.0.0"}}}')
   assert.deepEqual(await installedIn(join(folder, 'shop/web')), { a: '2.0.0', b: '1.0.0' }, 'the nearest counts')
 
   write('yarn/package.json', '{"dependencies":{"c":"*"}}')
