@@ -5,7 +5,7 @@ import { Failures, type Failure as OpenFailure, withLaterSteps } from './failure
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import type { Command, Period } from './steps.ts'
+import { type Command, objectOf, type Period } from './steps.ts'
 import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
@@ -83,7 +83,7 @@ export class Capture {
       fix?.band === 'known' && receipt !== null
         ? { receipt, item: fix.id, commands: (fix.solution?.commands ?? []).map(({ run }) => run) }
         : undefined
-    if (before && before.problem === problem.message) {
+    if (before && this.#failures.again(ran, problem.message)) {
       // The known fix was applied, and the command fails in the same way.
       if (isApplied(before)) await this.#report(before, 'failed')
       before.shown ??= shown
@@ -293,7 +293,6 @@ const isApplied = ({ shown, steps }: Failure): boolean =>
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
 function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
-  const objectOf = (command: string): string | undefined => command.match(/(?<![^\s(])[^-\s(][^\s)]*/g)?.at(-1)
   const objects = new Set(known.map(objectOf))
   return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(objectOf(step)))
 }

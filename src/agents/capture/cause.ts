@@ -38,17 +38,20 @@ export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
 /** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
-export function causeOf(changes: readonly Changed[], steps: readonly Step[], success: Period): Cause | undefined {
-  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
+export function causeOf(changes: readonly Changed[], all: readonly Step[], success: Period): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
-  if (new Set([...steps, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
+  if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
   // Without changed lines only the mode changed, or the file is binary.
   const edited = changes.filter(
     (one) =>
       one.added.length + one.removed.length > 0 &&
       !LOCK.test(basename(one.file)) &&
-      !isWrittenBy([...steps, success], one.at),
+      !isWrittenBy([...all, success], one.at),
   )
+  // An attempt that did not help counts if a file still shows it, or if nothing followed: a service takes time to start.
+  const isFollowed = all.some(({ isTried }) => !isTried) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
+  const steps = all.filter((one) => !one.isTried || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)))
+  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
   const commands = [...new Set(steps.map(({ command }) => command))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
   // The same files failed and succeeded: the failure was a chance one.

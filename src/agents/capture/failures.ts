@@ -1,6 +1,6 @@
 import { join, sep } from 'node:path'
 import { isOtherCall } from './other-call.ts'
-import { type Command, isSafeToRepeat, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
+import { type Command, isSafeToRepeat, objectOf, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
@@ -17,6 +17,7 @@ export interface Failure {
 const FAILURES_MAX = 200
 /** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
 const EARLIER_MAX = 2
+const UNINSTALLS = / (?:uninstall|remove) /
 
 /** Commands that fail, each with the commands that ran since. */
 export class Failures<One extends Failure> {
@@ -30,10 +31,21 @@ export class Failures<One extends Failure> {
     return [...this.#open.values()]
   }
 
+  /** Records that a command failed with the same error as last time. Returns false for a new error. */
+  again(ran: Command, problem: string): boolean {
+    const failure = this.of(ran)
+    if (failure?.problem !== problem) return false
+    for (const step of failure.steps) step.isTried = true
+    return true
+  }
+
   /** Records a new error of a command. */
   add(failure: Omit<One, 'earlier' | 'steps'>): void {
     const before = this.of(failure.ran)
-    const earlier = before?.steps.length ? [...before.earlier, { ...before, earlier: [] }].slice(-EARLIER_MAX) : []
+    const all = before?.steps.length ? [...before.earlier, { ...before, earlier: [] }] : []
+    // An error that comes back was not fixed by the steps since.
+    const isBack = all.some(({ problem }) => problem === failure.problem)
+    const earlier = isBack ? [] : all.slice(-EARLIER_MAX)
     this.close(failure.ran)
     this.#open.set(keyOf(failure.ran), { ...failure, steps: [], earlier } as unknown as One)
     for (const oldest of this.all().slice(0, -FAILURES_MAX)) this.close(oldest.ran)
@@ -45,9 +57,12 @@ export class Failures<One extends Failure> {
 
   /** Records a command that may be a part of the fix of others. */
   stepped(ran: Command, period: Period): void {
-    for (const one of this.#open.values())
-      if (keyOf(one.ran) !== keyOf(ran) && `${ran.cwd}${sep}`.startsWith(join(one.root, sep)))
-        one.steps.push(...stepsIn(one.ran.cwd, ran, period))
+    const removed = UNINSTALLS.test(ran.command) && objectOf(ran.command)
+    for (const one of this.#open.values()) {
+      if (keyOf(one.ran) === keyOf(ran) || !`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) continue
+      const isTried = one.steps.some((step) => step.isTried && objectOf(step.command) === removed)
+      one.steps.push(...stepsIn(one.ran.cwd, ran, period).map((step) => ({ ...step, isTried })))
+    }
   }
 
   /** Returns a failure without steps whose command `ran` calls in another way, with `ran` as its only step. */

@@ -22,6 +22,8 @@ export interface Step extends Period {
   readonly command: string
   /** False for a command that may have helped, but that others must not repeat. */
   readonly isRepeatable: boolean
+  /** The command failed in the same way after this step, or this step undoes such a one. */
+  isTried?: boolean
 }
 
 /**
@@ -97,6 +99,9 @@ export function stepsIn(folder: string, { command, cwd }: Command, period: Perio
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period }]
 }
+
+/** Returns the last argument of a command that is no option. */
+export const objectOf = (command: string): string | undefined => command.match(/(?<![^\s(])[^-\s(][^\s)]*/g)?.at(-1)
 
 /** Returns whether a command edits files. */
 export const isEditing = (command: string): boolean =>

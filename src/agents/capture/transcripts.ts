@@ -254,7 +254,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     if (end === 'failed') {
       const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
       const ran = failures.afterFix(line, period, problem)
-      if (failures.of(ran)?.problem !== problem)
+      if (!failures.again(ran, problem))
         failures.add({ ran, root: repositoryOf(ran.cwd), problem, editsBefore: edits.length })
       return []
     }

@@ -47,11 +47,11 @@ function bench(t: TestContext, mode: CaptureMode = 'on', items: Readonly<Record<
     clock.pass(60_000)
     return { cwd, command, startedAt: clock.now() - 1_000, agent: 'test' }
   }
-  /** Edits a file between two commands, as a user does. */
-  const write = (name: string, text: string): void => {
+  /** Edits a file between two commands, as a user does. `at`: the time of a command that writes it instead. */
+  const write = (name: string, text: string, at?: number): void => {
     clock.pass(60_000)
     writeFileSync(join(cwd, name), text)
-    utimesSync(join(cwd, name), clock.now() / 1000, clock.now() / 1000)
+    utimesSync(join(cwd, name), (at ?? clock.now()) / 1000, (at ?? clock.now()) / 1000)
   }
   const shared = (): Call['input'] | undefined => calls.find(({ kind }) => kind === 'share')?.input
   return { calls, capture: open(), clock, cwd, lines, open, ran, shared, write }
@@ -129,6 +129,28 @@ test('errors that follow each other get the commands from each until the success
     ['no client', [client, schema]],
   ])
   assert.deepEqual(await sharedAfter(true), [['no schema', [schema]]])
+})
+
+test('attempts after which the command failed in the same way are no part of the fix', async (t) => {
+  const cases: readonly (readonly [lines: string, kept: readonly string[]])[] = [
+    ['make clean; FAIL; make a; FAIL; pkill vite; FAIL; make b; make schema', ['make b', 'make schema']],
+    ['pip install yaml; FAIL; pip uninstall -y yaml; pip install pyyaml', ['pip install pyyaml']],
+    ['make clean; FAIL; EDIT', []],
+    ['docker compose up -d; FAIL', ['docker compose up -d']],
+    ['EDIT; docker compose up -d; FAIL', ['docker compose up -d']],
+    ['npm install prisma; WROTE; FAIL; npx prisma generate', ['npm install prisma', 'npx prisma generate']],
+    ['make a; OTHER; make undo; FAIL; make schema', ['make schema']],
+  ]
+  for (const [lines, kept] of cases) {
+    const { calls, capture, clock, ran, write } = bench(t)
+    for (const line of ['FAIL', ...lines.split('; '), 'make'])
+      if (line === 'FAIL' || line === 'OTHER') await capture.failed(ran('make'), line, answer(line))
+      else if (line === 'EDIT') write('a.js', 'start()\n')
+      else if (line === 'WROTE') write('package.json', '{}\n', clock.now())
+      else await capture.passed(ran(line))
+    const shared = calls.flatMap(({ input, kind }) => (kind === 'share' ? [input['commands']] : []))
+    assert.deepEqual(shared, [kept.map((run) => ({ run }))], lines)
+  }
 })
 
 test('a fix may remove generated folders or set a plain variable, and is kept whole or not at all', async (t) => {
