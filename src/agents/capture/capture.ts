@@ -161,7 +161,7 @@ export class Capture {
     if (before === undefined || [root, failure.ran.cwd].flatMap(secretsWrittenAt).some(isEdit)) return undefined
     const tree = await this.#parts.workspace.snapshot(root, success.to)
     const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
-    const cause = changes ? causeOf(changes, steps, success) : undefined
+    const cause = changes ? causeOf(changes, steps, success, failure.output) : undefined
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 

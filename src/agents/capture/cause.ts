@@ -30,6 +30,11 @@ const SLACK_MS = { before: 10, after: 50 } as const
 
 const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
 
+/** Documentation, which fixes only an error that names it. */
+const PROSE = /\.(?:md|rst|adoc)$/i
+
+const withoutSpace = (lines: readonly string[]): string => lines.join('').replaceAll(/\s/g, '')
+
 /** A node refuses an item with such a command. */
 const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
 
@@ -37,17 +42,26 @@ const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.com
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
-/** Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. */
-export function causeOf(changes: readonly Changed[], all: readonly Step[], success: Period): Cause | undefined {
+/**
+ * Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. `output` is that of
+ * its failure.
+ */
+export function causeOf(
+  changes: readonly Changed[],
+  all: readonly Step[],
+  success: Period,
+  output: string,
+): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
-  // Without changed lines only the mode changed, or the file is binary.
-  const edited = changes.filter(
-    (one) =>
-      one.added.length + one.removed.length > 0 &&
-      !LOCK.test(basename(one.file)) &&
-      !isWrittenBy([...all, success], one.at),
-  )
+  const edited = changes.filter(({ added, at, file, isSource, removed }) => {
+    // Without changed lines only the mode changed, or the file is binary.
+    if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
+    const isNamed = output.includes(basename(file))
+    if (!isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
+    // Any command may run a formatter, whose time stamp hides the edit before it.
+    return isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
+  })
   // An attempt that did not help counts if a file still shows it, or if nothing followed: a service takes time to start.
   const isFollowed = all.some(({ isTried }) => !isTried) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
   const steps = all.filter((one) => !one.isTried || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)))

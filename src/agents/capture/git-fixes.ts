@@ -47,7 +47,7 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   for (const { at, hash, output } of named.slice(0, FIXES_MAX)) {
     const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash))
     if (!changes.some(({ file }) => SETTINGS.test(file))) continue
-    const cause = causeOf(changes, [], { from: at, to: at })
+    const cause = causeOf(changes, [], { from: at, to: at }, output)
     if (cause) found.push({ failure: { cwd, command: '', output, hasFailed: true, at }, cause })
   }
   return found

@@ -65,7 +65,7 @@ const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
 
 /** Folders that tools write again, or anything inside them. */
-const GENERATED =
+export const GENERATED =
   /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
 const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
 

@@ -269,7 +269,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     }
     failures.close(failure.ran)
     return [failure, ...withLaterSteps(failure)].flatMap((one) => {
-      const cause = causeOf(edits.slice(one.editsBefore), one.steps, period)
+      const cause = causeOf(edits.slice(one.editsBefore), one.steps, period, one.ran.output)
       // It is unclear which of several errors an edit was for.
       return cause && (one === failure || cause.files.length === 0) ? [{ failure: one.ran, cause }] : []
     })

@@ -5,6 +5,7 @@ import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { readText } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
+import { GENERATED } from './steps.ts'
 
 /*
  * Finds what changed in a folder between two moments. Git stores the snapshots in a folder of this node. They begin with a copy of
@@ -20,6 +21,12 @@ const KEPT_MS = 4 * DAY_MS
 const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
   .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen`.split(/\s+/)
 
+/** Files of settings and keys. */
+const SETTINGS =
+  /(?:^|\/)(?:\.[^/]+|\w*(?:config|settings)[\w.]*)$|file$|\.(?:cfg|conf|env|ini|json|key|lock|mod|pem|properties|tfvars|toml|txt|xml|ya?ml|\w+proj)$/i
+/** The note with which a generator begins its files. */
+const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
+
 /** The changed lines of one file. */
 export interface Changed {
   readonly file: string
@@ -30,18 +37,29 @@ export interface Changed {
   readonly patch: string
   /** When it was written last, milliseconds since 1970; 0 if it is gone, or that does not matter. */
   readonly at: number
+  /** True for code that people write: it existed before, and is neither a setting nor generated. */
+  readonly isSource?: boolean
 }
 
 /** Reads the output of `git diff`. */
-export const changesIn = (diff: string, writtenAt = (_file: string): number => 0): readonly Changed[] =>
+export const changesIn = (diff: string): readonly Changed[] =>
   diff.split(/^(?=diff --git )/m).flatMap((patch) => {
     const file = /^diff --git a\/(.+) b\/\1$/m.exec(patch)?.[1]
     if (file === undefined) return []
     const lines = patch.slice(patch.indexOf('\n@@')).split('\n')
     const those = (sign: string): readonly string[] =>
       lines.filter((line) => line.startsWith(sign)).map((line) => line.slice(1))
-    return [{ file, added: those('+'), removed: those('-'), patch, at: writtenAt(file) }]
+    return [{ file, added: those('+'), removed: those('-'), patch, at: 0 }]
   })
+
+const writtenAt = (root: string, file: string): number =>
+  statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
+
+const isSource = (root: string, { file, patch }: Changed): boolean =>
+  /^--- a\//m.test(patch) &&
+  !SETTINGS.test(file) &&
+  !GENERATED.test(file) &&
+  !GENERATED_NOTE.test(readText(join(root, file)))
 
 /** Returns when the `.env` files of a folder were written. Snapshots leave them out, but an edit of one may be the fix. */
 export const secretsWrittenAt = (folder: string): readonly number[] =>
@@ -97,7 +115,7 @@ export class Workspace {
     if (before === after) return []
     try {
       const diff = await this.#git(root, 'diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after)
-      return changesIn(diff, (file) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0)
+      return changesIn(diff).map((one) => ({ ...one, at: writtenAt(root, one.file), isSource: isSource(root, one) }))
     } catch {
       return undefined
     }
