@@ -6,7 +6,7 @@ import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
 import { type Command, objectOf, type Period } from './steps.ts'
-import { mainFolderOf, secretsWrittenAt, type Workspace } from './workspace.ts'
+import { mainFolderOf, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface Ran extends Command {
@@ -158,9 +158,13 @@ export class Capture {
     const { root, shown, steps, tree: before } = failure
     if (isApplied(failure)) await this.#report(failure, 'worked')
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
-    if (before === undefined || [root, failure.ran.cwd].flatMap(secretsWrittenAt).some(isEdit)) return undefined
-    const tree = await this.#parts.workspace.snapshot(root, success.to)
-    const changes = tree && (await this.#parts.workspace.changes(root, before, tree))
+    if (before === undefined) return undefined
+    const { workspace } = this.#parts
+    const [tree, ignored] = await Promise.all([
+      workspace.snapshot(root, success.to),
+      workspace.ignoredWrittenAt(root),
+    ])
+    const changes = tree && !ignored.some(isEdit) && (await workspace.changes(root, before, tree))
     const cause = changes ? causeOf(changes, steps, success, failure.output) : undefined
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { readText } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
@@ -23,7 +23,7 @@ const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.
 
 /** Files of settings and keys. */
 const SETTINGS =
-  /(?:^|\/)(?:\.[^/]+|\w*(?:config|settings)[\w.]*)$|file$|\.(?:cfg|conf|env|ini|json|key|lock|mod|pem|properties|tfvars|toml|txt|xml|ya?ml|\w+proj)$/i
+  /(?:^|\/)\.env|(?:rc|file)$|(?:config|settings)[\w.]*\.(?:[jt]s|php|py|rb)$|\.(?:cfg|conf|env|ini|json|key|mod|pem|properties|tfvars|toml|txt|xml|ya?ml|\w+proj)$/
 /** The note with which a generator begins its files. */
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
@@ -57,13 +57,10 @@ const writtenAt = (root: string, file: string): number =>
 
 const isSource = (root: string, { file, patch }: Changed): boolean =>
   /^--- a\//m.test(patch) &&
+  !basename(file).startsWith('.') &&
   !SETTINGS.test(file) &&
   !GENERATED.test(file) &&
   !GENERATED_NOTE.test(readText(join(root, file)))
-
-/** Returns when the `.env` files of a folder were written. Snapshots leave them out, but an edit of one may be the fix. */
-export const secretsWrittenAt = (folder: string): readonly number[] =>
-  ['.env', '.env.local'].map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0)
 
 /** Returns the repository around a folder, else the folder. */
 export function repositoryOf(cwd: string): string {
@@ -119,6 +116,21 @@ export class Workspace {
     } catch {
       return undefined
     }
+  }
+
+  /** Returns when ignored settings such as `.env` were written. Snapshots leave them out, but an edit of one may be the fix. */
+  async ignoredWrittenAt(root: string): Promise<readonly number[]> {
+    const names = await this.#git(
+      root,
+      'ls-files',
+      '-z',
+      '--others',
+      '--ignored',
+      '--directory',
+      '--exclude-standard',
+    )
+    const settings = names.split('\0').filter((name) => SETTINGS.test(name))
+    return settings.map((name) => writtenAt(root, name))
   }
 
   async #snapshot(root: string): Promise<string> {

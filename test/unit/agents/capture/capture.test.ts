@@ -435,11 +435,16 @@ test('nothing is saved if the cause is unclear', async (t) => {
       await capture.passed(ran('mkdir logs'))
       write('.env', 'KEY=1\n')
     },
+    'a step, and an edit of ignored settings': async () => {
+      await capture.passed(ran('python3 other.py'))
+      write('database.yml', 'host: db\n')
+    },
     'many lines': async () => write('a.js', 'x\n'.repeat(100)),
     'many commands': async () => {
       for (const one of ['make a', 'make b', 'make c', 'make d']) await capture.passed(ran(one))
     },
   }
+  write('.gitignore', 'database.yml\n')
   for (const [name, act] of Object.entries(cases)) {
     write('a.js', `${name}\n`)
     await capture.failed(ran('node a.js'), 'Error', answer(name))
