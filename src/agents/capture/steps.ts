@@ -49,6 +49,7 @@ const BESIDE = new RegExp(
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)| \.(?:schema|tables)\b| showmigrations\b`,
+    String.raw` --(?:help|explain|dry-run|list[\w-]*)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
     String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
@@ -56,8 +57,9 @@ const BESIDE = new RegExp(
 /** One command of a line. */
 const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 /** Commands that edit files. Their effect is visible in the diff. */
-const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|mv|ed|awk)\b|[^-=0-9&]>(?![=\d])\s*[^&\s]|<</
-const DISCARDED = /> ?\/dev\/null/g
+const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|[^-=0-9&]>(?![=\d])\s*[^&\s]|<</
+/** Output that is discarded, or written to a log. */
+const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
 /** Commands with the name of one person, or the id of one process or container. */
@@ -105,12 +107,12 @@ export const objectOf = (command: string): string | undefined => command.match(/
 
 /** Returns whether a command edits files. */
 export const isEditing = (command: string): boolean =>
-  EDITS.test(command.replaceAll(DISCARDED, '')) && riskOf(command) !== 'none'
+  EDITS.test(command.replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
 
 function useOf(command: string): Use {
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
   if (isEditing(command)) return 'none'
-  const uses = (command.match(PART) ?? []).map((part) => useOfPart(part.trim()))
+  const uses = (command.replaceAll(LOGGED, '').match(PART) ?? []).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'
   return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
