@@ -61,7 +61,7 @@ export class Failures<One extends Failure> {
     for (const one of this.#open.values()) {
       if (keyOf(one.ran) === keyOf(ran) || !`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) continue
       const isTried = one.steps.some((step) => step.isTried && objectOf(step.command) === removed)
-      one.steps.push(...stepsIn(one.ran.cwd, ran, period).map((step) => ({ ...step, isTried })))
+      one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isTried })))
     }
   }
 
@@ -87,12 +87,12 @@ export class Failures<One extends Failure> {
       const before = line.command.slice(0, -command.length).trim().replace(/^env /, '')
       // Variables hold for this line alone, so they are no step if it failed.
       if (before.replaceAll(VARIABLE, '').trim() === '' && problem === undefined) {
-        failure.steps.push(...stepsIn(cwd, { cwd, command: `export ${before}` }, period))
+        failure.steps.push(...stepsIn(failure, { cwd, command: `export ${before}` }, period))
         return { ...line, command }
       }
       if (!before.endsWith(' &&')) continue
       const fix = { cwd, command: before.replace(/(?: 2>&1)? &&$/, '') }
-      if (stepsIn(cwd, fix, period).length === 0 || (problem ?? failure.problem) !== failure.problem) {
+      if (stepsIn(failure, fix, period).length === 0 || (problem ?? failure.problem) !== failure.problem) {
         // The cause of a later success would be unclear.
         this.close(failure.ran)
         return line

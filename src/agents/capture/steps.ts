@@ -93,11 +93,24 @@ const RANDOM_WORD = /[\s='"](?![a-z-]+-\d\b)(?=[^\s./]*\d)(?=[^\s./]*[a-z])[^\s.
 
 type Use = 'none' | 'repeatable' | 'unrepeatable'
 
+/** Returns a command with relative paths for the files of its project, so that it works in other clones. */
+function inAnyClone({ command, cwd }: Command, root: string): string {
+  // After `cd` and in a link, a relative path means something else.
+  if (/\b(?:cd|ln) /.test(command)) return command
+  const paths = new RegExp(String.raw`(?<=^|[\s='"])${RegExp.escape(root)}(?:/[\w./@-]*)?(?![\w./@-])`, 'g')
+  return command.replaceAll(paths, (path) => `./${relative(cwd, path)}`.replace(/^\.\/(?=\.\.(?:\/|$))/, ''))
+}
+
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
-export function stepsIn(folder: string, { command, cwd }: Command, period: Period): readonly Step[] {
+export function stepsIn(
+  { ran, root }: { readonly ran: Command; readonly root: string },
+  line: Command,
+  period: Period,
+): readonly Step[] {
+  const command = inAnyClone(line, root)
   const use = useOf(command)
   if (use === 'none') return []
-  const path = relative(folder, cwd)
+  const path = relative(ran.cwd, line.cwd)
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period }]
 }

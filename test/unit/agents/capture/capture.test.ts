@@ -146,6 +146,23 @@ test('a fix in one line with the command is kept, and one in another folder name
   assert.deepEqual(calls, [], 'it is unknown whether `make seed` or the tests failed')
 })
 
+test('a fix names the files of its project by relative paths', async (t) => {
+  for (const [line, run] of [
+    ['npm --prefix ROOT/lib run build', 'npm --prefix ../lib run build'],
+    ['ROOT/web/.venv/bin/pip install -e "ROOT"', './.venv/bin/pip install -e ".."'],
+    ['rm -rf ROOT/web/node_modules', 'rm -rf ./node_modules'],
+    ['cp ROOT-old/a.db ROOT/web/', 'cp ROOT-old/a.db ./'],
+    ['ln -s ROOT/a ROOT/b', 'ln -s ROOT/a ROOT/b'],
+  ] as const) {
+    const { capture, cwd, ran, shared } = bench(t)
+    for (const folder of ['.git', 'web']) mkdirSync(join(cwd, folder))
+    const inWeb = (command: string) => ({ ...ran(command.replaceAll('ROOT', cwd)), cwd: join(cwd, 'web') })
+    await capture.failed(inWeb('make'), 'Error', answer())
+    for (const command of [line, 'make']) await capture.passed(inWeb(command))
+    assert.deepEqual(shared()?.['commands'], [{ run: run.replaceAll('ROOT', cwd) }])
+  }
+})
+
 test('errors that follow each other get the commands from each until the success, but no edits', async (t) => {
   const sharedAfter = async (isEdited: boolean): Promise<readonly unknown[]> => {
     const { calls, capture, ran, write } = bench(t)
