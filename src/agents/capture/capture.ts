@@ -1,6 +1,6 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
-import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted } from './cause.ts'
+import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted, withoutUndoing } from './cause.ts'
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
@@ -165,7 +165,7 @@ export class Capture {
       workspace.ignoredWrittenAt(root),
     ])
     const changes = tree && !ignored.some(isEdit) && (await workspace.changes(root, before, tree))
-    const cause = changes ? causeOf(changes, steps, success, failure.output) : undefined
+    const cause = changes ? causeOf(changes, withoutUndoing(steps, changes), success, failure.output) : undefined
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 

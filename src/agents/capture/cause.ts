@@ -77,6 +77,13 @@ export function causeOf(
   return { steps: commands, lines: publicLines(edited), patch, files, places: edited.map(placeOf) }
 }
 
+/** Commands of Git that put edits aside or take them back. */
+const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/
+
+/** Leaves out the steps that only took an attempt back: none of the files that differ from the failure is theirs. */
+export const withoutUndoing = (steps: readonly Step[], changes: readonly Changed[]): readonly Step[] =>
+  steps.filter((one) => !UNDOES.test(one.command) || changes.some(({ at }) => at === 0 || isWrittenBy([one], at)))
+
 function placeOf({ file, patch }: Changed): string {
   const [, start, unchanged = ''] = /^@@ -(\d+).*\n((?: .*\n)*)/m.exec(patch) ?? []
   return start === undefined || start === '0' ? file : `${file}:${Number(start) + unchanged.split('\n').length - 1}`

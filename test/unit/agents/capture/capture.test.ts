@@ -204,6 +204,19 @@ test('attempts after which the command failed in the same way are no part of the
   }
 })
 
+test('Git may take an attempt back, but what it restores is no fix', async (t) => {
+  for (const undo of ['git restore a.js', 'git checkout -- a.js', 'git stash'])
+    for (const restored of ['broken()\n', 'start()\n']) {
+      const { capture, clock, ran, shared, write } = bench(t)
+      write('a.js', 'broken()\n')
+      await capture.failed(ran('make'), 'Error', answer())
+      await capture.passed(ran(undo))
+      write('a.js', restored, clock.now())
+      for (const command of ['npm ci', 'make']) await capture.passed(ran(command))
+      assert.deepEqual(shared()?.['commands'], restored === 'broken()\n' ? [{ run: 'npm ci' }] : undefined, undo)
+    }
+})
+
 test('a fix may remove generated folders or set a plain variable, and is kept whole or not at all', async (t) => {
   const cases: readonly (readonly [lines: readonly string[], kept?: readonly string[]])[] = [
     [
