@@ -26,7 +26,7 @@ const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: Th
 /** Returns whether an event is Cursor's, which also runs the hooks of Claude Code. */
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
 
-/** Returns the event with the fields of Claude Code. A payload of Claude Code comes back as it is. */
+/** Returns the event with the fields of Claude Code. */
 export function hookEvent(payload: unknown): unknown {
   if (!isObject(payload)) return payload
   const given = payload
@@ -37,10 +37,14 @@ export function hookEvent(payload: unknown): unknown {
   const output = fields(parsed(given['tool_output']))
   const response = given['tool_response'] ?? given['tool_result'] ?? given['tool_output']
   const isRefused = given['failure_type'] === 'permission_denied' || NOT_RUN.test(textIn(response))
+  const session = given['session_id'] ?? given['sessionId'] ?? given['conversation_id']
+  // The start of a session has no id by which its second copy could be recognised.
+  const start = session && /^sessionStart$/i.test(textIn(name)) ? `start ${textIn(given['source'])}` : undefined
   return defined({
     ...given,
+    tool_use_id: given['tool_use_id'] ?? start,
     hook_event_name: typeof name === 'string' ? name.charAt(0).toUpperCase() + name.slice(1) : name,
-    session_id: given['session_id'] ?? given['sessionId'] ?? given['conversation_id'],
+    session_id: session,
     cwd: folderOf(given['cwd'] || first(given['workspace_roots']), fields(input)),
     // Patches are text.
     tool_input: isObject(input) && !NO_SHELL.has(given['tool_name']) ? input : undefined,

@@ -341,3 +341,18 @@ test('a command runs in the folder that its arguments name', async (t) => {
   const changed = { cwd: '/shop/web', tool_input: { command: 'cd ./web/ && make' } }
   assert.equal(await captured(t, changed), 'passed /shop/web')
 })
+
+test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
+  const capture = { ...gatewayBench().parts.capture, briefing: () => 'Learned' }
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  t.after(() => app.close())
+  const said: boolean[] = []
+  for (const event of [
+    { hook_event_name: 'sessionStart', conversation_id: 's', workspace_roots: ['/shop'] },
+    { hook_event_name: 'SessionStart', conversation_id: 's', workspace_roots: ['/shop'] },
+    { hook_event_name: 'SessionStart', session_id: 's', cwd: '/shop', source: 'compact' },
+    { hook_event_name: 'SessionStart', session_id: 'other', cwd: '/shop' },
+  ])
+    said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload: event })).body.includes('Learned'))
+  assert.deepEqual(said, [true, false, true, true])
+})
