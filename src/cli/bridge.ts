@@ -1,8 +1,9 @@
 import type { Agent, IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { stateDirsElsewhere, statePaths } from '../common/files/index.ts'
+import { isOfOtherContainer, stateDirsElsewhere, statePaths } from '../common/files/index.ts'
 import { ready, spawnDetached, startLog } from './background.ts'
 import {
+  call,
   type Common,
   environmentHeader,
   type Found,
@@ -117,7 +118,7 @@ export class Bridge {
     const { agent, node } = await this.#connection
     const project = await this.#folder.enter()
     const { name } = (this.#client.info ?? {}) as { readonly name?: unknown }
-    const call = httpCall({
+    const sent = httpCall({
       socketPath: node.paths.socket,
       method: 'POST',
       path: '/mcp',
@@ -134,7 +135,7 @@ export class Bridge {
       agent,
       signal,
     })
-    return call.catch((error: unknown) => {
+    return sent.catch((error: unknown) => {
       throw unreachable(error, node)
     })
   }
@@ -156,6 +157,7 @@ async function connect(flags: Common, onStart: () => void): Promise<Connection> 
 async function nodeFor(flags: Common, onStart: () => void): Promise<Found> {
   const here = pickNode(flags)
   if (here.holder) return here
+  if (isOfOtherContainer(here.paths.lock) && (await call(here, 'GET /v1/status').catch(() => undefined))) return here
   const isUsual = stateOf(flags).root === statePaths({}).root
   for (const stateDir of isUsual ? stateDirsElsewhere() : []) {
     const running = knownNodes(stateOf({ stateDir })).find(

@@ -10,11 +10,11 @@ import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/
 import { Home } from '../../support/cli.ts'
 
 /** Returns a home in which a function answers in place of a node. */
-async function homeWith(t: TestContext, answer: RequestListener): Promise<Home> {
+async function homeWith(t: TestContext, answer: RequestListener, lock: object = { pid: process.pid }): Promise<Home> {
   const home = new Home(t)
   const paths = nodePaths(statePaths({}, join(home.dir, 'state')), 'atlas')
   makeDirectory(paths.dir)
-  writeFileSync(paths.lock, JSON.stringify({ pid: process.pid }))
+  writeFileSync(paths.lock, JSON.stringify(lock))
   const server = createServer(answer).listen(paths.socket)
   t.after(() => server.close().closeAllConnections())
   await once(server, 'listening')
@@ -101,6 +101,18 @@ test('learn names a folder whose fix cannot be saved, and goes on', async (t) =>
   const { code, stderr } = await learnt(t, '')
   assert.equal(code, 0)
   assert.match(stderr, /^skipped .*: no project is given/)
+})
+
+test('the bridge uses a node of another container, and starts none', async (t) => {
+  const answer = '{"jsonrpc":"2.0","id":1,"result":{}}'
+  const home = await homeWith(t, (_, reply) => reply.end(answer), {
+    pid: 1,
+    started: 'elsewhere',
+    namespace: 'pid:[1]',
+  })
+  const input = '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"resolve_error"}}\n'
+  const { stderr, stdout } = await home.cli(['mcp', ...NODE], { input })
+  assert.deepEqual([stdout, stderr], [`${answer}\n`, ''])
 })
 
 for (const verb of ['run', 'ci'])
