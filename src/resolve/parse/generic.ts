@@ -168,8 +168,12 @@ const program = (who: string): string =>
     ? who
     : ''
 
-/** Returns whether a line is progress, a passing test or a quiet log line. */
-export const isNoise = (line: string): boolean => PASSING.test(line) || QUIET.test(line) || ANNOUNCED.test(line)
+/** Statistics and native frames that V8 prints at a crash. They differ each time. */
+const DUMPED =
+  /^(?:<--- |----- Native stack trace| ?\d{1,3}: 0x[\da-f]| ?\S{0,20}\[\d{1,8}:0x[\da-f]{1,16}\] {1,12}\d)/
+
+/** Returns whether a line is progress, a passing test, a quiet log line or a dump. */
+export const isNoise = (line: string): boolean => [PASSING, QUIET, ANNOUNCED, DUMPED].some((form) => form.test(line))
 
 const WHOLE_CHARS_MAX = 600
 /** Nothing, or a level without a message. */

@@ -255,6 +255,28 @@ test('a captured command is known in another file only for a message with names'
   assert.equal(bandFor("ModuleNotFoundError: No module named 'schema'", 'capture'), 'known')
 })
 
+test('a captured command is known when the same build runs out of heap, whatever V8 dumps', () => {
+  const crash = (build: string, pid: number): string =>
+    [
+      build,
+      '<--- Last few GCs --->',
+      `[${pid}:0x2ff7${pid}]      ${pid} ms: ${pid > 5000 ? 'Scavenge (interleaved)' : 'Mark-Compact (reduce)'} 38.9 (40.2) MB`,
+      'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory',
+      '----- Native stack trace -----',
+      ` 1: 0x9${pid} v8::internal::${pid > 5000 ? 'Factory::NewFillerObject' : 'Runtime_StringSplit'}() [node]`,
+    ].join('\n')
+  const [vite, run] = [
+    'vite building for production, rendering chunks',
+    'export NODE_OPTIONS=--max-old-space-size=4096',
+  ]
+  const bandFor = (build: string): Match['band'] | undefined =>
+    bandOf(
+      { error: crash(vite, 4711), action: `Run \`${run}\`.`, commands: [{ run }], source: 'capture' },
+      crash(build, 7820),
+    )
+  assert.deepEqual([bandFor(vite), bandFor('importing the customers from sqlite')], ['known', 'similar'])
+})
+
 test('a captured command is known for a generic message only with the same text around it', () => {
   const bandFor = (error: string, asked = error): Match['band'] | undefined =>
     bandOf({ error, action: 'Run `make db`.', commands: [{ run: 'make db' }], source: 'capture' }, asked)
