@@ -1,5 +1,6 @@
 import { join, sep } from 'node:path'
 import { isOtherCall } from './other-call.ts'
+import { bareCommand } from './shell-line.ts'
 import { type Command, isSafeToRepeat, objectOf, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
@@ -17,6 +18,7 @@ export interface Failure {
 const FAILURES_MAX = 200
 /** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
 const EARLIER_MAX = 2
+const THEN = /(?: &&|;)$/
 const UNINSTALLS = / (?:uninstall|remove) /
 
 /** Commands that fail, each with the commands that ran since. */
@@ -76,7 +78,7 @@ export class Failures<One extends Failure> {
   }
 
   /**
-   * Reads `FIX && COMMAND` and `NAME=value COMMAND` for a command that failed before: records the fix as a step, and returns the
+   * Reads `FIX && COMMAND`, `FIX; COMMAND` and `NAME=value COMMAND` for a command that failed before: records the fix as a step, and returns the
    * command. Any other line is returned as it is. `problem`: the error of the line, which the fix may have had.
    */
   afterFix<Line extends Command>(line: Line, period: Period, problem?: string): Line {
@@ -90,8 +92,8 @@ export class Failures<One extends Failure> {
         failure.steps.push(...stepsIn(failure, { cwd, command: `export ${before}` }, period))
         return { ...line, command }
       }
-      if (!before.endsWith(' &&')) continue
-      const fix = { cwd, command: before.replace(/(?: 2>&1)? &&$/, '') }
+      if (!THEN.test(before)) continue
+      const fix = bareCommand({ cwd, command: before.replace(THEN, '') })
       if (stepsIn(failure, fix, period).length === 0 || (problem ?? failure.problem) !== failure.problem) {
         // The cause of a later success would be unclear.
         this.close(failure.ran)

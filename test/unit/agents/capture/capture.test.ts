@@ -234,6 +234,7 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
     [['npm ci > /tmp/ci.log 2>&1', 'make'], ['npm ci > /tmp/ci.log 2>&1']],
     [['nohup node api.js >> api.log &', 'git diff > a.log', 'make'], ['nohup node api.js >> api.log &']],
     [['git mv a.js b.js', 'make']],
+    [['make schema 2>&1 | tail -3; make'], ['make schema']],
     [['DEBUG=1 make']],
     [['CGO_ENABLED=0 DEBUG_KEY=hunter2 make']],
     [['npm ci', 'LOGIN_PW=hunter2 make']],
