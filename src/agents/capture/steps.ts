@@ -88,8 +88,9 @@ const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
 /** Names of packages have such words too. */
 const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
-/** An argument with letters and digits that is no path, host, version or region. */
-const RANDOM_WORD = /[\s='"](?![a-z-]+-\d\b)(?=[^\s./]*\d)(?=[^\s./]*[a-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/i
+/** An argument with letters and digits or signs, or with a capital first, that is no path, host, version or region. */
+const RANDOM_WORD =
+  /[\s='"](?![a-z-]+-\d\b)(?=[A-Z][a-z]|[^\s./]*[\d!#%*])(?=[^\s./]*[A-Za-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/
 
 type Use = 'none' | 'repeatable' | 'unrepeatable'
 

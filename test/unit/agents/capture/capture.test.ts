@@ -251,6 +251,7 @@ test('a fix may remove generated folders or set a plain variable, and is kept wh
     [['pip install google-auth psycopg2-binary', 'make'], ['pip install google-auth psycopg2-binary']],
     [['npm config set legacy-peer-deps true', 'make'], ['npm config set legacy-peer-deps true']],
     [['acme login --as ana hunter22x', 'make']],
+    [['sh login.sh ana Summer-Rain', 'make']],
     [
       ['acme login registry1.example.com --region eu-central-1', 'make'],
       ['acme login registry1.example.com --region eu-central-1'],
