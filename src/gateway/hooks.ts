@@ -155,7 +155,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       contexts.delete(contextKey(event))
       // Loads the built-in fixes, which takes longer than the hook of a failure waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
-      return { text: isOwner && cwd !== undefined ? capture.briefing(cwd) : undefined }
+      return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING
     // Some agents run their hooks after every tool. Only commands fail.

@@ -378,7 +378,7 @@ function offerContext(
   })
   server.registerResource('briefing', RESOURCES.briefing.uri, described(RESOURCES.briefing), async (uri) => {
     take()
-    const text = folder === undefined ? undefined : capture.briefing(folder)
+    const text = folder === undefined ? undefined : await capture.briefing(folder)
     return contents(uri, RESOURCES.briefing.mimeType, text ?? 'No command has failed in this project so far.')
   })
   const template = new ResourceTemplate(ITEM_RESOURCE.uriTemplate, { list: undefined, complete: { id: ids } })

@@ -151,7 +151,7 @@ export function gatewayBench({
     },
     memory: NO_MEMORY,
     capture: {
-      briefing: () => undefined,
+      briefing: async () => undefined,
       repeats: () => false,
       stepped: () => {},
       warning: () => undefined,

@@ -183,8 +183,14 @@ export class Capture {
   }
 
   /** Returns a briefing for a new session: what failed and what worked in the project. */
-  briefing(cwd: string): string | undefined {
-    const lines = this.#past(cwd)
+  async briefing(cwd: string): Promise<string | undefined> {
+    const past = this.#past(cwd).slice(0, 2 * BRIEFING_MAX)
+    // An item may have been deleted since, or its author blocked.
+    const items = await Promise.all(
+      past.map(async ({ item }) => item && this.#parts.ask('get', item).catch(() => {})),
+    )
+    const lines = past
+      .filter(({ item }, at) => item === undefined || items[at]?.trust.state === 'offered')
       .slice(0, BRIEFING_MAX)
       .map(({ command, fixed, instead, problem }) =>
         instead === undefined

@@ -343,7 +343,7 @@ test('a command runs in the folder that its arguments name', async (t) => {
 })
 
 test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
-  const capture = { ...gatewayBench().parts.capture, briefing: () => 'Learned' }
+  const capture = { ...gatewayBench().parts.capture, briefing: async () => 'Learned' }
   const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
   t.after(() => app.close())
   const said: boolean[] = []

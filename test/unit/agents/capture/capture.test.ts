@@ -22,7 +22,11 @@ const answer = (message = 'it is broken', fixes: readonly object[] = []): Answer
 const KNOWN = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run: 'make schema' }] } }])
 
 /** `items`: those that the node has, by id. */
-function bench(t: TestContext, mode: CaptureMode = 'on', items: Readonly<Record<string, object>> = {}) {
+function bench(
+  t: TestContext,
+  mode: CaptureMode = 'on',
+  items: Readonly<Record<string, object>> = { [ITEM]: { trust: { state: 'offered' } } },
+) {
   const folder = mkdtempSync(join(tmpdir(), 'capture-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   const cwd = join(folder, 'shop')
@@ -71,7 +75,7 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.equal(shared()?.['visibility'], undefined)
   assert.deepEqual(calls.at(-1)?.input['verified'], true)
   assert.equal(await capture.passed(ran('npm test')), undefined, 'once')
-  assert.match(open().briefing(cwd) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
+  assert.match((await open().briefing(cwd)) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
 test('a formatter that writes the edited file is not taken for the fix', async (t) => {
@@ -119,6 +123,15 @@ test('documentation is a part of the fix only if the error names it', async (t) 
   }
 })
 
+test('the briefing leaves out a fix that was deleted, or whose author is blocked', async (t) => {
+  for (const items of [{}, { [ITEM]: { trust: { state: 'blocked' } } }]) {
+    const { capture, cwd, ran } = bench(t, 'on', items)
+    await capture.failed(ran('make'), 'Error', KNOWN)
+    await capture.passed(ran('make schema && make'))
+    assert.equal(await capture.briefing(cwd), undefined)
+  }
+})
+
 test('a later patch does not displace a command from the briefing', async (t) => {
   const { capture, cwd, ran, write } = bench(t)
   await capture.failed(ran('npm test'), 'Error', answer('no client'))
@@ -126,7 +139,10 @@ test('a later patch does not displace a command from the briefing', async (t) =>
   await capture.failed(ran('npm test'), 'Error', answer('wrong sum'))
   write('a.js', 'sum()\n')
   assert.ok(await capture.passed(ran('npm test')))
-  assert.match(capture.briefing(cwd) ?? '', /:\n- `npm test` failed \(no client\); fixed by: `npm run generate`$/)
+  assert.match(
+    (await capture.briefing(cwd)) ?? '',
+    /:\n- `npm test` failed \(no client\); fixed by: `npm run generate`$/,
+  )
 })
 
 test('a fix in one line with the command is kept, and one in another folder names it', async (t) => {
@@ -563,7 +579,8 @@ test('the worktrees of a repository share what was learned in it', async (t) => 
   }) as [string, string]
   await capture.failed({ ...ran('npm test'), cwd: one }, 'Error: it is broken', answer())
   for (const command of ['npm run generate', 'npm test']) await capture.passed({ ...ran(command), cwd: one })
-  for (const folder of [other, cwd]) assert.match(capture.briefing(folder) ?? '', /fixed by: `npm run generate`/)
+  for (const folder of [other, cwd])
+    assert.match((await capture.briefing(folder)) ?? '', /fixed by: `npm run generate`/)
 })
 
 test('capture asks or is off, as configured for the project', async (t) => {
