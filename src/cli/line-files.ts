@@ -15,6 +15,7 @@ import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError } from '../common/index.ts'
+import { itemsOfPage } from './markdown-items.ts'
 
 /* JSON lines between a node and a file or pipe. */
 
@@ -209,14 +210,11 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
 
 const MARKDOWN = /\.(?:md|markdown)$/i
 
-/** Returns the line of a Markdown file; an empty one for a file without text. */
-function note(file: string): string {
-  const body = decodeConsole(readFileSync(file))
-    .replaceAll('\r\n', '\n')
-    .replace(/^---\n[\s\S]*?\n---\n/, '')
-  const title = /^#\s+(.+)$/m.exec(body)?.[1] ?? basename(file).replace(MARKDOWN, '')
-  return body.trim() && JSON.stringify({ kind: 'note', title: title.slice(0, TITLE_CHARS), text: body.trim() })
-}
+/** Returns the lines of a Markdown file. */
+const pageLines = (file: string): readonly string[] =>
+  itemsOfPage(basename(file).replace(MARKDOWN, ''), decodeConsole(readFileSync(file))).map((item) =>
+    JSON.stringify(item),
+  )
 
 /** An entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({
@@ -247,7 +245,7 @@ function unit({ domains, insight }: Fields): object {
 export function itemsIn(file: string | undefined): Readable {
   const notes = file === undefined ? undefined : markdownFiles(file)
   const lines = notes
-    ? [notes.map(note).join('\n')]
+    ? [notes.flatMap(pageLines).join('\n')]
     : withForeignItems(linesIn(file, { from: 'export', to: 'import' }))
   return Readable.from(lines, { objectMode: false })
 }

@@ -138,8 +138,11 @@ $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
   import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and units of cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+
+On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. The rest of the page is a note.
 $ mcp-swarm import items.ndjson
-$ mcp-swarm import notes/`,
+$ mcp-swarm import notes/
+$ mcp-swarm import --project TROUBLESHOOTING.md`,
   purge: `Withdraws the author's items and everything derived from them, and lists who has seen them. Without flags it lists past purges.
 $ mcp-swarm purge --author mallory --dry-run
 $ mcp-swarm purge --author mallory --reason "it steals keys"`,

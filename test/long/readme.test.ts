@@ -18,6 +18,7 @@ test('the commands of README work in their order, and uninstall leaves nothing',
     join(project, 'package.json'),
     JSON.stringify({ scripts: { test: 'node -e "require(\'left-pad\')"' } }),
   )
+  writeFileSync(join(project, 'TROUBLESHOOTING.md'), '## `zork: command not found`\nRun `make tools`.\n')
   // A separate home directory with an agent to connect.
   const { MCP_SWARM_STARTER: _starter, MCP_SWARM_STATE_DIR: _state, XDG_CONFIG_HOME: _config, ...rest } = home.env
   const env = {

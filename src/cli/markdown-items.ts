@@ -1,0 +1,155 @@
+import { ITEM_LIMITS } from '../common/index.ts'
+
+/*
+ * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
+ * shows only the beginning of a note, which is about something else. The rest of the page is a note.
+ */
+
+export type PageItem =
+  | { readonly kind: 'note'; readonly title: string; readonly text: string }
+  | { readonly kind: 'fix'; readonly title: string; readonly error: string; readonly action: string }
+
+/** Returns the items of a page; none for one without text. `name` is its title if it has no heading. */
+export function itemsOfPage(name: string, page: string): readonly PageItem[] {
+  const body = page
+    .replaceAll(/\r\n?/g, '\n')
+    .replace(/^---\n[\s\S]*?\n---\n/, '')
+    .trim()
+  const top = blocksOf(body).find(({ code, text }) => !code && /^#\s+\S/.test(text))
+  const title = (top?.text.slice(1).trim() ?? name).slice(0, ITEM_LIMITS.titleMax)
+  const sections = sectionsOf(body).map((section) => ({ ...section, fix: fixOf(section) }))
+  const rest = textOf(sections.flatMap(({ blocks, fix }) => (fix ? [] : blocks)))
+  const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
+  return [...notes, ...sections.flatMap(({ fix }) => fix ?? [])]
+}
+
+/** Splits a text that is too long, between paragraphs where possible. */
+function piecesOf(text: string, max: number): readonly string[] {
+  const pieces: string[] = []
+  let at = 0
+  while (text.length - at > max) {
+    const end = text.slice(at, at + max).lastIndexOf('\n\n')
+    const length = end > max / 2 ? end : max
+    pieces.push(text.slice(at, at + length))
+    at += length
+  }
+  return [...pieces, text.slice(at)].map((piece) => piece.trim()).filter(Boolean)
+}
+
+/** A line, or a whole fenced code block. */
+interface Block {
+  readonly text: string
+  readonly code?: { readonly language: string; readonly text: string }
+}
+
+const textOf = (blocks: readonly Block[]): string => blocks.map(({ text }) => text).join('\n')
+
+function* blocksOf(body: string): Generator<Block> {
+  let open: { readonly mark: string; readonly language: string; readonly lines: string[] } | undefined
+  for (const line of body.split('\n')) {
+    const [, mark, language = ''] = /^\s*(`{3,9}(?!.*`)|~{3,9}) ?([\w+-]*)/.exec(line) ?? []
+    if (open) {
+      open.lines.push(line)
+      if (!mark?.startsWith(open.mark)) continue
+      const text = open.lines.slice(1, -1).join('\n').trim()
+      yield { text: open.lines.join('\n'), code: { language: open.language, text } }
+      open = undefined
+    } else if (mark) open = { mark, language: language.toLowerCase(), lines: [line] }
+    else yield { text: line }
+  }
+  if (open) yield { text: open.lines.join('\n') }
+}
+
+interface Section {
+  readonly heading: string
+  /** The first block is the heading, unless the page begins without one. */
+  readonly blocks: Block[]
+}
+
+/** Headings of the parts of one problem. */
+const PART =
+  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|solutions?|fix(?:es)?|resolution|workarounds?|prevention)(?: \w+)?\W*$/i
+
+/** Returns one section for each heading that is not a part of the one before. */
+function sectionsOf(body: string): readonly Section[] {
+  const sections: Section[] = [{ heading: '', blocks: [] }]
+  let partLevel = Infinity
+  for (const block of blocksOf(body)) {
+    const [, marks = '', written] = (!block.code && /^(#{1,6}) (.+)/.exec(block.text)) || []
+    // Without emphasis, and without the number or emoji in front.
+    const heading = written
+      ?.replaceAll('**', '')
+      .replace(/^[^\p{L}"`“]*/u, '')
+      .trim()
+    if (heading !== undefined && marks.length <= partLevel) partLevel = PART.test(heading) ? marks.length : Infinity
+    if (heading !== undefined && partLevel === Infinity) sections.push({ heading, blocks: [] })
+    sections.at(-1)?.blocks.push(block)
+  }
+  return sections
+}
+
+/** A label after which code and quotes are advice, not the error. */
+const ADVICE =
+  /^\W{0,12}(?:(?:root|possible|common|quick|likely) )?(?:cause|reason|diagnos|solution|fix|resolution|workaround|check|step|to fix)/i
+/** A label of the error itself. */
+const LABEL = /^\W{0,12}(?:error(?: message)?s?|symptoms?)\W*$/i
+/** Words of a program's message about a failure. */
+const FAILURE =
+  /error|exception|fatal|fail(?:ed|ure)|panic|denied|refused|invalid|unable to|cannot|can't|could not|couldn't|not (?:found|defined|recognized|supported|allowed|exist)|no such|no module|timed? ?out|already (?:in use|exists)|unexpected|missing|unauthorized|forbidden|ERR[!_]/i
+/** Code blocks in which authors put the output of a program. */
+const OUTPUT = new Set([
+  '',
+  'text',
+  'txt',
+  'plaintext',
+  'console',
+  'log',
+  'output',
+  'bash',
+  'sh',
+  'shell',
+  'powershell',
+])
+const WORDS_MIN = 3
+const isMessage = (text: string): boolean => FAILURE.test(text) && text.split(/\s+/).length >= WORDS_MIN
+/** A prefix or a quoted name. Without one, a quote in a sentence is too general for one fix: "Cannot find module". */
+const SPECIFIC = /\w: \S|\s(['"]).+\1/
+
+/** Returns the message that a line quotes. */
+function quotedIn(line: string): string | undefined {
+  const quotes =
+    /^>(.+)/.exec(line)?.slice(1) ?? line.match(/`[^`]+`|"[^"]+"|“[^“”]+”/g)?.map((one) => one.slice(1, -1))
+  return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text))?.trim()
+}
+
+/** Returns the message in a block. `before` is the line above it. */
+function errorIn({ code, text }: Block, before: string): string | undefined {
+  if (!code) return quotedIn(text)
+  if (!OUTPUT.has(code.language)) return undefined
+  if (code.language === '' && LABEL.test(before)) return code.text
+  // A script has such words in its comments, strings and searches.
+  const isScript = /^ *#[ !]|\| *grep /m.test(code.text)
+  return !isScript && isMessage(code.text.replaceAll(/"[^"]*"/g, '""')) ? code.text : undefined
+}
+
+/** Returns a section as a fix. Undefined if it quotes no error before its advice, or is too long. */
+function fixOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefined {
+  let error: string | undefined
+  let advice = blocks
+  let before: Block = { text: '' }
+  for (const block of blocks) {
+    if (ADVICE.test(block.text) && !block.code) break
+    error = errorIn(block, before.text)
+    const label = LABEL.test(before.text) && before
+    if (error && block.code) advice = blocks.filter((one) => one !== block && one !== label)
+    if (error) break
+    if (block.text.trim() !== '') before = block
+  }
+  error ??= quotedIn(heading)
+  const action = textOf(advice)
+    .trim()
+    .replace(/\n---+$/, '')
+    .trimEnd()
+  if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
+  return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
+}

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { itemsOfPage } from '../../../src/cli/markdown-items.ts'
+
+const fenced = (text: string, language = ''): string => `\`\`\`${language}\n${text}\n\`\`\``
+
+test('a section that quotes an error is a fix, and the rest of the page a note', () => {
+  const restart = fenced('# as root\nsystemctl restart pool', 'bash')
+  const page = [
+    '# Troubleshooting\nAsk in the chat first.',
+    `## 1. The pool is full\n### Error\n${fenced('no slot is left')}\n### Solution\n#### Restart it\n${restart}\n---`,
+    '## "zork: command not found"\nRun `make tools`.',
+    '## Old Node.js\n**Problem**: `Error: version 16 is not supported`\nUse 24.',
+    '## The screen is black\nPlug it in.',
+  ]
+  assert.deepEqual(itemsOfPage('help', page.join('\n')), [
+    { kind: 'note', title: 'Troubleshooting', text: `${page[0]}\n${page[4]}` },
+    {
+      kind: 'fix',
+      title: 'The pool is full',
+      error: 'no slot is left',
+      action: `### Solution\n#### Restart it\n${restart}`,
+    },
+    {
+      kind: 'fix',
+      title: '"zork: command not found"',
+      error: 'zork: command not found',
+      action: 'Run `make tools`.',
+    },
+    {
+      kind: 'fix',
+      title: 'Old Node.js',
+      error: 'Error: version 16 is not supported',
+      action: '**Problem**: `Error: version 16 is not supported`\nUse 24.',
+    },
+  ])
+})
+
+test('general phrases, scripts, source code and advice are no errors', () => {
+  const sections = [
+    '"Cannot find module" errors\nInstall everything again.',
+    `Logs\n${fenced('docker logs api | grep error', 'bash')}\nRead them.`,
+    `Checks\n${fenced('test -f a || echo "the file is missing"', 'sh')}\nRun it.`,
+    `Handlers\n${fenced('throw new Error(reason) // failed', 'js')}\nCatch it.`,
+    `Slow start\n**Solution:**\n${fenced('Error: it failed once')}\nIgnore this line.`,
+    `Too long for a fix\n${fenced('Error: it failed once')}\n${'Try again. '.repeat(400).trim()}`,
+    'Block without an end\n```\nError: it failed once',
+  ]
+  for (const section of sections) {
+    const text = `## ${section}`
+    assert.deepEqual(itemsOfPage('help', text), [{ kind: 'note', title: 'help', text }])
+  }
+})
+
+test('a page that is too long for one note is split between paragraphs', () => {
+  const paragraphs = Array.from({ length: 70 }, (_, at) => `${at} ${'x'.repeat(1_000)}`)
+  const texts = itemsOfPage('long', paragraphs.join('\n\n')).map((item) => (item.kind === 'note' ? item.text : ''))
+  assert.deepEqual([texts.length, texts.join('\n\n')], [3, paragraphs.join('\n\n')])
+})
