@@ -159,11 +159,8 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
       if (!ALWAYS.has(word) && !own.has(word)) return slot
       if (escape !== '') return slot.slice(1)
       const value = here.get(`${word}${nth ?? ''}`)
-      const [before, after] = [
-        text.slice(Math.max(0, at - 1), at),
-        text.slice(at + slot.length, at + slot.length + 1),
-      ]
-      const isCode = isShell || before === '`' || after === '`'
+      const [before, after] = [text.slice(0, at), text.slice(at + slot.length)]
+      const isCode = isShell || before.endsWith('`') || after.startsWith('`')
       const filled = value !== undefined && isCode ? asWord(value, before, after) : value
       if (filled === undefined) isWhole = false
       return filled ?? slot
@@ -180,11 +177,18 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
 /** Values that a shell takes for what they are, wherever they stand. */
 const PLAIN_WORD = /^(?!-)[\w@%+=:,./^~-]+$/
 
-/** An error's writer decides what stands in it: only words go into a command, others in quotes where they can. */
+/** An escaped character, or a complete string in quotes. */
+const QUOTED = /\\.|'[^']*'|"(?:\\.|[^"\\])*"/gs
+
+/**
+ * Returns a value as one shell word, since the text of an error is untrusted. A value that needs quotes fits only a
+ * slot that is a whole argument outside any quotes; otherwise the result is undefined.
+ */
 function asWord(value: string, before: string, after: string): string | undefined {
   if (PLAIN_WORD.test(value)) return value
-  const isAlone = /^[\s=]?$/.test(before) && /^\s?$/.test(after)
-  return isAlone && !value.startsWith('-') ? `'${value.replaceAll("'", `'\\''`)}'` : undefined
+  const isAlone = /^[\s=]?$/.test(before.slice(-1)) && /^\s?$/.test(after.charAt(0))
+  const isInQuotes = /['"`]/.test(before.replaceAll(QUOTED, ''))
+  return isAlone && !isInQuotes && !value.startsWith('-') ? `'${value.replaceAll("'", `'\\''`)}'` : undefined
 }
 
 /** Returns the slots that the item's own error has values for, or names itself: `Cannot find module '{module}'`. */

@@ -87,3 +87,10 @@ test('fills action, cause, check and failed attempts; returns an item without sl
   const plain = fix(PORT(':::3000'), 'stop it')
   assert.equal(asked(plain, PORT(':::8080')), plain)
 })
+
+test('inserts only a plain word between quotes, where more quotes would not protect it', () => {
+  for (const command of ['git commit -m "add {module} to the list"', "echo 'install {module} first'"])
+    assert.equal(run(MODULE('a'), command, MODULE('$(id)')), undefined, command)
+  assert.equal(run(MODULE('a'), 'echo "add {module} here"', MODULE('zod')), 'echo "add zod here"')
+  assert.equal(run(MODULE('a'), `echo "it's" && npm i {module}`, MODULE('a b')), `echo "it's" && npm i 'a b'`)
+})
