@@ -160,7 +160,8 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
       if (escape !== '') return slot.slice(1)
       const value = here.get(`${word}${nth ?? ''}`)
       const [before, after] = [text.slice(0, at), text.slice(at + slot.length)]
-      const isCode = isShell || before.endsWith('`') || after.startsWith('`')
+      const isInBackticks = before.split('`').length % 2 === 0
+      const isCode = isShell || isInBackticks || before.endsWith('`') || after.startsWith('`')
       const filled = value !== undefined && isCode ? asWord(value, before, after) : value
       if (filled === undefined) isWhole = false
       return filled ?? slot

@@ -94,3 +94,11 @@ test('inserts only a plain word between quotes, where more quotes would not prot
   assert.equal(run(MODULE('a'), 'echo "add {module} here"', MODULE('zod')), 'echo "add zod here"')
   assert.equal(run(MODULE('a'), `echo "it's" && npm i {module}`, MODULE('a b')), `echo "it's" && npm i 'a b'`)
 })
+
+test('treats a slot anywhere in inline code as part of a command', () => {
+  const action = (text: string, name: string): string | undefined =>
+    asked(fix(MODULE('a'), text), MODULE(name))?.solution?.action
+  assert.equal(action('Run `npm install {module} --save`.', 'x; id'), undefined)
+  assert.equal(action('Run `npm install {module} --save`.', 'zod'), 'Run `npm install zod --save`.')
+  assert.equal(action('Run `npm ci`, as {module} is missing.', 'a b'), 'Run `npm ci`, as a b is missing.')
+})
