@@ -268,6 +268,7 @@ const isAlike = (from: string, to: string): boolean =>
   [from, to].every((value) => value.length >= VALUE_CHARS_MIN && value.length <= VALUE_CHARS_MAX) &&
   !from.endsWith(to) &&
   !to.endsWith(from) &&
+  from.startsWith('-') === to.startsWith('-') &&
   shapeOf(from) === shapeOf(to) &&
   shapeOf(to) !== 'other'
 

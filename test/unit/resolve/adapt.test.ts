@@ -90,3 +90,10 @@ test('keeps a fix when replacing the value is not safe', () => {
   assert.equal(asked(missing('jq'), ['run it', 'sudo jq /dev/sda'], missing('shred')), undefined, 'it would destroy')
   assert.equal(asked(MODULE('react'), ['npm install react'], PORT(3000)), undefined, 'another error')
 })
+
+test('never replaces a name in a command by an option', () => {
+  const branch = (name: string): string => `error: pathspec '${name}' did not match any file(s) known to git`
+  const solution = ['Fetch it', 'git fetch origin team/cart']
+  assert.equal(asked(branch('team/cart'), solution, branch('team/shop'))?.at(-1), 'git fetch origin team/shop')
+  assert.equal(asked(branch('team/cart'), solution, branch('--prune')), undefined)
+})
