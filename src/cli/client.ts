@@ -68,8 +68,9 @@ export function validName(name: string): string {
 export function pickNode(common: Common): Found {
   const state = stateOf(common)
   if (common.name !== undefined) return find(state, validName(common.name))
-  const named = find(state, process.env['MCP_SWARM_NAME'] || defaultName())
-  if (named.holder) return named
+  const fromEnvironment = process.env['MCP_SWARM_NAME']
+  const named = find(state, fromEnvironment || defaultName())
+  if (fromEnvironment || named.holder) return named
   const known = knownNodes(state)
   const running = known.filter(({ holder }) => holder)
   if (running.length > 1)
@@ -79,7 +80,7 @@ export function pickNode(common: Common): Found {
     )
   // A folder without a key holds only the output of a start.
   const [only, another] = known.filter(({ paths }) => existsSync(paths.identity))
-  return running[0] ?? (only && !another && !process.env['MCP_SWARM_NAME'] ? only : named)
+  return running[0] ?? (only && !another ? only : named)
 }
 
 /** Returns the flags that make `start` run this node instead of creating another one. */

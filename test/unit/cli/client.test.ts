@@ -49,3 +49,14 @@ test('the refusal of a running node does not say that no node runs', () => {
   const { message } = fromProblem({ code: 'SWARM_NO_NODE', detail: 'it has no memory' })
   assert.equal(message, 'No node can answer: it has no memory')
 })
+
+test('MCP_SWARM_NAME selects its node also while only another one runs', (t) => {
+  const stateDir = scratch()
+  const paths = nodePaths(statePaths({}, stateDir), 'borealis')
+  makeDirectory(paths.dir)
+  writeFileSync(paths.lock, JSON.stringify({ pid: process.ppid }))
+  assert.equal(pickNode({ stateDir }).name, 'borealis')
+  process.env['MCP_SWARM_NAME'] = 'atlas'
+  t.after(() => delete process.env['MCP_SWARM_NAME'])
+  assert.equal(pickNode({ stateDir }).name, 'atlas')
+})
