@@ -205,8 +205,7 @@ async function sendOnce(node: Found, route: string, asked: Asked): Promise<Incom
     silenceMsMax: timeoutMs,
     ...(lines ? { body: lines } : body === undefined ? {} : { body: JSON.stringify(body) }),
     headers: {
-      // Tells the node whose lockfiles to read.
-      'mcp-swarm-folder': encodeURIComponent(process.cwd()),
+      ...folderHeader(),
       ...headers,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(expected === undefined ? {} : { 'if-match': `"${expected}"` }),
@@ -214,6 +213,15 @@ async function sendOnce(node: Found, route: string, asked: Asked): Promise<Incom
   })
   if ((response.statusCode ?? 500) >= 400) throw fromProblem(JSON.parse(await textOf(response)) as Problem)
   return response
+}
+
+/** Tells the node in which folder to read lockfiles. Empty if the current folder was deleted. */
+function folderHeader(): Readonly<Record<string, string>> {
+  try {
+    return { 'mcp-swarm-folder': encodeURIComponent(process.cwd()) }
+  } catch {
+    return {}
+  }
 }
 
 function pathOf(pattern: string, { params = {}, query = {} }: Asked): string {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { rmdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { call, defaultName, fromProblem, pickNode, runningNode } from '../../../src/cli/client.ts'
@@ -59,4 +59,17 @@ test('MCP_SWARM_NAME selects its node also while only another one runs', (t) => 
   process.env['MCP_SWARM_NAME'] = 'atlas'
   t.after(() => delete process.env['MCP_SWARM_NAME'])
   assert.equal(pickNode({ stateDir }).name, 'atlas')
+})
+
+test('reaches the node from a folder that was deleted', async (t) => {
+  const paths = nodePaths(statePaths({}, scratch()), 'atlas')
+  makeDirectory(paths.dir)
+  const server = createServer((_request, response) => response.end('{"term":7}')).listen(paths.socket)
+  t.after(() => server.close())
+  await once(server, 'listening')
+  const [before, deleted] = [process.cwd(), scratch()]
+  process.chdir(deleted)
+  t.after(() => process.chdir(before))
+  rmdirSync(deleted)
+  assert.deepEqual(await call({ name: 'atlas', paths, holder: undefined }, 'GET /v1/leader'), { term: 7 })
 })
