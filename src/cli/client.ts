@@ -175,7 +175,11 @@ export async function call<Route extends string>(
   route: Route,
   asked: Asked = {},
 ): Promise<Reply<Route>> {
-  return JSON.parse(await textOf(await send(where, route, asked))) as Reply<Route>
+  const node = 'paths' in where ? where : runningNode(where)
+  const text = await textOf(await send(node, route, asked)).catch((error: unknown) => {
+    throw unreachable(error, node)
+  })
+  return JSON.parse(text) as Reply<Route>
 }
 
 /** Returns a streamed answer. Throws like `call`. */

@@ -73,3 +73,15 @@ test('reaches the node from a folder that was deleted', async (t) => {
   rmdirSync(deleted)
   assert.deepEqual(await call({ name: 'atlas', paths, holder: undefined }, 'GET /v1/leader'), { term: 7 })
 })
+
+test('explains a connection that closes in the middle of a reply', async (t) => {
+  const paths = nodePaths(statePaths({}, scratch()), 'atlas')
+  makeDirectory(paths.dir)
+  const server = createServer((request, response) => response.write('{"te', () => request.socket.destroy()))
+  t.after(() => server.close())
+  await once(server.listen(paths.socket), 'listening')
+  await assert.rejects(call({ name: 'atlas', paths, holder: undefined }, 'GET /v1/leader'), {
+    code: 'SWARM_NO_NODE',
+    message: /closed the connection/,
+  })
+})
