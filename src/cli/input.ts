@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, openSync } from 'node:fs'
+import { createReadStream, existsSync, openSync, statSync } from 'node:fs'
 import { asUtf8, codeOf, decodeConsole, decodeText, momentOf, SwarmError } from '../common/index.ts'
 import { say, wrongUsage } from './print.ts'
 
@@ -63,6 +63,9 @@ export class HeadAndTail {
 /** One word that can only be a file name. */
 const FILE = /^(?:[\w.~-]*\/)*[\w.-]+\.(?:log|txt|out|err|json|md)$/
 
+/** Returns whether a word names existing input. The bare name of a folder, such as `prisma`, is a question. */
+const isPath = (word: string): boolean => existsSync(word) && (/[/\\]/.test(word) || !statSync(word).isDirectory())
+
 /** Reads the error to ask about: as words, from a named file, or from standard input. Says what it skipped. */
 export async function readError(words: readonly string[], file: string | undefined): Promise<Input> {
   const input = await errorIn(words, file)
@@ -76,7 +79,7 @@ async function errorIn(words: readonly string[], file: string | undefined): Prom
     throw wrongUsage('the error is given both as text and as a file', 'Use one of them.')
   const [word] = words
   if (word === undefined) return readInput(file)
-  if (words.length === 1 && (word === '-' || existsSync(word))) return readInput(word)
+  if (words.length === 1 && (word === '-' || isPath(word))) return readInput(word)
   if (words.length === 1 && FILE.test(word))
     throw new SwarmError(
       'SWARM_BAD_INPUT',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { asText, HeadAndTail } from '../../../src/cli/input.ts'
+import { asText, HeadAndTail, readError } from '../../../src/cli/input.ts'
 import { ago, plain, table } from '../../../src/cli/print.ts'
 
 test('short input is kept completely', () => {
@@ -69,4 +69,10 @@ test('ages have a suitable unit', () => {
     '3 h',
     '2 d',
   ])
+})
+
+test('a single word is a question also if a folder has that name', async () => {
+  // Tests run in the root of the repository.
+  assert.equal((await readError(['deploy'], undefined)).text, 'deploy')
+  await assert.rejects(readError(['./deploy'], undefined), /is a folder/)
 })
