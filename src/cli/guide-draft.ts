@@ -42,7 +42,7 @@ const RUNNERS: readonly (readonly [RegExp, (file: string) => string])[] = [
 export async function draftGuide(range: string, cwd = process.cwd()): Promise<GuideDraft> {
   const git = async (...args: readonly string[]): Promise<string> => {
     const options = { cwd, maxBuffer: OUTPUT_BYTES, encoding: 'utf8' } as const
-    return (await promisify(execFile)('git', args, options)).stdout
+    return (await promisify(execFile)('git', ['-c', 'core.quotePath=false', ...args], options)).stdout
   }
   const shape = ['--reverse', '--no-merges', '--no-renames', '--name-status', '--format=%x1e%H%x1f%s%x1f%b%x1f']
   const log = git('log', ...shape, `--max-count=${COMMITS_MAX + 1}`, '--end-of-options', range, '--')

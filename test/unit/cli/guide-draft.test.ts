@@ -3,10 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { draftGuide } from '../../../src/cli/guide-draft.ts'
 
-test('a branch becomes a draft with a step for each commit', async (t) => {
+type Commit = (message: string, files: Readonly<Record<string, string>>) => void
+
+/** Creates a repository, and switches from `main` to the branch `feature`. */
+function repository(t: TestContext): { readonly folder: string; readonly commit: Commit } {
   const folder = mkdtempSync(join(tmpdir(), 'draft-'))
   t.after(() => rmSync(folder, { recursive: true }))
   const git = (...args: readonly string[]): void =>
@@ -14,7 +17,7 @@ test('a branch becomes a draft with a step for each commit', async (t) => {
       cwd: folder,
       stdio: 'ignore',
     })
-  const commit = (message: string, files: Readonly<Record<string, string>>): void => {
+  const commit: Commit = (message, files) => {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true })
       writeFileSync(join(folder, name), text)
@@ -25,6 +28,11 @@ test('a branch becomes a draft with a step for each commit', async (t) => {
   git('init', '-b', 'main')
   commit('start', { 'package.json': '{"dependencies":{"fastify":"5"}}' })
   git('switch', '-c', 'feature')
+  return { folder, commit }
+}
+
+test('a branch becomes a draft with a step for each commit', async (t) => {
+  const { commit, folder } = repository(t)
   commit('feat(api): limit requests\n\nScrapers took the shop down.\n\nMore words.', {
     'package.json': '{"dependencies":{"fastify":"5","@fastify/rate-limit":"10"}}',
     'package-lock.json': '{}',
@@ -52,4 +60,10 @@ test('a branch becomes a draft with a step for each commit', async (t) => {
   await assert.rejects(draftGuide('feature..main', folder), /no commits in feature\.\.main/)
   await assert.rejects(draftGuide('main..gone', folder), /git cannot read main\.\.gone/)
   await assert.rejects(draftGuide('--output=x', folder), /git cannot read|no commits/)
+})
+
+test('keeps file names with letters outside ASCII', async (t) => {
+  const { commit, folder } = repository(t)
+  commit('add the menu', { 'src/café.js': '1' })
+  assert.deepEqual((await draftGuide('main..feature', folder)).guide.steps[0]?.files, ['src/café.js'])
 })
