@@ -89,13 +89,16 @@ const commitsIn = (log: string): readonly Commit[] =>
       return { id, subject, body: body.trim(), files: files.filter(({ path }) => !MADE.test(path)) }
     })
 
-/** Merges fixup commits into the step that they repair. */
+const FIXUP = /^(?:(?:fixup|squash|amend)! *)+/
+
+/** Merges each fixup commit into the commit whose subject it names, or else into the previous one. */
 function merged(commits: readonly Commit[]): readonly Commit[] {
   const kept: Commit[] = []
   for (const commit of commits) {
-    const last = kept.at(-1)
-    if (!last || !/^(?:fixup!|squash!|amend!)/.test(commit.subject)) kept.push(commit)
-    else kept[kept.length - 1] = { ...last, files: [...last.files, ...commit.files] }
+    const named = commit.subject.replace(FIXUP, '')
+    const target = kept.findLast(({ subject }) => subject.startsWith(named)) ?? kept.at(-1)
+    if (!target || named === commit.subject) kept.push(commit)
+    else kept[kept.indexOf(target)] = { ...target, files: [...target.files, ...commit.files] }
   }
   return kept
 }

@@ -67,3 +67,15 @@ test('keeps file names with letters outside ASCII', async (t) => {
   commit('add the menu', { 'src/café.js': '1' })
   assert.deepEqual((await draftGuide('main..feature', folder)).guide.steps[0]?.files, ['src/café.js'])
 })
+
+test('merges a fixup into the commit that it names, not into the latest', async (t) => {
+  const { commit, folder } = repository(t)
+  commit('add the cart', { 'cart.js': '1' })
+  commit('add the checkout', { 'checkout.js': '1' })
+  commit('fixup! add the cart', { 'cart.css': '1' })
+  const { steps } = (await draftGuide('main..feature', folder)).guide
+  assert.deepEqual(
+    steps.map(({ files }) => files),
+    [['cart.js', 'cart.css'], ['checkout.js']],
+  )
+})
