@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { basename } from 'node:path'
 import { promisify } from 'node:util'
 import { ITEM_LIMITS as MAX, shellWord, SwarmError } from '../common/index.ts'
+import { counted, say } from './print.ts'
 
 /** A draft in the format of `mcp-swarm share`. */
 export interface GuideDraft {
@@ -59,10 +60,14 @@ export async function draftGuide(range: string, cwd = process.cwd()): Promise<Gu
         : `there are more than ${COMMITS_MAX} commits in ${range}`,
       'Name two commits with fewer between them: mcp-swarm guide --from-commits main..feature',
     )
+  const all = merged(commits)
+  const excess = all.length - MAX.stepEntriesMax
+  if (excess > 0)
+    say(`! a guide has at most ${MAX.stepEntriesMax} steps: the last ${counted(excess, 'commit')} did not fit`)
   const steps: DraftStep[] = []
-  for (const commit of merged(commits)) steps.push(stepOf(commit, await installed(commit, git)))
+  for (const commit of all.slice(0, MAX.stepEntriesMax)) steps.push(stepOf(commit, await installed(commit, git)))
   const title = plainSubject(commits[0]?.subject ?? '').slice(0, MAX.titleMax)
-  return { kind: 'guide', title, guide: { goal: title, steps: steps.slice(0, MAX.stepEntriesMax) } }
+  return { kind: 'guide', title, guide: { goal: title, steps } }
 }
 
 const badRange = (range: string, error: unknown): SwarmError =>

@@ -79,3 +79,11 @@ test('merges a fixup into the commit that it names, not into the latest', async 
     [['cart.js', 'cart.css'], ['checkout.js']],
   )
 })
+
+test('says so when there are more commits than a guide has steps', async (t) => {
+  const { commit, folder } = repository(t)
+  for (let at = 1; at <= 32; at++) commit(`step ${at}`, { 'a.js': String(at) })
+  const write = t.mock.method(process.stderr, 'write', () => true)
+  assert.equal((await draftGuide('main..feature', folder)).guide.steps.length, 30)
+  assert.match(String(write.mock.calls[0]?.arguments[0]), /at most 30 steps: the last 2 commits/)
+})
