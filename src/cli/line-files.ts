@@ -258,6 +258,7 @@ function markdownFiles(path: string): readonly string[] | undefined {
     .filter((name) => MARKDOWN.test(name))
     .toSorted()
     .map((name) => join(path, name))
+    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
 }
 
 /** Converts the JSON lines of other programs, each in its place. Reads the input once, because it may be a pipe. */

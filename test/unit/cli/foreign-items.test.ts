@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -75,4 +75,13 @@ test('files are read as Windows saves them, and a broken line stays in its place
     assert.deepEqual([first?.trim(), second?.trim()], ['', '{"type":'])
     assert.match(third ?? '', /likes tabs/)
   }
+})
+
+test('a folder whose name ends in .md is searched, not read', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'foreign-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  mkdirSync(join(folder, 'site.md'))
+  writeFileSync(join(folder, 'site.md/tabs.md'), 'Tabs.')
+  symlinkSync('gone', join(folder, 'dangling.md'))
+  assert.deepEqual(await foreignItems(folder), [{ kind: 'note', title: 'tabs', text: 'Tabs.' }])
 })
