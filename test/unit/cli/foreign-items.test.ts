@@ -85,3 +85,11 @@ test('a folder whose name ends in .md is searched, not read', async (t) => {
   symlinkSync('gone', join(folder, 'dangling.md'))
   assert.deepEqual(await foreignItems(folder), [{ kind: 'note', title: 'tabs', text: 'Tabs.' }])
 })
+
+test('a comment in a code block is not the title of a note', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'foreign-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const text = 'To deploy:\n```sh\n# as root\nmake install\n```'
+  writeFileSync(join(folder, 'deploy.md'), text)
+  assert.deepEqual(await foreignItems(folder), [{ kind: 'note', title: 'deploy', text }])
+})
