@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs'
+import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 
 /** True in the executable that `npm run build:binary` makes. */
@@ -25,7 +25,7 @@ export function which(program: string, mode: number = constants.X_OK): string | 
     const file = join(dir, program)
     try {
       accessSync(file, mode)
-      return file
+      if (!statSync(file).isDirectory()) return file
     } catch {}
   }
   return undefined
