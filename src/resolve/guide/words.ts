@@ -173,11 +173,15 @@ export const isAgainst = (text: string): boolean =>
 export const isComplaint = (text: string): boolean => COMPLAINT.test(text)
 const COMPLAINT = /\b(?:(?:ca|does|wo|is)n['’]?t|cannot|(?:does|is) not|not working|fails|failing|crashes)\b/i
 
+/** The words of all phrases of a concept, by its name and by the stem of its name. */
+const SYNONYMS = new Map<string, readonly string[]>()
+for (const [phrase, name] of KNOWN)
+  for (const key of new Set([name, stem(name)]))
+    SYNONYMS.set(key, [...(SYNONYMS.get(key) ?? []), ...phrase.split(' ')])
+
 /** Returns all spellings and synonyms of a word. */
 export function spellings(word: Word): readonly string[] {
-  const same = [...KNOWN]
-    .filter(([, name]) => stem(name) === word.key || name === word.key)
-    .flatMap(([phrase]) => phrase.split(' '))
+  const same = SYNONYMS.get(word.key) ?? []
   const spelled = [...spelt].filter(([, name]) => name === word.key).map(([way]) => way)
   return [...new Set([...word.said.split(' '), word.key, ...same, ...spelled])].filter(
     (one) => one.length > 1 && !STOPS.has(one) && !ACTION_STEMS.has(one),
