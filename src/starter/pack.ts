@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
-import { type ItemId, itemId, sha256, shortHash, SwarmError } from '../common/index.ts'
+import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { type Level, levelOf, toDocument, understand } from '../resolve/index.ts'
 import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
@@ -99,7 +99,7 @@ export function readEntries(folder: string): readonly Entry[] {
         .split('\n')
         .flatMap((line, at) => {
           if (line.trim() === '') return []
-          const entry = Entry.safeParse(JSON.parse(line))
+          const entry = Entry.safeParse(readJson(line))
           if (entry.success) return [entry.data]
           const [issue] = entry.error.issues
           throw new Error(`${basename(file)}:${at + 1}: ${issue?.path.join('.')}: ${issue?.message}`)
