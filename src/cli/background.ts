@@ -86,7 +86,7 @@ export const warningsIn = (log: string): readonly string[] =>
 
 /** The error with which the other process ended, as it printed it. */
 function errorIn(said: string): SwarmError | undefined {
-  const [, message, , next, code] = /^error: ((?:.|\n)*?)\n( {2}next: (.*)\n)? {2}code: (SWARM_\w+)/m.exec(said) ?? []
+  const [, message, next, code] = /^error: ([\s\S]*?)\n(?: {2}next: (.*)\n)? {2}code: (SWARM_\w+)/m.exec(said) ?? []
   if (message === undefined || code === undefined || !(code in errorTable)) return undefined
   const known = code as ErrorCode
   const title = `${errorTable[known].title}: `

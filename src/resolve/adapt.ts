@@ -3,10 +3,10 @@ import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { isAboutAnyPlace } from './match/look-alike.ts'
-import { alike, escaped, templateWords } from './match/words.ts'
+import { alike, templateWords } from './match/words.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { INSTALL } from './search/bound.ts'
-import { rewritten } from './slots.ts'
+import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
 
 /*
@@ -42,8 +42,9 @@ const VALUE_CHARS_MAX = 80
 /** Kinds of values that a fix may depend on; others differ on every machine. */
 const EXCHANGED: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'function', 'version', 'port', 'path'])
 /** Prefixes that package managers put before a name: `ext-gd`, `php-gd`. */
-const PREFIX = /^(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-(?=\w)/
-const PREFIXED = String.raw`(?:(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-)?`
+const PREFIXES = String.raw`(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-`
+const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
+const PREFIXED = `(?:${PREFIXES})?`
 
 /** Registries where anyone can publish: a misspelt module name may be a malicious package. */
 const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)\b/i
@@ -205,11 +206,11 @@ function exchanged(solution: Adapted['solution'], differing: readonly Exchange[]
   if (isPart || isOtherPackage || !isAlike(from, to)) return undefined
   if (hasWhole(said, to) || solution.patch?.includes(from)) return undefined
   const put = (text: string): string => withWhole(text, from, to)
-  const { action, commands, verify } = solution
+  const { action, commands = [], verify } = solution
   // One of several names in a sentence, "the usual ones are start, dev and build", is no place for another.
   const next = rewritten(solution, (text) => (isListed(from, text) ? text : put(text)), put)
   if (JSON.stringify(next) === JSON.stringify(solution)) return undefined
-  const isWorse = [...(commands ?? []), ...(verify ? [verify] : [])].some(
+  const isWorse = [...commands, ...(verify ? [verify] : [])].some(
     ({ run }) => worse(riskOf(run), riskOf(put(run))) !== riskOf(run),
   )
   return isWorse || destructiveIn(next.action).length > destructiveIn(action).length
@@ -230,8 +231,8 @@ const nameOf = (value: string): string => value.replace(PREFIX, '')
 /** Returns the names that a fix may use for a value: `foo` for `foo@1.2`, `lodash` for `lodash/fp`, `gd` for `ext-gd`. */
 const formsOf = (value: string, isByPath: boolean): readonly string[] => [
   value,
-  value.replace(/(?<=.)(?:@|[=<>~!]=).*$/, ''),
-  (isByPath ? /^(@[\w.-]+\/[\w.-]+|[\w-]+)\//.exec(value)?.[1] : undefined) ?? value,
+  withoutVersion(value),
+  isByPath ? packageOf(value) : value,
   nameOf(value),
 ]
 
@@ -306,9 +307,9 @@ export function withoutOtherNames<Solution extends Commands>(
   return { ...solution, commands: commands?.filter(isOwn), verify: verify && isOwn(verify) ? verify : undefined }
 }
 
-function onlyInstalls({ solution: { action, commands = [] }, to }: Pick<Adapted, 'solution' | 'to'>): boolean {
+function onlyInstalls({ solution: { action, commands = [] }, to }: Exchanged): boolean {
   if (!INSTALLS_SOMETHING.test(action) && !INSTALL_IT.test(action)) return false
-  const name = String.raw`${PREFIXED}${escaped(to)}`
+  const name = String.raw`${PREFIXED}${RegExp.escape(to)}`
   const command = new RegExp(`^${INSTALLS}${name}$`)
   const words = new RegExp(`^(?:${INSTALLS}${name}|${INSTALLS_IN_WORDS}${name})(?:\\.?$|: )`, 'i')
   const isSaid = words.test(action) || (commands.length > 0 && INSTALL_IT.test(action))

@@ -10,7 +10,7 @@ export const FINGERPRINT_VERSION = 'f2'
 export const LEVELS = ['exact', 'param', 'template', 'message', 'code'] as const
 export type Level = (typeof LEVELS)[number]
 
-const FINGERPRINT = /^f2:([a-z]+):[0-9a-f]{16}$/
+const FINGERPRINT = new RegExp(`^${FINGERPRINT_VERSION}:([a-z]+):[0-9a-f]{16}$`)
 
 /** Least letters outside placeholders. */
 const CONTENT_LETTERS_MIN = 4
@@ -65,7 +65,7 @@ export function codeKeyOf({
   code,
   strong,
   operation,
-}: Pick<Occurrence, 'code' | 'strong' | 'operation'>): string | undefined {
+}: Pick<Occurrence, 'code' | 'operation'> & { readonly strong?: boolean | undefined }): string | undefined {
   if (code === undefined) return undefined
   if (strong) return code
   return operation === undefined ? undefined : `${code}:${operation}`

@@ -98,7 +98,7 @@ function labelled(
     if (at < 0) return { ...param, label: undefined }
     from = at + param.value.length
     const [, word = ''] =
-      /([A-Za-z]{2,20})s?(?: (?:named|called|name))?[ :=(]{0,2}["'`\u2018\u201c]{0,2}$/.exec(
+      /([A-Za-z]{2,20})(?: (?:named|called|name))?[ :=(]{0,2}["'`\u2018\u201c]{0,2}$/.exec(
         flat.slice(Math.max(0, at - 36), at),
       ) ?? []
     return { ...param, label: LABELS.has(word.toLowerCase()) ? word.toLowerCase() : undefined }
@@ -111,10 +111,15 @@ const isNameable = (slot: string, { kind }: Param): boolean =>
 
 /** Returns a package without its version and the path inside of it, a host without its port. */
 function given(slot: string, { kind, value }: Param): string {
-  if (kind === 'package' && slot !== 'version') return value.replace(/(?<=.)(?:@|[=<>~!]=).*$/, '')
-  if (PACKAGES.has(slot)) return /^(@[\w.-]+\/[\w.-]+|[\w-]+)\//.exec(value)?.[1] ?? value
+  if (kind === 'package' && slot !== 'version') return withoutVersion(value)
+  if (PACKAGES.has(slot)) return packageOf(value)
   return kind === 'host' ? value.replace(/:\d{1,5}$/, '') : value
 }
+
+/** Returns `foo` for `foo@1.2` and `foo>=1.2`. */
+export const withoutVersion = (name: string): string => name.replace(/(?<=.)(?:@|[=<>~!]=).*$/, '')
+/** Returns the package of an import path: `lodash` for `lodash/fp`. */
+export const packageOf = (path: string): string => /^(@[\w.-]+\/[\w.-]+|[\w-]+)\//.exec(path)?.[1] ?? path
 
 const VALUE_CHARS_MAX = 200
 /** What would end a line or drive a terminal, and what stands where a secret was taken out, fill nothing. */

@@ -72,6 +72,9 @@ const CANDIDATES = 60
 /** Other occurrences whose fingerprints are looked up too. */
 const BESIDES = 5
 const BESIDE_LEVELS: readonly Level[] = ['exact', 'template', 'code']
+/** Highest weight of a line that was found only by a keyword such as "failed". */
+const VAGUE_WEIGHT_MAX = KEYWORD_WEIGHT + 4
+
 /** Reads the errors of a text or a report, and prepares the search. Never throws. */
 export function understand(input: ProblemInput): Problem {
   const { command, exitCode, report, text } = input
@@ -106,7 +109,8 @@ function understandNow(input: ProblemInput): Problem {
   const message = distinctTerms(
     primary === null ? context : [primary.message, primary.type, primary.code].filter(Boolean).join('\n'),
   )
-  const contextTerms = distinctTerms(asPrinted(context) === context ? context : `${context}\n${asPrinted(context)}`)
+  const expanded = asPrinted(context)
+  const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(said), ...contextTerms])]
   const summaries = shown.map((one) => summary(one, origins))
   return {
@@ -138,14 +142,11 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   origins: readonly number[]
   environment: readonly Runtime[]
 } {
-  if (report === undefined) {
-    const { cleaned, environment, occurrences } = parse(text, exitCode)
+  const { cleaned, environment, occurrences } = report
+    ? parse([report.stack, text].filter(Boolean).join('\n'))
+    : parse(text, exitCode)
+  if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
     return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment }
-  }
-  const around = parse([report.stack ?? '', text].filter((part) => part !== '').join('\n'))
-  const { cleaned, environment, occurrences } = around
-  const silent = report.message.trim() === '' && report.type === undefined && report.code === undefined
-  if (silent) return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment }
   const chosen = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
   return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
 }
@@ -157,11 +158,11 @@ export const isRecognised = ({ detail: { primary } }: Problem): boolean =>
 /** Returns whether output surely is that of a failure, when its exit code is unknown. */
 export function showsError(text: string): boolean {
   const { primary } = understand({ text }).detail
-  return primary !== null && primary.weight > KEYWORD_WEIGHT + 4 && !isPassed(text.split('\n'))
+  return primary !== null && primary.weight > VAGUE_WEIGHT_MAX && !isPassed(text.split('\n'))
 }
 
 export const isVague = (occurrence: Occurrence): boolean =>
-  (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= KEYWORD_WEIGHT + 4
+  (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= VAGUE_WEIGHT_MAX
 
 /** Returns the second and third part of names by path, which name the library: the first is `com`, the others its inside. */
 const librariesIn = (text: string): readonly string[] => [

@@ -70,7 +70,7 @@ const forms = (term: string): readonly string[] =>
     : []
 
 /** Weights in logits, set by hand on one half of `test/fixtures/guides`: see DESIGN.md. */
-export const WEIGHTS = {
+const WEIGHTS = {
   bias: -5.4,
   /** How much of the goal stands in title, goal, tags and stack of the guide; of the rest of it counts less. */
   covered: 6.4,

@@ -65,8 +65,8 @@ export type Sign =
 
 /** Compares a problem with each candidate; of each candidate one comparison per face. */
 export function compared(problem: Problem, candidates: readonly Candidate[]): readonly (readonly Comparison[])[] {
-  const ahead = leads(problem, candidates)
   const best = Math.max(...candidates.map(({ score }) => score), 1e-9)
+  const ahead = leads(problem, candidates, best)
   const { detail } = problem
   const { primary, program, said } = detail
   const template = templateWords(primary?.template ?? '')
@@ -97,12 +97,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     return meta.faces.map((face, nth): Comparison => {
       const isShown = nth === 0 && shown !== undefined
       const isSameTemplate = face.template !== '' && face.template === primary?.template
-      const theirKey = codeKeyOf({
-        ...face,
-        strong: face.strong ?? false,
-        code: face.code,
-        operation: face.operation,
-      })
+      const theirKey = codeKeyOf(face)
       const likeness = alike(template, templateWords(face.template))
       const isExact = levels.has('exact')
       const { confirmed = [], isForAnyName = false } = face
@@ -193,11 +188,10 @@ const LEAD_MAX = 0.6
 const SAME: ReadonlySet<Level> = new Set(['exact', 'template', 'message'])
 
 /** Returns how far each candidate is ahead by BM25; fixes of the same message are no rivals. */
-function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]): readonly number[] {
+function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[], best: number): readonly number[] {
   const isSame = candidates.map(({ fingerprints }) =>
     fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
   )
-  const best = Math.max(...candidates.map(({ score }) => score), 1e-9)
   const others = Math.max(0, ...candidates.flatMap(({ score }, at) => (isSame[at] ? [] : [score])))
   return candidates.map(({ item, score }, at) => {
     const rivals = isSame[at] ? [others] : candidates.flatMap((one) => (one.item === item ? [] : [one.score]))

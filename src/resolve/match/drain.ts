@@ -20,22 +20,18 @@ const WORDS_MAX = 80
 
 /** Groups templates, in the order of their first members. */
 export function clusters<One>(all: Iterable<One>, templateOf: (one: One) => string): readonly Cluster<One>[] {
-  const branches = new Map<string, { words: string[]; members: One[] }[]>()
   const found: { words: string[]; members: One[] }[] = []
+  const branches = new Map<string, typeof found>()
   for (const one of all) {
     const words = templateOf(one).split(/\s+/, WORDS_MAX)
     const key = [words.length, ...words.slice(0, DEPTH).map((word) => (/[\d<]/.test(word) ? ANY : word))].join(' ')
     const branch = branches.get(key) ?? []
     branches.set(key, branch)
-    const best = branch
-      .map((cluster) => ({ cluster, likeness: likeness(cluster.words, words) }))
-      .reduce<{ cluster: { words: string[]; members: One[] }; likeness: number } | undefined>(
-        (most, next) => (most && most.likeness >= next.likeness ? most : next),
-        undefined,
-      )
-    if (best && best.likeness >= SIMILARITY_MIN) {
-      best.cluster.members.push(one)
-      best.cluster.words = best.cluster.words.map((word, at) => (word === words[at] ? word : ANY))
+    const scores = branch.map((cluster) => likeness(cluster.words, words))
+    const best = branch[scores.indexOf(Math.max(SIMILARITY_MIN, ...scores))]
+    if (best) {
+      best.members.push(one)
+      best.words = best.words.map((word, at) => (word === words[at] ? word : ANY))
     } else if (branch.length < CLUSTERS_MAX) {
       const cluster = { words, members: [one] }
       branch.push(cluster)

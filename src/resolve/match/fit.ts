@@ -39,8 +39,8 @@ const named = (names: Readonly<Record<string, string>>, name: string): string =>
 /** Compares what an item applies to with the environment; values unknown on one side are ignored. */
 export function fitOf(applies: Item['applies'], here: Environment): Fit {
   const checks = [
-    oneOf('', applies?.os, here.os, SYSTEMS),
-    oneOf('', applies?.arch, here.arch, ARCHES),
+    oneOf(applies?.os, here.os, SYSTEMS),
+    oneOf(applies?.arch, here.arch, ARCHES),
     ...versions(applies?.runtime, here.runtime),
     ...versions(applies?.packages, here.packages),
   ].filter((check) => check !== undefined)
@@ -51,14 +51,13 @@ export function fitOf(applies: Item['applies'], here: Environment): Fit {
 }
 
 function oneOf(
-  what: string,
   wanted: readonly string[] | undefined,
   here: string | undefined,
   names: Readonly<Record<string, string>>,
 ): string | true | undefined {
   if (!wanted || wanted.length === 0 || here === undefined) return undefined
   const fits = wanted.some((name) => named(names, name) === named(names, here))
-  return fits || `${what}${here} here, known fix is for ${wanted.join(', ')}`
+  return fits || `${here} here, known fix is for ${wanted.join(', ')}`
 }
 
 function versions(

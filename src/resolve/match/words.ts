@@ -125,9 +125,6 @@ export function otherWord(
   return !bText.has(ours) && !aText.has(theirs) && a.every((word, place) => place === at || word === b[place])
 }
 
-/** Returns a text as a pattern that matches it. */
-export const escaped = (text: string): string => text.replaceAll(/[^\w\s]/g, String.raw`\$&`)
-
 /** Returns whether a text has a value that is no part of another word. */
 export function hasWord(text: string, value: string): boolean {
   const isWord = (at: number): boolean => /\w/.test(text.charAt(at))

@@ -23,7 +23,7 @@ const ANY_NAME_MIN = 5
 /** The last line of each crash of Node.js: without it, two have nothing in common. */
 const LAST_LINE = /^Node\.js v[\d.]+$/m
 /** Fingerprints of one item. */
-export const DOCUMENT_FINGERPRINTS_MAX = 96
+const DOCUMENT_FINGERPRINTS_MAX = 96
 
 /**
  * Returns an item as the index stores it. Fingerprints are computed from the error again, so that all nodes of
