@@ -11,9 +11,9 @@ import { join } from 'node:path'
 import { type Done, itemId } from '../src/common/index.ts'
 import { draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import type { Sign } from '../src/resolve/match/compare.ts'
+import type { Feature } from '../src/resolve/match/compare.ts'
 import { type Candidate, judged, KNOWN_MIN, toDocument, understand } from '../src/resolve/index.ts'
-import { ELSEWHERE_SHARE, RARE, SHOWN, UNTITLED, type Weights } from '../src/resolve/match/weights.ts'
+import { LOOK_ALIKE_FACTOR, RARE, SHOWN, UNTITLED, type Weights } from '../src/resolve/match/weights.ts'
 import { openSearchIndex } from '../src/storage/index.ts'
 
 interface Report {
@@ -30,7 +30,7 @@ interface Choice {
   readonly values: readonly number[]
   readonly isRight: boolean
   /** A possible match at most, whatever the weights say. */
-  readonly isElsewhere: boolean
+  readonly isLookAlike: boolean
 }
 interface Question {
   /** Questions about one problem are either all used for fitting or all for testing. */
@@ -43,9 +43,9 @@ const args = process.argv.slice(2)
 const isUntitled = args.includes('--untitled')
 const TABLE = isUntitled ? 'UNTITLED' : 'SHOWN'
 const present: Weights = { SHOWN, UNTITLED }[TABLE]
-const names = Object.keys(present) as Sign[]
+const names = Object.keys(present) as Feature[]
 /** Features that few reports show keep the values set by hand. */
-const isFitted = (name: Sign): boolean => !(name in RARE)
+const isFitted = (name: Feature): boolean => !(name in RARE)
 const FOLDS = 5
 /** Candidates of a question that are used for fitting. */
 const CHOICES_MAX = 5
@@ -105,10 +105,10 @@ async function questions(isKnown: (at: number) => boolean): Promise<readonly Que
     const found = await promised<readonly Candidate[]>((done) => index.find(asked.query, done))
     const choices = judged(asked, found)
       .slice(0, CHOICES_MAX)
-      .map(({ best: { isElsewhere, signs }, candidate }) => ({
-        values: names.map((name) => signs[name]),
+      .map(({ best: { isLookAlike, features }, candidate }) => ({
+        values: names.map((name) => features[name]),
         isRight: right.has(candidate.item),
-        isElsewhere,
+        isLookAlike,
       }))
     out.push({ problem, choices })
   }
@@ -144,9 +144,9 @@ function fitted(from: readonly Question[]): Vector {
 /** Counts right fixes that come first, right ones called known, and wrong ones called known. */
 function scores(asked: readonly Question[], weightsFor: (problem: string) => Vector): string {
   const best = asked.flatMap(({ choices, problem }) => {
-    const rated = choices.map(({ isElsewhere, isRight, values }) => ({
+    const rated = choices.map(({ isLookAlike, isRight, values }) => ({
       isRight,
-      chance: chance(weightsFor(problem), values) * (isElsewhere ? ELSEWHERE_SHARE : 1),
+      chance: chance(weightsFor(problem), values) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1),
     }))
     return rated.toSorted((a, b) => b.chance - a.chance)[0] ?? []
   })

@@ -3,18 +3,18 @@ import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { isAboutAnyPlace } from './match/look-alike.ts'
-import { alike, templateWords } from './match/words.ts'
+import { similarity, templateWords } from './match/words.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { INSTALL } from './search/bound.ts'
 import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
 
 /*
- * A fix may name a value of its own error: "install gd" for "ext-gd is missing". For `ext-gmp` it becomes
- * "install gmp". `exchanged` lists the cases in which it stays as it is.
+ * Adapts a fix that names a value of its own error: "install gd" for "ext-gd is missing" becomes "install gmp" for
+ * `ext-gmp`. `substituted` lists the cases in which a fix is left unchanged.
  */
 
-/** A fix in which a value of its own error is replaced by the one of the error that is asked about. */
+/** A fix in which a value of its own error is replaced by the corresponding value of the asked error. */
 export interface Adapted {
   readonly solution: NonNullable<Item['solution']>
   readonly from: string
@@ -25,22 +25,22 @@ export interface Adapted {
   readonly installs: boolean
 }
 
-type Exchanged = Pick<Adapted, 'from' | 'solution' | 'to'>
+type Substituted = Pick<Adapted, 'from' | 'solution' | 'to'>
 
-interface Exchange {
+interface Substitution {
   readonly from: string
   readonly to: string
 }
 
-/** Least similarity of two messages that differ in more than their values, 0 to 1. */
-const ALIKE_MIN = 0.2
-/** Words compared of a message: those that decide stand at its start. */
+/** Minimum similarity of two messages with different templates, 0 to 1. */
+const SIMILARITY_MIN = 0.2
+/** Only the first words of a message are compared: they identify it. */
 const MESSAGE_WORDS_MAX = 80
 /** Shorter values occur in any sentence. */
 const VALUE_CHARS_MIN = 2
 const VALUE_CHARS_MAX = 80
 /** Kinds of values that a fix may depend on; others differ on every machine. */
-const EXCHANGED: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'function', 'version', 'port', 'path'])
+const REPLACEABLE: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'function', 'version', 'port', 'path'])
 /** Prefixes that package managers put before a name: `ext-gd`, `php-gd`. */
 const PREFIXES = String.raw`(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-`
 const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
@@ -61,23 +61,23 @@ const INSTALLS = String.raw`(?:sudo )?(?:(?:npm|pnpm|yarn|bun) (?:install|i|add)
 const INSTALL_IT = /^(?:install|add) (?:it|the (?:missing )?(?:package|module|dependency))\.?$/i
 const INSTALLS_IN_WORDS = String.raw`(?:install|enable|install and enable) (?:the )?(?:PHP extension |package |module )?`
 
-/** Cheap test before the patterns with a name. */
+/** A cheap test that avoids building the patterns for a specific name. */
 const INSTALLS_SOMETHING = new RegExp(`^(?:${INSTALLS}|${INSTALLS_IN_WORDS})`, 'i')
 
-/** The errors of the fixes that were last shown. */
+/** Returns the errors in a fix's sample. Cached, because the same fixes are shown repeatedly. */
 const occurrencesOf = remembering((text) => parse(text).occurrences.slice(0, SUMMARIES_MAX), {
   charsMax: 10_000,
   totalMax: 300_000,
 })
 
-/** Adapts the solution of an item to the error that is asked about; undefined when nothing can be replaced. */
+/** Adapts an item's solution to the asked error; undefined when nothing can be replaced. */
 export function adapted({ error, solution }: Item, asked: Occurrence | null): Adapted | undefined {
   const text = error?.sample ?? error?.message
-  if (asked === null || !solution || !text || !saysLess(solution, asked)) return undefined
+  if (asked === null || !solution || !text || !hasNewValue(solution, asked)) return undefined
   for (const [at, known] of occurrencesOf(text).entries()) {
     const differing = differences(known, asked)
     if (differing.length === 0) continue
-    const found = exchanged(solution, differing)
+    const found = substituted(solution, differing)
     if (!found) return undefined
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
     const installs = [found.solution.action, ...runsOf(found.solution)].some(
@@ -102,14 +102,15 @@ const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
   isAboutAnyPlace(asked.template) &&
   known.params.every(
     ({ kind, value }, at) =>
-      kind === 'port' || kind === 'path' || !EXCHANGED.has(kind) || asked.params[at]?.value === value,
+      kind === 'port' || kind === 'path' || !REPLACEABLE.has(kind) || asked.params[at]?.value === value,
   )
 
 /**
- * Returns whether a fix works at any port or path: a command takes it. One that only speaks of it is about that very
- * place, "AirPlay listens on 5000". At a path it must not delete or install anything, or still name the old file.
+ * Returns whether a fix works for any port or path, which requires that a command takes the value. A fix that only
+ * mentions it is specific to it: "AirPlay listens on 5000". For a path, the fix must not delete or install anything,
+ * or still name the old file.
  */
-function fitsPlace({ from, solution, to }: Exchanged, installs: boolean): boolean {
+function fitsPlace({ from, solution, to }: Substituted, installs: boolean): boolean {
   const runs = [...runsOf(solution), ...(solution.action.match(/`[^`]+`/g) ?? [])]
   if (!runs.some((run) => run.includes(to))) return false
   if (shapeOf(to) === 'number') return true
@@ -119,27 +120,29 @@ function fitsPlace({ from, solution, to }: Exchanged, installs: boolean): boolea
   return !deletes && !installs && !textOf(solution).replaceAll(to, '').includes(name)
 }
 
-/** Whether the error that is asked about has a value that the solution does not name: nothing else can be put into it. */
-function saysLess(solution: Adapted['solution'], { params, template }: Occurrence): boolean {
-  const said = textOf(solution)
+/**
+ * Returns whether the asked error has a value that the solution does not name. If not, there is nothing to insert.
+ */
+function hasNewValue(solution: Adapted['solution'], { params, template }: Occurrence): boolean {
+  const fixText = textOf(solution)
   return (
-    params.some(({ value }) => formsOf(value, BY_PATH.test(said)).some((form) => !hasWhole(said, form))) ||
-    framedWords(template).some((word) => isName(word, template))
+    params.some(({ value }) => formsOf(value, BY_PATH.test(fixText)).some((form) => !hasWhole(fixText, form))) ||
+    paddedWords(template).some((word) => isName(word, template))
   )
 }
 
 const textOf = ({ action, avoid, cause, commands, verify }: Adapted['solution']): string =>
   JSON.stringify([action, commands, verify, cause, avoid])
 
-/** Returns values that differ at the same place of two messages; none when the messages are not similar. */
-function differences(known: Occurrence, asked: Occurrence): readonly Exchange[] {
+/** Returns the values that differ at the same position in two messages; none when the messages are not similar. */
+function differences(known: Occurrence, asked: Occurrence): readonly Substitution[] {
   if (known.type !== undefined && asked.type !== undefined && known.type !== asked.type) return []
   const isSame = known.template === asked.template
-  if (!isSame && alike(templateWords(known.template), templateWords(asked.template)) < ALIKE_MIN) return []
+  if (!isSame && similarity(templateWords(known.template), templateWords(asked.template)) < SIMILARITY_MIN) return []
   const isParallel = isSame || known.params.map(kindOf).join() === asked.params.map(kindOf).join()
   const params = known.params.flatMap(({ kind, value: from }, at) => {
     const other = asked.params[at]
-    const isOther = isParallel && other !== undefined && other.value !== from && EXCHANGED.has(kind)
+    const isOther = isParallel && other !== undefined && other.value !== from && REPLACEABLE.has(kind)
     return isOther ? [{ from, to: other.value }] : []
   })
   return isSame ? params : [...wordsBetween(known.template, asked.template), ...params]
@@ -148,9 +151,9 @@ function differences(known: Occurrence, asked: Occurrence): readonly Exchange[] 
 const kindOf = ({ kind }: Param): string => kind
 
 /** Returns words that differ between equal neighbours: `gd` and `gmp` of "PHP's gd extension". */
-function wordsBetween(before: string, asked: string): readonly Exchange[] {
-  const theirs = framedWords(before)
-  const ours = framedWords(asked)
+function wordsBetween(before: string, asked: string): readonly Substitution[] {
+  const theirs = paddedWords(before)
+  const ours = paddedWords(asked)
   const [known, shared] = [new Set(theirs), new Set(ours)]
   return theirs.flatMap((from, at) => {
     if (shared.has(from) || !isName(from, before)) return []
@@ -158,20 +161,20 @@ function wordsBetween(before: string, asked: string): readonly Exchange[] {
       (to, other) =>
         isName(to, asked) &&
         !known.has(to) &&
-        AROUND.filter((step) => theirs[at + step] === ours[other + step]).length >= AROUND_MIN,
+        NEIGHBOURS.filter((step) => theirs[at + step] === ours[other + step]).length >= NEIGHBOURS_MIN,
     )
     return place < 0 ? [] : [{ from: bare(from), to: bare(ours[place] ?? '') }]
   })
 }
-/** A word is a name when it has signs or digits, or is a part of another name: `gd` beside `ext-gd`. */
+/** A word is a name if it has punctuation or digits inside, or is part of another name: `gd` next to `ext-gd`. */
 const isName = (word: string, text: string): boolean =>
   /\p{L}\p{N}*[-_/.@]\p{L}|\p{L}\p{N}/u.test(word) || (word !== '' && text.includes(`-${word}`))
-const AROUND = [-2, -1, 1, 2]
-/** Neighbours that must be equal, of four. */
-const AROUND_MIN = 3
+const NEIGHBOURS = [-2, -1, 1, 2]
+/** Number of the four neighbours that must be equal. */
+const NEIGHBOURS_MIN = 3
 
 /** Adds empty words for the start and the end of the message. */
-const framedWords = (template: string): readonly string[] => [
+const paddedWords = (template: string): readonly string[] => [
   '',
   '',
   ...template.split(' ').slice(0, MESSAGE_WORDS_MAX),
@@ -183,31 +186,31 @@ const framedWords = (template: string): readonly string[] => [
 const bare = (word: string): string => word.replaceAll(/^[^\p{L}\p{N}@<]+|[^\p{L}\p{N}>]+$/gu, '')
 
 /**
- * Replaces one value in a solution. Undefined when the solution names none or several of the differing values,
- * when the value is also a part of other words, when the new one is of another kind, and when a command would
- * become more dangerous.
+ * Replaces one value in a solution. Returns undefined if the solution names none or several of the differing values,
+ * if the value is also part of other words, if the new value has another shape, or if a command would become more
+ * dangerous.
  */
-function exchanged(solution: Adapted['solution'], differing: readonly Exchange[]): Exchanged | undefined {
-  const said = textOf(solution)
+function substituted(solution: Adapted['solution'], differing: readonly Substitution[]): Substituted | undefined {
+  const fixText = textOf(solution)
   const named = differing.flatMap(({ from, to }) => {
-    const forms = formsOf(from, BY_PATH.test(said))
-    const form = forms.find((one) => hasWhole(said, one))
+    const forms = formsOf(from, BY_PATH.test(fixText))
+    const form = forms.find((one) => hasWhole(fixText, one))
     if (form === undefined) return []
-    const others = formsOf(to, BY_PATH.test(said)).filter((_, at) => forms[at] === form)
-    return [{ from: form, to: others.find((other) => isAlike(form, other)) ?? to }]
+    const others = formsOf(to, BY_PATH.test(fixText)).filter((_, at) => forms[at] === form)
+    return [{ from: form, to: others.find((other) => isInterchangeable(form, other)) ?? to }]
   })
   const [one] = named
   if (!one || named.some(({ from, to }) => from !== one.from || to !== one.to)) return undefined
   const { from, to } = one
-  const isPart = withWhole(said, from, '').toLowerCase().includes(from.toLowerCase())
-  // A fix that installs something else names its value in another sense: "setuptools, since pkg_resources is gone".
-  const installed = matchesIn(said, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
+  const isPart = replaceWhole(fixText, from, '').toLowerCase().includes(from.toLowerCase())
+  // A fix that installs another package only mentions the value: "setuptools, since pkg_resources is gone".
+  const installed = matchesIn(fixText, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
-  if (isPart || isOtherPackage || !isAlike(from, to)) return undefined
-  if (hasWhole(said, to) || solution.patch?.includes(from)) return undefined
-  const put = (text: string): string => withWhole(text, from, to)
+  if (isPart || isOtherPackage || !isInterchangeable(from, to)) return undefined
+  if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
+  const put = (text: string): string => replaceWhole(text, from, to)
   const { action, commands = [], verify } = solution
-  // One of several names in a sentence, "the usual ones are start, dev and build", is no place for another.
+  // A name in a list is not replaced: "the usual ones are start, dev and build".
   const next = rewritten(solution, (text) => (isListed(from, text) ? text : put(text)), put)
   if (JSON.stringify(next) === JSON.stringify(solution)) return undefined
   const isWorse = [...commands, ...(verify ? [verify] : [])].some(
@@ -219,11 +222,11 @@ function exchanged(solution: Adapted['solution'], differing: readonly Exchange[]
 }
 
 const isListed = (value: string, text: string): boolean =>
-  placesOf(text, value).some((at) => {
+  positionsOf(text, value).some((at) => {
     const [before, after] = [text.slice(Math.max(0, at - 2), at), text.slice(at + value.length)]
-    return (before === ', ' && LIST_GOES_ON.test(after)) || (!/[\w-]$/.test(before) && LIST_FOLLOWS.test(after))
+    return (before === ', ' && LIST_CONTINUES.test(after)) || (!/[\w-]$/.test(before) && LIST_FOLLOWS.test(after))
   })
-const LIST_GOES_ON = /^(?:,| and | or )/
+const LIST_CONTINUES = /^(?:,| and | or )/
 const LIST_FOLLOWS = /^, [\w./-]+(?:,| and | or )/
 
 const nameOf = (value: string): string => value.replace(PREFIX, '')
@@ -240,13 +243,13 @@ const NOT_BEFORE = String.raw`(?<![\w@/.-])`
 const NOT_AFTER = String.raw`(?![\w@-]|/(?!(?:tcp|udp)\b)|\.\w)`
 const WORD_START = new RegExp(`${NOT_BEFORE}${PREFIXED}$`)
 const WORD_END = new RegExp(`^${NOT_AFTER}`)
-/** The longest of PREFIXED, `python3-`, and the character before it. */
+/** Length of the longest prefix, `python3-`, plus the character before it. */
 const PREFIX_CHARS_MAX = 9
 /** The longest text that NOT_AFTER reads: `/tcp`, and the character after it. */
 const SUFFIX_CHARS_MAX = 5
 
-/** Returns where a value stands in a text. Values differ for each question, and a pattern for each would be slow. */
-function placesOf(text: string, value: string): readonly number[] {
+/** Returns the positions of a value in a text. Compiling a pattern for each question's values would be slow. */
+function positionsOf(text: string, value: string): readonly number[] {
   const places: number[] = []
   for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1)) places.push(at)
   return places
@@ -256,16 +259,16 @@ const isWhole = (text: string, start: number, end: number): boolean =>
   WORD_START.test(text.slice(Math.max(0, start - PREFIX_CHARS_MAX), start)) &&
   WORD_END.test(text.slice(end, end + SUFFIX_CHARS_MAX))
 
-/** Returns whether a text has a value that is no part of another name. */
+/** Returns whether a text contains a value that is not part of a longer name. */
 const hasWhole = (text: string, value: string): boolean =>
-  value === '' || placesOf(text, value).some((at) => isWhole(text, at, at + value.length))
+  value === '' || positionsOf(text, value).some((at) => isWhole(text, at, at + value.length))
 
-/** Replaces a value where it is no part of another name. */
-const withWhole = (text: string, from: string, to: string): string =>
+/** Replaces a value wherever it is not part of a longer name. */
+const replaceWhole = (text: string, from: string, to: string): string =>
   text.replaceAll(from, (found, at: number) => (isWhole(text, at, at + found.length) ? to : found))
 
-/** Both values are names, files, numbers or versions. */
-const isAlike = (from: string, to: string): boolean =>
+/** Returns whether one value can replace the other: both are names, files, numbers or versions. */
+const isInterchangeable = (from: string, to: string): boolean =>
   [from, to].every((value) => value.length >= VALUE_CHARS_MIN && value.length <= VALUE_CHARS_MAX) &&
   !from.endsWith(to) &&
   !to.endsWith(from) &&
@@ -286,32 +289,32 @@ interface Commands {
 }
 
 /**
- * Removes commands that name a value of the fix's own error which the text that is asked about does not have. A value that the fix
- * speaks of, such as `node_modules`, is no mere example.
+ * Removes commands that name a value of the fix's own error which the asked text lacks. A value that the fix's title
+ * or action mentions, such as `node_modules`, is not just an example, so its commands stay.
  */
 export function withoutOtherNames<Solution extends Commands>(
   solution: Solution,
   { error, solution: own, title }: Item,
   asked: string,
 ): Solution {
-  const said = `${title} ${own?.action}`
+  const fixText = `${title} ${own?.action}`
   const names = occurrencesOf(error?.sample ?? '')
     .flatMap(({ params }) => params)
-    // A value with a blank is a command that the error recommends.
+    // A value with a space is a command that the error recommends.
     .filter(({ value }) => !value.includes(' '))
     .flatMap(({ kind, value }) =>
-      EXCHANGED.has(kind) && !asked.includes(value) && !hasWhole(said, value) ? [value] : [],
+      REPLACEABLE.has(kind) && !asked.includes(value) && !hasWhole(fixText, value) ? [value] : [],
     )
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
   const { commands, verify } = solution
   return { ...solution, commands: commands?.filter(isOwn), verify: verify && isOwn(verify) ? verify : undefined }
 }
 
-function onlyInstalls({ solution: { action, commands = [] }, to }: Exchanged): boolean {
+function onlyInstalls({ solution: { action, commands = [] }, to }: Substituted): boolean {
   if (!INSTALLS_SOMETHING.test(action) && !INSTALL_IT.test(action)) return false
   const name = String.raw`${PREFIXED}${RegExp.escape(to)}`
   const command = new RegExp(`^${INSTALLS}${name}$`)
   const words = new RegExp(`^(?:${INSTALLS}${name}|${INSTALLS_IN_WORDS}${name})(?:\\.?$|: )`, 'i')
-  const isSaid = words.test(action) || (commands.length > 0 && INSTALL_IT.test(action))
-  return isSaid && commands.every(({ run }) => command.test(run))
+  const isInAction = words.test(action) || (commands.length > 0 && INSTALL_IT.test(action))
+  return isInAction && commands.every(({ run }) => command.test(run))
 }

@@ -12,7 +12,7 @@ const VERSIONS = TOOLS.flatMap(({ versions = {} }) =>
     ([name, { source }]) => [name, new RegExp(source.replaceAll('<V>', VERSION))] as const,
   ),
 )
-/** One test before the patterns: most lines have no version. */
+/** A cheap first test: most lines have no version. */
 const ANY_VERSION = new RegExp(VERSIONS.map(([, { source }]) => source).join('|'))
 const RUNTIMES_MAX = 8
 /** Lines searched, half at each end: versions are printed at the beginning or near the error. */

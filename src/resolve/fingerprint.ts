@@ -1,10 +1,7 @@
 import { sha256 } from '../common/index.ts'
 import type { Occurrence } from './occurrence.ts'
 
-/**
- * Version of the fingerprints, which two occurrences of one problem share. A change that moves the hashes of
- * common errors increases it.
- */
+/** Version of the fingerprint scheme. Increase it with any change that alters the hashes of common errors. */
 export const FINGERPRINT_VERSION = 'f2'
 
 export const LEVELS = ['exact', 'param', 'template', 'message', 'code'] as const
@@ -12,7 +9,7 @@ export type Level = (typeof LEVELS)[number]
 
 const FINGERPRINT = new RegExp(`^${FINGERPRINT_VERSION}:([a-z]+):[0-9a-f]{16}$`)
 
-/** Least letters outside placeholders. */
+/** Minimum number of letters outside placeholders. */
 const CONTENT_LETTERS_MIN = 4
 /** Shorter types, such as `Error` and `panic`, identify no problem alone. */
 const TYPE_CHARS_MIN = 10
@@ -20,7 +17,7 @@ const TYPE_CHARS_MIN = 10
 const hashed = (level: Level, parts: readonly string[]): string =>
   `${FINGERPRINT_VERSION}:${level}:${sha256(parts.join('\u0000')).slice(0, 16)}`
 
-const flat = (text: string): string => text.toLowerCase().replaceAll(/\s+/g, ' ').trim()
+const normalised = (text: string): string => text.toLowerCase().replaceAll(/\s+/g, ' ').trim()
 
 /** Returns the level of a fingerprint of this version; undefined for other versions. */
 export function levelOf(fingerprint: string): Level | undefined {
@@ -28,35 +25,35 @@ export function levelOf(fingerprint: string): Level | undefined {
   return LEVELS.find((known) => known === level)
 }
 
-/** Returns whether a template has text beside its placeholders. */
+/** Returns whether a template has text besides its placeholders. */
 export const hasContent = (template: string): boolean =>
   template.replaceAll(/<[a-z]+>|[^\p{L}]/gu, '').length >= CONTENT_LETTERS_MIN
 
 export function fingerprints(occurrence: Occurrence): ReadonlyMap<Level, string> {
-  const known = made.get(occurrence) ?? fingerprintsNow(occurrence)
-  made.set(occurrence, known)
+  const known = cache.get(occurrence) ?? computeFingerprints(occurrence)
+  cache.set(occurrence, known)
   return known
 }
-const made = new WeakMap<Occurrence, ReadonlyMap<Level, string>>()
+const cache = new WeakMap<Occurrence, ReadonlyMap<Level, string>>()
 
-function fingerprintsNow(occurrence: Occurrence): ReadonlyMap<Level, string> {
+function computeFingerprints(occurrence: Occurrence): ReadonlyMap<Level, string> {
   const { type = '', code = '', template, message, params } = occurrence
   const out = new Map<Level, string>()
-  const kind = flat(`${type}|${code}`)
-  // Some errors are all said by their type: `StackOverflowError`.
+  const kind = normalised(`${type}|${code}`)
+  // Some errors have only a type: `StackOverflowError`.
   if (template === '' && type.length >= TYPE_CHARS_MIN) out.set('template', hashed('template', [kind, '']))
-  if (message !== '') out.set('exact', hashed('exact', [kind, flat(message).slice(0, 4096)]))
+  if (message !== '') out.set('exact', hashed('exact', [kind, normalised(message).slice(0, 4096)]))
   if (hasContent(template)) {
-    out.set('template', hashed('template', [kind, flat(template)]))
-    out.set('message', hashed('message', [flat(template)]))
+    out.set('template', hashed('template', [kind, normalised(template)]))
+    out.set('message', hashed('message', [normalised(template)]))
     const salient = params.filter(({ kind }) => kind === 'name' || kind === 'package' || kind === 'port')
     if (salient.length > 0) {
-      const values = salient.slice(0, 4).map(({ value }) => flat(value))
-      out.set('param', hashed('param', [kind, flat(template), ...values]))
+      const values = salient.slice(0, 4).map(({ value }) => normalised(value))
+      out.set('param', hashed('param', [kind, normalised(template), ...values]))
     }
   }
   const codeKey = codeKeyOf(occurrence)
-  if (codeKey !== undefined) out.set('code', hashed('code', [flat(codeKey)]))
+  if (codeKey !== undefined) out.set('code', hashed('code', [normalised(codeKey)]))
   return out
 }
 

@@ -6,7 +6,7 @@ export { type Environment, type Fit, fitOf, isInRange, isVersion } from './match
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Meaning } from './search/embedder.ts'
 export { type Facet, facet, facetName, facetValue, timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'
-export { isGeneric, isTelling } from './match/look-alike.ts'
+export { isDistinctive, isGeneric } from './match/look-alike.ts'
 export { askedText, itemText } from './match/meaning-text.ts'
 export { DOCUMENT_VERSION } from './search/meta.ts'
 export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'

@@ -4,7 +4,7 @@ import type { Param } from './occurrence.ts'
 import { reworded } from './wording.ts'
 
 export interface Masked {
-  /** The message with everything taken out that changes from one occurrence to the next. */
+  /** The message with a placeholder for everything that varies between occurrences. */
   readonly template: string
   readonly params: readonly Param[]
 }
@@ -12,7 +12,7 @@ export interface Masked {
 const ALL = new RegExp(RULES.map(([, source]) => `(${source})`).join('|'), 'gu')
 
 /** Quoted words that identify the problem and stay in the template. */
-const TELLING = /^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|Ok|require)$/
+const SIGNIFICANT = /^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|Ok|require)$/
 
 /** Replaces names, paths and numbers of a message by placeholders. Linear in its length. */
 export function mask(message: string, tool = ''): Masked {
@@ -53,7 +53,7 @@ function replaced(
       add(/\bport[ :=]{0,2}$/i.test(before) ? 'port' : 'number', hit)
       return '<n>'
     case 'dotted':
-    case 'made':
+    case 'generated':
     case 'flag':
       add('name', hit)
       return '<q>'
@@ -74,10 +74,10 @@ function replaced(
 }
 
 function quoted(inside: string, before: string, add: (kind: Param['kind'], value: string) => void): string {
-  if (TELLING.test(inside)) return `'${inside}'`
-  // The one symbol without which nothing can run: another fix than for any other symbol.
+  if (SIGNIFICANT.test(inside)) return `'${inside}'`
+  // A missing `main` needs a different fix than any other missing symbol.
   if (inside === 'main' && before.endsWith('reference to ')) return "'main'"
-  // Without a body for the first virtual member: nothing else is said in these words.
+  // This wording has one specific cause: the first virtual member has no definition.
   if (inside.startsWith('vtable for ')) {
     add('name', inside)
     return "'vtable for <q>'"

@@ -6,7 +6,7 @@ const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning
 /** An entry of a list: "- Changes must be made through a pull request." */
 const ENTRY = /^\s*[-*•]\s+\w/
 /** The time and process id that a server prints before each line, and what git prints before lines of a server. */
-const STAMPED = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
+const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
 const FRAME = /^\s*(?:at |File "|from \S+:\d+:in |\d+\s*\||\||\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
@@ -19,13 +19,13 @@ export function notesOf(lines: readonly string[], primary: Occurrence | null): r
   if (primary === null) return []
   const depth = indent(lines[primary.start] ?? '')
   const notes: string[] = []
-  const isApart = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
-  for (const full of lines.slice(primary.start + (isApart ? 2 : 1))) {
-    const line = full.replace(STAMPED, '')
+  const hasBlankLine = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
+  for (const full of lines.slice(primary.start + (hasBlankLine ? 2 : 1))) {
+    const line = full.replace(SERVER_PREFIX, '')
     const isNote = line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
     if (!isNote || FRAME.test(line) || notes.length === NOTES_MAX) break
     if (!FILE.test(line)) notes.push(line)
   }
-  const said = new Set(distinctTerms(primary.message))
-  return distinctTerms(notes.join('\n')).filter((term) => !said.has(term))
+  const inMessage = new Set(distinctTerms(primary.message))
+  return distinctTerms(notes.join('\n')).filter((term) => !inMessage.has(term))
 }

@@ -30,7 +30,7 @@ export interface Draft {
   /** How specific the line is, 0 to 100: errors with a stack 95, wrappers 15. */
   readonly weight: number
   readonly wrapper?: boolean
-  /** True for compilers, whose first error is the one to fix; the last exception ended the program. */
+  /** True for compilers, whose first error is the one to fix. Otherwise the last error ended the program. */
   readonly firstWins?: boolean
   /** First line and the line after the last, in the cleaned text. */
   readonly start: number
@@ -41,7 +41,7 @@ export interface Draft {
 
 /** An error in a text, with its template and role. Its `code` is canonical: `TS2307`, `npm:E404`, `curl:7`. */
 export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'wrapper'> {
-  /** The code decides alone which problem it is. */
+  /** True if the code identifies the problem by itself. */
   readonly strong: boolean
   readonly template: string
   readonly params: readonly Param[]

@@ -20,11 +20,11 @@ const TRIGGER =
 
 export interface Parsed {
   readonly cleaned: Cleaned
-  /** The primary first, then by how telling they are. */
+  /** The primary error first, then the others by their score. */
   readonly occurrences: readonly Occurrence[]
   /** Occurrences found, also beyond OCCURRENCES_MAX. */
   readonly count: number
-  /** Runtimes and tools with their versions, where the text says so. */
+  /** Runtimes and tools whose versions the text names. */
   readonly environment: readonly Runtime[]
 }
 
@@ -33,20 +33,20 @@ export function parse(text: string, exitCode?: number): Parsed {
   const cleaned = clean(text)
   const steps = failedSteps(cleaned.lines)
   const loud = scan(cleaned)
-  // A scheduler logs the output of what it runs at a quiet level, and as an error only that it failed.
-  const isHollow =
+  // A scheduler logs a job's output at a quiet level such as INFO, and only the job's failure as an error.
+  const isUninformative =
     loud.count > 0 &&
-    loud.drafts.every((draft) => draft.wrapper === true || draft.weight <= WARNED_MAX || isSymptom(draft))
-  const found = isHollow && cleaned.levels.includes('quiet') ? scan(unmuted(cleaned)) : loud
+    loud.drafts.every((draft) => draft.wrapper === true || draft.weight <= WARNING_WEIGHT_MAX || isSymptom(draft))
+  const found = isUninformative && cleaned.levels.includes('quiet') ? scan(unmuted(cleaned)) : loud
   const { count, counts } = found
-  // Words that errors are made of stand in programs and in books, too.
+  // Words such as "failed" also occur in source code and prose.
   const vague = found.drafts.every(({ by }) => by === 'generic')
-  const weak = vague && found.drafts.every(({ weight }) => weight <= WEAK_MAX)
+  const weak = vague && found.drafts.every(({ weight }) => weight <= WEAK_WEIGHT_MAX)
   const passed = weak && isPassed(cleaned.lines)
   const isLogged = cleaned.levels.includes('error')
-  // Source code has no labelled error at the margin.
+  // Source code has no line that starts with "error: ".
   const isLabelled = found.drafts.some(
-    ({ start, weight }) => weight > SAID_WEIGHT && /^(?:error|fatal): /i.test(cleaned.lines[start] ?? ''),
+    ({ start, weight }) => weight > LOGGED_WEIGHT && /^(?:error|fatal): /i.test(cleaned.lines[start] ?? ''),
   )
   const kind = vague && !isLogged && !isLabelled && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
   const drafts = passed || kind === 'code' || (weak && kind === 'prose') ? [] : found.drafts
@@ -60,7 +60,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const isExplained = drafts.some(
     ({ by, start, weight, wrapper }) =>
       wrapper !== true &&
-      (by !== 'generic' || weight > WARNED_MAX) &&
+      (by !== 'generic' || weight > WARNING_WEIGHT_MAX) &&
       steps.some((step) => start >= step.start && start <= step.exit),
   )
   const last = failed === undefined || isExplained ? undefined : lastWords(cleaned.lines, failed)
@@ -78,7 +78,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   }
 }
 
-/** Returns the text with its quiet lines as they were printed; changes it in place, as readers do. */
+/** Removes the quiet marks from the lines, so that they are read too. Changes the text in place, as readers do. */
 function unmuted(cleaned: Cleaned): Cleaned {
   for (const [at, level] of cleaned.levels.entries())
     if (level === 'quiet') {
@@ -89,23 +89,23 @@ function unmuted(cleaned: Cleaned): Cleaned {
 }
 
 /** Weight up to which a line only contains a word such as "failed". */
-const WEAK_MAX = 54
+const WEAK_WEIGHT_MAX = 54
 
 interface Found {
   readonly drafts: Draft[]
   readonly count: number
-  /** How often each was said. */
+  /** How often each message occurs. */
   readonly counts: ReadonlyMap<string, number>
 }
 
 function scan({ lines, levels }: Cleaned): Found {
   const drafts: Draft[] = []
   const counts = new Map<string, number>()
-  const known = new Map<string, LineReaders | null>()
+  const cache = new Map<string, LineReaders | null>()
   let count = 0
   for (let at = 0; at < lines.length;) {
     at = afterScript(lines, at)
-    const draft = isQuiet(lines[at]) ? undefined : draftAt(lines, levels, at, known)
+    const draft = isQuiet(lines[at]) ? undefined : draftAt(lines, levels, at, cache)
     if (draft && draft.weight > 0) {
       count += 1
       const key = sameness(draft)
@@ -119,27 +119,24 @@ function scan({ lines, levels }: Cleaned): Found {
   return { drafts, count, counts }
 }
 
-/** Occurrences kept of a repeated message. */
+/** Occurrences kept per repeated message. */
 const REPEATS_MAX = 3
 /** Distinct messages that are counted. */
 const KEYS_MAX = 5000
 
 /** Weight of a line that its logger marked as an error. */
-const SAID_WEIGHT = 72
+const LOGGED_WEIGHT = 72
 /** Highest weight of a warning: it counts only when there is no error. */
-const WARNED_MAX = 40
+const WARNING_WEIGHT_MAX = 40
 
-/**
- * Returns the readers for a line, cached for lines that differ only in numbers: a long log has some dozens of
- * them.
- */
-function mayRead(line: string, known: Map<string, LineReaders | null>): LineReaders | null {
+/** Returns the readers for a line. Cached for lines that differ only in numbers: a long log has a few dozen kinds. */
+function readersFor(line: string, cache: Map<string, LineReaders | null>): LineReaders | null {
   const kind = line.slice(0, KIND_CHARS_MAX).replaceAll(/\d+/g, '0')
-  const found = line.length > KIND_CHARS_MAX ? undefined : known.get(kind)
+  const found = line.length > KIND_CHARS_MAX ? undefined : cache.get(kind)
   if (found !== undefined) return found
   const readers = TRIGGER.test(line) ? new LineReaders(line) : null
-  if (known.size >= KEYS_MAX) known.clear()
-  if (line.length <= KIND_CHARS_MAX) known.set(kind, readers)
+  if (cache.size >= KEYS_MAX) cache.clear()
+  if (line.length <= KIND_CHARS_MAX) cache.set(kind, readers)
   return readers
 }
 /** Longest line that is cached. UTF-16 units. */
@@ -149,33 +146,36 @@ function draftAt(
   lines: string[],
   levels: Loudness[],
   at: number,
-  known: Map<string, LineReaders | null>,
+  cache: Map<string, LineReaders | null>,
 ): Draft | undefined {
-  let may = mayRead(lines[at] ?? '', known)
-  // A stack that a logger announced, in the midst of another program's output.
-  for (let layer = 0; may && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
-    may = new LineReaders(lines[at] ?? '')
-  const draft = may && !isQuiet(lines[at]) ? readAt(lines, at, may) : undefined
+  let readers = readersFor(lines[at] ?? '', cache)
+  // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
+  for (let layer = 0; readers && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
+    readers = new LineReaders(lines[at] ?? '')
+  const draft = readers && !isQuiet(lines[at]) ? readAt(lines, at, readers) : undefined
   const level = levels[at]
-  if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WARNED_MAX) }
-  if (level === 'error' && (draft === undefined || (draft.by === 'generic' && draft.weight < SAID_WEIGHT)))
-    return withContinuation(lines, at, draft)
+  if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WARNING_WEIGHT_MAX) }
+  if (level === 'error' && (draft === undefined || (draft.by === 'generic' && draft.weight < LOGGED_WEIGHT)))
+    return loggedError(lines, at, draft)
   return draft
 }
 const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '')
 
-/** Writes the level back into the line, so that a stored excerpt still reads as an error. */
-function withContinuation(lines: string[], at: number, draft: Draft | undefined): Draft | undefined {
+/**
+ * Returns the draft for a line that was logged as an error. Writes the level back into the line, so that a stored
+ * excerpt still reads as an error.
+ */
+function loggedError(lines: string[], at: number, draft: Draft | undefined): Draft | undefined {
   const message = (draft?.message ?? lines[at] ?? '').trim()
   if (message.length < 3 || /^\s/.test(lines[at] ?? '')) return draft
-  // A heading: the error stands below it.
+  // A heading: the error follows below.
   if (isHeading(message) && (lines[at + 1] ?? '').trim() === '') return draft
   lines[at] = `ERROR ${lines[at] ?? ''}`
   const plain = { by: 'generic', tool: '', message, start: at, end: at + 1 }
-  return { ...plain, ...draft, weight: SAID_WEIGHT }
+  return { ...plain, ...draft, weight: LOGGED_WEIGHT }
 }
 
-/** Replaces the weakest draft when the list is full: the cause may stand at the end. */
+/** Adds a draft. In a full list it replaces the weakest one, because the cause may come last. */
 function keep(drafts: Draft[], draft: Draft): void {
   if (drafts.length < OCCURRENCES_MAX) drafts.push(draft)
   else {
@@ -198,7 +198,7 @@ const DRIVER_TYPE = /^\([a-z]\w{1,40}(?:\.\w{1,60}){1,3}\) /
 
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
 export function occurrenceOf(draft: Draft, role: Role): Occurrence {
-  // Redacted first: the same message of two people is the same, and nothing derived from it can hold a secret.
+  // Redacts first, so that two users get the same message and nothing derived from it can hold a secret.
   const message = redact(draft.message.slice(0, MESSAGE_CHARS_MAX).replace(DRIVER_TYPE, '')).text
   const system = systemCall(message)
   const code = normalCode(draft.code ?? system.code, draft.tool)

@@ -1,22 +1,22 @@
 import { distinctTerms } from '../common/index.ts'
-import { hashesOf, hashOf, massOf } from './match/words.ts'
+import { hashesOf, hashOf, weightOf } from './match/words.ts'
 
 /*
  * Questions in a few words, as for a search engine: `EADDRINUSE`, `CORS error`, "port 3000 already in use". An
  * item is a possible match when it has their words.
  */
 
-/** Longer texts are the output of a program. */
+/** Limits of a question; longer texts are program output. */
 const WORDS_MAX = 8
 const CHARS_MAX = 100
-/** Words of a question that are not searched for. */
-const ASKING = new Set(
+/** Stop words of questions. */
+const STOP_WORDS = new Set(
   'about after always can could did does don doesn dont doesnt fail failed failing fails fix get gets getting happen happens help how isn its just keep keeps mean means me my not our please problem say says see should solve still stuck that this us use used using what when where which while who why work working works would wrong'.split(
     ' ',
   ),
 )
-/** Least weight of the words: `error`, `build` or `npm` alone match everything. */
-const TELLING_MIN = 3
+/** Minimum total weight of the words: `error`, `build` or `npm` alone match everything. */
+const WEIGHT_MIN = 3
 
 /** Names and codes that people type for an error, and how programs print it. */
 const PRINTED = new Map(
@@ -59,22 +59,22 @@ const PRINTED = new Map(
   }),
 )
 
-/** Returns a question with the words that programs print for its names and codes. */
+/** Replaces the names and codes in a short question by the messages that programs print for them. */
 export const asPrinted = (text: string): string =>
   text.length > CHARS_MAX ? text : text.replaceAll(/\w+/g, (word) => PRINTED.get(word.toLowerCase()) ?? word)
 
-/** Returns the words of a question in plain words, none when it asks for nothing; undefined for the output of a program. */
+/** Returns the search words of a short question: none if they are too common, undefined for program output. */
 export function plainWords(excerpt: string): readonly string[] | undefined {
   const text = excerpt.trim()
-  const words = distinctTerms(text.slice(0, CHARS_MAX)).filter((word) => !ASKING.has(word))
+  const words = distinctTerms(text.slice(0, CHARS_MAX)).filter((word) => !STOP_WORDS.has(word))
   if (text.length > CHARS_MAX || text.includes('\n') || words.length > WORDS_MAX) return undefined
-  return massOf(hashesOf(words)) >= TELLING_MIN ? words : []
+  return weightOf(hashesOf(words)) >= WEIGHT_MIN ? words : []
 }
 
 /** Returns the share of a question's words, by weight, that an item has in some form: `login` and `logged`, `large` and `larger`. */
 export function shareOfWords(words: readonly string[], item: ReadonlySet<number>): number {
   const present = words.filter((word) => formsOf(word).some((form) => item.has(hashOf(form))))
-  return words.length === 0 ? 0 : massOf(hashesOf(present)) / massOf(hashesOf(words))
+  return words.length === 0 ? 0 : weightOf(hashesOf(present)) / weightOf(hashesOf(words))
 }
 
 const ENDINGS = ['', 's', 'es', 'd', 'ed', 'r', 'er', 'ing']

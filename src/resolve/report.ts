@@ -26,7 +26,7 @@ function toolOf({ tool, language, type }: ErrorReport): string {
 /** Returns the draft that the printed form of the error would give. */
 export function draftOf(report: ErrorReport, depth = 0): Draft {
   const type = report.type === undefined ? undefined : shortType(report.type)
-  // The stack tells which tool prints this way.
+  // The format of the stack identifies the tool.
   const printed = report.stack === undefined ? [] : parse(report.stack).occurrences
   const same = printed.find((one) => one.type === type && one.by !== 'generic')
   return {
@@ -35,7 +35,7 @@ export function draftOf(report: ErrorReport, depth = 0): Draft {
     language: same?.language ?? report.language,
     type,
     code: report.code,
-    // A program may hand over no more than the stack, which begins with the message.
+    // A report may have only the stack, which begins with the message.
     message: report.message.trim() === '' ? ((same ?? printed[0])?.message ?? '') : report.message,
     weight: 96,
     start: 0,

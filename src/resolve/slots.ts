@@ -4,13 +4,16 @@ import type { Occurrence, Param } from './occurrence.ts'
 import { understand } from './understand.ts'
 
 /*
- * A solution may have slots: `npm install {module}`. Values of the error that is asked about fill them. A fix
- * with an open slot is not shown.
+ * A solution may have slots: `npm install {module}`. They are filled with values of the asked error. A fix with an
+ * unfilled slot is not shown.
  */
 
 type Solution = NonNullable<Item['solution']>
 
-/** Slots, the words before a value by which it is known (the same words), and the kinds of values that fill them. */
+/**
+ * Each line: slot names | the kinds of values that fill them. The slot names are also the labels that mark such a
+ * value in a message: "module 'x'".
+ */
 const SOURCES = `
 module package dependency crate import | package name
 command found program executable | name
@@ -33,13 +36,13 @@ ${'property type class field variable identifier symbol attribute argument optio
   .map((line) => line.split(' | ').map((words) => words.split(' ')) as [labels: string[], kinds: Param['kind'][]])
 const LABELS = new Set(SOURCES.flatMap(([labels]) => labels))
 
-/** What a package manager installs. */
+/** Slots for something that a package manager installs. */
 const PACKAGES: ReadonlySet<string> = new Set(['package', 'dependency', 'crate'])
 /** Words in braces that are always slots; others only when the item's own error has such a value. */
 const ALWAYS: ReadonlySet<string> = new Set(['module', 'package', 'dependency', 'port', 'host', 'command'])
-/** `${port}`, `{{port}}`, `@{u}` and `%{name}` belong to other languages; `\{port}` is written for `{port}`. */
+/** A slot. `${port}`, `{{port}}`, `@{u}` and `%{name}` belong to other languages; `\{port}` is a literal `{port}`. */
 const SLOT = /(?<![\\$@%#{])(\\?)\{([a-z][a-z_-]{1,24})(\d)?\}(?!\})/g
-/** Other ways to write a slot, beside `{module_name}`. */
+/** Other names of slots. A suffix as in `{module_name}` is ignored too. */
 const ALIASES: Readonly<Record<string, string>> = {
   pkg: 'package',
   lib: 'library',
@@ -58,22 +61,22 @@ const slotOf = (written: string): string => {
   return Object.hasOwn(ALIASES, word) ? (ALIASES[word] ?? word) : word
 }
 
-/** Returns what an error can fill, by slot: `module`, or `name2` for the second of its kind. */
+/** Returns an error's values by slot: `module`, or `name2` for the second of its kind. */
 function valuesOf(error: Pick<Occurrence, 'message' | 'params'> & Partial<Occurrence>): ReadonlyMap<string, string> {
   const found = labelled(error.message, error.params)
   const unnamed = found.filter(({ kind, label }) => kind === 'name' && label === undefined)
-  // Of several names without a word before them none is surely meant.
+  // An unlabelled name is used only if it is the only one: otherwise it is ambiguous.
   const bare = unnamed.length === 1 ? unnamed : []
   const values = new Map<string, string>()
   for (const [labels, kinds] of SOURCES)
     for (const slot of labels) {
       const byLabel = [slot, ...labels].flatMap((label) =>
-        found.filter((one) => one.label === label && isNameable(slot, one)),
+        found.filter((one) => one.label === label && fitsLabel(slot, one)),
       )
       const byKind = kinds.flatMap((kind) =>
         kind === 'name' && slot !== 'name' && slot !== 'value' ? bare : found.filter((one) => one.kind === kind),
       )
-      const all = [...new Set([...byLabel, ...byKind].map((one) => given(slot, one)))].filter(isUsable)
+      const all = [...new Set([...byLabel, ...byKind].map((one) => valueFor(slot, one)))].filter(isUsable)
       for (const [at, value] of all.slice(0, 9).entries()) {
         if (at === 0) values.set(slot, value)
         values.set(`${slot}${at + 1}`, value)
@@ -86,7 +89,7 @@ function valuesOf(error: Pick<Occurrence, 'message' | 'params'> & Partial<Occurr
   return values
 }
 
-/** Adds to each parameter the word that stands before it. */
+/** Adds each parameter's label: the slot name that precedes it in the message. */
 function labelled(
   message: string,
   params: readonly Param[],
@@ -105,12 +108,12 @@ function labelled(
   })
 }
 
-/** A number after "module" is no module, and a path no package. */
-const isNameable = (slot: string, { kind }: Param): boolean =>
+/** A number after "module" is not a module, and a path is not a package. */
+const fitsLabel = (slot: string, { kind }: Param): boolean =>
   kind !== 'number' && kind !== 'id' && (kind !== 'path' || !PACKAGES.has(slot))
 
-/** Returns a package without its version and the path inside of it, a host without its port. */
-function given(slot: string, { kind, value }: Param): string {
+/** Returns the value for a slot: a package without version and subpath, a host without its port. */
+function valueFor(slot: string, { kind, value }: Param): string {
   if (kind === 'package' && slot !== 'version') return withoutVersion(value)
   if (PACKAGES.has(slot)) return packageOf(value)
   return kind === 'host' ? value.replace(/:\d{1,5}$/, '') : value
@@ -122,12 +125,12 @@ export const withoutVersion = (name: string): string => name.replace(/(?<=.)(?:@
 export const packageOf = (path: string): string => /^(@[\w.-]+\/[\w.-]+|[\w-]+)\//.exec(path)?.[1] ?? path
 
 const VALUE_CHARS_MAX = 200
-/** What would end a line or drive a terminal, and what stands where a secret was taken out, fill nothing. */
+/** Control characters and redaction placeholders: a value with either fills no slot. */
 // oxlint-disable-next-line no-control-regex -- control characters are what it looks for
 const UNUSABLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]|<[a-z-]+>/
 const isUsable = (value: string): boolean => value !== '' && value.length <= VALUE_CHARS_MAX && !UNUSABLE.test(value)
 
-/** Returns a solution with other texts: `shell` for what is run, `prose` for what is read. */
+/** Returns a solution with `shell` applied to its commands and `prose` to its other texts. */
 export const rewritten = (
   { action, avoid, cause, commands, verify, ...rest }: Solution,
   prose: (text: string) => string,
@@ -149,14 +152,14 @@ export const rewritten = (
 })
 
 /**
- * Returns the item with its slots filled from the error that is asked about; itself when it has none. Undefined when a
- * slot cannot be filled, or only with something that a shell would take for more than a word.
+ * Returns the item with its slots filled from the asked error, or unchanged if it has none. Returns undefined if a
+ * slot has no value, or only one that a shell would not read as a single word.
  */
 export function filledIn(item: Item, asked: Occurrence | null): Item | undefined {
   const { solution } = item
   if (!solution) return item
   let values: { readonly own: ReadonlySet<string>; readonly here: ReadonlyMap<string, string> } | undefined
-  let isWhole = true
+  let isComplete = true
   const fill = (text: string, isShell: boolean): string =>
     text.replaceAll(SLOT, (slot: string, escape: string, written: string, nth: string | undefined, at: number) => {
       const word = slotOf(written)
@@ -168,7 +171,7 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
       const isInBackticks = before.split('`').length % 2 === 0
       const isCode = isShell || isInBackticks || before.endsWith('`') || after.startsWith('`')
       const filled = value !== undefined && isCode ? asWord(value, before, after) : value
-      if (filled === undefined) isWhole = false
+      if (filled === undefined) isComplete = false
       return filled ?? slot
     })
   const filled = rewritten(
@@ -177,10 +180,10 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
     (text) => fill(text, true),
   )
   if (!values) return item
-  return isWhole ? { ...item, solution: filled } : undefined
+  return isComplete ? { ...item, solution: filled } : undefined
 }
 
-/** Values that a shell takes for what they are, wherever they stand. */
+/** Values that need no quoting anywhere in a command. */
 const PLAIN_WORD = /^(?!-)[\w@%+=:,./^~-]+$/
 
 /** An escaped character, or a complete string in quotes. */

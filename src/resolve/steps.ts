@@ -46,7 +46,7 @@ const TEST_ENDED = /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME)
 /** Jest's heading of what a test logged, whether or not it passed. */
 const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 
-/** Returns the places of errors that failed no test: the output of tests that passed, and what tests logged. */
+/** Returns the line ranges whose errors failed no test: the output of passing tests, and what tests logged. */
 export function testNoise(lines: readonly string[]): readonly Step[] {
   const noise: Step[] = []
   let start: number | undefined

@@ -54,24 +54,25 @@ export interface Detail {
   readonly context: string
   /** Hashes of the words of the error, then of its context. */
   readonly hashes: readonly number[]
-  /** Words of the primary error, and hashes of these and of the context. */
+  /** Words of the primary error. */
   readonly message: readonly string[]
-  readonly said: ReadonlySet<number>
+  /** Hashes of all words of the error and its context, as a set. */
+  readonly vocabulary: ReadonlySet<number>
   /** Words of the libraries that the context names by their path: `com.fasterxml.jackson.core`. */
   readonly libraries: readonly number[]
-  /** Words of the detail lines below it. */
+  /** Words of the detail lines below the error. */
   readonly notes: readonly string[]
-  /** The file that threw it, see `throwerOf`. */
+  /** The file that threw the error, see `throwerOf`. */
   readonly thrower: string | undefined
-  /** The program that was run; empty when it only runs others. */
+  /** The program that the failed command ran. */
   readonly program: Program
 }
 
 /** Candidates requested from the index. */
 const CANDIDATES = 60
-/** Other occurrences whose fingerprints are looked up too. */
-const BESIDES = 5
-const BESIDE_LEVELS: readonly Level[] = ['exact', 'template', 'code']
+/** Number of secondary errors whose fingerprints are looked up too. */
+const SECONDARY_MAX = 5
+const SECONDARY_LEVELS: readonly Level[] = ['exact', 'template', 'code']
 /** Highest weight of a line that was found only by a keyword such as "failed". */
 const VAGUE_WEIGHT_MAX = KEYWORD_WEIGHT + 4
 
@@ -79,39 +80,39 @@ const VAGUE_WEIGHT_MAX = KEYWORD_WEIGHT + 4
 export function understand(input: ProblemInput): Problem {
   const { command, exitCode, report, text } = input
   const isText = text !== undefined && report === undefined && command === undefined && exitCode === undefined
-  return isText ? understandText(text) : understandNow(input)
+  return isText ? understandText(text) : understandUncached(input)
 }
 
 /**
- * The error of a new item is read when it is shared, compared and indexed. An import shares up to 512
+ * Cached, because a new item's error is read when it is shared, compared and indexed. An import shares up to 512
  * other items before one is indexed.
  */
-const understandText = remembering((text) => understandNow({ text }), {
+const understandText = remembering((text) => understandUncached({ text }), {
   charsMax: 4_000,
   totalMax: 500_000,
   entriesMax: 600,
 })
 
-function understandNow(input: ProblemInput): Problem {
+function understandUncached(input: ProblemInput): Problem {
   const { environment, occurrences, lines, origins } = read(input)
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
   const around = linesAround(lines, primary, vague)
   const relevant = around.filter((line) => !FRAME.test(line) && (vague || !isNoise(line)))
-  // A text of quiet lines alone is searched whole.
+  // If every line is noise, all of them are searched.
   const context = (relevant.some((line) => line.trim() !== '') ? relevant : around)
     .join('\n')
     .slice(0, TEXT_CHARS_MAX)
   const shown = occurrences.slice(0, SUMMARIES_MAX).map((one) => ({ one, prints: fingerprints(one) }))
   const prints = lookups(shown)
-  const said =
+  const errorText =
     primary === null ? '' : [primary.code, primary.type, primary.template, primary.message].filter(Boolean).join('\n')
   const message = distinctTerms(
     primary === null ? context : [primary.message, primary.type, primary.code].filter(Boolean).join('\n'),
   )
   const expanded = asPrinted(context)
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
-  const all = [...new Set([...distinctTerms(said), ...contextTerms])]
+  const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
   const summaries = shown.map((one) => summary(one, origins))
   return {
     query: { fingerprints: [...prints.keys()], terms: all.slice(0, QUERY_TERMS_MAX), limit: CANDIDATES },
@@ -126,7 +127,7 @@ function understandNow(input: ProblemInput): Problem {
       context,
       hashes: hashesOf(all.slice(0, 200)),
       message,
-      said: new Set(hashesOf([...message, ...contextTerms])),
+      vocabulary: new Set(hashesOf([...message, ...contextTerms])),
       libraries: hashesOf(librariesIn(context)),
       notes: notesOf(lines, primary),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
@@ -155,7 +156,7 @@ function read({ text = '', report, exitCode }: ProblemInput): {
 export const isRecognised = ({ detail: { primary } }: Problem): boolean =>
   primary !== null && (primary.by !== 'whole' || primary.tool !== '')
 
-/** Returns whether output surely is that of a failure, when its exit code is unknown. */
+/** Returns whether output clearly shows a failure. For callers that do not know the exit code. */
 export function showsError(text: string): boolean {
   const { primary } = understand({ text }).detail
   return primary !== null && primary.weight > VAGUE_WEIGHT_MAX && !isPassed(text.split('\n'))
@@ -164,16 +165,19 @@ export function showsError(text: string): boolean {
 export const isVague = (occurrence: Occurrence): boolean =>
   (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= VAGUE_WEIGHT_MAX
 
-/** Returns the second and third part of names by path, which name the library: the first is `com`, the others its inside. */
+/**
+ * Returns the second and third parts of qualified names, which identify the library: `fasterxml` and `jackson` of
+ * `com.fasterxml.jackson.core`.
+ */
 const librariesIn = (text: string): readonly string[] => [
-  ...new Set((text.match(PATH_NAME) ?? []).flatMap((name) => name.split(/[./]/).slice(1, 3))),
+  ...new Set((text.match(QUALIFIED_NAME) ?? []).flatMap((name) => name.split(/[./]/).slice(1, 3))),
 ]
-const PATH_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
+const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
 /** Stack frames. */
 const FRAME = /^\s+at |^\s+File "|^\s+from \S+:\d+:in /
 
-/** Returns the lines around the primary error; a short text whole when no tool's reader knew it. */
+/** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
 function linesAround(lines: readonly string[], primary: Occurrence | null, vague: boolean): readonly string[] {
   if (primary === null || (vague && lines.length <= 4 * CONTEXT_LINES)) return lines
   const from = Math.max(0, primary.start - CONTEXT_LINES)
@@ -181,17 +185,17 @@ function linesAround(lines: readonly string[], primary: Occurrence | null, vague
   return lines.slice(from, to)
 }
 
-interface Printed {
+interface Fingerprinted {
   readonly one: Occurrence
   readonly prints: ReadonlyMap<Level, string>
 }
 
-function lookups(occurrences: readonly Printed[]): Map<string, { at: number; level: Level }> {
+function lookups(occurrences: readonly Fingerprinted[]): Map<string, { at: number; level: Level }> {
   const out = new Map<string, { at: number; level: Level }>()
-  for (const [at, { one, prints }] of occurrences.slice(0, 1 + BESIDES).entries()) {
+  for (const [at, { one, prints }] of occurrences.slice(0, 1 + SECONDARY_MAX).entries()) {
     if (at > 0 && (one.role === 'wrapper' || isVague(one) || one.weight < KEYWORD_WEIGHT)) continue
     for (const [level, print] of prints) {
-      if (at > 0 && !BESIDE_LEVELS.includes(level)) continue
+      if (at > 0 && !SECONDARY_LEVELS.includes(level)) continue
       if (out.size < QUERY_FINGERPRINTS_MAX && !out.has(print)) out.set(print, { at, level })
     }
   }
@@ -208,7 +212,7 @@ function spanOf({ end, start }: Occurrence, origins: readonly number[]): readonl
   return [first + 1, (last >= first && isOwn ? last : first) + 1]
 }
 
-function summary({ one, prints }: Printed, origins: readonly number[]): OccurrenceSummary {
+function summary({ one, prints }: Fingerprinted, origins: readonly number[]): OccurrenceSummary {
   const { by: _by, end: _end, start: _start, strong: _strong, weight: _weight, ...shown } = one
   return { ...shown, span: spanOf(one, origins), fingerprints: [...prints.values()] }
 }

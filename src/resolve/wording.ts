@@ -2,17 +2,17 @@ import { wordingOf } from './parse/all.ts'
 import type { Wording } from './parse/tool.ts'
 
 const NAME = String.raw`[A-Za-z_$][\w$-]{0,80}`
-/** Words after "class" or "file" that are no names. */
+/** Words after "class" or "file" that are not names. */
 const PLAIN =
   '(?!(?:of|or|is|in|not|has|was|call|name|named|type|with|for|and|to|from|does|did|as|that|be|than|on|at|path|file|must|should|can|cannot|the|a|an|this|definition|declaration|body|block|level|scope|version|system|resolution|loader|object|expression|argument|arguments|signature|parameter|pointer|already|providing|mapping)\\b)'
 const KIND =
   '(?:[Rr]emote|[Cc]lass constructor|[Cc]lass|[Vv]ariable|[Ff]unction|[Mm]ethod|[Ss]ymbol|[Ff]ield|[Mm]odule|[Pp]ackage|[Ii]nterface|[Tt]rait|[Pp]roperty|[Aa]ttribute|[Cc]olumn|[Tt]able|[Rr]elation|[Ii]ndex|[Tt]arget|[Bb]ranch|[Cc]onstant|[Pp]roject|[Ss]ervice|[Cc]ontainer|[Nn]etwork|[Vv]olume|[Ii]mage|[Cc]ommand|[Oo]ption|[Tt]ask|[Pp]lugin|[Uu]ser|[Rr]ole|[Dd]atabase|[Pp]rovider|[Rr]esource|[Nn]amespace|[Tt]ype|[Ff]eature|[Cc]onstructor|[Rr]ecord|[Ss]truct|[Ee]num)'
 
-/** Puts names without quotes into quotes, for all tools: the words around them mark them. */
+/** Rewordings for all tools. Most put quotes around a bare name, which they recognise by the words around it. */
 const BARE: readonly Wording[] = [
-  // What Python guesses at belongs to the code at hand.
+  // Python's suggestion depends on the user's code.
   [/\. Did you mean: '\w{1,100}'\?$/, ''],
-  // Between services, each says where it got the error from.
+  // Prefixes that each service adds when it passes an error on.
   [/\b(?:rpc error: code = \w{1,20} desc = |Error response from daemon: )+/g, ''],
   // urllib3 puts the reason into quotes, inside the types that it was wrapped in.
   [
@@ -20,9 +20,9 @@ const BARE: readonly Wording[] = [
     '\u0001$1\u0001:$2: $3',
   ],
   [/^(Unable to make )(.{1,400}?)( accessible: module )/, "$1'$2'$3"],
-  // The word in parentheses decides; the branches do not.
+  // The reason in parentheses identifies the problem; the branch names do not.
   [/^(\[(?:remote )?rejected\])\s+(\S{1,200}) -> (\S{1,200})/, "$1 '$2' -> '$3'"],
-  // `rm: foo: Is a directory`: what stands before the words of the operating system is a name.
+  // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [
     /(^|: )([^\s:'"]{1,200}): (?=(?:No such file|[Pp]ermission denied|[Ii]s a directory|Not a directory|File exists|Directory not empty|Operation not|Argument list|Text file busy|Exec format|cannot execute|unbound variable|(?:command )?not found|cannot open|Too many|Read-only|Device not|Unknown command))/,
     "$1'$2': ",
@@ -53,7 +53,7 @@ const BARE: readonly Wording[] = [
     /\b(ENOTFOUND |EAI_AGAIN |connect to host |connect to server at |(?<!symbol |module )lookup (?=[\w.-]{1,253}(?::| on ))|no such host: )([\w.-]{1,253})/,
     '$1\u0001$2\u0001',
   ],
-  // What is unknown or missing is named at the end.
+  // The unknown or missing name comes last.
   [
     /\b((?:unknown|unrecognized|unsupported|unexpected|invalid|undefined|no such|duplicate|missing|cannot find|could not find|not found)(?: [a-z-]{2,20}){0,3}: )(?!['"<`\u2018])([\w$@./+-]{1,120})(?=$|[ ;,.]*$)/i,
     "$1'$2'",
@@ -63,7 +63,7 @@ const BARE: readonly Wording[] = [
   // Python 2, and Node.js before 16.
   [/^(No module named )([\w.]{1,200})$/, "$1'$2'"],
   [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],
-  // Gradle has the same words in lower case.
+  // Case matters: Gradle prints the same words in lower case.
   [/^(Could NOT find )(\w{1,80})(?: \(missing: .{1,300}\))?/, "$1CMake package '$2'"],
   [/^(Unable to resolve module )([\w@./-]{1,200})( from \S{1,400}: )\2 /, "$1'$2'$3'$2' "],
 ]

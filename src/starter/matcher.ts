@@ -3,7 +3,7 @@ import type { Item } from '../knowledge/index.ts'
 import {
   asPrinted,
   type Candidate,
-  isTelling,
+  isDistinctive,
   levelOf,
   type Match,
   plainWords,
@@ -96,7 +96,7 @@ export class Matcher {
   #forAnyName({ detail, query }: Problem, hasCase: boolean): readonly ItemId[] {
     const { by, code, template = '', tool, type } = detail.primary ?? {}
     // A message of enough words is the same problem, whichever client prints it.
-    const isEnough = !hasCase && isTelling(template)
+    const isEnough = !hasCase && isDistinctive(template)
     const isTyped = isEnough || code !== undefined || (!tool && !type)
     return (
       generalPrints(query.fingerprints, () => type)

@@ -12,17 +12,17 @@ export interface Goal {
   readonly stack: readonly string[]
 }
 
-/** Least confidence of a guide that is shown. */
+/** Confidence threshold for showing a guide. */
 const SIMILAR_MIN = 0.5
 /** Candidates requested from the index. */
 const CANDIDATES = 40
 /** Limit of `SearchIndex`. */
 const TERMS_MAX = 64
 const MATCHES_MAX = 20
-/** Least weight of a word that says what a goal is about; verbs such as `add` have less. */
+/** Minimum weight of a word that says what a goal is about; verbs such as `add` weigh less. */
 const SUBJECT_MIN = 0.3
 const SHOWN_MAX = 6
-/** Two guides that fit equally well share words with the goal, and neither is surely meant. */
+/** Guides whose confidences are this close are tied, and neither is called known. */
 const TIED = 0.005
 
 export interface ReadGoal {
@@ -33,7 +33,7 @@ export interface ReadGoal {
   readonly text: string
 }
 
-/** Reads a goal; without words when it says nothing. */
+/** Tokenises a goal and the project's stack. `words` is empty if the goal has only stop words. */
 export function readGoal({ goal, stack }: Goal): ReadGoal {
   const text = goal.slice(0, GOAL_CHARS_MAX)
   const known = stack.flatMap((one) => wordsIn(one.slice(0, 60))).map(({ key }) => key)
@@ -45,16 +45,16 @@ export function readGoal({ goal, stack }: Goal): ReadGoal {
     text,
   }
 }
-/** Text read of a goal. UTF-16 units. */
+/** Only this much of a goal is read. UTF-16 units. */
 const GOAL_CHARS_MAX = 4_000
 
 /** Returns the search for guides with these words in all their spellings. */
 export function goalQuery({ words }: ReadGoal): SearchQuery {
-  const telling = words.toSorted((a, b) => b.weight - a.weight)
-  // First each word as it is said; then what else it is called, in turn, so that no word takes all the room.
-  const ways = telling.map((word) => spellings(word).flatMap((way) => terms(way)))
-  const most = Math.max(0, ...ways.map((one) => one.length))
-  const all = Array.from({ length: most }, (_, at) => ways.flatMap((one) => one.slice(at, at + 1))).flat()
+  const important = words.toSorted((a, b) => b.weight - a.weight)
+  // Round robin: first each word as written, then its synonyms, so that no word uses up the limit of terms.
+  const variants = important.map((word) => spellings(word).flatMap((way) => terms(way)))
+  const most = Math.max(0, ...variants.map((one) => one.length))
+  const all = Array.from({ length: most }, (_, at) => variants.flatMap((one) => one.slice(at, at + 1))).flat()
   return {
     fingerprints: [],
     terms: [...new Set(all.flatMap((term) => [term, ...forms(term)]))].slice(0, TERMS_MAX),
@@ -63,7 +63,7 @@ export function goalQuery({ words }: ReadGoal): SearchQuery {
   }
 }
 
-/** Returns other endings of a word, which the index does not know. */
+/** Returns inflected forms of a word, because the index does not stem. */
 const forms = (term: string): readonly string[] =>
   /^[a-z]{4,}$/.test(term)
     ? [`${term}s`, `${term}e`, `${term}ing`, ...(term.endsWith('s') ? [term.slice(0, -1)] : [])]
@@ -72,10 +72,10 @@ const forms = (term: string): readonly string[] =>
 /** Weights in logits, set by hand on one half of `test/fixtures/guides`: see DESIGN.md. */
 const WEIGHTS = {
   bias: -5.4,
-  /** How much of the goal stands in title, goal, tags and stack of the guide; of the rest of it counts less. */
+  /** Share of the goal found in the guide's title, goal, tags and stack; `inside`: found only in its body. */
   covered: 6.4,
   inside: 3.2,
-  /** How much of the title stands in the goal. */
+  /** Share of the guide's title, or of another of its names, found in the goal. */
   named: 3.4,
   same: 4,
   stack: 0.6,
@@ -101,7 +101,7 @@ interface Judged {
 interface Offered {
   readonly id: ItemId
   readonly item: Item
-  /** Other names of what it leads to. */
+  /** Other names of its goal. */
   readonly also?: readonly string[]
 }
 
@@ -136,8 +136,8 @@ export function match(goal: ReadGoal, guides: readonly Offered[], similarMin = S
 interface GuideWords {
   /** The words of its title, its goal and its other names. */
   readonly names: readonly (readonly Word[])[]
-  /** The same names, as they are compared whole. */
-  readonly flat: ReadonlySet<string>
+  /** The same names, normalised for exact comparison. */
+  readonly normalised: ReadonlySet<string>
   readonly title: ReadonlySet<string>
   readonly stack: ReadonlySet<string>
   readonly head: ReadonlySet<string>
@@ -145,33 +145,33 @@ interface GuideWords {
   readonly against: boolean
 }
 
-/** Cache: guides of the program are compared with each goal. */
-const read = new WeakMap<Item, GuideWords>()
+/** Cache: all built-in guides are compared with every goal. */
+const cache = new WeakMap<Item, GuideWords>()
 
 function guideWords(item: Item, also: readonly string[]): GuideWords {
-  const known = read.get(item)
+  const known = cache.get(item)
   if (known) return known
   const guide = item.kind === 'guide' ? item.guide : undefined
-  const said = [item.title, guide?.goal ?? '', ...also]
-  const names = said.map((name) => wordsIn(name))
+  const texts = [item.title, guide?.goal ?? '', ...also]
+  const names = texts.map((name) => wordsIn(name))
   const stack = stackOf(item)
   const words: GuideWords = {
     names,
-    flat: new Set(said.map((name) => flat(name))),
+    normalised: new Set(texts.map((name) => normalised(name))),
     title: keysOf(names[0] ?? []),
     stack,
     head: keysOf([...names.flat(), ...(item.tags ?? []).flatMap((tag) => wordsIn(tag))], stack),
     body: keysOf(wordsIn(bodyOf(item))),
     against: isAgainst(item.title),
   }
-  read.set(item, words)
+  cache.set(item, words)
   return words
 }
 
 function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged {
-  const { against, body, flat: said, head, names, stack, title } = guideWords(item, also)
+  const { against, body, normalised: exactNames, head, names, stack, title } = guideWords(item, also)
   const own = keysOf(goal.words)
-  const inHead = new Set(goal.words.filter(({ key }) => holds(head, key)))
+  const inHead = new Set(goal.words.filter(({ key }) => hasKey(head, key)))
   const shared = [...inHead]
   const subjects = shared.filter(({ weight }) => weight >= SUBJECT_MIN)
   const inside = goal.words.filter((word) => !inHead.has(word) && body.has(word.key))
@@ -180,22 +180,22 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
   )
   const rivals = rivalsBetween(own, head)
   const otherStack = rivals.length > 0 ? [] : rivalsBetween(goal.stack, new Set([...title, ...stack]))
-  const isAside = subjects.length === 1 && !subjects.some(({ key }) => holds(title, key))
+  const isAside = subjects.length === 1 && !subjects.some(({ key }) => hasKey(title, key))
   const isContrary = goal.against !== against
-  const isSame = said.has(flat(goal.text))
-  // What excludes each other is weighed once, as that.
-  const apart = new Set([...rivals, ...otherStack].flatMap(({ ours, theirs }) => [ours, theirs]))
-  const beside = (words: readonly Word[], others: ReadonlySet<string>): readonly Word[] =>
-    words.filter(({ key, within }) => !apart.has(key) && (within === undefined || !others.has(within)))
-  const total = sum(beside(goal.words, head))
-  // What the project is built with need not be said.
+  const isSame = exactNames.has(normalised(goal.text))
+  // Rival technologies have their own penalty, so they do not also count as missing words.
+  const conflicting = new Set([...rivals, ...otherStack].flatMap(({ ours, theirs }) => [ours, theirs]))
+  const counted = (words: readonly Word[], others: ReadonlySet<string>): readonly Word[] =>
+    words.filter(({ key, within }) => !conflicting.has(key) && (within === undefined || !others.has(within)))
+  const total = sum(counted(goal.words, head))
+  // The project's stack counts as part of the goal.
   const asked = new Set([...own, ...goal.stack])
   const w = WEIGHTS
   const logit =
     w.bias +
-    w.covered * share(sum(beside(shared, head)), total) +
+    w.covered * share(sum(counted(shared, head)), total) +
     w.inside * share(sum(inside), total) +
-    w.named * Math.max(...names.map((words) => namedBy(beside(words, asked), asked))) +
+    w.named * Math.max(...names.map((words) => namedBy(counted(words, asked), asked))) +
     (isSame ? w.same : 0) +
     ([...goal.stack].some((one) => head.has(one)) ? w.stack : 0) +
     (rivals.length > 0 ? w.rival : 0) +
@@ -205,14 +205,15 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
   const needed = [...title].filter((key) => frameworks.has(key))
   // A caller may name only its language.
   const hasFramework = !goal.stack.isDisjointFrom(frameworks)
-  const lacking = hasFramework && apart.size === 0 && !needed.some((key) => asked.has(key)) ? needed[0] : undefined
+  const lacking =
+    hasFramework && conflicting.size === 0 && !needed.some((key) => asked.has(key)) ? needed[0] : undefined
   const isHint =
     goal.isComplaint ||
-    apart.size > 0 ||
+    conflicting.size > 0 ||
     lacking !== undefined ||
     isAside ||
     shared.every(({ tech, weight }) => tech || weight < SHARED_MIN)
-  // One common word is no goal.
+  // One shared common word is not a match.
   const confidence =
     sum(shared) < SHARED_MIN && !isSame ? 0 : Math.min(sigmoid(logit), isHint && !isSame ? HINT_MAX : 1)
   return { confidence, missing, shared, rivals, otherStack, lacking, isContrary, isSame }
@@ -220,11 +221,14 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged
 
 const MISSING_MIN = 0.6
 const SHARED_MIN = 0.65
-const SAID_MIN = 0.31
-/** Highest confidence for a complaint, for another stack, or when only a technology matches, or one word that the title does not have. */
+const LISTED_MIN = 0.31
+/**
+ * Maximum confidence for a complaint, for another stack, and when only a technology matches, or only one word that is
+ * not in the title.
+ */
 const HINT_MAX = 0.8
 
-const flat = (text: string): string =>
+const normalised = (text: string): string =>
   text
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
@@ -232,15 +236,18 @@ const flat = (text: string): string =>
 const sum = (words: readonly Word[]): number => words.reduce((total, { weight }) => total + weight, 0)
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole)
 const namedBy = (words: readonly Word[], own: ReadonlySet<string>): number =>
-  share(sum(words.filter(({ key }) => holds(own, key))), sum(words))
+  share(sum(words.filter(({ key }) => hasKey(own, key))), sum(words))
 
-/** Returns whether the keys have a word, in a similar spelling too. */
-const holds = (keys: ReadonlySet<string>, key: string): boolean =>
+/** Returns whether the keys include a word or a similar spelling of it. */
+const hasKey = (keys: ReadonlySet<string>, key: string): boolean =>
   keys.has(key) || (key.length >= NEAR_CHARS_MIN && [...keys].some((other) => isNear(key, other)))
 const NEAR_CHARS_MIN = 6
 const NEAR_MIN = 0.75
 
-/** Returns whether two words share most pairs of letters. Allocates nothing: it runs thousands of times per goal. */
+/**
+ * Returns whether two words share most bigrams (Dice's coefficient). Allocates nothing: it runs thousands of times
+ * per goal.
+ */
 function isNear(a: string, b: string): boolean {
   if (b.length < NEAR_CHARS_MIN || Math.abs(a.length - b.length) > 3 || a[0] !== b[0]) return false
   let shared = 0
@@ -259,8 +266,8 @@ const keysOf = (words: readonly Word[], more: Iterable<string> = []): ReadonlySe
 /** Returns the technologies that a guide names. */
 function stackOf({ applies, tags = [] }: Item): ReadonlySet<string> {
   const { languages = [], os = [], packages = {}, runtime = {} } = applies ?? {}
-  const said = [...languages, ...os, ...Object.keys(packages), ...Object.keys(runtime), ...tags]
-  return new Set(said.flatMap((one) => wordsIn(one)).map(({ key }) => key))
+  const names = [...languages, ...os, ...Object.keys(packages), ...Object.keys(runtime), ...tags]
+  return new Set(names.flatMap((one) => wordsIn(one)).map(({ key }) => key))
 }
 
 function bodyOf(item: Item): string {
@@ -271,22 +278,22 @@ function bodyOf(item: Item): string {
 
 function whyOf({ isSame, shared }: Judged): readonly string[] {
   if (isSame) return ['same goal']
-  // The words of a phrase are said with the phrase.
-  const telling = shared.filter(({ weight }) => weight >= SAID_MIN)
-  const words = (telling.length > 0 ? telling : shared)
+  // Skips the words inside a phrase: the phrase itself is listed.
+  const important = shared.filter(({ weight }) => weight >= LISTED_MIN)
+  const words = (important.length > 0 ? important : shared)
     .toSorted((a, b) => b.weight - a.weight)
-    .map(({ said }) => said)
+    .map(({ written }) => written)
   return [`about ${words.slice(0, SHOWN_MAX).join(', ')}`]
 }
 
 function differencesOf({ isContrary, lacking, missing, otherStack, rivals }: Judged): readonly string[] {
   const covered = new Set(rivals.map(({ ours }) => ours))
-  const unsaid = missing.filter(({ key }) => !covered.has(key)).map(({ said }) => said)
+  const unmentioned = missing.filter(({ key }) => !covered.has(key)).map(({ written }) => written)
   return [
     ...(isContrary ? ['it does the contrary'] : []),
     ...rivals.map(({ ours, theirs }) => `it is for ${theirs}, not ${ours}`),
     ...otherStack.map(({ ours, theirs }) => `it is for ${theirs}, this project has ${ours}`),
     ...(lacking ? [`it is for ${lacking}, which this project does not have`] : []),
-    ...(unsaid.length > 0 ? [`it says nothing about ${unsaid.slice(0, SHOWN_MAX).join(', ')}`] : []),
+    ...(unmentioned.length > 0 ? [`it says nothing about ${unmentioned.slice(0, SHOWN_MAX).join(', ')}`] : []),
   ]
 }

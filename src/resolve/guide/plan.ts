@@ -8,15 +8,15 @@ export type PlanStep = { readonly n: number } & Pick<Given, 'id' | 'do' | 'why' 
 
 /** The steps of a guide, or one of them. */
 export interface Plan {
-  /** What there is in the end. */
+  /** The result of following the guide. */
   readonly goal: string
-  /** What can be seen when it is done; with one step, only with the last. */
+  /** Observable signs of completion. For a single step, empty unless it is the last. */
   readonly done_when: readonly string[]
   readonly steps: readonly PlanStep[]
-  /** How many steps there are. */
+  /** Total number of steps. */
   readonly of: number
   readonly alternatives?: readonly { readonly name: string; readonly when: string }[]
-  /** Free text; left out with one step. */
+  /** Free text; omitted for a single step. */
   readonly text?: string
 }
 

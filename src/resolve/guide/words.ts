@@ -2,27 +2,27 @@ import { against, common, actionWords, phrases, rivals, spelt, stop } from '../c
 
 /** A word or phrase with its canonical name. */
 export interface Word {
-  /** The same for all that mean the same. */
+  /** The canonical form, which all synonyms share. */
   readonly key: string
   /** The word as the user wrote it. */
-  readonly said: string
-  /** How much it tells, 0 to 1. */
+  readonly written: string
+  /** Its importance, 0 to 1. */
   readonly weight: number
-  /** The name of a technology: who has another is asking about something else. */
+  /** True for a technology that has rivals, such as `react`. */
   readonly tech: boolean
   /** The known phrase that contains it: a guide with the phrase need not have the word. */
   readonly within?: string
 }
 
-const TELLING = 1
+const KNOWN_WEIGHT = 1
 /** Weight of an unknown word. */
-const OTHER = 0.7
-const COMMON = 0.3
+const UNKNOWN_WEIGHT = 0.7
+const COMMON_WEIGHT = 0.3
 const ACTION_WEIGHT = 0.12
-/** Words read of a text. */
+/** Only this many words of a text are read. */
 const WORDS_MAX = 2_000
-/** Names with signs or blanks in them, and their plain spelling. */
-const SIGNS: readonly (readonly [RegExp, string])[] = [
+/** Names with punctuation or spaces, and their plain spelling. */
+const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
   [/\bc\+\+/g, 'cplusplus'],
   [/\b([cf])#/g, '$1sharp'],
   [/\B\.net\b/g, 'dotnet'],
@@ -52,28 +52,28 @@ export function stem(word: string): string {
     .replace(/isation/, 'ization')
     .replace(/ise$/, 'ize')
   const bare = cut.replace(/(?<=[a-z]{3})(?:ing|ed)$/, '')
-  // `running` is `run`, `caching` is `cache` once both have lost their e.
+  // `running` becomes `run`; `caching` and `cache` both become `cach`.
   const short = bare === cut ? cut : bare.replace(/([bdgmnprt])\1$/, '$1')
   return short.length > 4 ? short.replace(/e$/, '') : short
 }
 
 const KNOWN = phrases(stem)
-/** Words of the longest phrase, by its first word. */
+/** Length of the longest phrase, by its first word. */
 const LONGEST = new Map<string, number>()
 for (const phrase of KNOWN.keys()) {
   const words = phrase.split(' ')
   LONGEST.set(words[0] ?? '', Math.max(words.length, LONGEST.get(words[0] ?? '') ?? 0))
 }
 /** Cache of stems. */
-const made = new Map<string, string>()
-const MADE_MAX = 20_000
+const stemCache = new Map<string, string>()
+const STEM_CACHE_MAX = 20_000
 
 function stemmed(word: string): string {
-  const known = made.get(word)
+  const known = stemCache.get(word)
   if (known !== undefined) return known
-  if (made.size >= MADE_MAX) made.clear()
+  if (stemCache.size >= STEM_CACHE_MAX) stemCache.clear()
   const fresh = stem(word)
-  made.set(word, fresh)
+  stemCache.set(word, fresh)
   return fresh
 }
 
@@ -93,12 +93,12 @@ export function wordsIn(text: string): readonly Word[] {
   const keep = (word: Word): void => void (found.has(word.key) || found.set(word.key, word))
   for (let at = 0; at < tokens.length;) {
     const length = phraseAt(tokens, at)
-    const said = tokens.slice(at, at + Math.max(1, length)).map(({ word }) => word)
+    const written = tokens.slice(at, at + Math.max(1, length)).map(({ word }) => word)
     const name = length === 0 ? undefined : KNOWN.get(stemsOf(tokens, at, length))
-    const phrase = name === undefined ? undefined : weighed(name, said.join(' '))
+    const phrase = name === undefined ? undefined : weighed(name, written.join(' '))
     if (phrase) keep(phrase)
     // The words of a phrase count too: another text may have one of them alone.
-    for (const word of length > 1 || name === undefined ? said : []) {
+    for (const word of length > 1 || name === undefined ? written : []) {
       if (STOPS.has(word)) continue
       const one = weighed(KNOWN.get(stemmed(word)) ?? word, word)
       keep(length > 1 && phrase ? { ...one, weight: one.weight * IN_PHRASE, within: phrase.key } : one)
@@ -110,12 +110,12 @@ export function wordsIn(text: string): readonly Word[] {
 /** Weight factor of a word inside a known phrase. */
 const IN_PHRASE = 0.3
 
-function weighed(name: string, said: string): Word {
+function weighed(name: string, written: string): Word {
   const key = RIVALS.has(name) ? name : stemmed(name)
   const tech = RIVALS.has(key)
-  const known = tech || NAMES.has(name) ? TELLING : OTHER
-  const weight = ACTION_STEMS.has(key) || AGAINST.has(key) ? ACTION_WEIGHT : COMMONS.has(key) ? COMMON : known
-  return { key, said, weight, tech }
+  const known = tech || NAMES.has(name) ? KNOWN_WEIGHT : UNKNOWN_WEIGHT
+  const weight = ACTION_STEMS.has(key) || AGAINST.has(key) ? ACTION_WEIGHT : COMMONS.has(key) ? COMMON_WEIGHT : known
+  return { key, written, weight, tech }
 }
 
 /** Returns whether a word in mixed case is one name, like `GitHub`. */
@@ -132,17 +132,17 @@ function tokensIn(text: string): readonly Token[] {
       CAMEL.test(word) && !isKnown(word.toLowerCase()) ? word.split(CAMEL).join(' ') : word,
     )
     .toLowerCase()
-  for (const [pattern, instead] of SIGNS) flat = flat.replaceAll(pattern, instead)
+  for (const [pattern, replacement] of NORMALISATIONS) flat = flat.replaceAll(pattern, replacement)
   const tokens: Token[] = []
-  for (const [said] of flat.matchAll(TOKEN)) {
+  for (const [written] of flat.matchAll(TOKEN)) {
     if (tokens.length >= WORDS_MAX) break
-    const word = spelt.get(said) ?? said
+    const word = spelt.get(written) ?? written
     tokens.push({ word, stem: stemmed(word) })
   }
   return tokens
 }
 
-/** Returns the length of the longest known phrase at this place, or 0. */
+/** Returns the length of the longest known phrase at this position, or 0. */
 function phraseAt(tokens: readonly Token[], at: number): number {
   const longest = LONGEST.get(tokens[at]?.stem ?? '') ?? 0
   for (let length = Math.min(longest, tokens.length - at); length > 0; length--)
@@ -159,11 +159,11 @@ const stemsOf = (tokens: readonly Token[], at: number, length: number): string =
         .join(' ')
 
 /** `stop people from ...` asks for a restriction, not for a removal. */
-const GUARD = /\b(?:stop|keep)\b.{1,60}\bfrom\b/i
+const RESTRICTION = /\b(?:stop|keep)\b.{1,60}\bfrom\b/i
 
 /** Returns whether a goal removes something: `remove dark mode`. */
 export const isAgainst = (text: string): boolean =>
-  !GUARD.test(text) &&
+  !RESTRICTION.test(text) &&
   tokensIn(text)
     .filter(({ word }) => !STOPS.has(word))
     .slice(0, 1)
@@ -183,7 +183,7 @@ for (const [phrase, name] of KNOWN)
 export function spellings(word: Word): readonly string[] {
   const same = SYNONYMS.get(word.key) ?? []
   const spelled = [...spelt].filter(([, name]) => name === word.key).map(([way]) => way)
-  return [...new Set([...word.said.split(' '), word.key, ...same, ...spelled])].filter(
+  return [...new Set([...word.written.split(' '), word.key, ...same, ...spelled])].filter(
     (one) => one.length > 1 && !STOPS.has(one) && !ACTION_STEMS.has(one),
   )
 }

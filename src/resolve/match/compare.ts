@@ -3,47 +3,50 @@ import { codeKeyOf, type Level } from '../fingerprint.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
-import { type Face, unpackMeta } from '../search/meta.ts'
+import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { differ, isTelling, lookAlikeTest } from './look-alike.ts'
+import { differ, isDistinctive, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
 import { quoteTest } from './quote.ts'
-import { alike, hashesOf, massOf, shareIn, templateWords, unpackWords } from './words.ts'
+import { similarity, hashesOf, weightOf, shareIn, templateWords, unpackWords } from './words.ts'
 
-/** How a face of an item compares with a problem. */
+/** The comparison of a problem with one variant of an item. */
 export interface Comparison {
-  readonly face: Face
-  /** The face is the error as the item shows it. */
-  readonly isShown: boolean
+  readonly variant: Variant
+  /** The variant is the item's own error, and the item has a sample of it. */
+  readonly isSample: boolean
   /** The title of the item only repeats its error. */
   readonly isUntitled: boolean
-  /** Levels at which a fingerprint of the problem's primary meets the item, and those of its other errors. */
+  /**
+   * Fingerprint levels at which the item matches the primary error, and at which it matches other errors of the text.
+   */
   readonly levels: ReadonlySet<Level>
-  readonly beside: ReadonlySet<Level>
+  readonly secondaryLevels: ReadonlySet<Level>
   readonly isSameTemplate: boolean
   /** Another type of error of the same tool, with no word of the message in common. */
   readonly isUnlike: boolean
-  /** The item helped against this message with these names, or with many. */
+  /** The item is reported to work for this message with these names, or with many different names. */
   readonly isConfirmed: boolean
-  /** The item did not help against this message with these names. */
+  /** The item is reported to fail for this message with these names. */
   readonly hasFailed: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
-  readonly isElsewhere: boolean
-  /** The message stands in what the item shows: one line of several, say. */
+  readonly isLookAlike: boolean
+  /** The message is part of the item's sample, such as one line of several. */
   readonly isPart: boolean
   /** The message repeats that of the item, with other text around it: see `quote.ts`. */
   readonly isQuoted: boolean
-  /** The item has words of the text around the error, and few of its message. */
+  /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
   /** Share of the libraries in the problem's text that the item names. */
   readonly libraries: number
-  /** What each weight is multiplied with, see `weights.ts`. */
-  readonly signs: Readonly<Record<Sign, number>>
+  /** The feature values that the weights in `weights.ts` are multiplied by. */
+  readonly features: Readonly<Record<Feature, number>>
 }
 
-export type Sign =
+/** Names of the features. They appear in the output of `explain`. */
+export type Feature =
   | 'bias'
   | 'lead'
   | 'rank'
@@ -63,26 +66,28 @@ export type Sign =
   | 'codeConflict'
   | 'commandConflict'
 
-/** Compares a problem with each candidate; of each candidate one comparison per face. */
+/** Compares a problem with each candidate; returns one comparison per variant. */
 export function compared(problem: Problem, candidates: readonly Candidate[]): readonly (readonly Comparison[])[] {
   const best = Math.max(...candidates.map(({ score }) => score), 1e-9)
   const ahead = leads(problem, candidates, best)
   const { detail } = problem
-  const { primary, program, said } = detail
+  const { primary, program, vocabulary } = detail
   const template = templateWords(primary?.template ?? '')
   const own = hashesOf(detail.message)
   const key = primary === null ? undefined : codeKeyOf(primary)
   const params = primary?.params ?? []
-  const isLookAlike = lookAlikeTest(detail)
+  const looksAlike = lookAlikeTest(detail)
   const repeats = quoteTest(detail)
   const names = namesChecksum(params)
   const hash = sampleHash({ template: primary?.template ?? '', names })
-  const saysMuch = isTelling(primary?.template ?? '')
-  // A name, a message of enough words, or the port of one service says which problem it is.
+  const isDistinctiveMessage = isDistinctive(primary?.template ?? '')
+  // A name, a distinctive message, or the standard port of a service identifies the problem.
   const service = primary === null ? undefined : unreachedService(primary)
-  const isSpecific = hasNames(params) || saysMuch || (service !== undefined && service !== 'web')
-  // With its names, and without them. Of a longer text the other words tell more.
-  const asked = [own, template].filter((words) => massOf(words) >= Math.max(PART_MASS, massOf(detail.hashes) / 2))
+  const isSpecific = hasNames(params) || isDistinctiveMessage || (service !== undefined && service !== 'web')
+  // The message with and without its names. Each counts only if it has at least half of the text's weight.
+  const asked = [own, template].filter(
+    (words) => weightOf(words) >= Math.max(PART_WEIGHT_MIN, weightOf(detail.hashes) / 2),
+  )
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
@@ -92,64 +97,68 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const { levels } = hits
     const around = shareIn(detail.hashes, words)
     const libraries = shareIn(detail.libraries, words)
-    const isPart = asked.some((said) => shareIn(said, words) >= PART_MIN)
-    const isAround = massOf(own.filter((word) => words.has(word))) < Math.min(SHARED_MASS, massOf(template) / 2)
-    return meta.faces.map((face, nth): Comparison => {
-      const isShown = nth === 0 && shown !== undefined
-      const isSameTemplate = face.template !== '' && face.template === primary?.template
-      const theirKey = codeKeyOf(face)
-      const likeness = alike(template, templateWords(face.template))
+    const isPart = asked.some((form) => shareIn(form, words) >= PART_SHARE_MIN)
+    const isAround =
+      weightOf(own.filter((word) => words.has(word))) < Math.min(SHARED_WEIGHT_MIN, weightOf(template) / 2)
+    return meta.faces.map((variant, nth): Comparison => {
+      const isSample = nth === 0 && shown !== undefined
+      const isSameTemplate = variant.template !== '' && variant.template === primary?.template
+      const theirKey = codeKeyOf(variant)
+      const templateSimilarity = similarity(template, templateWords(variant.template))
       const isExact = levels.has('exact')
-      const { confirmed = [], isForAnyName = false } = face
+      const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
-      const isElsewhere =
+      const isLookAlike =
         hasFailed ||
-        (shown !== undefined && isLookAlike({ face, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
+        (shown !== undefined &&
+          looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
       const isSame =
         isExact ||
-        (isSameTemplate && !isElsewhere && (isConfirmed || (isSpecific && !namesDiffer(params, face.params))))
-      const stated = isSame ? 1 : shareIn(message, said)
-      // Of few items one is always the best. An error that the item solved too counts only if it resembles this one.
-      const isOther = shown !== undefined && nth > 0 && likeness === 0 && !isSameTemplate
+        (isSameTemplate && !isLookAlike && (isConfirmed || (isSpecific && !namesDiffer(params, variant.params))))
+      const stated = isSame ? 1 : shareIn(message, vocabulary)
+      // Among few items one always has the best score, so another error that the item solved counts only if it
+      // resembles this one.
+      const isOther = shown !== undefined && nth > 0 && templateSimilarity === 0 && !isSameTemplate
       const lead = ahead[at] ?? 0
       return {
         ...hits,
-        face,
-        isShown,
+        variant,
+        isSample,
         isUntitled,
         isSameTemplate,
-        isUnlike: likeness === 0 && differ(primary?.type, face.type) && face.tool === primary?.tool,
+        isUnlike: templateSimilarity === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
         isConfirmed,
         hasFailed,
-        isElsewhere,
-        isPart: isPart && isShown,
-        isQuoted: isShown && repeats(face.template),
+        isLookAlike,
+        isPart: isPart && isSample,
+        isQuoted: isSample && repeats(variant.template),
         isAround,
         libraries,
-        signs: {
+        features: {
           bias: 1,
-          // To be far ahead of the others says little of an item that has little to do with the text.
+          // A lead over the other candidates counts only as far as the text contains the item's message.
           lead: lead > 0 ? lead * stated : lead,
           rank: isOther ? 0 : candidate.score / best,
-          title: shareIn(title, said),
+          title: shareIn(title, vocabulary),
           ownTitle: shown?.titled ?? 0,
-          missing: isSame ? 0 : Math.log(1 + massOf(message.filter((word) => !said.has(word)))),
+          missing: isSame ? 0 : Math.log(1 + weightOf(message.filter((word) => !vocabulary.has(word)))),
           around,
           same: Number(isSame),
           // Clients of one service wrap its message in types of their own.
           exact: Number(isExact || (isSame && (isConfirmed || params.length === 0))),
           whole: Number(isExact && around > WHOLE_MIN),
           template: Number(isSameTemplate || levels.has('template') || levels.has('message')),
-          alike: likeness,
+          alike: templateSimilarity,
           code: Number(key !== undefined && key === theirKey),
           strongCode: Number(key !== undefined && key === theirKey && primary?.strong === true),
           meaning: candidate.meaning ?? 0,
-          conflict: Number(isShown && conflicts(primary, face)),
+          conflict: Number(isSample && conflicts(primary, variant)),
           codeConflict: Number(
-            differ(primary?.code, face.code) || (differ(key, theirKey) && !(isSameTemplate && saysMuch)),
+            differ(primary?.code, variant.code) ||
+              (differ(key, theirKey) && !(isSameTemplate && isDistinctiveMessage)),
           ),
           commandConflict: Number(
-            program.isStandalone && face.tool !== '' && !related(program.name, toolName(face.tool)),
+            program.isStandalone && variant.tool !== '' && !related(program.name, toolName(variant.tool)),
           ),
         },
       }
@@ -157,7 +166,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   })
 }
 
-/** Data of the items that were last compared: those that many errors resemble are candidates again and again. */
+/** Unpacks an item's meta. Cached, because items that resemble many errors are candidates again and again. */
 const unpacked = remembering(
   (text) => {
     const meta = unpackMeta(text)
@@ -175,19 +184,21 @@ const unpacked = remembering(
 /** Returns `gradlew` for `./gradlew`. */
 const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 
-/** Least weight of a message, and share of its words, by which it counts as a part of the item's output. */
-const PART_MASS = 15
-const PART_MIN = 0.9
-/** Least weight of the message's words in an item that is about it: two rare ones. */
-const SHARED_MASS = 10
-/** Share of the text's words from which an item with the same message shows the same output. */
+/** A message is part of an item's sample if it has this weight, and the item has this share of its words. */
+const PART_WEIGHT_MIN = 15
+const PART_SHARE_MIN = 0.9
+/** Minimum weight of the message's words that an item about it has: two rare words. */
+const SHARED_WEIGHT_MIN = 10
+/** An item with the same message and more than this share of the text's words shows the same output. */
 const WHOLE_MIN = 0.99
 
-/** Largest lead: with few items, nearly each is far ahead of the others. */
+/** Cap on the lead: in a small index the best candidate is nearly always far ahead. */
 const LEAD_MAX = 0.6
 const SAME: ReadonlySet<Level> = new Set(['exact', 'template', 'message'])
 
-/** Returns how far each candidate is ahead by BM25; fixes of the same message are no rivals. */
+/**
+ * Returns each candidate's BM25 lead over its best rival. Fixes for the same message are not rivals of each other.
+ */
 function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[], best: number): readonly number[] {
   const isSame = candidates.map(({ fingerprints }) =>
     fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
@@ -202,21 +213,21 @@ function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]
 function hitLevels(
   { detail: { prints } }: Problem,
   { fingerprints }: Candidate,
-): Pick<Comparison, 'levels' | 'beside'> {
+): Pick<Comparison, 'levels' | 'secondaryLevels'> {
   const levels = new Set<Level>()
-  const beside = new Set<Level>()
+  const secondaryLevels = new Set<Level>()
   for (const print of fingerprints) {
     const hit = prints.get(print)
-    if (hit) (hit.at === 0 ? levels : beside).add(hit.level)
+    if (hit) (hit.at === 0 ? levels : secondaryLevels).add(hit.level)
   }
-  return { levels, beside }
+  return { levels, secondaryLevels }
 }
 
 /**
- * Returns whether two messages contradict each other: another word that identifies the problem (`'self'`,
- * `NoneType`), or a package where the other has a path.
+ * Returns whether two messages contradict each other: they have different significant words in quotes (`'self'`,
+ * `NoneType`), or one has a package where the other has a path.
  */
-function conflicts(primary: Occurrence | null, { template: theirs }: Face): boolean {
+function conflicts(primary: Occurrence | null, { template: theirs }: Variant): boolean {
   const ours = primary?.template ?? ''
   if (ours === '' || theirs === '' || numbered(ours) === numbered(theirs)) return false
   return quoted(ours) !== quoted(theirs) || bare(ours) === bare(theirs)

@@ -1,7 +1,7 @@
 /**
- * Drain (He, Zhu, Zheng, Lyu: "Drain: An Online Log Parsing Approach with Fixed Depth Tree", ICWS 2017), over templates:
- * messages of as many words that begin alike and share most of the rest are one cluster. The depth is fixed, so that a
- * message is placed in time linear in its words, however many clusters there are.
+ * A cluster of templates by Drain (He, Zhu, Zheng, Lyu: "Drain: An Online Log Parsing Approach with Fixed Depth
+ * Tree", ICWS 2017): they have the same length, the same first words, and most other words in common. A template is
+ * compared only with the clusters of its branch of the tree.
  */
 export interface Cluster<One> {
   /** Words of the members; `<*>` where they differ. */
@@ -11,9 +11,9 @@ export interface Cluster<One> {
 
 /** Share of words that members of a cluster have in common. */
 const SIMILARITY_MIN = 0.7
-/** Words by which the tree branches. */
+/** Number of leading words that select the branch. */
 const DEPTH = 2
-/** Clusters per branch. */
+/** Clusters per branch; a template that fits none in a full branch is dropped. */
 const CLUSTERS_MAX = 1024
 const ANY = '<*>'
 const WORDS_MAX = 80
@@ -27,7 +27,7 @@ export function clusters<One>(all: Iterable<One>, templateOf: (one: One) => stri
     const key = [words.length, ...words.slice(0, DEPTH).map((word) => (/[\d<]/.test(word) ? ANY : word))].join(' ')
     const branch = branches.get(key) ?? []
     branches.set(key, branch)
-    const scores = branch.map((cluster) => likeness(cluster.words, words))
+    const scores = branch.map((cluster) => similarity(cluster.words, words))
     const best = branch[scores.indexOf(Math.max(SIMILARITY_MIN, ...scores))]
     if (best) {
       best.members.push(one)
@@ -41,5 +41,5 @@ export function clusters<One>(all: Iterable<One>, templateOf: (one: One) => stri
   return found
 }
 
-const likeness = (a: readonly string[], b: readonly string[]): number =>
+const similarity = (a: readonly string[], b: readonly string[]): number =>
   a.filter((word, at) => word === b[at]).length / Math.max(1, a.length)

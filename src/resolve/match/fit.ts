@@ -13,9 +13,9 @@ export interface Environment {
 }
 
 export interface Fit {
-  /** Where the two differ, in words: with any of them it may be no fix here. */
+  /** Unmet requirements, in words: with any of them the fix may not work here. */
   readonly misfits: readonly string[]
-  /** How much of what it asks for is known to be so: what asks for more, and gets it, is meant for fewer. */
+  /** Number of requirements that are known to be met: the more, the more specific the fix is to this environment. */
   readonly met: number
 }
 
@@ -31,7 +31,7 @@ const SYSTEMS: Readonly<Record<string, string>> = {
   alpine: 'linux',
 }
 const ARCHES: Readonly<Record<string, string>> = { amd64: 'x64', x86_64: 'x64', aarch64: 'arm64' }
-const named = (names: Readonly<Record<string, string>>, name: string): string => {
+const canonical = (names: Readonly<Record<string, string>>, name: string): string => {
   const low = name.toLowerCase()
   return names[low] ?? low
 }
@@ -56,7 +56,7 @@ function oneOf(
   names: Readonly<Record<string, string>>,
 ): string | true | undefined {
   if (!wanted || wanted.length === 0 || here === undefined) return undefined
-  const fits = wanted.some((name) => named(names, name) === named(names, here))
+  const fits = wanted.some((name) => canonical(names, name) === canonical(names, here))
   return fits || `${here} here, known fix is for ${wanted.join(', ')}`
 }
 

@@ -1,6 +1,6 @@
 import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
-import type { Face, Shown } from '../search/meta.ts'
+import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
@@ -8,26 +8,26 @@ import {
   hashesOf,
   hasWord,
   isRare,
-  massOf,
-  otherReason,
-  otherWord,
+  weightOf,
+  differInReason,
+  differInOneWord,
   shareIn,
   templateWords,
   unpackWords,
 } from './words.ts'
 
-/** An error of an item, with what the item's output says. */
-export interface Known {
-  readonly face: Face
-  /** The error that the item shows; `face` is another one when others met it. */
-  readonly own: Face | undefined
+/** One variant of an item, with the facts that the look-alike test needs. */
+export interface Compared {
+  readonly variant: Variant
+  /** The item's own error; differs from `variant` when that was reported by someone else. */
+  readonly own: Variant | undefined
   readonly shown: Shown
   /** All words of the item, and the share of the question's words among them. */
   readonly words: ReadonlySet<number>
   readonly around: number
-  /** The message of the question is that of the item, letter by letter. */
+  /** The asked message equals the item's, including names and numbers. */
   readonly isExact: boolean
-  /** The item helped against this message with these names, or with many. */
+  /** The item is reported to work for this message with these names, or with many different names. */
   readonly isConfirmed: boolean
 }
 
@@ -37,52 +37,52 @@ const REASON =
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
-/** Messages that say only that something failed: the text around them tells what. */
+/** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
-/** Faults that the runtime of a language finds in any program: the file that threw one tells which it is. */
+/** Runtime faults that any program can have: only the file that threw them tells them apart. */
 const FAULT =
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException): |^\w+Exception: $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
-/** Share of a title's words that must stand in the error for an item to be about such a message as a whole. */
+/** An item is about such a message in general if the error has this share of its title's words. */
 const TITLED_MIN = 0.4
-/** Message of Maven that refers to a reason above. Where that is missing, the text around is the same each time. */
+/** Maven's summary, which refers to a reason further up. Without that reason, the context is always the same. */
 const SUMMARY = /^some enforcer rules have failed/i
 /** Names that differ for each person: accounts, branches and containers. */
 const PERSONAL = /\b(?:user|role|account|login|owner|current branch|container)(?: name)?:? <q>|<q> -> <q>/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
 
-/** Least weight of the words by which a message without names identifies its problem. */
-const TELLING_MIN = 12
+/** Minimum weight of a template that identifies its problem without names. */
+const DISTINCTIVE_WEIGHT_MIN = 12
 
 /** Returns whether a message identifies its problem without its names. */
-export const isTelling = (template: string): boolean =>
-  !REASON.test(template) && massOf(templateWords(template)) >= TELLING_MIN
+export const isDistinctive = (template: string): boolean =>
+  !REASON.test(template) && weightOf(templateWords(template)) >= DISTINCTIVE_WEIGHT_MIN
 
 /** Returns whether a message is about the same problem with any port or path in it. */
 export const isAboutAnyPlace = (template: string): boolean =>
-  isTelling(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
+  isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
 
-/** Returns whether a message has many unrelated causes, so that two projects with it hardly have the same problem. */
-export function isGeneric({ message, tool, type }: Said): boolean {
+/** Returns whether a message has many unrelated causes, so that two projects with it rarely have the same problem. */
+export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   const { params, template } = mask(message)
   if (FAULT.test(`${type}: ${message}`) || VERDICT.test(template)) return true
   const isNamed = namesChecksum(params) !== undefined || unreachedService({ params, template }) !== undefined
   // One rare word is enough in a project's own message: "schema check failed".
   const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)
-  return !(isNamed || isOwn || isTelling(template))
+  return !(isNamed || isOwn || isDistinctive(template))
 }
-interface Said {
+interface ErrorFields {
   readonly message: string
   readonly tool: string | null | undefined
   readonly type: string | null | undefined
 }
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
-export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
-  const { context, notes, primary, said, thrower } = detail
+export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
+  const { context, notes, primary, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${context}`.toLowerCase()
   const asked = templateWords(template)
@@ -96,55 +96,55 @@ export function lookAlikeTest(detail: Detail): (known: Known) => boolean {
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
   const needsContext = thrower === undefined && isGeneric({ message, tool, type })
-  const hasContext = massOf([...said]) - massOf(hashesOf(detail.message)) >= TELLING_MIN
+  const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
 
-  /** One patch is for one line: the next failed test of that file has the same message, and another cause. */
-  const isOfOtherPlace = ({ fix, line, thrower: theirs }: Shown): boolean =>
+  /** A patch is for one line: the next failed test in that file has the same message but another cause. */
+  const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
     fix === 'edit'
       ? theirs !== thrower || line !== primary?.line
       : theirs !== thrower && (isFault || (fix === 'seen' && namesChecksum(params) === undefined))
 
-  /** The message has many causes, and what stands with it differs. */
-  const hasOtherCause = ({ around, face, isConfirmed, isExact, shown }: Known): boolean =>
+  /** The message has many causes, and its context differs. */
+  const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
-      (target !== undefined && !isConfirmed && differ(target, targetOf(face.params))) ||
+      (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       (isVerdict && around < AROUND_MIN) ||
       (shown.fix === 'seen' && needsContext && (!hasContext || around < AROUND_MIN)) ||
-      isOfOtherPlace(shown))
+      hasOtherLocation(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
-  const hasOtherValues = ({ face, isConfirmed, own, shown }: Known): boolean => {
-    const isSame = face.template !== '' && face.template === template
-    // An error met elsewhere is kept without its names: those of the item's own error decide.
-    if (face !== own) return isSame && !isConfirmed && !sharesName(params, own?.params)
+  const hasOtherValues = ({ variant, isConfirmed, own, shown }: Compared): boolean => {
+    const isSame = variant.template !== '' && variant.template === template
+    // Errors that others reported are stored without names, so the names of the item's own error are compared.
+    if (variant !== own) return isSame && !isConfirmed && !sharesName(params, own?.params)
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
       (isSame &&
         !isConfirmed &&
         !PERSONAL.test(template) &&
-        (namesDiffer(params, face.params) || phrasesDiffer(params, face.params))) ||
-      (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, said) < NOTES_MIN)
+        (namesDiffer(params, variant.params) || phrasesDiffer(params, variant.params))) ||
+      (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, vocabulary) < NOTES_MIN)
     )
   }
 
-  return (known) => {
-    const theirs = templateWords(known.face.template)
+  return (compared) => {
+    const theirs = templateWords(compared.variant.template)
     return (
       isSummary ||
-      differ(version, known.shown.version) ||
-      (service !== undefined && differ(service, unreachedService(known.own ?? known.face))) ||
-      differ(mark, markOf(known.face.template)) ||
-      hasOtherCause(known) ||
-      hasOtherValues(known) ||
-      otherReason(asked, theirs) ||
-      otherWord(asked, theirs, said, known.words)
+      differ(version, compared.shown.version) ||
+      (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
+      differ(mark, markOf(compared.variant.template)) ||
+      hasOtherCause(compared) ||
+      hasOtherValues(compared) ||
+      differInReason(asked, theirs) ||
+      differInOneWord(asked, theirs, vocabulary, compared.words)
     )
   }
 }
 
-/** Parts of a message that are no words, but decide: an HTTP status, an operator, a carriage return after `#!`. */
+/** Tokens that are not words but identify the problem: an HTTP status, an operator, a carriage return after `#!`. */
 const MARK = /\b[45]\d\d\b|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
 

@@ -1,7 +1,7 @@
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Problem, understand } from '../understand.ts'
 
-/** Text given to a model, which reads some hundred words. UTF-16 units. */
+/** Text given to an embedding model, which reads only a few hundred words. UTF-16 units. */
 const TEXT_CHARS_MAX = 2000
 
 /** Returns the text of a problem for the embedding model: its message, then its context. */
@@ -12,11 +12,11 @@ export function itemText(item: Item): string {
   const { error, solution, title } = item
   const question = item.kind === 'qa' ? item.qa?.question : undefined
   const sample = error?.sample ?? ''
-  const met = sample === '' ? error?.message : askedText(understand({ text: sample }))
+  const errorText = sample === '' ? error?.message : askedText(understand({ text: sample }))
   return joined([
     title,
     question,
-    met?.slice(0, TEXT_CHARS_MAX / 2),
+    errorText?.slice(0, TEXT_CHARS_MAX / 2),
     solution?.cause,
     solution?.action,
     proseOf(item),

@@ -13,8 +13,9 @@ function rangeOf(version: string): string | undefined {
 }
 
 /**
- * Returns the ranges of the installed packages that an error message names in quotes, undefined when it names none.
- * `fix`: its own words. A package that it names is changed by it, so the installed version says nothing.
+ * Returns the version ranges of the installed packages that an error message names in quotes; undefined if there are
+ * none. Packages that the text of the `fix` names are skipped: the fix changes them, so the installed version is not
+ * the one that failed.
  */
 export function packagesNamed(
   message: string,

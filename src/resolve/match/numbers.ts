@@ -1,14 +1,14 @@
 import { matchesIn } from '../../common/index.ts'
-import type { Face } from '../search/meta.ts'
+import type { Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 
-/* Numbers differ on every machine and decide nothing, except these two: a required version, and a standard port. */
+/* Numbers differ on every machine, so matching ignores them, except for required versions and standard ports. */
 
 /** Messages about a version that does not fit. */
 const ABOUT_VERSION = /\b(?:version|engine|incompatible)\b/i
 /** Messages that are about a version if they name one. */
 const REQUIRES = /\brequire[sd]\b|\bor (?:higher|later|newer|lower)\b/i
-/** A version of its own: no part of a package, a path, an address or a place in a file. */
+/** A version by itself: not part of a package, a path, an address or a position in a file. */
 const VERSION =
   /(?<![\w./@:-]|\b(?:line|column|port|code|status) )v?(\d{1,3})(?:\.(\d{1,3})(?:\.\w{1,8})?)?(?![\w/:]|\.\w)/g
 /** From this major version on, minor ones are compatible: Java 17.1 and 17.2, but not Python 3.9 and 3.12. */
@@ -31,7 +31,7 @@ export function highestVersion({ context, primary }: Detail): string | undefined
 /** Returns whether a fix names a version: "Java 17", "python3.9", "postgresql-client-16". */
 export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/.test(fix)
 
-/** Services by their standard ports. Web servers take any of theirs. */
+/** Services by their standard ports. All usual ports of web servers count as one service. */
 const SERVICES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     web: [80, 443, 3000, 5000, 8000, 8080, 8443],
@@ -55,8 +55,8 @@ const SERVICES: ReadonlyMap<string, string> = new Map(
 )
 export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
 
-/** Returns the service that a program could not connect to, where the port tells. */
-export const unreachedService = ({ params, template }: Pick<Face, 'params' | 'template'>): string | undefined => {
+/** Returns the service that a program could not connect to, if the port identifies it. */
+export const unreachedService = ({ params, template }: Pick<Variant, 'params' | 'template'>): string | undefined => {
   const service = SERVICES.get(params.find(({ kind }) => kind === 'port')?.value ?? '')
   return service !== undefined && UNREACHED.test(template) ? service : undefined
 }

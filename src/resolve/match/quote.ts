@@ -1,33 +1,33 @@
 import { remembering, terms } from '../../common/index.ts'
 import type { Detail } from '../understand.ts'
-import { hashesOf, massOf } from './words.ts'
+import { hashesOf, weightOf } from './words.ts'
 
-/** Least weight of the words that are repeated, about three rare ones, and their least share of the template. */
-const MASS_MIN = 12
+/** Minimum weight of the repeated words (about three rare ones), and their minimum share of the template. */
+const WEIGHT_MIN = 12
 const SHARE_MIN = 0.75
 
 /**
- * Returns a test whether an error repeats the words of a template, whatever wraps or follows them. A word counts only
- * beside a neighbour that it has in the template.
+ * Returns a test for whether the error repeats the words of a template, whatever text surrounds them. A word counts
+ * only as part of a bigram that the template has too.
  */
 export function quoteTest({ excerpt, primary, vague }: Detail): (template: string) => boolean {
-  const said = terms(primary === null || vague ? excerpt : primary.message)
-  const pairs = new Set(said.map((word, at) => `${word} ${said[at + 1]}`))
+  const tokens = terms(primary === null || vague ? excerpt : primary.message)
+  const bigrams = new Set(tokens.map((word, at) => `${word} ${tokens[at + 1]}`))
   return (template) => {
-    const { least, phrases } = phrasesOf(template)
+    const { threshold, phrases } = phrasesOf(template)
     const repeated = phrases.flatMap((words) =>
-      words.filter((word, at) => pairs.has(`${words[at - 1]} ${word}`) || pairs.has(`${word} ${words[at + 1]}`)),
+      words.filter((word, at) => bigrams.has(`${words[at - 1]} ${word}`) || bigrams.has(`${word} ${words[at + 1]}`)),
     )
-    return weightOf(repeated) >= least
+    return distinctWeight(repeated) >= threshold
   }
 }
 
 const phrasesOf = remembering(
   (template) => {
     const phrases = template.split(/<[a-z]+>/).map((phrase) => terms(phrase))
-    return { phrases, least: Math.max(MASS_MIN, SHARE_MIN * weightOf(phrases.flat())) }
+    return { phrases, threshold: Math.max(WEIGHT_MIN, SHARE_MIN * distinctWeight(phrases.flat())) }
   },
   { charsMax: 1_000, totalMax: 50_000 },
 )
 
-const weightOf = (words: readonly string[]): number => massOf(hashesOf([...new Set(words)]))
+const distinctWeight = (words: readonly string[]): number => weightOf(hashesOf([...new Set(words)]))

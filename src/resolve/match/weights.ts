@@ -1,12 +1,12 @@
-import type { Sign } from './compare.ts'
+import type { Feature } from './compare.ts'
 
-/** Weight of each sign, in logits. */
-export type Weights = Readonly<Partial<Record<Sign, number>>>
+/** Weight of each feature in the logistic model, in logits. */
+export type Weights = Readonly<Partial<Record<Feature, number>>>
 
-/** Factor for a solution that is meant for another value: a possible match at most. */
-export const ELSEWHERE_SHARE = 0.8
+/** Confidence factor for a look-alike, which makes it a possible match at most. */
+export const LOOK_ALIKE_FACTOR = 0.8
 
-/** Weights of signs that few reports show, set by hand. */
+/** Weights of features that are too rare in the training data to be fitted; set by hand. */
 export const RARE = {
   exact: 1.8,
   whole: 4,
@@ -17,7 +17,9 @@ export const RARE = {
   commandConflict: -12,
 } as const satisfies Weights
 
-/** Weights for items that show an error, fitted to errors that several people met. `npm run train` fits them to more. */
+/**
+ * Weights for items with a sample, fitted to errors that several people reported. `npm run train` fits them again.
+ */
 export const SHOWN = {
   bias: -1.04,
   lead: 5.09,
@@ -27,7 +29,7 @@ export const SHOWN = {
   ...RARE,
 } as const satisfies Weights
 
-/** The same for items whose title only repeats their error, as that of a captured fix: it says nothing of the cause. */
+/** Weights for items whose title only repeats their error and says nothing about the cause, as in a captured fix. */
 export const UNTITLED = {
   bias: -2.2,
   lead: 3.7,
@@ -38,7 +40,7 @@ export const UNTITLED = {
   ...RARE,
 } as const satisfies Weights
 
-/** Weights for items that describe an error, and for errors that others reported: neither has a text to compare. */
+/** Weights for items that only describe an error, and for errors that others reported: neither has a sample. */
 export const DESCRIBED = {
   bias: -9,
   rank: 6,

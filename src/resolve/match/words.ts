@@ -1,8 +1,8 @@
 import { distinctTerms, remembering } from '../../common/index.ts'
 
-/** Words are compared and stored as 32-bit hashes; signed ones, which V8 keeps without allocating. */
+/* Words are compared and stored as signed 32-bit hashes, which V8 keeps without allocating. */
 
-/** Returns the FNV-1a hash of a word, mixed so that short words spread. */
+/** Returns the FNV-1a hash of a word, with a final mix that spreads short words. */
 export function hashOf(word: string): number {
   let hash = 0x811c9dc5
   for (let at = 0; at < word.length; at++) hash = Math.imul(hash ^ word.charCodeAt(at), 0x01000193)
@@ -28,16 +28,16 @@ export function unpackWords(packed: string): readonly number[] {
 }
 
 /*
- * Weights of words, counted in 596 error texts of many tools. The table is fixed, so that all nodes compute the
- * same confidence, even with ten items.
+ * A word's weight is its inverse document frequency (IDF) in 596 error texts of many tools. The table is fixed, so
+ * that all nodes compute the same confidence, even with ten items.
  */
 
 /** Texts in which the words were counted. */
 const TEXTS = 596
-/** Texts assumed for a word of no list. */
-const RARE = 3
+/** Document frequency assumed for an unlisted word. */
+const RARE_TEXTS = 3
 
-/** Common words, by the number of texts that hold them. */
+/** Common words, by document frequency. */
 const COMMON: readonly (readonly [texts: number, words: string])[] = [
   [150, 'app build error failed file found home main more not projects run src type'],
   [
@@ -54,17 +54,17 @@ const COMMON: readonly (readonly [texts: number, words: string])[] = [
   ],
 ]
 
-/** Returns the weight of a word that occurs in so many texts (Robertson and Spärck Jones). */
-const weightFor = (texts: number): number => Math.log(1 + (TEXTS - texts + 0.5) / (texts + 0.5))
+/** Returns the IDF for a document frequency (Robertson and Spärck Jones). */
+const idf = (texts: number): number => Math.log(1 + (TEXTS - texts + 0.5) / (texts + 0.5))
 const WEIGHTS = new Map(
-  COMMON.flatMap(([texts, words]) => words.split(' ').map((word) => [hashOf(word), weightFor(texts)] as const)),
+  COMMON.flatMap(([texts, words]) => words.split(' ').map((word) => [hashOf(word), idf(texts)] as const)),
 )
-const RARE_WEIGHT = weightFor(RARE)
+const RARE_WEIGHT = idf(RARE_TEXTS)
 
 export const isRare = (word: number): boolean => !WEIGHTS.has(word)
 
 /** Sums the weights of words. */
-export function massOf(words: readonly number[]): number {
+export function weightOf(words: readonly number[]): number {
   let sum = 0
   for (const word of words) sum += WEIGHTS.get(word) ?? RARE_WEIGHT
   return sum
@@ -83,11 +83,11 @@ export function shareIn(words: readonly number[], text: ReadonlySet<number>): nu
 }
 
 /** Returns the similarity of two texts by their weighted words (Dice's coefficient), 0 to 1. */
-export function alike(a: readonly number[], b: readonly number[]): number {
+export function similarity(a: readonly number[], b: readonly number[]): number {
   if (a === b) return Math.sign(a.length)
   const theirs = new Set(b)
-  const all = massOf(a) + massOf(b)
-  return all === 0 ? 0 : (2 * massOf(a.filter((word) => theirs.has(word)))) / all
+  const all = weightOf(a) + weightOf(b)
+  return all === 0 ? 0 : (2 * weightOf(a.filter((word) => theirs.has(word)))) / all
 }
 
 /** Returns the words of a template, without placeholders. Candidates for one question share most templates. */
@@ -96,23 +96,23 @@ export const templateWords = remembering(
   { charsMax: 1_000, totalMax: 50_000 },
 )
 
-/** Least weight of a reason, and the share of the lighter one that two reasons may have in common. */
+/** Minimum weight of a reason, and the share of the lighter one below which two reasons count as different. */
 const REASON_MIN = 5
 const REASON_SHARE = 0.4
-/** Returns whether two messages begin alike and then give other reasons; of each the words in order. */
-export function otherReason(a: readonly number[], b: readonly number[]): boolean {
+/** Returns whether two messages, given as words in order, begin alike and then give different reasons. */
+export function differInReason(a: readonly number[], b: readonly number[]): boolean {
   const same = a.findIndex((word, at) => word !== b[at])
   if (same < 2) return false
   const [ours, theirs] = [a.slice(same), b.slice(same)]
-  const least = Math.min(massOf(ours), massOf(theirs))
-  return least > REASON_MIN && massOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
+  const least = Math.min(weightOf(ours), weightOf(theirs))
+  return least > REASON_MIN && weightOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
 }
 
 /**
- * Returns whether two messages differ in one word alone, which the other's whole text lacks: a name without quotes, as in
- * "Insufficient memory" and "Insufficient cpu".
+ * Returns whether two messages differ in exactly one word, and neither text has the other's word anywhere. Such a
+ * word is an unquoted name, as in "Insufficient memory" and "Insufficient cpu".
  */
-export function otherWord(
+export function differInOneWord(
   a: readonly number[],
   b: readonly number[],
   aText: ReadonlySet<number>,
@@ -125,7 +125,7 @@ export function otherWord(
   return !bText.has(ours) && !aText.has(theirs) && a.every((word, place) => place === at || word === b[place])
 }
 
-/** Returns whether a text has a value that is no part of another word. */
+/** Returns whether a text contains a value that is not part of a longer word. */
 export function hasWord(text: string, value: string): boolean {
   const isWord = (at: number): boolean => /\w/.test(text.charAt(at))
   for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1))

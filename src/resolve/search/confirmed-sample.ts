@@ -1,9 +1,9 @@
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { namesChecksum } from '../match/names.ts'
-import { isTelling } from '../match/look-alike.ts'
+import { isDistinctive } from '../match/look-alike.ts'
 import { hashOf } from '../match/words.ts'
-import type { Face } from './meta.ts'
+import type { Variant } from './meta.ts'
 import { isRecognised, isVague, type Problem } from '../understand.ts'
 
 /**
@@ -22,16 +22,16 @@ export interface ConfirmedSample {
   readonly names?: string | undefined
 }
 
-/** Characters kept of a template. */
+/** Maximum length of a template. */
 const TEMPLATE_CHARS_MAX = 600
-/** Levels that hold nothing of one machine. */
+/** Levels that contain nothing specific to one machine. */
 const SAMPLE_LEVELS: readonly Level[] = ['template', 'message', 'code']
 
 /** Returns the anonymous form of a problem; undefined without an error, and for a vague one that says little. */
 export function sampleOf(problem: Problem): ConfirmedSample | undefined {
   const { primary } = problem.detail
   if (primary === null || primary.template === '') return undefined
-  if (isVague(primary) && !(isRecognised(problem) && isTelling(primary.template))) return undefined
+  if (isVague(primary) && !(isRecognised(problem) && isDistinctive(primary.template))) return undefined
   const { code, language, operation, params, template, tool, type } = primary
   const names = namesChecksum(params)
   return {
@@ -48,18 +48,18 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
   }
 }
 
-/** Returns a number that equal messages with equal names share. */
+/** Returns a hash of a message's template and names. */
 export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>
   hashOf(`${template.slice(0, TEMPLATE_CHARS_MAX).trim()}\n${names}`)
 
-/** Returns the fingerprints of this version. */
-export const printsOf = (met: ConfirmedSample): readonly string[] =>
-  met.fingerprints.filter((one) => levelOf(one) !== undefined)
+/** Returns the fingerprints that have the current version. */
+export const currentFingerprints = (sample: ConfirmedSample): readonly string[] =>
+  sample.fingerprints.filter((one) => levelOf(one) !== undefined)
 
 export const textOf = ({ code, template, type }: ConfirmedSample): string =>
   [code, type, template].filter(Boolean).join('\n')
 
-export const faceOf = ({ code, operation, template, tool, type }: ConfirmedSample): Face => ({
+export const variantOf = ({ code, operation, template, tool, type }: ConfirmedSample): Variant => ({
   template,
   type,
   operation,

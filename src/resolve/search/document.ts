@@ -9,33 +9,36 @@ import { hashesOf, packWords, shareIn } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { type Problem, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
-import { type ConfirmedSample, faceOf, printsOf, sampleHash, textOf } from './confirmed-sample.ts'
+import { type ConfirmedSample, variantOf, currentFingerprints, sampleHash, textOf } from './confirmed-sample.ts'
 import { facetsOf } from './facets.ts'
-import { type Face, packMeta, type Shown } from './meta.ts'
+import { type Variant, packMeta, type Shown } from './meta.ts'
 import type { SearchDocument } from './search.ts'
 
 const MESSAGE_WORDS_MAX = 80
 const ITEM_WORDS_MAX = 300
-/** Faces kept of errors that others met. */
-const FACES_MAX = 12
-/** Different names after which a fix counts for any: five successes in a row predict the next with 86 %. */
+/** Variants kept for errors that others reported. */
+const VARIANTS_MAX = 12
+/**
+ * A fix that worked for this many different names counts for any name: after five successes, the next has a
+ * probability of 86 %.
+ */
 const ANY_NAME_MIN = 5
-/** The last line of each crash of Node.js: without it, two have nothing in common. */
+/** The last line of every Node.js crash. It is removed, so that unrelated crashes do not match by it. */
 const LAST_LINE = /^Node\.js v[\d.]+$/m
 /** Fingerprints of one item. */
 const DOCUMENT_FINGERPRINTS_MAX = 96
 
 /**
- * Returns an item as the index stores it. Fingerprints are computed from the error again, so that all nodes of
- * one version have the same ones. `met`: errors of others that the item solved, the most relevant first. `failed`:
- * those that it did not.
+ * Returns an item as the index stores it. Fingerprints are recomputed from the error, so that all nodes of one
+ * version agree on them. `solved`: other users' errors for which the item worked, the most relevant first. `failed`:
+ * those for which it did not.
  */
 export function toDocument(
   item: Item,
   id: ItemId,
   row: number,
   author?: NodeId,
-  met: readonly ConfirmedSample[] = [],
+  solved: readonly ConfirmedSample[] = [],
   failed: readonly ConfirmedSample[] = [],
 ): SearchDocument {
   const { error = {}, solution, tags = [], title } = item
@@ -56,25 +59,27 @@ export function toDocument(
   const text = proseOf(item)
   const question = item.kind === 'qa' ? item.qa?.question : undefined
   const quotes = sample === '' ? quotedTemplates(text ?? '') : []
-  const own: Face = {
-    ...(primary ? faceFrom(primary) : { params: [], ...code }),
+  const own: Variant = {
+    ...(primary ? variantFrom(primary) : { params: [], ...code }),
     template: primary?.template || mask(error.message ?? title).template,
     tool: error.tool ?? primary?.tool ?? '',
   }
-  const byTemplate = Map.groupBy(met, ({ template }) => template)
-  // Without its names the item's own error would fit any other.
-  const elsewhere = [...byTemplate]
+  const byTemplate = Map.groupBy(solved, ({ template }) => template)
+  // The item's own template is skipped: a variant without names would match that message with any name.
+  const reported = [...byTemplate]
     .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
-    .slice(0, FACES_MAX)
-  const faces = [own, ...elsewhere.map(faceOf)].map((face) => withNames(face, byTemplate.get(face.template), failed))
+    .slice(0, VARIANTS_MAX)
+  const variants = [own, ...reported.map(variantOf)].map((variant) =>
+    withNames(variant, byTemplate.get(variant.template), failed),
+  )
   const prints = [
     ...(primary ? [...fingerprints(primary).values()] : code ? codePrints(code) : []),
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
     ...quotes.flatMap((template) => fingerprints({ ...BARE, template }).get('message') ?? []),
-    ...elsewhere.flatMap(printsOf),
+    ...reported.flatMap(currentFingerprints),
   ]
   const runs = (solution?.commands ?? []).map(({ run }) => run)
-  const said = [title, question, ...tags, solution?.action, solution?.cause, ...runs]
+  const fields = [title, question, ...tags, solution?.action, solution?.cause, ...runs]
   return {
     item: id,
     row,
@@ -82,7 +87,7 @@ export function toDocument(
     terms: {
       problem: column([
         ...(primary ? [primary.message, primary.type, primary.code] : []),
-        ...elsewhere.map(textOf),
+        ...reported.map(textOf),
         error.message,
         error.code,
         error.type,
@@ -93,9 +98,9 @@ export function toDocument(
     },
     meta: packMeta({
       v: 3,
-      faces: [...faces, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
+      faces: [...variants, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
       words: packWords(
-        [...detail.hashes, ...hashesOf(distinctTerms([...said, text].filter(isGiven).join('\n')))],
+        [...detail.hashes, ...hashesOf(distinctTerms([...fields, text].filter(isGiven).join('\n')))],
         ITEM_WORDS_MAX,
       ),
       ...(failed.length === 0 ? {} : { failed: otherErrors(failed, own) }),
@@ -105,7 +110,7 @@ export function toDocument(
       author,
       tools: [error.tool, primary?.tool],
       languages: [primary?.language],
-      // As it was written, and as it is compared.
+      // The code as written, and in its canonical form.
       codes: [error.code, code?.code, primary?.code],
     }),
   }
@@ -125,21 +130,25 @@ export const bareDocument = (
   facets: facetsOf({ kind, provenance: { at } }, { author, tools: [], languages: [], codes: [] }),
 })
 
-/** Adds the names with which the item helped against this message. Its own names say nothing new about the error. */
+/** Adds the names for which the item worked with this message, except its own, which add nothing. */
 function withNames(
-  face: Face,
+  variant: Variant,
   helped: readonly ConfirmedSample[] = [],
   failed: readonly ConfirmedSample[] = [],
-): Face {
-  const own = namesChecksum(face.params)
+): Variant {
+  const own = namesChecksum(variant.params)
   const confirmed = [...new Set(helped.flatMap(({ names }) => (names === undefined || names === own ? [] : names)))]
-  if (confirmed.length === 0) return face
-  const isForAnyName = confirmed.length >= ANY_NAME_MIN && failed.every(({ template }) => template !== face.template)
-  return { ...face, confirmed, ...(isForAnyName ? { isForAnyName } : {}) }
+  if (confirmed.length === 0) return variant
+  const isForAnyName =
+    confirmed.length >= ANY_NAME_MIN && failed.every(({ template }) => template !== variant.template)
+  return { ...variant, confirmed, ...(isForAnyName ? { isForAnyName } : {}) }
 }
 
-/** Failures against an item's own error are left out: they lower the trust in the item. */
-function otherErrors(failed: readonly ConfirmedSample[], { params, template }: Face): readonly number[] {
+/**
+ * Returns the hashes of the errors for which an item failed. Its own error is left out: that lowers its trust
+ * instead.
+ */
+function otherErrors(failed: readonly ConfirmedSample[], { params, template }: Variant): readonly number[] {
   const own = sampleHash({ template, names: namesChecksum(params) })
   return failed.map(sampleHash).filter((hash) => hash !== own)
 }
@@ -170,7 +179,7 @@ function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
 function shownOf(item: Item, { detail }: Problem): Shown {
   const { error, solution, title } = item
   const fix = kindOfFix(item)
-  // A long message is cut, and a short one gets its type in front.
+  // A generated title cuts a long message, and puts the type before a short one.
   const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
   const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
   const words = hashesOf(distinctTerms(title))
@@ -181,13 +190,13 @@ function shownOf(item: Item, { detail }: Problem): Shown {
     thrower: detail.thrower,
     fix,
     line: fix === 'edit' ? detail.primary?.line : undefined,
-    titled: Math.round(shareIn(words, detail.said) * 100) / 100,
+    titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,
     isUntitled: texts.some((text) => text?.startsWith(start)),
     ...boundTo(detail, solution),
   }
 }
 
-const faceFrom = ({ code, operation, params, strong, type }: Occurrence): Omit<Face, 'template' | 'tool'> => ({
+const variantFrom = ({ code, operation, params, strong, type }: Occurrence): Omit<Variant, 'template' | 'tool'> => ({
   type,
   code,
   operation,
@@ -224,13 +233,13 @@ function quotedTemplates(text: string): readonly string[] {
   for (let at = 0; at < lines.length && found.size < QUOTED_MAX; at++) {
     const message = LABELLED.exec((lines[at] ?? '').slice(0, 600))?.groups?.['message']
     if (message === undefined) continue
-    const said = [message]
+    const parts = [message]
     for (let next = at + 1; next <= at + CONTINUED_MAX; next++) {
       const more = COMMENT.exec((lines[next] ?? '').slice(0, 400))?.groups?.['more']
       if (more === undefined || /\berror\b/i.test(more)) break
-      said.push(more)
+      parts.push(more)
     }
-    found.add(mask(said.join(' ')).template.slice(0, 300))
+    found.add(mask(parts.join(' ')).template.slice(0, 300))
   }
   return [...found]
 }

@@ -23,9 +23,9 @@ export type EmbeddedTexts = readonly Outbound<'endpoint', string>[]
 export const EMBEDDED_MAX = 32
 
 /**
- * The optional client of an embedding endpoint. Each call answers through `done` exactly once, after it
- * returned: a `question` in time or with SWARM_TIMEOUT, the `background` after retries. Fails with
- * SWARM_EMBEDDINGS, at once while the endpoint is down.
+ * The optional client of an embedding endpoint. Each call answers through `done` exactly once, after it has returned.
+ * A `question` is answered in time or fails with SWARM_TIMEOUT; `background` calls are retried. Other failures are
+ * SWARM_EMBEDDINGS, which is immediate while the endpoint is down.
  */
 export interface Embedder {
   /** 1 to `EMBEDDED_MAX` texts. */

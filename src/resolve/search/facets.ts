@@ -34,8 +34,8 @@ export const facet = (name: Facet, value: string): string =>
 export const facetName = (one: string): string => one.slice(0, one.indexOf(':'))
 export const facetValue = (one: string): string => one.slice(one.indexOf(':') + 1)
 
-/** What was read from an item's error. */
-interface Read {
+/** Facet values that do not come from the item's fields. */
+interface Derived {
   readonly author: NodeId | undefined
   readonly tools: readonly (string | undefined)[]
   readonly languages: readonly (string | undefined)[]
@@ -48,7 +48,7 @@ type Described = Pick<Item, 'applies' | 'scope' | 'tags'> & {
   readonly provenance: Pick<Item['provenance'], 'at'>
 }
 
-export function facetsOf(item: Described, { author, codes, languages, tools }: Read): readonly string[] {
+export function facetsOf(item: Described, { author, codes, languages, tools }: Derived): readonly string[] {
   const { applies = {}, provenance, scope } = item
   const day = dayText(clamp(provenance.at))
   const all: readonly (readonly [Facet, readonly (string | undefined)[]])[] = [
@@ -74,8 +74,8 @@ export function facetsOf(item: Described, { author, codes, languages, tools }: R
 }
 
 /**
- * Returns the fewest years, months and days that cover the times from `since` to before `until` (milliseconds
- * since 1970, UTC). Days at the ends are whole.
+ * Returns the fewest years, months and days that cover the times from `since` to before `until` (milliseconds since
+ * 1970, UTC), rounded outwards to whole days.
  */
 export function timeFacets(since: number, until: number): readonly string[] {
   if (until <= Math.max(since, 0)) return []

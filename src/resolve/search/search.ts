@@ -6,7 +6,7 @@ export interface SearchDocument {
   readonly item: ItemId
   /** The row of the revision this was made from (`StoredRevision.row`). */
   readonly row: number
-  /** At several levels, each `<version>:<level>:<hash>`, e.g. `f2:template:9f2c11ab03d77e01`. At most 64. */
+  /** At several levels, each `<version>:<level>:<hash>`, e.g. `f2:template:9f2c11ab03d77e01`. At most 96. */
   readonly fingerprints: readonly string[]
   readonly terms: {
     /** Terms of the error itself: message, code, type. Weigh most. */
@@ -16,21 +16,21 @@ export interface SearchDocument {
     /** Terms of the solution. Weigh least. */
     readonly solution: string
   }
-  /** For the ranking only: opaque JSON text that comes back with each candidate. At most 8 KiB. */
+  /** For the ranking only: opaque JSON text that comes back with each candidate. At most 16 KiB. */
   readonly meta: string
-  /** What it can be chosen by, each `<name>:<value>`, see `facets.ts`. None when it is left out. */
+  /** Values to filter by, each `<name>:<value>`, see `facets.ts`. Default: none. */
   readonly facets?: readonly string[]
-  /** The row of the item's first arrival that the index knows; it gives a new item its place. `row` when it is left out. */
+  /** The row at which the item first arrived, which sets a new item's position in listings. Default: `row`. */
   readonly since?: number
 }
 
 export interface SearchQuery {
   readonly fingerprints: readonly string[]
-  /** Distinct terms, the most telling first; the index looks for the rarest of them. At most 64. */
+  /** Distinct terms, the most important first; the index searches for the rarest of them. At most 64. */
   readonly terms: readonly string[]
   /** Candidates wanted: 1 to 100. */
   readonly limit: number
-  /** A candidate has at least one of each group. Any candidate fits when this is left out. */
+  /** A candidate must have at least one facet of each group. Default: no filter. */
   readonly facets?: readonly (readonly string[])[]
   /** Items with a vector of the same space that lie near it are candidates too. */
   readonly vector?: Meaning
@@ -44,7 +44,9 @@ export interface Candidate {
   /** BM25 of the terms, greater is better; 0 when only a fingerprint matched. */
   readonly score: number
   readonly meta: string
-  /** How far it stands out by its vector, 0 to 1; absent unless it and the question have one of the same space. */
+  /**
+   * How far its vector's similarity stands out, 0 to 1; absent unless item and query have vectors of the same space.
+   */
   readonly meaning?: number
 }
 
@@ -54,23 +56,23 @@ export interface Lacking {
   readonly row: number
 }
 
-/** Progress of the vectors. */
+/** Documents that still need a vector, and the progress of embedding. */
 export interface LackingPage {
   /** The newest first. */
   readonly documents: readonly Lacking[]
-  /** Documents without a vector of the space; those of which there is nothing to make one do not count. */
+  /** Number of documents without a vector of the space, not counting those without text. */
   readonly left: number
-  /** Those that a question finds by their vector. */
+  /** Number of documents that can be found by their vector. */
   readonly has: number
 }
 
 /** A listing of items by facets and words. */
 export interface BrowseQuery {
-  /** The item has at least one of each group. */
+  /** An item must have at least one facet of each group. */
   readonly facets: readonly (readonly string[])[]
-  /** Terms that all stand in it; without any, the words do not matter. At most 64. */
+  /** Terms that an item must all have; may be empty. At most 64. */
   readonly words: readonly string[]
-  /** The `place` of the last hit of the page before. */
+  /** The `place` of the last hit of the previous page. */
   readonly after?: string
   /** 1 to 1,000. */
   readonly limit: number
@@ -78,24 +80,27 @@ export interface BrowseQuery {
 
 export interface BrowseHit {
   readonly item: ItemId
-  /** Given as `after`, what follows this one comes next. Letters, digits, hyphens and points. */
+  /** Cursor: pass it as `after` to continue behind this hit. Letters, digits, hyphens and dots. */
   readonly place: string
 }
 
 export interface BrowsePage {
-  /** Fewer than asked for where items went away meanwhile. */
+  /** Fewer than the limit if items were removed meanwhile. */
   readonly hits: readonly BrowseHit[]
-  /** Where to go on; null when there is no more. */
+  /** Cursor of the next page; null on the last one. */
   readonly next: string | null
-  /** Groups of the question that no item at all has, with what others have instead (at most 200); first pages only. */
+  /**
+   * Facet groups of the query that no item has, each with up to 200 values that exist instead. On the first page
+   * only.
+   */
   readonly unknown?: readonly { readonly facets: readonly string[]; readonly known: readonly string[] }[]
-  /** The place is of a walk that is not remembered any more. */
+  /** The cursor has expired: its ranking is no longer cached. */
   readonly lost?: true
 }
 
 /**
- * The search index, derived from the store: it may be deleted at any time. Each call answers through `done`
- * exactly once, after it returned, in the order of the calls.
+ * The search index. It is derived from the store, and may be deleted at any time. Each call answers through `done`
+ * exactly once, after it has returned, in the order of the calls.
  */
 export interface SearchIndex {
   /** Returns the last indexed row; 0 when the index is new, was missing or damaged. */
@@ -110,9 +115,9 @@ export interface SearchIndex {
    */
   find(query: SearchQuery, done: Done<readonly Candidate[]>): void
   /**
-   * Lists matching items page by page: the newest first by arrival, or with words the best first (BM25), in
-   * portions of the newest 20,000. A walk through the pages returns each item that exists throughout exactly
-   * once. Rankings of the last 32 walks are kept.
+   * Lists matching items page by page: the newest first by arrival, or with words the best first (BM25), in batches
+   * of the newest 20,000. Paging returns each item that exists throughout exactly once. The rankings of the last 32
+   * listings are cached.
    */
   browse(query: BrowseQuery, done: Done<BrowsePage>): void
   /**
