@@ -13,13 +13,13 @@ export interface FixedIndex {
   readonly postings: readonly (readonly [term: string, postings: readonly number[]])[]
 }
 
-/** The parameters of SQLite's BM25, and the weights of its columns: the ranking was fitted to these scores. */
+/** SQLite's BM25 parameters, and the column weights used with it: the ranking was fitted to those scores. */
 const K1 = 1.2
 const B = 0.75
 const WEIGHTS = { problem: 6, context: 2 } as const
 const HUNDREDTHS = 100
 
-/** Leaves out the solutions: they share few words with their errors. */
+/** Builds the index. Solutions are left out: they share few words with their errors. */
 export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
   const found = documents.map(({ terms }, at) =>
     (['problem', 'context'] as const).flatMap((column) =>
@@ -27,15 +27,15 @@ export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
     ),
   )
   const all = found.flat()
-  // A term is as rare as the items that have it: several documents of one item do not make it common.
+  // Document frequency counts items, so that several documents of one item do not make a term common.
   const items = new Set(documents.map(({ item }) => item)).size
   const meanLength = all.length / documents.length
   const postings = Array.from(
     Map.groupBy(all, ({ term }) => term),
     ([term, places]) => {
       const byDocument = Map.groupBy(places, ({ at }) => at)
-      const having = new Set(places.map(({ at }) => documents[at]?.item)).size
-      const rarity = Math.log((items - having + 0.5) / (having + 0.5))
+      const itemsWithTerm = new Set(places.map(({ at }) => documents[at]?.item)).size
+      const rarity = Math.log((items - itemsWithTerm + 0.5) / (itemsWithTerm + 0.5))
       const scores = [...byDocument].flatMap(([at, own]) => {
         const frequency = own.reduce((sum, { weight }) => sum + weight, 0)
         const length = (found[at]?.length ?? 0) / meanLength
@@ -74,9 +74,9 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     const prints = new Map<number, string[]>()
     for (const print of fingerprints)
       for (const at of withPrint.get(print) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
-    const least = Math.max(1, scores.toSorted().at(-limit) ?? 0)
+    const threshold = Math.max(1, scores.toSorted().at(-limit) ?? 0)
     const places = new Set(prints.keys())
-    scores.forEach((score, at) => score >= least && places.add(at))
+    scores.forEach((score, at) => score >= threshold && places.add(at))
     const rarity = ({ fingerprints: shared }: Candidate): number =>
       shared.reduce((sum, print) => sum + 1 / (withPrint.get(print)?.length ?? 1), 0)
     return [...places]

@@ -62,7 +62,7 @@ export const GuideEntry = z.strictObject({
   /** Requirements of the guide, with versions. */
   for: z.record(z.string(), z.string()),
   tags: z.array(z.string().max(40)).max(16),
-  /** When to choose this way, if there are others. */
+  /** When to choose this approach over others. */
   fits: z.string().max(300).optional(),
   steps: z
     .array(
@@ -78,7 +78,7 @@ export const GuideEntry = z.strictObject({
     .min(2)
     .max(10),
   done: texts.min(1).max(6),
-  /** Another way, and when it is better. */
+  /** Other approaches, each with the case in which it is better. */
   instead: z.record(z.string(), z.string()).optional(),
 })
 export type GuideEntry = z.infer<typeof GuideEntry>
@@ -147,8 +147,8 @@ export function packedGuide({
 }
 
 /**
- * Returns the command of a check. It prints what it found, and ends silently when something is missing, so that an
- * open step differs from a failed one.
+ * Returns the command of a check. It prints what it finds, and fails silently when something is missing, which tells
+ * a step that is not done yet from one that is broken.
  */
 export function commandOf({ dep, file, in: place, run, text, ...sources }: Check): string {
   const searches = Object.entries(sources).map(([name, pattern]) => {

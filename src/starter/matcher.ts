@@ -15,19 +15,19 @@ import {
   whyEach,
 } from '../resolve/index.ts'
 import { type Find, finderOf } from './fixed-index.ts'
-import { generalPrints, type Pack } from './pack.ts'
+import { generalFingerprints, type Pack } from './pack.ts'
 import { caseOf } from './special-cases.ts'
 
 /** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
 export const KNOWN_MIN = 0.97
 export const POSSIBLE_MAX = 0.84
-/** Least confidence of one of several fixes for the same message. */
+/** Minimum confidence given to each of several fixes for the same message. */
 const SAME_MIN = 0.5
 /** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
 const POSSIBLE_MIN = 0.2
-/** Least confidence of a fix that becomes known because the error repeats its message, and that of no other. */
+/** A fix becomes known from this confidence if the error repeats its message, and that of no other fix. */
 const QUOTED_MIN = 0.6
-/** Least confidence of a fix that shares only the text around the message: a tool prints the same around all its errors. */
+/** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
 const AROUND_MIN = 0.8
 const CANDIDATES = 32
 
@@ -47,13 +47,13 @@ export class Matcher {
     this.verified = new Set(pack.verified)
   }
 
-  /** Returns each fix once, by its nearest error, the best first. */
+  /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
     const candidates = this.#find({ ...problem.query, limit: CANDIDATES })
     const best = ranked(problem, candidates)
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
-    const those = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
-    const [named, open, others] = [those('named'), those('open'), those('other')]
+    const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
+    const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
@@ -62,17 +62,17 @@ export class Matcher {
       this.#forAnyName(problem, hasCase)
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
-      const least = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
+      const floor = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
       const tool = problem.detail.primary?.tool
       const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
-      const confidence = Math.max(found.confidence, least + (isOwn ? 0.01 : 0))
+      const confidence = Math.max(found.confidence, floor + (isOwn ? 0.01 : 0))
       const differs = named.includes(id) ? [] : found.differs
       best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })
     }
     const quoted = same.length < 2 ? onlyQuoted([...best.values()], others) : undefined
     if (quoted)
       best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
-    // Weak matches, and fixes for other cases of the message, are shown only for lack of a better one.
+    // Weak matches, and fixes for other cases of the message, are shown only if there is nothing better.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
     const isGood = ({ confidence, why }: Match): boolean => confidence >= SAME_MIN || why.some(isSameMessage)
     const hasBetter = best.values().some((match) => !isWeak(match) && isGood(match))
@@ -81,8 +81,8 @@ export class Matcher {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
-      const most = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1
-      return [{ ...match, confidence: Math.min(match.confidence, most) }]
+      const cap = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1
+      return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
     return this.#inOrder(problem, shown, same)
   }
@@ -92,28 +92,31 @@ export class Matcher {
     return whyEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
   }
 
-  /** Returns the fixes for the same message with other names that apply to any name. `hasCase`: a special case may fit. */
+  /** Returns the fixes for this message that apply to any name. `hasCase`: a special case may fit. */
   #forAnyName({ detail, query }: Problem, hasCase: boolean): readonly ItemId[] {
     const { by, code, template = '', tool, type } = detail.primary ?? {}
-    // A message of enough words is the same problem, whichever client prints it.
-    const isEnough = !hasCase && isDistinctive(template)
-    const isTyped = isEnough || code !== undefined || (!tool && !type)
+    // A distinctive message is the same problem, whichever client prints it.
+    const isSpecific = !hasCase && isDistinctive(template)
+    const isTyped = isSpecific || code !== undefined || (!tool && !type)
     return (
-      generalPrints(query.fingerprints, () => type)
+      generalFingerprints(query.fingerprints, () => type)
         .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
-        .map((ids) => ids.filter((id) => by !== 'tool' || isEnough || this.#isFor(id, tool ?? '')))
+        .map((ids) => ids.filter((id) => by !== 'tool' || isSpecific || this.#isFor(id, tool ?? '')))
         .find((ids) => ids.length > 0) ?? []
     )
   }
 
-  /** Returns true if a fix is for errors of the program, or of programs at all: "cat: x: Permission denied" is no script's. */
+  /**
+   * Returns whether a fix can apply to errors of the program: "cat: x: Permission denied" is not an error of a
+   * script.
+   */
   #isFor(id: ItemId, program: string): boolean {
     const { sample: text = '', tool = '' } = this.#items.get(id)?.error ?? {}
     const { by, tool: printedBy, type } = understand({ text }).detail.primary ?? {}
     return (by === 'tool' && printedBy === program) || type !== undefined || related(tool, program)
   }
 
-  /** `same`: the fixes for the same message, which come first. */
+  /** Sorts the matches. `same`: the fixes for the same message, which come first. */
   #inOrder({ detail }: Problem, matches: readonly Match[], same: readonly ItemId[]): readonly Match[] {
     // A short question names its subject, as titles do.
     const words = plainWords(detail.excerpt) ?? []
@@ -122,29 +125,31 @@ export class Matcher {
       const title = this.#items.get(item)?.title.toLowerCase() ?? ''
       return confidence + words.filter((word) => title.includes(word)).length / Math.max(1, words.length)
     }
-    const isTried = ({ item }: Match): number => Number(this.verified.has(item))
-    return matches.toSorted((a, b) => weight(b) - weight(a) || b.confidence - a.confidence || isTried(b) - isTried(a))
+    const verifiedRank = ({ item }: Match): number => Number(this.verified.has(item))
+    return matches.toSorted(
+      (a, b) => weight(b) - weight(a) || b.confidence - a.confidence || verifiedRank(b) - verifiedRank(a),
+    )
   }
 }
 
 const isQuestion = ({ detail: { excerpt } }: Problem): boolean =>
   [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
 
-/** Returns the best match of each fix that comes near. */
+/** Returns the best match of each fix that is close enough. */
 function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId, Match> {
   const { vague } = problem.detail
-  const isAsked = isQuestion(problem)
+  const isShortQuestion = isQuestion(problem)
   const best = new Map<ItemId, Match>()
-  // All together, because the lead over the next candidate matters.
+  // Ranks all documents in one call, because the lead over the next candidate is a feature.
   const matches = rank(problem, candidates)
   const isRelated = ({ confidence, isAround, isQuoted, level }: Match): boolean =>
     vague || !isAround || isQuoted === true || level !== 'lexical' || confidence >= AROUND_MIN
   const near = matches.filter(({ confidence }) => confidence >= POSSIBLE_MIN)
-  // For lack of others, a fix for another line of the text will do.
+  // If no fix is about the message, one for another line of the text will do.
   const shown = near.some(isRelated) ? matches.filter(isRelated) : near.filter(({ isStated }) => isStated)
   for (const match of matches) {
     const first = best.get(match.item) ?? match
-    if (isAsked || (first.confidence >= POSSIBLE_MIN && shown.some(({ item }) => item === match.item)))
+    if (isShortQuestion || (first.confidence >= POSSIBLE_MIN && shown.some(({ item }) => item === match.item)))
       best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
   }
   return best
@@ -153,8 +158,8 @@ function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId,
 /** Returns the best match, if the error repeats its message and that of no other fix. */
 function onlyQuoted(matches: readonly Match[], excluded: readonly ItemId[]): Match | undefined {
   const [only, second] = matches.filter(({ isQuoted, item }) => isQuoted && !excluded.includes(item))
-  const least = Math.max(QUOTED_MIN, ...matches.map(({ confidence }) => confidence))
-  return only && !second && only.confidence >= least ? only : undefined
+  const floor = Math.max(QUOTED_MIN, ...matches.map(({ confidence }) => confidence))
+  return only && !second && only.confidence >= floor ? only : undefined
 }
 
 const isSameMessage = (reason: string): boolean => reason.startsWith('same message')

@@ -17,16 +17,25 @@ export const Entry = z.strictObject({
   tool: z.string().min(1).max(40).optional(),
   /** Messages as the tool prints them; the first is shown as the error of the fix. */
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
-  /** Names that it is for, where others get the same message: `["vite", "jest"]`, or `["@/*", "*.map"]` for all with this start or end. */
+  /**
+   * Limits the fix to these names in the message: `["vite", "jest"]`. `"@/*"` and `"*.map"` match a prefix and a
+   * suffix.
+   */
   names: z.array(z.string().min(1)).min(1).optional(),
-  /** The fix applies to its message with any name, though its text mentions the name in its error. */
+  /** The fix applies to any name, even though its text mentions the name in its error. */
   anyName: z.literal(true).optional(),
-  /** Words, one of which must stand near the error, where other programs print the same message: `"ollama|11434"`. */
+  /**
+   * Limits the fix to errors with one of these words nearby, if other programs print the same message:
+   * `"ollama|11434"`.
+   */
   near: z.string().min(2).optional(),
   cause: z.string().min(8).max(600).optional(),
   /** The fix in a sentence or two. */
   fix: z.string().min(8).max(1_200),
-  /** Commands. One that fits only some of the errors has their words before it: `["yaml|YAML", "pip install PyYAML"]`. */
+  /**
+   * Commands. One that fits only some of the errors is paired with words of those errors: `["yaml|YAML", "pip install
+   * PyYAML"]`.
+   */
   run: z
     .array(z.union([command, z.tuple([z.string().min(2), command])]))
     .max(8)
@@ -47,7 +56,9 @@ export interface Pack {
   readonly guides: readonly PackedGuide[]
   /** Fixes that were tried on a small project: it failed before and passed afterwards. */
   readonly verified: readonly ItemId[]
-  /** Fixes that apply to a message with any names, by the message's fingerprint: several are possible matches. */
+  /**
+   * Fixes that apply to a message with any names, by its fingerprint. If there are several, each is a possible match.
+   */
   readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
   readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
 }
@@ -56,7 +67,7 @@ const SOURCE = 'mcp-swarm'
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
 
-/** Start of the note at a command that fits only some errors. Their words follow. */
+/** Prefix of the `why` of a command that fits only some errors; their words follow it. */
 const ONLY_FOR = 'only for: '
 
 const commandOf = (written: NonNullable<Entry['run']>[number]): { readonly run: string; readonly why?: string } =>
@@ -72,7 +83,7 @@ export function fittedTo(error: string, item: Item): Item {
   return { ...item, solution: { ...item.solution, commands } }
 }
 
-/** `place`: index of the error that it shows. */
+/** Returns the item of an entry. `place`: index of the error that becomes its sample. */
 function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
   return Item.parse({
     v: 1,
@@ -107,11 +118,17 @@ export function readEntries(folder: string): readonly Entry[] {
     )
 }
 
-/** With the type of the error, and without it for a message that was typed. */
+/** Fingerprint levels that ignore names: with the error's type, and without it for a message that a user typed. */
 const GENERAL: ReadonlySet<Level | undefined> = new Set(['template', 'message'])
 
-/** Returns the fingerprints of a message with any names. One that is only a name, `KeyError: 'port'`, has its type. */
-export function generalPrints(fingerprints: readonly string[], typeOf: () => string | undefined): readonly string[] {
+/**
+ * Returns the fingerprints that ignore names. A message that is only a name, `KeyError: 'port'`, is keyed by its
+ * type.
+ */
+export function generalFingerprints(
+  fingerprints: readonly string[],
+  typeOf: () => string | undefined,
+): readonly string[] {
   const prints = fingerprints.filter((one) => GENERAL.has(levelOf(one)))
   return prints.length > 0 ? prints : [typeOf() ?? []].flat()
 }
@@ -123,7 +140,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     entry.errors.map((error, place) => {
       const document = toDocument(itemOf(entry, place), idOf(entry), at + 1)
       if (!isSpecial(entry) && !isNamed(entry, error))
-        for (const print of generalPrints(
+        for (const print of generalFingerprints(
           document.fingerprints,
           () => understand({ text: error }).detail.primary?.type,
         ))
@@ -137,7 +154,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     guides: guides.map((guide) => packedGuide(guide)),
     verified: entries.filter(({ verified }) => verified).map(idOf),
     general: [...owners].flatMap(([print, fixes]) => {
-      // Prefers the verified fix. A fix for one name stands for no other, though one of its errors has none.
+      // Prefers the verified fix. A fix for a specific name is never general, even if one of its errors has no name.
       const tried = [...fixes].filter(([, { verified }]) => verified)
       const found = tried.length === 1 ? tried : [...fixes]
       const items = found.flatMap(([id, entry]) => (entry.errors.some((error) => isNamed(entry, error)) ? [] : [id]))
@@ -159,13 +176,13 @@ function isNamed({ anyName, fix, title }: Entry, error: string): boolean {
       /(?:['"`‘]|(?=\blib\w)|(?<=^\S*sh: \d+: ))([\w@./-]{4,40})(?:(?: v[\d.]+)?['"`’]|: (?:cannot open|not found))/g,
     ),
   ]
-    // A code such as MODULE_NOT_FOUND is no name.
+    // A code such as MODULE_NOT_FOUND is not a name.
     .flatMap(([, name = '']) => (/^[A-Z][A-Z\d_]+$/.test(name) ? [] : [name.toLowerCase()]))
   return names.some((name) => name.split(/[^a-z\d]+/).some((part) => part.length > 3 && text.includes(part)))
 }
 
 /**
- * Loads the pack beside the program, or builds it from the entries when running from source. Undefined when there is
+ * Loads the pack next to the program, or builds it from the entries when running from source. Undefined when there is
  * none.
  */
 export function loadPack(from: string): Pack | undefined {

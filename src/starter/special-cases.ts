@@ -1,6 +1,9 @@
 import { type Problem, understand } from '../resolve/index.ts'
 
-/* Many fixes are for one cause of a message that has several: "No module named 'torch'" while flash-attn is built. */
+/*
+ * Special cases: fixes for one of several causes of a message, such as "No module named 'torch'" while building
+ * flash-attn.
+ */
 
 interface Conditions {
   readonly names?: readonly string[] | undefined
@@ -8,7 +11,7 @@ interface Conditions {
 }
 
 export interface SpecialCase extends Conditions {
-  /** Fingerprints, with any names, of the messages in which `names` decide. */
+  /** Name-independent fingerprints of the messages to which `names` applies. */
   readonly prints: readonly string[]
 }
 
@@ -24,8 +27,8 @@ export function specialCaseOf({
 }
 
 /**
- * Returns how an error relates to a special case. `named`: it has the message with one of the names. `other`: it has another
- * name, or none of the words. `open`: nothing speaks against it.
+ * Returns how an error relates to a special case. `named`: it has the message with one of the names. `other`: it has
+ * another name, or none of the `near` words. `open`: nothing rules the case out.
  */
 export function caseOf(problem: Problem, { names, near, prints }: SpecialCase): 'named' | 'open' | 'other' {
   const { excerpt, prints: asked, program } = problem.detail
