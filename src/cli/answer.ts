@@ -49,12 +49,12 @@ export function renderAnswer(answer: Answer, now: number, stream: NodeJS.WriteSt
     ...(answer.recalled ?? []).map(({ question, question_id: id }) =>
       dim(`asked before: ${plain(question).split('\n', 1)[0]?.slice(0, 100)} (mcp-swarm memory show ${id})`),
     ),
-    // Fixes that come with the program collect no outcomes.
+    // Built-in fixes collect no outcomes.
     receipt !== null && dim(`did it work? mcp-swarm outcome ${receipt} worked|failed${which}`),
   )
 }
 
-/** Two lines each: the reader judges whether it is the same problem. */
+/** Renders possible matches in two lines each, so that the reader can judge whether it is the same problem. */
 function renderPossible(fixes: readonly Fix[], isAlone: boolean, stream: NodeJS.WriteStream): string {
   const written = (fixTokens: number, style: typeof paint): string =>
     [
@@ -98,7 +98,7 @@ export const renderAdvice = (advice: Advice): string =>
 
 type Found = Omit<Fix, 'copies' | 'solution'>
 
-/** Warnings, and why a fix or guide was found. `more`: further facts. */
+/** Renders the warnings of a fix or guide, and why it matched. `more`: further lines. */
 export const aboutText = (found: Found, stream: NodeJS.WriteStream, ...more: readonly Part[]): string =>
   joinLines(
     warnings(found, stream),
@@ -118,7 +118,7 @@ export const aboutText = (found: Found, stream: NodeJS.WriteStream, ...more: rea
 export const originText = ({ from, id, starter }: Found, now: number): string =>
   starter ? `built into ${from.node}` : `from: ${from.node}, ${ago(now - from.at)} ago, ${id}`
 
-/** What an item may do, and whether it seems to instruct agents. */
+/** Renders warnings about an item's destructive commands, and about text that seems to instruct agents. */
 export const warnings = (
   {
     destructive = [],
@@ -150,7 +150,7 @@ export const riskMark = (risk: string | undefined): string =>
       ? `   (${risk})`
       : ''
 
-/** Indents the parts that there are. */
+/** Joins and indents the parts that are not empty. */
 export function indented(
   parts: readonly Part[],
   colour?: 'dim' | 'red' | 'yellow',

@@ -10,31 +10,31 @@ import { ownCommand } from './launcher.ts'
 
 /* Starts nodes in the background. Loads no settings, so that a bridge can start a node while it answers an agent. */
 
-/** Time for a node to answer; longer means that something is wrong. Milliseconds. */
+/** Time-out for a started node to answer. Milliseconds. */
 const READY_MS_MAX = 30_000
 const RESTART_FLAG = '--restart-after-fault'
-/** Returns at once, so that the node has no parent: agents end their servers with all child processes. */
+/** A shell that exits at once and leaves the node an orphan: agents kill their servers with all child processes. */
 const ORPHAN = ['/bin/sh', '-c', '"$@" &', 'sh'] as const
 
 export const startLog = ({ paths }: Found): string => `${paths.log}.start`
 
-/** `args`: those of `start`. Returns a function that tells whether the process has ended. */
+/** Starts a node with the arguments of `start`. Returns a function that tells whether the process has ended. */
 export function spawnDetached(log: string, args: readonly string[]): () => boolean {
   const handle = openLog(log, args)
   const command = [...ownCommand(), ...args, RESTART_FLAG]
   const [program = '', ...rest] = process.platform === 'win32' ? command : [...ORPHAN, ...command]
   const child = spawn(program, rest, { detached: true, stdio: ['ignore', handle, handle, 'pipe'] })
   let ended = false
-  // The node never writes to it: it closes when the node ends.
-  const life = child.stdio[3] as Readable & { unref(): void }
-  life.once('close', () => (ended = true)).resume()
-  life.unref()
+  // The node never writes to this pipe; it closes when the node ends.
+  const pipe = child.stdio[3] as Readable & { unref(): void }
+  pipe.once('close', () => (ended = true)).resume()
+  pipe.unref()
   child.unref()
   closeSync(handle)
   return () => ended
 }
 
-/** Opened by this process, because on a full disk the node could not report that. */
+/** Opens the log here and not in the node, which could not report a full disk. */
 function openLog(log: string, args: readonly string[]): number {
   try {
     makeDirectory(dirname(log))
@@ -58,7 +58,7 @@ export async function ready(find: () => Found, log: string, ended: () => boolean
       const { code } = asSwarmError(error)
       if (code !== 'SWARM_NO_NODE' && code !== 'SWARM_TIMEOUT') throw error
     }
-    // The process ended and logged why, unless another start at the same moment was faster, whose node will answer.
+    // The process ended and logged why. But if a concurrent start won the lock, that node will answer.
     if (ended() && !holderOf(node.paths.lock)) break
     if (performance.now() >= until)
       throw new SwarmError(
@@ -68,25 +68,25 @@ export async function ready(find: () => Found, log: string, ended: () => boolean
       )
     await sleep(25)
   }
-  const said = readText(log).trim()
-  const coded = errorIn(said)
+  const output = readText(log).trim()
+  const coded = errorIn(output)
   if (coded) throw coded
   throw new SwarmError(
     'SWARM_NO_NODE',
-    `it did not start; ${said ? `its output:\n${said}` : 'it printed nothing'}`,
+    `it did not start; ${output ? `its output:\n${output}` : 'it printed nothing'}`,
     'Try `mcp-swarm start` in the foreground, or `mcp-swarm doctor`.',
   )
 }
 
-/** Warnings that a start in the foreground would have printed. */
+/** Returns the warnings that a start in the foreground would have printed. */
 export const warningsIn = (log: string): readonly string[] =>
   readText(log)
     .split('\n')
     .filter((line) => line.startsWith('! '))
 
-/** The error with which the other process ended, as it printed it. */
-function errorIn(said: string): SwarmError | undefined {
-  const [, message, next, code] = /^error: ([\s\S]*?)\n(?: {2}next: (.*)\n)? {2}code: (SWARM_\w+)/m.exec(said) ?? []
+/** Parses the error that the other process printed when it ended. */
+function errorIn(output: string): SwarmError | undefined {
+  const [, message, next, code] = /^error: ([\s\S]*?)\n(?: {2}next: (.*)\n)? {2}code: (SWARM_\w+)/m.exec(output) ?? []
   if (message === undefined || code === undefined || !(code in errorTable)) return undefined
   const known = code as ErrorCode
   const title = `${errorTable[known].title}: `

@@ -27,7 +27,7 @@ export interface Common {
   readonly verbose?: boolean
 }
 
-/** The host name as a node name: lower case, without the domain. */
+/** Returns the host name as a node name: lower case, without the domain. */
 export function defaultName(): string {
   const name = (hostname().split('.')[0] ?? '')
     .toLowerCase()
@@ -44,7 +44,7 @@ export interface Found {
 
 export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
 
-/** Every node with a folder here, running or not. */
+/** Returns every node with a folder here, running or not. */
 export const knownNodes = (state: StatePaths): readonly Found[] =>
   namesIn(state.nodes)
     .toSorted()
@@ -78,7 +78,7 @@ export function pickNode(common: Common): Found {
       `several nodes run on this machine: ${running.map(({ name }) => name).join(', ')}`,
       'Choose one with --name.',
     )
-  // A folder without a key holds only the output of a start.
+  // A folder without a key holds only the log of a start.
   const [only, another] = known.filter(({ paths }) => existsSync(paths.identity))
   return running[0] ?? (only && !another ? only : named)
 }
@@ -103,7 +103,9 @@ export function runningNode(common: Common): Found & { readonly holder: Holder }
   )
 }
 
-/** Returns the project of this folder. Throws SWARM_USAGE without one; `instead`: what to do instead. */
+/**
+ * Returns the project of this folder. Throws SWARM_USAGE without one; `instead` is the alternative that it suggests.
+ */
 export async function requireProject(instead = 'omit --project'): Promise<string> {
   const project = await projectHere()
   if (project !== undefined) return project
@@ -113,7 +115,7 @@ export async function requireProject(instead = 'omit --project'): Promise<string
   )
 }
 
-/** Answers with items, whose type the engine declares: its fields depend on the kind. */
+/** Replies that contain items. The engine declares their types, because the fields depend on the kind. */
 interface EngineReplies {
   readonly 'GET /v1/items': ItemPage & { readonly schema: number }
   readonly 'GET /v1/items/:id': ItemView & { readonly copies: number }
@@ -138,7 +140,7 @@ export interface Asked {
 
 /** Long enough for the largest input on a busy machine. Milliseconds. */
 const TIMEOUT_MS = 30_000
-/** Longest wait for a node that is starting, as after it was admitted to a swarm. Milliseconds. */
+/** Longest wait for a node that is starting, for example after it was admitted to a swarm. Milliseconds. */
 const STARTING_MS_MAX = 5_000
 const STARTING_EVERY_MS = 50
 
@@ -191,8 +193,8 @@ export async function send(where: Common | Found, route: string, asked: Asked): 
       // oxlint-disable-next-line no-await-in-loop -- one attempt after the other
       return await sendOnce(node, route, asked)
     } catch (error) {
-      // Lines are sent once only.
-      if (!isUnheard(error) || !holderOf(node.paths.lock) || asked.lines || Date.now() >= until)
+      // A stream of lines cannot be sent again.
+      if (!isNotListening(error) || !holderOf(node.paths.lock) || asked.lines || Date.now() >= until)
         throw unreachable(error, node)
       // oxlint-disable-next-line no-await-in-loop -- see above
       await sleep(STARTING_EVERY_MS)
@@ -240,23 +242,23 @@ function pathOf(pattern: string, { params = {}, query = {} }: Asked): string {
 /** Converts a node's problem document to an error. */
 export function fromProblem({ code, detail, errors = [], next, similar = [] }: Problem): SwarmError {
   const known = code !== undefined && code in errorTable ? (code as ErrorCode) : 'SWARM_INTERNAL'
-  const alike = similar.map(({ question, question_id: id }) => `${id} (${question.slice(0, SIMILAR_CHARS)})`)
+  const suggestions = similar.map(({ question, question_id: id }) => `${id} (${question.slice(0, SIMILAR_CHARS)})`)
   const error = new SwarmError(
     known,
     detail ?? 'the node gave no reason',
-    alike.length > 0 ? `Similar ones: ${alike.join(', ')}.` : next,
+    suggestions.length > 0 ? `Similar ones: ${suggestions.join(', ')}.` : next,
   )
   const lines = errors.flatMap(({ detail: why, line }) => (line === undefined ? [] : [{ line, detail: why }]))
   return lines.length > 0 ? new NoLineTaken(error, lines) : error
 }
 
-/** True when no process listens at the socket. */
-const isUnheard = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
+/** Returns whether no process listens on the socket. */
+const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
 /** Explains a failed connection to a node. */
 export function unreachable(error: unknown, { name, paths }: Found): unknown {
   const code = codeOf(error)
-  if (isUnheard(error))
+  if (isNotListening(error))
     return new SwarmError(
       'SWARM_NO_NODE',
       `nothing answers at ${paths.socket}`,
@@ -311,22 +313,22 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
   const { promise, reject, resolve } = Promise.withResolvers<IncomingMessage>()
   const length = typeof body !== 'string' ? {} : { 'content-length': String(Buffer.byteLength(body)) }
   // With `close`, a node that refuses a large body would close while it is being sent, and the refusal would be lost.
-  const lasting = agent ? {} : { connection: 'keep-alive' }
-  const isFar = socketPath instanceof URL
-  const far = isFar
+  const connection = agent ? {} : { connection: 'keep-alive' }
+  const isRemote = socketPath instanceof URL
+  const target = isRemote
     ? // An IPv6 address has brackets only in a URL.
       { protocol: socketPath.protocol, hostname: socketPath.hostname.replace(/^\[|\]$/g, ''), port: socketPath.port }
     : // Without a server name Node.js tests whether the host is an IPv6 address, which takes 4 ms the first time.
       { socketPath, servername: '' }
-  const { request } = isFar && socketPath.protocol === 'https:' ? process.getBuiltinModule('node:https') : http()
+  const { request } = isRemote && socketPath.protocol === 'https:' ? process.getBuiltinModule('node:https') : http()
   const call = request(
     {
-      ...far,
+      ...target,
       method,
       path,
-      headers: { host: isFar ? socketPath.host : 'localhost', ...lasting, ...headers, ...length },
+      headers: { host: isRemote ? socketPath.host : 'localhost', ...connection, ...headers, ...length },
       // Only the global agent follows NODE_USE_ENV_PROXY, and limits the time to connect (5 s).
-      agent: agent ?? (isFar ? undefined : false),
+      agent: agent ?? (isRemote ? undefined : false),
       ...(signal ? { signal } : {}),
     },
     (response) => {
@@ -357,8 +359,8 @@ export async function textOf(response: IncomingMessage): Promise<string> {
 const HEADER_CHARS_MAX = 10_000
 
 /**
- * Tells the node with which PATH a command ran, and the names of its variables, so that it can compare environments. Their
- * values stay here.
+ * Returns the header with the PATH and the names of all variables, by which the node compares environments. No other
+ * values are sent.
  */
 export function environmentHeader(): Readonly<Record<string, string>> {
   const { PATH: path = '' } = process.env
@@ -366,7 +368,7 @@ export function environmentHeader(): Readonly<Record<string, string>> {
   return text.length > HEADER_CHARS_MAX ? {} : { 'mcp-swarm-environment': text }
 }
 
-/** Returns the header that names a project. Letters that a header cannot contain are percent-encoded. */
+/** Returns the header that names a project. Characters that a header cannot contain are percent-encoded. */
 export function projectHeader(project: string | undefined): Readonly<Record<string, string>> {
   const encoded = (text: string): string => Buffer.from(text).toString('hex').replaceAll(/../g, '%$&')
   return project === undefined ? {} : { 'mcp-swarm-project': project.replaceAll(/[^\w.~%:/@+-]+/g, encoded) }

@@ -5,7 +5,7 @@ import type { ItemView } from '../engine/index.ts'
 
 /* Flags of every command, and how values of arguments and flags are read. */
 
-/** By their long form; help and docs show them once. */
+/** The flags of every command, by their long form; help and docs show them once. */
 export const COMMON_OPTIONS: ReadonlyMap<string, Option> = new Map(
   [
     new Option('--name <name>', 'node on this machine (default: the host name, or the only one)'),
@@ -15,7 +15,7 @@ export const COMMON_OPTIONS: ReadonlyMap<string, Option> = new Map(
   ].map((option) => [option.long ?? '', option.helpGroup('Flags of every command:')]),
 )
 
-/** Completes an argument or a flag. */
+/** Configures an argument or a flag. */
 export type SetUp = (part: Option & Argument) => unknown
 
 export const required: SetUp = (flag) => flag.makeOptionMandatory()
@@ -23,7 +23,7 @@ export const among =
   (...values: readonly string[]): SetUp =>
   (part) =>
     part.choices(values)
-/** `previous`: the value of the same flag before, if it is repeated. */
+/** Sets a parser and a default. `previous`: the earlier value of a repeated flag. */
 export const read =
   <Value>(parser: (text: string, previous?: Value) => Value, initial?: Value): SetUp =>
   (part) =>
@@ -52,9 +52,9 @@ export function visibilityIn(flags: {
   readonly visibility?: string
 }): string | undefined {
   const given = [flags.private ? 'private' : '', flags.project ? 'project' : '', flags.visibility ?? '']
-  const said = [...new Set(given.filter((one) => one !== ''))]
-  if (said.length > 1) throw wrongUsage(`${said.join(' and ')} cannot be combined`, 'Use one of them.')
-  return said[0]
+  const distinct = [...new Set(given.filter((one) => one !== ''))]
+  if (distinct.length > 1) throw wrongUsage(`${distinct.join(' and ')} cannot be combined`, 'Use one of them.')
+  return distinct[0]
 }
 
 export function states(text: string): string {

@@ -23,11 +23,11 @@ interface Commit {
   readonly files: readonly { readonly path: string; readonly isNew: boolean }[]
 }
 
-/** A longer branch contains several features. */
+/** A longer range contains several features. */
 const COMMITS_MAX = 200
 const OUTPUT_BYTES = 16 * 1024 * 1024
 /** Generated files. */
-const MADE =
+const GENERATED =
   /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lock|poetry\.lock|uv\.lock|Cargo\.lock|go\.sum|Gemfile\.lock|composer\.lock)$/
 const TEST = /(?:^|\/)(?:tests?|spec|__tests__|e2e)\/|[._-](?:test|spec)\.\w+$|(?:^|\/)test_\w+\.py$/
 /** Test commands by file extension. */
@@ -91,7 +91,7 @@ const commitsIn = (log: string): readonly Commit[] =>
         .split('\n')
         .map((line) => line.split('\t'))
         .flatMap(([state, path]) => (path === undefined || state === 'D' ? [] : [{ path, isNew: state === 'A' }]))
-      return { id, subject, body: body.trim(), files: files.filter(({ path }) => !MADE.test(path)) }
+      return { id, subject, body: body.trim(), files: files.filter(({ path }) => !GENERATED.test(path)) }
     })
 
 const FIXUP = /^(?:(?:fixup|squash|amend)! *)+/
@@ -108,7 +108,7 @@ function merged(commits: readonly Commit[]): readonly Commit[] {
   return kept
 }
 
-/** Dependencies that a commit added to package.json. */
+/** Returns the dependencies that a commit added to package.json. */
 async function installed(
   { files, id }: Commit,
   git: (...args: readonly string[]) => Promise<string>,
@@ -133,9 +133,9 @@ async function installed(
 function stepOf({ body, files, subject }: Commit, packages: readonly string[]): DraftStep {
   const paths = [...new Set(files.map(({ path }) => path))]
   const test = paths.find((path) => TEST.test(path))
-  const made = files.find(({ isNew, path }) => isNew && !TEST.test(path))?.path
+  const created = files.find(({ isNew, path }) => isNew && !TEST.test(path))?.path
   const runner = test === undefined ? undefined : RUNNERS.find(([ending]) => ending.test(test))?.[1](shellWord(test))
-  const verify = runner ?? (made === undefined ? undefined : `test -f ${shellWord(made)}`)
+  const verify = runner ?? (created === undefined ? undefined : `test -f ${shellWord(created)}`)
   const install = packages.length > 0 ? ` (npm install ${packages.join(' ')})` : ''
   const [why = ''] = body.split(/\n\s*\n/)
   return {

@@ -3,16 +3,15 @@ import { asUtf8, codeOf, decodeConsole, decodeText, momentOf, SwarmError } from 
 import { say, wrongUsage } from './print.ts'
 
 /**
- * Of an input larger than a node accepts, this much of the beginning is kept, which names the tool; the end says what
- * failed. Bytes.
+ * Bytes kept of an input that is larger than a node accepts: the beginning names the tool, the end says what failed.
  */
 const HEAD_BYTES = 3 * 1024 * 1024
 const TAIL_BYTES = 4 * 1024 * 1024
-/** Text has hardly any non-text bytes; an image or an archive is full of them. */
-const STRANGE_SHARE_MAX = 0.1
+/** Largest share of non-text characters in text; an image or an archive is full of them. */
+const NON_TEXT_SHARE_MAX = 0.1
 /** After this silence on standard input a hint is printed. Milliseconds. */
 const HINT_MS = 2_000
-const LOOK_CHARS = 64 * 1024
+const SAMPLE_CHARS = 64 * 1024
 
 export interface Input {
   readonly text: string
@@ -146,12 +145,12 @@ function asDocument(bytes: Buffer, name: string): string {
 
 function checked(bytes: Buffer, text: string): string {
   if (bytes.length === 0) throw noText('the input is empty')
-  // Text hardly ever contains a zero byte, and never in a code page.
+  // Text in UTF-8 rarely contains a zero byte, and text in a code page never does.
   const isMixed = bytes.includes(0) && !decodeText(bytes).ok
-  let strange = 0
-  const look = text.slice(0, LOOK_CHARS)
-  for (let at = 0; at < look.length; at++) if (isStrange(look.charCodeAt(at))) strange += 1
-  if (isMixed || strange / look.length > STRANGE_SHARE_MAX)
+  let nonText = 0
+  const sample = text.slice(0, SAMPLE_CHARS)
+  for (let at = 0; at < sample.length; at++) if (isNonText(sample.charCodeAt(at))) nonText += 1
+  if (isMixed || nonText / sample.length > NON_TEXT_SHARE_MAX)
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       'this is binary data, not text',
@@ -164,8 +163,8 @@ function checked(bytes: Buffer, text: string): string {
 const noText = (why: string): SwarmError =>
   new SwarmError('SWARM_EMPTY_INPUT', why, 'Pipe in the output of the failed command, with 2>&1.')
 
-/** Control characters that no console prints, and undecodable bytes. */
-const isStrange = (code: number): boolean =>
+/** Returns true for control characters that no console prints, and for undecodable bytes. */
+const isNonText = (code: number): boolean =>
   (code < 32 && !(code >= 7 && code <= 13) && code !== 27) || (code >= 0x80 && code < 0xa0) || code === 0xfffd
 
 /** Reads a flag such as `--since 7d` as milliseconds since 1970; undefined when it is not given. */

@@ -5,7 +5,7 @@ import { flagText } from './flags.ts'
 import { readInput } from './input.ts'
 import { plain, redactedText, show } from './print.ts'
 
-/* What the commands that write items share: the flags that describe one, JSON, and changes. */
+/* Shared by the commands that write items: the flags that describe one, JSON input, and changes. */
 
 /** Flags that describe an item in `share` and `knowledge edit`. */
 const ITEM_FLAGS = [
@@ -32,7 +32,7 @@ export type ItemFlags = {
   readonly [Flag in (typeof ITEM_FLAGS)[number]]?: Flag extends Repeatable ? readonly string[] : string
 }
 
-/** The first of these flags that was given, as typed. */
+/** Returns the first of these flags that was given, as it is typed. */
 export function firstGiven(flags: ItemFlags): string | undefined {
   const name = ITEM_FLAGS.find((flag) => flags[flag] !== undefined)
   return name && flagText(name)

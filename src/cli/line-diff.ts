@@ -6,7 +6,10 @@ export interface DiffLine {
   readonly text: string
 }
 
-/** Longer differing parts are shown one after the other: such a diff is unreadable, and its cost is quadratic. Lines. */
+/**
+ * Above this many differing lines, all old ones are shown and then all new ones: a diff would be unreadable, and
+ * quadratic.
+ */
 const DIFFERING_MAX = 4_000
 
 const KINDS = { '-1': 'new', '0': 'same', '1': 'gone' } as const

@@ -29,7 +29,7 @@ interface Written {
   readonly lines: number
 }
 
-/** Writes a node's answer to a file, which gets its name when it is complete, or to standard output. */
+/** Writes a node's answer to standard output, or to a file that is renamed into place once it is complete. */
 export async function writeLines(
   route: string,
   query: Asked['query'] & object,
@@ -53,14 +53,14 @@ export async function writeLines(
     if (target === undefined) await pipeline(stream, counting, process.stdout, { end: false })
     else await writeWhole(target, stream, counting)
   } catch (error) {
-    throw brokenOff(error, node.name, target ?? 'standard output')
+    throw interrupted(error, node.name, target ?? 'standard output')
   } finally {
     shown.end()
   }
   return { file: target, lines }
 }
 
-/** Counts the lines that each chunk ends. */
+/** Passes chunks on, and reports the number of line ends in each. */
 export async function* countLines(
   chunks: AsyncIterable<Uint8Array>,
   passed: (lines: number) => void,
@@ -88,7 +88,7 @@ async function writeWhole(
   }
 }
 
-function brokenOff(error: unknown, name: string, file: string): unknown {
+function interrupted(error: unknown, name: string, file: string): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException
   if (code === 'EPIPE') return wrongUsage('the program that reads the output has ended')
   if (syscall === undefined || code === 'ECONNRESET')
@@ -96,7 +96,9 @@ function brokenOff(error: unknown, name: string, file: string): unknown {
   return outputError(file, error)
 }
 
-/** Lines of a file that the command `from` wrote for the command `to`, or of standard input. */
+/**
+ * Returns the JSON lines of a file or of standard input. `verbs`: the commands that write and read it, for messages.
+ */
 export function linesIn(file: string | undefined, verbs: { readonly from: string; readonly to: string }): Readable {
   if (file !== undefined && file !== '-') {
     const found = statSync(file, { throwIfNoEntry: false })
@@ -112,30 +114,30 @@ export function linesIn(file: string | undefined, verbs: { readonly from: string
 }
 
 /*
- * Converts JSON files as people save them to one object per line, which is all that a node reads. Line numbers stay,
- * so that an error names the line of the file.
+ * Converts JSON files in any layout to one object per line, the only form that a node reads. Line numbers are
+ * preserved, so that an error names the line of the file.
  */
 
-/** A document that is not line by line must fit in memory. Bytes. */
+/** JSON that does not have one object per line must fit in memory. Bytes. */
 const DOCUMENT_BYTES_MAX = 64 * 1024 * 1024
-/** Bytes examined for the end of the first line; a longer line counts as one object. Bytes. */
-const LOOK_BYTES = 1024 * 1024
+/** Bytes searched for the end of the first line; a longer line counts as one object. */
+const FIRST_LINE_BYTES_MAX = 1024 * 1024
 /** First bytes of gzip and zip. */
-const PACKED = /^(?:1f8b|504b0304)/
+const COMPRESSED = /^(?:1f8b|504b0304)/
 
 /** Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE, SWARM_BAD_INPUT. */
 export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const stream = asUtf8(chunks)
-  const begun: Uint8Array[] = []
+  const head: Uint8Array[] = []
   let isDocument: boolean | undefined
   let bytes = 0
   // Not `for await`, which would end the stream after reading its beginning.
   for (let next = await stream.next(); next.done !== true; next = await stream.next()) {
-    if (bytes === 0 && PACKED.test(Buffer.from(next.value.subarray(0, 4)).toString('hex')))
+    if (bytes === 0 && COMPRESSED.test(Buffer.from(next.value.subarray(0, 4)).toString('hex')))
       throw new SwarmError('SWARM_BAD_INPUT', 'the file is compressed', 'Unpack it first, with gunzip or unzip.')
-    begun.push(next.value)
+    head.push(next.value)
     bytes += next.value.length
-    isDocument ??= bytes > LOOK_BYTES ? false : looksIndented(begun)
+    isDocument ??= bytes > FIRST_LINE_BYTES_MAX ? false : looksIndented(head)
     if (isDocument === false) break
     if (bytes > DOCUMENT_BYTES_MAX)
       throw new SwarmError(
@@ -144,8 +146,8 @@ export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenera
         'Write one object per line, for example with `jq -c .[]`.',
       )
   }
-  const lines = isDocument === true ? objectLines(Buffer.concat(begun).toString('utf8')) : undefined
-  if (lines === undefined) yield* begun
+  const lines = isDocument === true ? objectLines(Buffer.concat(head).toString('utf8')) : undefined
+  if (lines === undefined) yield* head
   else yield Buffer.from(lines)
   yield* stream
 }
@@ -153,8 +155,8 @@ export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenera
 /**
  * Returns whether the file starts with an array or an indented object; undefined while its first line has not ended.
  */
-function looksIndented(begun: readonly Uint8Array[]): boolean | undefined {
-  const text = Buffer.concat(begun).toString('utf8').trimStart()
+function looksIndented(head: readonly Uint8Array[]): boolean | undefined {
+  const text = Buffer.concat(head).toString('utf8').trimStart()
   const end = text.indexOf('\n')
   if (text.startsWith('[')) return true
   if (end < 0) return undefined
@@ -210,7 +212,7 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
 
 const MARKDOWN = /\.(?:md|markdown)$/i
 
-/** Returns the lines of a Markdown file. */
+/** Returns the JSON lines for a Markdown file. */
 const pageLines = (file: string): readonly string[] =>
   itemsOfPage(basename(file).replace(MARKDOWN, ''), decodeConsole(readFileSync(file))).map((item) =>
     JSON.stringify(item),
@@ -250,7 +252,7 @@ export function itemsIn(file: string | undefined): Readable {
   return Readable.from(lines, { objectMode: false })
 }
 
-/** Undefined for a path that is neither a folder nor a Markdown file. */
+/** Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. */
 function markdownFiles(path: string): readonly string[] | undefined {
   const found = statSync(path, { throwIfNoEntry: false })
   if (!found?.isDirectory()) return found && MARKDOWN.test(path) ? [path] : undefined
@@ -261,16 +263,18 @@ function markdownFiles(path: string): readonly string[] | undefined {
     .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
 }
 
-/** Converts the JSON lines of other programs, each in its place. Reads the input once, because it may be a pipe. */
+/**
+ * Converts the JSON lines of other programs, keeping line numbers. Reads the input once, because it may be a pipe.
+ */
 async function* withForeignItems(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const held: Uint8Array[] = []
   let isForeign: boolean | undefined
   for await (const chunk of lines) {
     held.push(chunk)
     if (isForeign === undefined) {
-      const begun = Buffer.concat(held).toString('utf8').trimStart()
-      if (FOREIGN.test(begun)) isForeign = true
-      else if (begun.includes('\n') || begun.length > LOOK_BYTES) isForeign = false
+      const head = Buffer.concat(held).toString('utf8').trimStart()
+      if (FOREIGN.test(head)) isForeign = true
+      else if (head.includes('\n') || head.length > FIRST_LINE_BYTES_MAX) isForeign = false
     }
     if (isForeign === false) yield* held.splice(0)
   }
@@ -278,7 +282,9 @@ async function* withForeignItems(lines: AsyncIterable<Uint8Array>): AsyncGenerat
   else yield* held
 }
 
-/** Leaves any other line as it is: the node takes it, or refuses it and names its number. */
+/**
+ * Converts one line. Unknown lines are left unchanged: the node accepts them, or names their numbers in its error.
+ */
 function converted(line: string): string {
   const one = readJson(line)
   if (!isObject(one)) return line
@@ -297,7 +303,7 @@ interface Progress {
   end(): void
 }
 
-/** Shows the progress of long work on one line; nothing when the stream is no terminal. */
+/** Shows the progress of long work on one line, if the stream is a terminal. */
 export function progress(
   textOf: (lines: number) => string,
   stream: Pick<NodeJS.WriteStream, 'isTTY' | 'write'> = process.stderr,
@@ -321,7 +327,7 @@ export function progress(
   }
 }
 
-/** Shows how long one long call takes, which reports nothing itself. */
+/** Shows the elapsed time of a long call that reports no progress itself. */
 export async function whileWaiting<T>(text: string, work: Promise<T>): Promise<T> {
   const shown = progress((seconds) => `${text} … ${seconds} s`)
   const timer = setInterval(() => shown.add(1), 1_000)

@@ -6,9 +6,9 @@ import { isRunning, makeDirectory, namesIn, readText, statePaths } from '../comm
 import { readJson } from '../common/index.ts'
 
 /*
- * A node runs from a copy of its program in the state directory, so an update can replace the installed files while it
- * runs: what it loads later (workers, MCP, pages) fits what it has loaded before. The single file unpacks itself into
- * the same folder.
+ * A node runs from a copy of its program in the state directory, so that an update can replace the installed files
+ * while it runs: what it loads later (workers, MCP, pages) matches what it loaded before. The single executable
+ * unpacks itself into the same folder.
  */
 
 export interface Manifest {
@@ -59,7 +59,7 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: Put): 
     for (const other of readdirSync(parent)) if (other !== build) removeUnused(join(parent, other))
   }
   const addon = needed.find((file) => file.endsWith(`${process.platform}-${process.arch}.node`))
-  // A file system can forbid programs (`noexec`), which only shows when one is loaded.
+  // A file system may be mounted `noexec`, which only shows when a native module is loaded.
   if (addon !== undefined) process.dlopen({ exports: {} }, join(folder, addon))
   const mark = join(folder, USERS, String(process.pid))
   makeDirectory(dirname(mark))
@@ -86,7 +86,7 @@ export function copyFor(args: readonly string[]): string | undefined {
   try {
     const copy = makeCopy(programsIn(stateDirOf(args)), manifest, (file, to) => linkOrCopy(join(installed, file), to))
     if (manifestOf(installed)?.build === manifest.build) return pathToFileURL(join(copy, MAIN)).href
-    // An update is under way, and the copy may have files of both.
+    // An update is under way, and the copy may have files of both versions.
     rmSync(copy, { recursive: true, force: true })
   } catch {}
   return undefined
@@ -110,7 +110,7 @@ export function stateDirOf(args: readonly string[]): string | undefined {
 export const programsIn = (stateDir: string | undefined): string =>
   join(statePaths(process.env, stateDir).root, 'program')
 
-/** A link takes no space, but works only for own files on the same file system. */
+/** Prefers a hard link, which takes no space but works only for the user's own files on the same file system. */
 function linkOrCopy(from: string, to: string): void {
   try {
     linkSync(from, to)

@@ -61,7 +61,7 @@ export function show<Answer>(
   return 0
 }
 
-/** Prints the sentence of the personality, which JSON has as a field. */
+/** Prints the personality's message, except with `--json`, where it is a field. */
 export function sayMessage(
   { json }: { readonly json?: boolean },
   { message }: { readonly message?: string | undefined },
@@ -69,7 +69,7 @@ export function sayMessage(
   if (message && !json) say(plain(message))
 }
 
-/** `2 min`, since a time of an answer. */
+/** Returns the time elapsed since a timestamp of a reply: `2 min`. */
 export const since = (time: string): string => ago(Date.now() - Date.parse(time))
 
 /** Names the secrets that the node removed. */
@@ -83,13 +83,13 @@ export const redactedText = ({
 export const missingText = (missing: readonly string[]): readonly string[] =>
   missing.length > 0 ? [`no answer from ${plain(missing.join(', '))}`] : []
 
-/** A command line that cannot be run: why, and what to type instead. */
+/** Returns the error for a command line that cannot be run: why, and what to type instead. */
 export const wrongUsage = (why: string, next?: string): SwarmError => new SwarmError('SWARM_USAGE', why, next)
 
 /** Hint for unexpected errors. */
 const LOOK_CLOSER = 'Run it again with --verbose for the stack, or see `mcp-swarm logs`.'
 
-/** Output of a command with `--json` that failed. */
+/** Returns the output of a failed command with `--json`. */
 export function errorJson(thrown: unknown): object {
   const { code, exit, message, next } = asSwarmError(thrown)
   return {
@@ -101,7 +101,7 @@ export function errorJson(thrown: unknown): object {
 /** Prints what failed and why, what to do, and the code. Returns the exit code. */
 export function printError(thrown: unknown, verbose: boolean): number {
   const error = asSwarmError(thrown)
-  // "The command line is not valid" says nothing beside "unknown command 'edti'".
+  // "The command line is not valid" adds nothing to "unknown command 'edti'".
   const text = error.code === 'SWARM_USAGE' ? error.why : error.message
   say(`${paint('red', 'error', process.stderr)}: ${plain(text)}`)
   const next = error.next ?? (verbose ? undefined : LOOK_CLOSER)

@@ -11,8 +11,8 @@ const TEXT_WIDTH = 80
 const PLAIN: ReadonlySet<string> = new Set(['completion', 'knowledge', 'simulate', 'version'])
 
 /**
- * A command sets the exit code of the process. `only`: the command that will run, because building all of them takes a
- * tenth of the time of a short one; without it, or if there is none of this name, the program has all commands.
+ * Builds the program; its commands set the exit code of the process. `only`: the command that will run, because
+ * building all of them takes a tenth of a short command's time. If it is missing or unknown, all commands are built.
  */
 export function createProgram(only?: string): Command {
   const program = new Command('mcp-swarm')
@@ -39,7 +39,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow)
   const path = usage.split(' ').filter((word) => /^[a-z]/.test(word))
   const name = path.join(' ')
   const parent = path.slice(0, -1).reduce((at, word) => at.commands.find((one) => one.name() === word) ?? at, program)
-  // Arguments that are no subcommand of `knowledge`, flags included, go to `list`.
+  // Arguments that are not a subcommand of `knowledge`, flags included, go to `list`.
   const isDefault = name === 'knowledge list'
   const command = parent.command(usage.slice(name.length - (path.at(-1) ?? '').length), { isDefault })
   command.description(about)

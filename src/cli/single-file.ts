@@ -39,7 +39,7 @@ function unpack(): string | undefined {
   return undefined
 }
 
-/** A folder of this user in the temporary folder, which others can write to. */
+/** Returns a private folder inside the temporary folder, and checks it, since others can write to its parent. */
 function temporary(): string {
   const folder = temporaryFolder()
   mkdirSync(folder, { recursive: true, mode: 0o700 })

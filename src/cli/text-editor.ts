@@ -26,10 +26,10 @@ export async function answerTo(question: string): Promise<string | undefined> {
 }
 
 interface Edit<Result> {
-  /** Name of the file, whose ending tells the editor its format. */
+  /** Name of the file; its extension tells the editor the format. */
   readonly name: string
   readonly text: string
-  /** The command that takes the text from the file when it was refused. */
+  /** Returns the command that submits the saved file again after it was refused. */
   readonly again?: (file: string) => string
   readonly send: (text: string) => Promise<Result>
 }
@@ -61,7 +61,7 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
   }
 }
 
-/** Runs it in a shell, like Git: the command may have arguments. */
+/** Runs the editor in a shell, as Git does, because the command may have arguments. */
 function exitOf(command: string, file: string): Promise<number> {
   const { promise, reject, resolve } = Promise.withResolvers<number>()
   const child =

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { collectingAtRest } from '../../../src/cli/heap.ts'
+import { collectingWhenIdle } from '../../../src/cli/heap.ts'
 
 const MIB = 1024 * 1024
 
-test('garbage is collected at rest after work that took memory, and not after other work', () => {
+test('garbage is collected when the process is idle after work that took memory, and not after other work', () => {
   let heap = 70 * MIB
   let collections = 0
-  const look = collectingAtRest(
+  const look = collectingWhenIdle(
     () => heap,
     () => {
       heap = 38 * MIB
