@@ -59,7 +59,7 @@ test('a fix for another name is known only when it installs the missing extensio
   assert.deepEqual(asked(python('requests'), ['pip install requests'], python('cv2')), [false, 'pip install cv2'])
 })
 
-test('a fix for another folder is known, unless the place tells the problem or the fix deletes there', () => {
+test('a fix for another folder is known, unless the path identifies the problem or the fix deletes there', () => {
   const owner = (path: string): string => `fatal: detected dubious ownership in repository at '${path}'`
   const isSame = (...said: readonly string[]): unknown => asked(owner('/srv/shop'), said, owner('/srv/billing'))?.[0]
   assert.equal(isSame('Trust it', 'git config --global --add safe.directory /srv/shop'), true)

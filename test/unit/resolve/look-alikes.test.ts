@@ -317,7 +317,7 @@ test('a panic in a test of Go is thrown by the test, not by the runtime', () => 
 const noColumn = (name: string): string => `django.db.utils.ProgrammingError: column ${name} does not exist`
 const MIGRATE = { error: noColumn('orders.coupon'), action: 'python manage.py migrate' }
 
-test('a fix that helped with other names is known for these, and after five names for any', () => {
+test('a fix that worked for other names is known for these, and after five names for any', () => {
   const helped = ['users.locale', 'carts.total', 'items.weight', 'shops.city', 'posts.slug'].map(noColumn)
   const [first = ''] = helped
   assert.equal(bandOf(MIGRATE, first), 'similar')
@@ -327,7 +327,7 @@ test('a fix that helped with other names is known for these, and after five name
   assert.equal(bandOf(MIGRATE, noColumn('tags.colour'), helped, [noColumn('logs.level')]), 'similar')
 })
 
-test('a fix that did not help against a look-alike is a possible match for it, and stays known for its own error', () => {
+test('a fix that failed for a look-alike is a possible match for it, and stays known for its own error', () => {
   const own = 'Error: Sync failed: the upstream catalogue answered slowly, giving up after 3 tries'
   const [shared, other] = [{ error: own, action: 'Connect to the VPN' }, `${own} (partner feed)`]
   assert.equal(bandOf(shared, other), 'known')
@@ -344,14 +344,14 @@ test('one name in five files is one name', () => {
   assert.equal(bandOf(shared, missing('left-pad', 'a'), helped), 'similar')
 })
 
-test('a fix that helped against the error of an unknown tool is known for it', () => {
+test('a fix that worked for the error of an unknown tool is known for it', () => {
   const shared = { error: 'Failed to initialize NVML: Driver/library version mismatch', action: 'Reboot' }
   const other = 'the hook failed to start: the loaded kernel module does not match the graphics driver'
   assert.notEqual(bandOf(shared, other), 'known')
   assert.equal(bandOf(shared, other, [other]), 'known')
 })
 
-test('two tracebacks that have only their frames in common are no possible match', () => {
+test('two tracebacks that have only their frames in common are not a possible match', () => {
   const traceback = (error: string): string =>
     `Traceback (most recent call last):\n  File "/srv/shop/report.py", line 2, in <module>\n    run()\n${error}`
   const error = traceback("FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'")

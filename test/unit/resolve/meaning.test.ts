@@ -101,7 +101,7 @@ test('a vector match never displaces a fingerprint match, and weak ones come las
   assert.deepEqual(order, ['print, far', 'print, near', 'fewer words, near', 'words', 'near', 'hardly near'])
 })
 
-test('a near vector alone is no match, but raises the confidence of others', () => {
+test('a near vector alone is not a match, but raises the confidence of others', () => {
   const known = fix(
     'Error: listen EADDRINUSE: address already in use 127.0.0.1:3000\n    at Server.setup (node:net:1:1)',
   )

@@ -138,7 +138,7 @@ test('the same message with another name or other details is another problem', (
   }
 })
 
-test('a value that the fix names may stand anywhere in the text', () => {
+test('a value that the fix names may be anywhere in the text', () => {
   const fix = learnt('error: could not find `protoc` for this build', 'apt install protobuf-compiler, or set PROTOC')
   const text = 'error: could not find the compiler for this build\n  install protoc, or set PROTOC'
   const reported = (said: string): boolean | undefined => {
@@ -158,7 +158,7 @@ test('the missing PHP extension decides, not the package that needs it', () => {
   assert.notEqual(asked(fix, needs('acme/captcha v1.1.9', 'gmp'))?.band, 'known')
 })
 
-test('a name that a program made up decides nothing', () => {
+test('ignores generated names', () => {
   const revision = (id: string): string =>
     `sqlalchemy.exc.CommandError: Can't locate the revision identified by '${id}' in the versions folder`
   const fix = learnt(revision('7c3f90ab41de'), 'Delete the row of alembic_version, and stamp the head.')
@@ -190,7 +190,7 @@ test('a message that begins alike and gives another reason is a possible match a
   assert.equal(isCapped(fix, refused('its publisher signature has expired')), true)
 })
 
-test('advice to install again binds a fix to no name', () => {
+test('advice to install again is not specific to a name', () => {
   const missing = (name: string): string => `Error: ${name} was not found. npm has a bug, see its page`
   const again = learnt(missing("'@acme/linux'"), 'Delete node_modules and run npm install again.')
   assert.equal(isCapped(again, "Error: the optional package was not found. npm has a bug, see '@acme/mac'"), false)

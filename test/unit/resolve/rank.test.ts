@@ -140,7 +140,7 @@ for (const [known, asked] of [
     'asking for the weather of tomorrow\nurllib.error.HTTPError: HTTP Error 500: Internal Server Error',
   ],
 ] as const)
-  test(`"${asked.slice(-28)}" is known in the text it was met in, and possible in another`, () => {
+  test(`"${asked.slice(-28)}" is known in its original context, and possible in another`, () => {
     const ask = knowing({
       known: fix(known, 'restart it', { title: 'the import is too old' }),
       port: fix(inUse(1, 'a.js')),
@@ -196,7 +196,7 @@ test('among items that barely match, one about the same library comes first', ()
   )
 })
 
-test('another crash of the same program is no match, also of a fix that helped before', () => {
+test('another crash of the same program does not match, even a fix that worked before', () => {
   const crash = (file: string, line: string, error: string): string =>
     `/srv/${file}:1\n${line}\n      ^\n\n${error}\n    at Module._compile (node:internal/modules/cjs/loader:1929:14)\n\nNode.js v24.21.0\n`
   const text = crash('shop/t.js', "const c = require('./cfg.json'); check(c)", 'Error: port 9000 is above the limit')

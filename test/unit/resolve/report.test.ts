@@ -114,7 +114,7 @@ const runtimes: readonly (readonly [name: string, report: ErrorReport, printed: 
   ],
 ]
 for (const [name, report, printed] of runtimes)
-  test(`what ${name} prints is what it tells`, () => {
+  test(`what ${name} prints matches its error report`, () => {
     const seen = templates(understand({ text: printed }).primary)
     assert.ok(seen.length > 0)
     assert.deepEqual(templates(understand({ report }).primary), seen)

@@ -228,7 +228,7 @@ test('a likely built-in match comes before an unlikely one of a colleague, which
   assert.deepEqual(await titles(0.5, 2), ['ours', own.title])
 })
 
-test('an outcome without an item does not count for a shared fix that stood below a built-in one', async () => {
+test('an outcome without an item does not count for a shared fix that was listed below a built-in one', async () => {
   const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
   const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
   const { starter: _starter, ...fix } = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', confidence: 0.05 }
