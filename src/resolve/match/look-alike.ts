@@ -92,17 +92,18 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isBareReason = REASON.test(template) && params.length === 0
   const isVerdict = VERDICT.test(template)
   const isFault = FAULT.test(`${type}: ${message}`)
+  // A quoted expression, `left == right`, is no name.
+  const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const mark = markOf(template)
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
   const needsContext = thrower === undefined && isGeneric({ message, tool, type })
   const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
 
-  /** A patch is for one line: the next failed test in that file has the same message but another cause. */
+  /** A captured fix is for one line: the next failed test in that file has the same message but another cause. */
   const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
-    fix === 'edit'
-      ? theirs !== thrower || line !== primary?.line
-      : theirs !== thrower && (isFault || (fix === 'seen' && namesChecksum(params) === undefined))
+    (theirs !== thrower || (fix !== undefined && line !== primary?.line)) &&
+    (fix === 'edit' || isFault || (fix === 'seen' && isNameless))
 
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>

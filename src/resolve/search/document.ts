@@ -189,7 +189,7 @@ function shownOf(item: Item, { detail }: Problem): Shown {
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
     fix,
-    line: fix === 'edit' ? detail.primary?.line : undefined,
+    line: fix && detail.primary?.line,
     titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,
     isUntitled: texts.some((text) => text?.startsWith(start)),
     ...boundTo(detail, solution),

@@ -42,7 +42,7 @@ export interface Shown {
    * captured commands, which no person has reviewed.
    */
   readonly fix?: 'edit' | 'seen' | undefined
-  /** The line of the error, for an `edit`. */
+  /** The line of the error, with a `fix`. */
   readonly line?: number | undefined
   /** Share of the title's words that the error has, 0 to 1. */
   readonly titled: number
@@ -55,7 +55,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.25`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.26`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

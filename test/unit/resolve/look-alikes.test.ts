@@ -244,6 +244,15 @@ test('a patch of source code is known only where the same line throws, and one o
   for (const file of settings.split(/\s+/)) assert.deepEqual(bands(file), ['known', 'known', 'known'], file)
 })
 
+test('a captured command is known for a failed assertion only in the same line', () => {
+  const panic = "thread 'a' panicked at src/lib.rs:2:17:\nassertion `left == right` failed"
+  for (const error of [failedIn('cart.py'), panic]) {
+    const bandFor = (asked: string): Match['band'] | undefined =>
+      bandOf({ error, action: 'Run `make db`.', commands: [{ run: 'make db' }], source: 'capture' }, asked)
+    assert.deepEqual([bandFor(error), bandFor(error.replace('2', '9'))], ['known', 'similar'])
+  }
+})
+
 test('a captured command is known in another file only for a message with names', () => {
   const bandFor = (error: string, source: 'capture' | 'cli'): Match['band'] | undefined =>
     bandOf(
