@@ -86,9 +86,10 @@ export class Bridge {
     const cancel = new AbortController()
     const key = id ?? Symbol('notification')
     const isGuide = method === 'tools/call' && params?.name === 'guide_feature'
+    const way = isGuide ? { post: this.#postGoal, shown: this.#withProject } : { post: this.#post, shown: String }
     const done =
       fallback === undefined
-        ? forward(line, message, { post: this.#post, shown: isGuide ? this.#withProject : String }, cancel.signal)
+        ? forward(line, message, way, cancel.signal)
         : forwardList(line, message, fallback, this.#post, this.#starting)
     const isSubscription = method === 'subscriptions/listen'
     this.#open.set(key, { cancel, isSubscription, done: done.finally(() => this.#open.delete(key)) })
@@ -104,6 +105,11 @@ export class Bridge {
     const connection = await this.#connection.catch(() => undefined)
     connection?.agent.destroy()
     return this.#exit
+  }
+
+  readonly #postGoal: Post = async (body, headers, signal) => {
+    const [{ withStack }] = await Promise.all([import('./stack.ts'), this.#folder.enter()])
+    return this.#post(await withStack(body).catch(() => body), headers, signal)
   }
 
   /** Adds the state of a guide's steps in the agent's folder, which the node cannot read. */

@@ -77,6 +77,13 @@ export async function stackHere(cwd = process.cwd()): Promise<readonly string[]>
   return read(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
 }
 
+/** Adds the stack of this folder to a call of the tool `guide_feature` that names none. */
+export async function withStack(call: string): Promise<string> {
+  const message = JSON.parse(call) as { readonly params: { readonly arguments: { stack?: unknown } } }
+  message.params.arguments.stack ??= await stackHere()
+  return JSON.stringify(message)
+}
+
 /** Returns the folder of the project: the one with its manifests, else its repository, else `cwd`. */
 export const projectFolder = async (cwd = process.cwd()): Promise<string> => (await manifestsHere(cwd)).folder
 
@@ -110,7 +117,7 @@ async function read(folder: string, names: readonly string[]): Promise<readonly 
   const first = lists.flatMap((list) => list.slice(0, 1))
   const others = lists.flatMap((list) => list.slice(1))
   const all = [...first, ...others.filter((name) => isTechnology(name)), ...others].map((name) => name.slice(0, 60))
-  return [...new Set(all.filter((name) => name.trim() !== ''))].slice(0, STACK_MAX)
+  return [...new Set(all.filter((name) => /^[!-~]+$/.test(name)))].slice(0, STACK_MAX)
 }
 
 /** `dependencies = ["fastapi>=0.110"]` and the tables of Poetry. */

@@ -115,6 +115,26 @@ test('the bridge uses a node of another container, and starts none', async (t) =
   assert.deepEqual([stdout, stderr], [`${answer}\n`, ''])
 })
 
+test("an agent's goal gets the stack of its project, unless it names one", async (t) => {
+  const stacks: unknown[] = []
+  const home = await homeWith(t, (request, reply) => {
+    void json(request).then((body) => {
+      const { id, params } = body as { id: number; params: { arguments: { stack: unknown } } }
+      stacks[id] = params.arguments.stack
+      return reply
+        .setHeader('content-type', 'application/json')
+        .end(JSON.stringify({ jsonrpc: '2.0', id, result: {} }))
+    })
+  })
+  writeFileSync(join(home.dir, 'requirements.txt'), 'django\n')
+  const calls = [{ goal: 'add a login' }, { goal: 'add a login', stack: ['go'] }].map((given, id) => {
+    const params = { name: 'guide_feature', arguments: given }
+    return `${JSON.stringify({ jsonrpc: '2.0', id, method: 'tools/call', params })}\n`
+  })
+  await home.cli(['mcp', ...NODE], { input: calls.join('') })
+  assert.deepEqual(stacks, [['python', 'django'], ['go']])
+})
+
 for (const verb of ['run', 'ci'])
   test(`${verb} ends at SIGTERM while it waits for the fix, with the exit code of its command`, async (t) => {
     const asked = Promise.withResolvers<void>()
