@@ -36,6 +36,8 @@ export class GarbageCollection {
   #name: string
   #agreed: number
   #wanted: GcWatermark | null = null
+  /** A newer watermark, which waits until the store has finished its work on `#wanted`. */
+  #queued: GcWatermark | null = null
   #busy: 'sum' | 'collect' | 'drop' | null = null
   #isBehind = false
   #tick = 0
@@ -53,11 +55,10 @@ export class GarbageCollection {
 
   /** Sets the watermark that the swarm agreed on, as known here. */
   set(mark: GcWatermark | null): readonly ReplicaEffect[] {
-    if (!mark || nameOf(mark) === this.#name || nameOf(mark) === (this.#wanted && nameOf(this.#wanted))) return []
-    if (mark.stamp < this.#agreed) return []
-    this.#wanted = mark
-    this.#isBehind = false
-    return this.#busy === null ? this.#begin() : []
+    const latest = this.#queued ?? this.#wanted
+    if (!mark || nameOf(mark) === this.#name || (latest && nameOf(mark) === nameOf(latest))) return []
+    this.#queued = mark
+    return this.#beginQueued()
   }
 
   tick(peers: Peers): readonly ReplicaEffect[] {
@@ -73,7 +74,8 @@ export class GarbageCollection {
   summed(result: Result<string>): readonly ReplicaEffect[] {
     if (this.#busy !== 'sum' || !this.#wanted) return []
     this.#busy = null
-    if (result.ok && result.value === this.#wanted.sum) return this.#collect()
+    if (result.ok && result.value === this.#wanted.sum) return this.#collect(this.#wanted)
+    if (this.#queued) return this.#beginQueued()
     this.#isBehind = true
     const text =
       'deleted items were removed for good while this node was away: it compares its items with the other nodes'
@@ -92,10 +94,10 @@ export class GarbageCollection {
     if (!wanted || !result.ok) {
       // Tried again with the next watermark, or with the next tick of a node that is behind.
       this.#isBehind = wanted !== null
-      return { how, effects: [] }
+      return { how, effects: this.#beginQueued() }
     }
     this.#count += result.value.removed.length
-    if (result.value.more) return { how, effects: collecting ? this.#collect() : [] }
+    if (result.value.more) return { how, effects: collecting ? this.#collect(wanted) : this.#beginQueued() }
     this.#agreed = wanted.stamp
     this.#name = nameOf(wanted)
     this.#isBehind = false
@@ -105,19 +107,23 @@ export class GarbageCollection {
     if (this.#count > 0)
       effects.push({ do: 'note', level: 'info', text: `${this.#count} revisions of deleted items were removed` })
     this.#count = 0
-    return { how, effects }
+    return { how, effects: [...effects, ...this.#beginQueued()] }
   }
 
-  #begin(): readonly ReplicaEffect[] {
-    if (!this.#wanted) return []
+  #beginQueued(): readonly ReplicaEffect[] {
+    const mark = this.#queued
+    if (!mark || this.#busy !== null) return []
+    this.#queued = null
+    if (mark.stamp < this.#agreed) return []
+    this.#wanted = mark
+    this.#isBehind = false
     this.#busy = 'sum'
-    return [{ do: 'sum', until: this.#wanted.stamp, to: null }]
+    return [{ do: 'sum', until: mark.stamp, to: null }]
   }
 
-  #collect(): readonly ReplicaEffect[] {
-    if (!this.#wanted) return []
+  #collect({ stamp }: GcWatermark): readonly ReplicaEffect[] {
     this.#busy = 'collect'
-    return [{ do: 'collect', until: this.#wanted.stamp }]
+    return [{ do: 'collect', until: stamp }]
   }
 }
 
