@@ -100,7 +100,7 @@ export class Holdings {
 
   /** Another content is stored under its number now. */
   displaced(revision: Revision): void {
-    if (!isPrivateOrigin(revision.origin)) this.#remove(revisionHash(revision))
+    this.#deleted(revision.origin, revision.seq, revisionHash(revision))
   }
 
   /** Removes collected revisions: `sure` by this node itself, `reported` because others report it. */
@@ -108,7 +108,7 @@ export class Holdings {
     for (const { hash, origin, seq } of removed) {
       this.#have.set(origin, missingFrom([[seq, seq]], this.held(origin)))
       if (this.held(origin).length === 0) this.#have.delete(origin)
-      if (!isPrivateOrigin(origin)) this.#remove(hash)
+      this.#deleted(origin, seq, hash)
       this.#mark(how, origin, seq, seq)
     }
   }
@@ -204,6 +204,14 @@ export class Holdings {
     if (!isItemId(item)) return
     if (isPrivateOrigin(origin) && !deleted) this.#private.add(item)
     else this.#private.delete(item)
+  }
+
+  /** Takes a revision that left the store out of the sum. Private and withheld revisions are not in it. */
+  #deleted(origin: OriginId, seq: number, hash: string): void {
+    const withheld = this.#withheld.get(origin)
+    const wasWithheld = withheld?.delete(seq)
+    if (withheld?.size === 0) this.#withheld.delete(origin)
+    if (!wasWithheld && !isPrivateOrigin(origin)) this.#remove(hash)
   }
 
   #add(hash: string): void {

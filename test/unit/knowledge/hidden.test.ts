@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nodeId, originId, ok, privateOriginOf, recordId } from '../../../src/common/index.ts'
+import { nodeId, originId, ok, privateOriginOf, recordId, revisionHash } from '../../../src/common/index.ts'
 import { Replica, type Revision, type StoreState } from '../../../src/knowledge/index.ts'
 import { committed, draft, emptyState, fakeIdentity, newReplica, of } from '../../support/replica.ts'
 
@@ -187,4 +187,14 @@ test('revisions of others are passed on unchanged', () => {
   const [read] = of(a.receive(nodeId('c'), { kind: 'pull', id: 1, origin, from: 1, to: 1 }), 'read')
   const [page] = of(a.loaded(read?.token ?? 0, ok(revisions)), 'send')
   assert.equal(page?.message.kind === 'page' && page.message.revisions.length, 1)
+})
+
+test('collecting a withheld revision leaves the digest as it is', () => {
+  const { a, revisions } = withOld()
+  a.up(B)
+  pull(a, revisions)
+  const before = a.digest
+  const removed = revisions.slice(1, 2).map((one) => ({ origin: PUBLIC, seq: one.seq, hash: revisionHash(one) }))
+  a.collected(ok({ removed, more: false, items: 2, conflicts: 0 }))
+  assert.deepEqual([a.digest, a.hidesSome], [before, false])
 })
