@@ -55,8 +55,9 @@ export class HybridClock {
     if (!this.isAhead(stamp)) this.#last = Math.max(this.#last, stamp)
   }
 
-  /** Promises never to give a stamp at or below this one. */
-  neverBelow(stamp: number): void {
+  /** Promises never to issue a stamp at or below this one. Returns the floor, which never decreases. */
+  neverBelow(stamp: number): number {
     this.#floor = Math.max(this.#floor, stamp)
+    return this.#floor
   }
 }

@@ -560,9 +560,9 @@ export class Replica {
     if (millisOf(until) > this.#hybrid.now) return refuse('that date is in the future')
     if (this.#parking.all.some(({ hlc }) => hlc <= until)) return refuse('it has deferred revisions of that time')
     if (!this.isCaughtUp) return refuse('it is not in sync yet')
-    this.#hybrid.neverBelow(until)
+    const floor = this.#hybrid.neverBelow(until)
     this.#effects.push(
-      { do: 'shelve', put: [{ kind: 'mark', key: FLOOR, body: String(until) }], remove: [] },
+      { do: 'shelve', put: [{ kind: 'mark', key: FLOOR, body: String(floor) }], remove: [] },
       { do: 'sum', until, to: { peer: from, id } },
     )
   }

@@ -468,3 +468,10 @@ test('signatures cover every field', () => {
     assert.equal(of(effects, 'commit').length, 0, JSON.stringify(change))
   }
 })
+
+test('a request for an earlier checksum does not lower the stored promise', () => {
+  const promise = { kind: 'mark', key: 'never-before', body: '900000' } as const
+  const replica = newReplica('a', undefined, { shelf: [promise] })
+  const [shelve] = of(replica.receive(b, { kind: 'cut', id: 1, until: 5 }), 'shelve')
+  assert.deepEqual(shelve?.put, [promise])
+})
