@@ -299,7 +299,7 @@ export class Router {
 
   /** Asks the least busy node that fits, and the next one when it is gone, refuses or fails. */
   ask(question: Ask, done: Done<Answered>): void {
-    const { needs, topic = '' } = question
+    const { needs } = question
     const tried = new Set<NodeId>()
     const since = this.#now
     const next = (error?: SwarmError): void => {
@@ -307,7 +307,7 @@ export class Router {
       // Nodes with a module may hold different data, so everyone asks them in the same order.
       const node =
         needs === undefined
-          ? this.#leastBusy(able, this.#topics[topic] ?? [])
+          ? this.#leastBusy(able, this.#specialists(question))
           : able.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]
       // The caller can search its own copy, unless it needs a module.
       const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
@@ -324,7 +324,7 @@ export class Router {
 
   /** Asks those that may know more after a weak answer: they hold other items, know the topic, or search by meaning. */
   askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly Answered[]>): void {
-    const specialists = this.#topics[question.topic ?? ''] ?? []
+    const specialists = this.#specialists(question)
     const hasEmbeddings = this.#parts.modules.includes('embeddings')
     const more = this.#able(question, new Set(asked))
       .filter(
@@ -401,6 +401,11 @@ export class Router {
       if (not.has(id) || !isFit || isDrained || worker.isDraining || !worker.isFree(this.#now)) return false
       return needs === undefined || worker.modules.includes(needs)
     })
+  }
+
+  /** The topic comes from a user's question and can be `constructor`. */
+  #specialists({ topic = '' }: Ask): readonly NodeId[] {
+    return (Object.hasOwn(this.#topics, topic) && this.#topics[topic]) || []
   }
 
   /** The least busy and nearest node of the best role, and of the specialists unless these are busy. */

@@ -185,3 +185,10 @@ test('answers that were not asked for are ignored', () => {
   world.router.receive(asked.to, worked)
   assert.equal(world.done.size, 1)
 })
+
+test('a topic named like a property of every object has no specialists', () => {
+  const world = new RouterWorld({ nodes: workers(1) })
+  world.ask({ topic: 'constructor' })
+  world.router.askMore({ about: 'error', input: null, topic: 'constructor' }, [], () => {})
+  assert.equal(world.open[0], node(0))
+})
