@@ -1,4 +1,4 @@
-import { asSwarmError, type Clock, projectName, reach, SwarmError, wordsOf } from '../common/index.ts'
+import { asSwarmError, type Clock, errorTable, projectName, reach, SwarmError, wordsOf } from '../common/index.ts'
 import { outbound, plainDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { LETTERS, lettersOf, ranked, type Scored } from './alike.ts'
@@ -357,9 +357,11 @@ export class MemoryService {
           await this.#with(async (store) => store.put(await inherited(store, draft)))
         } catch (thrown) {
           const error = asSwarmError(thrown)
-          if (error.code === 'SWARM_MEMORY_DOWN') {
+          if (errorTable[error.code].retry) {
             await outbox.drop(at)
-            return
+            // `#with` has logged an unreachable store; `tick` logs the other errors.
+            if (error.code === 'SWARM_MEMORY_DOWN') return
+            throw error
           }
           // It will never be accepted, so it is only counted and logged.
           this.#lost += 1

@@ -399,3 +399,20 @@ test('a vector that is computed later is that of the question, not of the answer
   const search = { op: 'search', text: 'kubernetes ingress', mode: 'semantic', limit: 5 } as const
   assert.deepEqual((await made.service.answer({ ...search, projects: [] }, OWN)).hits, [])
 })
+
+test('queued memories survive a store that is full or closing', async (t) => {
+  for (const code of ['SWARM_DISK_FULL', 'SWARM_STOPPING'] as const) {
+    const world = await bench(t)
+    const { outbox, service, store } = world
+    world.isAway = true
+    for (const question of ['one', 'two']) await service.answer({ op: 'store', memory: given(question, 'r') }, OWN)
+    world.isAway = false
+    world.now += 60_000
+    const put = t.mock.method(store, 'put', () => Promise.reject(new SwarmError(code, 'not now')))
+    await service.tick()
+    assert.deepEqual([outbox.size, service.status().lost], [2, 0], code)
+    put.mock.restore()
+    await service.tick()
+    assert.deepEqual([outbox.size, (await store.facts()).memories], [0, 2])
+  }
+})
