@@ -32,7 +32,8 @@ export const questionKey = (question: string): string =>
     .normalize('NFC')
     .toLowerCase()
     .replaceAll(/\s+/gu, ' ')
-    .replace(/[\s?!.。？！]+$/u, '')
+    // The lookbehind tries each run of punctuation once; without it the time is quadratic.
+    .replace(/(?<![\s?!.。？！])[\s?!.。？！]+$/u, '')
     .trim()
 
 /** The default id of a question: `q_` and 16 hex digits. */
