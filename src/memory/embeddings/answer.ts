@@ -1,5 +1,5 @@
-import { quantised, readJson, SwarmError } from '../../common/index.ts'
-import { plain, redact } from '../../safety/index.ts'
+import { oneLine, quantised, readJson, SwarmError } from '../../common/index.ts'
+import { redact } from '../../safety/index.ts'
 
 /** Limits of plausible dimensions of a model. */
 const DIMENSIONS_MIN = 8
@@ -77,9 +77,8 @@ function dataOf(body: string): readonly { readonly index?: number; readonly embe
 
 /** Returns the endpoint's reason for a refusal, without the key or other secrets. */
 export function refusal(status: number, body: string, key: string | undefined, afterMs = 0): SwarmError {
-  const words = key ? body.replaceAll(key, '<key>') : body
-  const said = plain(redact(messageIn(words)).text)
-    .replaceAll(/\s+/g, ' ')
+  const message = messageIn(body)
+  const said = oneLine(redact(key ? message.replaceAll(key, '<key>') : message).text)
     .slice(0, SAID_CHARS_MAX)
     .trim()
   const why = `the embedding endpoint answered ${status}${said === '' ? '' : `: ${said}`}`
@@ -97,10 +96,7 @@ const NEXT: Readonly<Record<number, string>> = {
 }
 
 function messageIn(body: string): string {
-  try {
-    const { error } = JSON.parse(body) as { error?: string | { message?: string } }
-    return String(typeof error === 'object' ? error.message : (error ?? body))
-  } catch {
-    return body
-  }
+  const { error } = (readJson(body) ?? {}) as { error?: string | { message?: unknown } | null }
+  const message = typeof error === 'object' ? error?.message : error
+  return typeof message === 'string' ? message : body
 }
