@@ -167,6 +167,6 @@ export class Circuit {
   failed(now: number): void {
     this.#failures += 1
     const beyond = this.#failures - FAILURES_MAX
-    if (beyond >= 0) this.#shutUntil = now + Math.min(PAUSE_MS_MAX, PAUSE_MS * 2 ** Math.min(beyond, 16))
+    if (beyond >= 0) this.shut(now, Math.min(PAUSE_MS_MAX, PAUSE_MS * 2 ** beyond))
   }
 }

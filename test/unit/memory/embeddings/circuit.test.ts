@@ -25,3 +25,10 @@ test('a success resets it', () => {
   circuit.failed(0)
   assert.equal(circuit.shutFor(0), 0)
 })
+
+test('a failure of a concurrent call does not shorten a Retry-After', () => {
+  const circuit = new Circuit()
+  circuit.shut(0, 600_000)
+  for (let at = 0; at < 3; at++) circuit.failed(0)
+  assert.equal(circuit.shutFor(0), 600_000)
+})
