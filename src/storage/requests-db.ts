@@ -28,6 +28,7 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
   let worker = start()
   let opening: Promise<StoredTasks> | undefined
   let isOpen = false
+  let isClosed = false
   const open = (): Promise<StoredTasks> =>
     (opening ??= worker.open({ file, now: clock.now() }).then(
       (state) => {
@@ -36,7 +37,7 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
       },
       (error: unknown) => {
         // A full disk may have space again.
-        worker = start()
+        if (!isClosed) worker = start()
         opening = undefined
         throw error
       },
@@ -49,7 +50,10 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
   return {
     ...taskCalls(call),
     open: () => (existsSync(file) || existsSync(`${file}-wal`) ? open() : Promise.resolve({ tasks: [] })),
-    close: () => worker.close(),
+    close: () => {
+      isClosed = true
+      return worker.close()
+    },
   }
 }
 

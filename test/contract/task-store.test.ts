@@ -102,6 +102,17 @@ suite('task store: the file', () => {
     await second.close()
   })
 
+  test('calls after closing are refused, and start no thread', async (t) => {
+    const file = join(scratch(t), 'requests.db')
+    const store = openRequestStore({ file, clock: Date })
+    await store.close()
+    for (const id of ['a', 'b']) {
+      const result = await new Promise<Result<void>>((resolve) => store.put([{ id, meta: '1' }], resolve))
+      assert.equal(!result.ok && result.error.code, 'SWARM_STOPPING')
+    }
+    assert.ok(!existsSync(file))
+  })
+
   test('a file of another program is not changed', async (t) => {
     const file = join(scratch(t), 'requests.db')
     writeFileSync(file, Buffer.concat([Buffer.from('SQLite format 3\0'), Buffer.alloc(4080, 1)]))
