@@ -1,6 +1,8 @@
 /** One bit per dimension, in words of 32. */
 const WORD_BITS = 32
 const ROOM_MIN = 256
+/** Evictions that one sort prepares. */
+const EVICTION_BATCH = 4096
 
 /**
  * The signs of many vectors, packed in memory: the number of different signs estimates the distance of two vectors at
@@ -12,6 +14,8 @@ export class SignBits {
   #bits: Uint32Array
   #ids: number[] = []
   readonly #slots = new Map<number, number>()
+  /** Eviction order: the lowest ids, descending. May contain ids that were dropped since it was sorted. */
+  #lowest: number[] = []
 
   constructor(dimensions: number, bytesMax: number) {
     this.#words = Math.ceil(dimensions / WORD_BITS)
@@ -33,10 +37,11 @@ export class SignBits {
     let slot = this.#slots.get(id)
     if (slot === undefined) {
       if (this.size >= this.#countMax) {
-        const oldest = this.#ids.reduce((least, one) => Math.min(least, one), Infinity)
+        const oldest = this.#oldest()
         if (oldest > id) return false
         this.drop(oldest)
       }
+      if (id < (this.#lowest[0] ?? 0)) this.#lowest = []
       slot = this.#ids.length
       this.#ids.push(id)
       this.#slots.set(id, slot)
@@ -115,6 +120,13 @@ export class SignBits {
     const ids: number[] = []
     for (let at = 0; at < this.size && ids.length < count; at += step) ids.push(this.#ids[Math.floor(at)] as number)
     return ids
+  }
+
+  /** Returns the lowest id. Sorts once for many evictions, since ids usually arrive in ascending order. */
+  #oldest(): number {
+    while (this.#lowest.length > 0 && !this.#slots.has(this.#lowest.at(-1) as number)) this.#lowest.pop()
+    if (this.#lowest.length === 0) this.#lowest = this.#ids.toSorted((a, b) => b - a).slice(-EVICTION_BATCH)
+    return this.#lowest.at(-1) as number
   }
 
   #makeRoom(): void {
