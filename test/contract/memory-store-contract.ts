@@ -215,7 +215,8 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       )
       assert.equal((await store.list({ ...asks(), only: ['p1'], limit: 100 })).memories.length, 12)
       assert.equal((await store.list({ ...asks(), tag: 'five', limit: 100 })).memories.length, 5)
-      assert.equal((await store.list({ ...asks(), tag: 'fiv', limit: 100 })).memories.length, 0)
+      for (const tag of ['fiv', ','])
+        assert.equal((await store.list({ ...asks(), tag, limit: 100 })).memories.length, 0)
       await assert.rejects(store.list({ ...asks(), limit: 5, after: 'nonsense' }), { code: 'SWARM_BAD_INPUT' })
     })
 

@@ -94,9 +94,11 @@ export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean
       AND o.newest = 1 AND o.rev > v.rev AND ${visibleTo(filter, 'o')})`,
   ]
   if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
-  // Matches the JSON string with its quotes, not a part of another tag.
-  if (filter.tag !== undefined)
-    parts.push(sql`${sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')}(v.tags, ${JSON.stringify(filter.tag)}) > 0`)
+  if (filter.tag !== undefined) {
+    // With a comma for its `[`, every tag in the JSON list starts with `,"`; the text between two tags does not.
+    const find = sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')
+    parts.push(sql`${find}(',' || substr(v.tags, 2), ${`,${JSON.stringify(filter.tag)}`}) > 0`)
+  }
   return sql<boolean>`(${sql.join(parts, sql` AND `)})`
 }
 
