@@ -47,8 +47,9 @@ function openBackup(file: string): { readonly db: Database.Database; readonly ma
     const manifest = manifestIn(db, file)
     check(db, file)
     const { digest, revisions } = factsOf(db)
-    if (digest !== manifest.digest || revisions !== manifest.revisions)
+    if (revisions !== manifest.revisions)
       throw damaged(file, `it has ${revisions} revisions instead of ${manifest.revisions}`)
+    if (digest !== manifest.digest) throw damaged(file, 'its revisions do not match the checksum in its manifest')
     return { db, manifest }
   } catch (thrown) {
     db.close()

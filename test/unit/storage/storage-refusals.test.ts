@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import Database from 'better-sqlite3'
 import { connect, type Layout } from '../../../src/storage/connection.ts'
 import { explain } from '../../../src/storage/database-file.ts'
-import { openKnowledgeStore, openSearchIndex } from '../../../src/storage/index.ts'
+import { makeBackup, openKnowledgeStore, openSearchIndex, readBackup } from '../../../src/storage/index.ts'
 import { type CommitIndex, knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
 import { after, commit, everything, fixedClock, revisions, scratch } from '../../support/storage.ts'
@@ -146,4 +146,16 @@ test('every failure has an explanation', () => {
     assert.equal(error.code, expected, code)
     if (expected !== 'SWARM_INTERNAL') assert.ok(error.next, code)
   }
+})
+
+test('a backup with a changed row is refused with that reason', async (t) => {
+  const folder = scratch(t)
+  const store = openKnowledgeStore({ file: join(folder, 'knowledge.db'), clock: fixedClock })
+  await store.open()
+  await commit(store, revisions(1, 3))
+  const about = { at: 0, version: '0', node: { id: 'a', name: 'a' }, swarm: 's' }
+  const { file } = await makeBackup(store, join(folder, 'backup'), about, false)
+  await store.close()
+  new Database(file).exec('UPDATE revisions SET crc = 0 WHERE seq = 2').close()
+  await assert.rejects(readBackup(file), { code: 'SWARM_STORE_CORRUPT', why: /do not match the checksum/ })
 })
