@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ITEM_LIMITS as MAX, type ItemId, itemId, shortHash, VISIBILITIES } from '../common/index.ts'
+import { ITEM_LIMITS as MAX, type ItemId, itemId, joinLines, shortHash, VISIBILITIES } from '../common/index.ts'
 
 /* The schema of an item, one per kind; unknown fields are kept. `docs/schema` is generated from these objects. */
 
@@ -161,10 +161,10 @@ export const itemJsonSchema = (): object => ({
 
 /** Returns an item's text: a guide's steps, the answer to a question, or free text. Undefined if it has none. */
 export function proseOf(item: Item): string | undefined {
-  if (item.kind === 'qa' && item.qa) return joined([item.qa.response, item.text])
+  if (item.kind === 'qa' && item.qa) return joinLines(item.qa.response, item.text)
   if (item.kind !== 'guide' || !item.guide) return item.text
   const { alternatives = [], done_when: conditions = [], goal, steps } = item.guide
-  return joined([
+  return joinLines(
     ...(goal === item.title ? [] : [goal]),
     ...steps.map((step, index) =>
       [
@@ -179,11 +179,8 @@ export function proseOf(item: Item): string | undefined {
     ...conditions.map((condition) => `done when: ${condition}`),
     ...alternatives.map(({ name, when }) => `instead: ${name}, when ${when}`),
     item.text,
-  ])
+  )
 }
-
-const joined = (parts: readonly (string | undefined)[]): string =>
-  parts.filter((part) => part !== undefined && part !== '').join('\n')
 
 /**
  * Returns the id of a new item, derived from its subject: two nodes that write about the same thing write the same

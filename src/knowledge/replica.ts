@@ -583,10 +583,11 @@ export class Replica {
   #commit(entries: readonly (readonly [Revision, string])[]): void {
     const coming = new Map<OriginId, SeqRanges>()
     for (const [revision] of entries) {
-      this.#hybrid.observe(revision.hlc)
+      const { hlc, origin, seq } = revision
+      this.#hybrid.observe(hlc)
       this.#noteRecord(revision)
+      coming.set(origin, withRange(coming.get(origin) ?? [], seq, seq))
     }
-    for (const [{ origin, seq }] of entries) coming.set(origin, withRange(coming.get(origin) ?? [], seq, seq))
     this.#token += 1
     const revisions = entries.map(([revision]) => revision)
     this.#commits.set(this.#token, { revisions, hashes: new Map(entries), coming })

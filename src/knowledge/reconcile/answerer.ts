@@ -127,12 +127,9 @@ export class Answerer {
 
   #bucket(from: NodeId, guest: Guest, ask: BucketAsk): readonly AnswerEffect[] {
     const { built } = guest
-    if (built && isSame(built.of, ask)) {
-      guest.asked = ask
-      return built.whole ? this.#give(from, guest) : []
-    }
-    guest.built = { of: ask, cells: new Cells(BUCKET_CELLS_MAX), size: 0, whole: false }
     guest.asked = ask
+    if (built && isSame(built.of, ask)) return built.whole ? this.#give(from, guest) : []
+    guest.built = { of: ask, cells: new Cells(BUCKET_CELLS_MAX), size: 0, whole: false }
     return [this.#read(from, guest, ask.bucket, undefined)]
   }
 

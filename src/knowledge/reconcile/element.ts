@@ -43,7 +43,7 @@ export function pageFault(page: Elements, bucket: number, after: Elements | unde
   let last = after
   for (let at = 0; at < page.length; at += ELEMENT_BYTES) {
     const element = page.subarray(at, at + ELEMENT_BYTES)
-    if (element[0] !== bucket % BUCKETS) return `an element of bucket ${element[0]} in bucket ${bucket}`
+    if (element[0] !== bucket) return `an element of bucket ${element[0]} in bucket ${bucket}`
     if (last && Buffer.compare(last, element) >= 0) return 'elements that do not ascend'
     last = element
   }

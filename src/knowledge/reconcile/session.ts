@@ -165,8 +165,7 @@ class SketchSession {
     const cellsMax = this.#parts.sketch.length
     const difference = this.#decoder.estimate(this.#sizeDifference())
     if (length >= cellsMax || difference * NEED_LEAST > cellsMax) return this.#parts.overflow(difference)
-    const least = Math.ceil(length * 1.06) + 16
-    this.#to = Math.min(cellsMax, Math.max(cellsFor(difference, length), least))
+    this.#to = Math.min(cellsMax, nextLength(difference, length))
     return [this.#ask()]
   }
 
@@ -187,6 +186,10 @@ class SketchSession {
     return { do: 'send', message: { kind: 'sketch-ask', id: this.#parts.id, ...more } }
   }
 }
+
+/** Returns the number of cells to have after the next request: what the estimate needs, and at least 6 % more. */
+const nextLength = (difference: number, length: number): number =>
+  Math.max(cellsFor(difference, length), Math.ceil(length * 1.06) + 16)
 
 const ended = (end: SessionEnd): readonly SessionEffect[] => [{ do: 'end', end }]
 const hostile = (why: string): readonly SessionEffect[] => ended({ kind: 'hostile', why })
@@ -376,7 +379,7 @@ class BucketSession {
 
   #askMore(work: Work, size: number, expected: number): void {
     const { length } = work.decoder
-    const to = Math.max(cellsFor(expected, length), Math.ceil(length * 1.06) + 16)
+    const to = nextLength(expected, length)
     if (to > BUCKET_CELLS_MAX || (to - length) * CELL_COST > size * ELEMENT_COST) return this.#askList(work)
     work.to = to
     this.#ask(work)

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../common/index.ts'
+import { HOUR_MS, type NodeId } from '../../common/index.ts'
 
 /** What admission knows about a node. */
 export interface AuthorFact {
@@ -40,6 +40,6 @@ export const SHOWN_MIN = 0.45
 export const CONFIRMED_MIN = 0.55
 
 /** Tolerated difference between the clocks of the admitting and the admitted node. */
-export const ADMITTED_SLACK_MS = 60 * 60_000
+export const ADMITTED_SLACK_MS = HOUR_MS
 /** A stamp further ahead does not count yet. */
 export const AHEAD_MS_MAX = 60_000
