@@ -1,7 +1,7 @@
 import Database from 'better-sqlite3'
 import { createHash } from 'node:crypto'
 import { closeSync, fsyncSync, openSync } from 'node:fs'
-import { SwarmError } from '../common/index.ts'
+import { readJson, SwarmError } from '../common/index.ts'
 import type { Revision } from '../knowledge/index.ts'
 import type { About, BackupMethods, BackupOptions, Manifest } from './backup.ts'
 import { checkHeader, faultIn, readHeader } from './connection.ts'
@@ -84,10 +84,8 @@ function manifestIn(db: Database.Database, file: string): Manifest {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'backup'").get() === undefined)
     throw noBackup(file, 'it is the database of a node; to restore it, copy it back to its place')
   const text = db.prepare<[], string>('SELECT manifest FROM backup').pluck().get() ?? ''
-  try {
-    const manifest = JSON.parse(text) as Manifest
-    if (manifest.v === 1 && typeof manifest.digest === 'string') return manifest
-  } catch {}
+  const manifest = readJson(text) as Manifest | null | undefined
+  if (manifest?.v === 1 && typeof manifest.digest === 'string') return manifest
   throw damaged(file, 'its manifest is invalid')
 }
 

@@ -65,11 +65,7 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
 
   function knownOf(name: string): readonly string[] {
     // `;` follows `:`, so the range contains everything that starts with the name and a colon.
-    return counted
-      .all(`${name}:`, `${name};`, KNOWN_MAX)
-      .filter((one) => writer.countOf(one) > 0)
-      .sort((a, b) => (a < b ? -1 : 1))
-      .slice(0, KNOWN_MAX)
+    return counted.all(`${name}:`, `${name};`, KNOWN_MAX).sort()
   }
 
   return (query) => {

@@ -1,4 +1,4 @@
-import { type Clock, SwarmError } from '../../common/index.ts'
+import { SwarmError } from '../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
 import { callMethod } from '../database-service.ts'
@@ -31,12 +31,12 @@ const late = (): SwarmError =>
   )
 
 /** The memory in one SQLite file, in a thread of its own. Rejects with errors of opening the file. */
-async function openLiteStore(file: string, clock: Clock): Promise<MemoryStore> {
+async function openLiteStore(file: string): Promise<MemoryStore> {
   const worker = new WorkerClient<FileOptions, MemoryCall>({
     entry: workerEntry('memory-worker', import.meta.url),
     name: 'the memory',
   })
-  await worker.open({ file, now: clock.now() })
+  await worker.open({ file, now: Date.now() })
   return storeOf(
     (one) => promised((done) => worker.ask(one, bytesOf(one.args), done)),
     () => worker.close(),
@@ -48,7 +48,6 @@ export interface MemoryStoreOptions {
   readonly url: string
   /** The SQLite file; created when missing, unused when there is a `url`. */
   readonly file: string
-  readonly clock?: Clock | undefined
   /** Called when a server cannot search by vectors, with a sentence for the log, without the password. */
   readonly onNote?: ((text: string) => void) | undefined
 }
@@ -58,12 +57,7 @@ export interface MemoryStoreOptions {
  * SWARM_BAD_CONFIG, SWARM_STATE_DIR, SWARM_DISK_FULL, SWARM_STORE_CORRUPT, but not when a server is down: calls then
  * reject with SWARM_MEMORY_DOWN until it is back. No call takes longer than five seconds.
  */
-export async function openMemoryStore({
-  clock = Date,
-  file,
-  onNote = () => {},
-  url,
-}: MemoryStoreOptions): Promise<MemoryStore> {
-  const store = url === '' ? await openLiteStore(file, clock) : await openPgStore({ url, clock, onNote })
+export async function openMemoryStore({ file, onNote = () => {}, url }: MemoryStoreOptions): Promise<MemoryStore> {
+  const store = url === '' ? await openLiteStore(file) : await openPgStore({ url, onNote })
   return withDeadline(store)
 }

@@ -106,7 +106,7 @@ function wary(pool: pg.Pool, open: () => Promise<pg.PoolClient>): PostgresPool {
     connect: async () => {
       const client = await open()
       let broken = false
-      const noting = (error: Error): void => void (broken = error !== undefined)
+      const noting = (): void => void (broken = true)
       client.on('error', noting)
       const release = (destroy = false): void => {
         client.off('error', noting)
@@ -157,8 +157,9 @@ function inTransactions(client: pg.PoolClient): Ask {
       await begin(text)
       return { command: 'BEGIN', rowCount: null, rows: [] }
     }
-    if (/^(?:commit|rollback)$/i.test(text)) isOpen = false
-    if (isOpen || /^(?:commit|rollback)$/i.test(text)) return client.query({ text, values })
+    const ends = /^(?:commit|rollback)$/i.test(text)
+    if (ends) isOpen = false
+    if (isOpen || ends) return client.query({ text, values })
     await begin('BEGIN')
     try {
       const result = await client.query({ text, values })

@@ -1,5 +1,5 @@
 import { sql } from 'kysely'
-import { type Clock, SwarmError } from '../../common/index.ts'
+import { SwarmError } from '../../common/index.ts'
 import { migrate, MIGRATIONS, newer, versionOf } from './migrations.ts'
 import type { MemoryDb, Particulars } from './particulars.ts'
 import { LOCKS, pgParticulars } from './pg-particulars.ts'
@@ -84,7 +84,6 @@ const BACK_OFF_MS_MAX = 5000
 
 interface PgStoreOptions {
   readonly url: string
-  readonly clock: Clock
   readonly onNote: (text: string) => void
 }
 
@@ -111,16 +110,14 @@ export async function openPgStore(options: PgStoreOptions): Promise<MemoryStore>
 /** The server, whether it can be reached or not. */
 class PgServer {
   readonly #place: string
-  readonly #clock: Clock
   readonly #note: (text: string) => void
   readonly #pool: OpenedPool
   #ready: Promise<MemoryMethods> | undefined
   /** The last error, the end of the back-off, and its length. */
   #down: { readonly why: SwarmError; readonly until: number; readonly ms: number } | undefined
 
-  constructor({ clock, onNote, url }: PgStoreOptions) {
+  constructor({ onNote, url }: PgStoreOptions) {
     this.#place = placeOfUrl(url)
-    this.#clock = clock
     this.#note = onNote
     // An idle connection broke: usually the server stopped, and it may be another one afterwards.
     this.#pool = openPool(url, () => (this.#ready = undefined))
@@ -159,7 +156,7 @@ class PgServer {
 
   async #prepare(): Promise<MemoryMethods> {
     try {
-      const ground = await groundOf(this.#pool.db, this.#clock.now())
+      const ground = await groundOf(this.#pool.db, Date.now())
       const { db } = this.#pool
       // Reported once per connection, so that a slow server does not fill the log.
       let isTold = false

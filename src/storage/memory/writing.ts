@@ -262,10 +262,7 @@ async function dropForgotten(db: MemoryDb, own: Particulars, questions: readonly
 }
 
 /** Replaces non-finite values by 0, so that a faulty model is not asked again forever. */
-const finite = (values: Float32Array): Float32Array =>
-  values.every((value) => Number.isFinite(value))
-    ? values
-    : values.map((value) => (Number.isFinite(value) ? value : 0))
+const finite = (values: Float32Array): Float32Array => values.map((value) => (Number.isFinite(value) ? value : 0))
 
 function widened(
   row: VersionRow,
