@@ -9,6 +9,7 @@ export const REASON_CHARS_MAX = 400
 const MODULES_MAX = 16
 
 const count = z.int().nonnegative()
+const moduleName = z.string().regex(/^[a-z][a-z-]{0,39}$/)
 const reasons = z.array(z.string().max(REASON_CHARS_MAX)).max(REASONS_MAX)
 
 /** One item that a node found. Items are named and not sent: the other node has a signed copy of its own. */
@@ -38,12 +39,11 @@ const Work = z.object({
   kind: z.literal('work'),
   id: count,
   /** Kind of the question: `error`, `guide`, or a module. */
-  about: z.string().regex(/^[a-z][a-z-]{0,39}$/),
+  about: moduleName,
   input: z.record(z.string(), z.unknown()),
   /** Milliseconds until the answer is of no use. */
   left: count,
 })
-type Work = z.infer<typeof Work>
 
 /** The answer: items, the words of a module, or a refusal. */
 export const Worked = z.object({
@@ -65,7 +65,7 @@ export const Load = z.object({
   kind: z.literal('load'),
   ...load,
   draining: z.boolean(),
-  modules: z.array(z.string().regex(/^[a-z][a-z-]{0,39}$/)).max(MODULES_MAX),
+  modules: z.array(moduleName).max(MODULES_MAX),
 })
 export type Load = z.infer<typeof Load>
 

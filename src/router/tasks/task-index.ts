@@ -1,4 +1,4 @@
-import { type Done, type NodeId, readJson } from '../../common/index.ts'
+import { DAY_MS, type Done, type NodeId, readJson } from '../../common/index.ts'
 import type { TaskView } from './messages.ts'
 import { beats, isOver, type StoredTask, Task, type TaskHead } from './task.ts'
 
@@ -71,8 +71,8 @@ const OWN_OPEN_MAX = 2_000
 const OPEN_UNITS_MAX = 32 * 1024 * 1024
 /** Ended tasks; the oldest go first. */
 const OVER_MAX = 20_000
-/** How long an ended task is kept, milliseconds. */
-const KEPT_MS = 24 * 3_600_000
+/** How long an ended task is kept. */
+const KEPT_MS = DAY_MS
 
 /** All tasks and copies of this node, by id. */
 export class TaskIndex {
