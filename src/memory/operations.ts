@@ -5,6 +5,7 @@ import { z } from 'zod'
 
 const questionId = z.string().regex(/^[\w.:@-]{1,128}$/, 'a question id is 1 to 128 letters, digits and . _ : @ -')
 const project = z.string().min(1).max(MEMORY_LIMITS.project)
+const projects = z.array(project).max(8)
 const tag = z.string().trim().min(1).max(MEMORY_LIMITS.tag)
 const limit = z.int().min(1).max(100)
 const count = z.int().min(0)
@@ -18,7 +19,7 @@ export const GivenMemory = z.strictObject({
   context: z.string().max(MEMORY_LIMITS.context).optional(),
   tags: z.array(tag).max(MEMORY_LIMITS.tags).optional(),
   /** Keys of the project, the present one first. */
-  projects: z.array(project).max(8),
+  projects,
   visibility: z.enum(VISIBILITIES),
   model: z.string().max(MEMORY_LIMITS.model).optional(),
   tokens: z.int().min(0).optional(),
@@ -33,8 +34,6 @@ export const GivenMemory = z.strictObject({
   inherits: z.boolean().optional(),
 })
 export type GivenMemory = z.infer<typeof GivenMemory>
-
-const projects = z.array(project).max(8)
 
 export const MEMORY_MODES = ['exact', 'semantic', 'hybrid'] as const
 

@@ -215,15 +215,15 @@ export class MemoryService {
   }
 
   async #answer(op: MemoryOp, asker: Asker): Promise<MemoryReplies[MemoryOp['op']]> {
-    const audience = 'projects' in op ? audienceOf(op.projects, asker) : audienceOf([], asker)
+    const audience = audienceOf('projects' in op ? op.projects : [], asker)
     switch (op.op) {
       case 'store':
         return this.#put(op.memory, asker)
       case 'get': {
         const memory = await this.#with((store) => store.get(op.questionId, audience, op.rev))
-        if (memory && !memory.forgotten) return { memory: memoryReply(memory), similar: [] }
-        const hits = memory ? [] : await this.#search(spaced(op.questionId), 'hybrid', SIMILAR_MAX, audience, {})
-        return { memory: memory ? memoryReply(memory) : null, similar: hits.map(similar).filter(isSimilar) }
+        if (memory) return { memory: memoryReply(memory), similar: [] }
+        const hits = await this.#search(spaced(op.questionId), 'hybrid', SIMILAR_MAX, audience, {})
+        return { memory: null, similar: hits.map(similar).filter(isSimilar) }
       }
       case 'history': {
         const memories = await this.#with((store) => store.history(op.questionId, audience, op.limit))
