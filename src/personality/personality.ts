@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { promptOf, PROMPT_TOKENS_MAX, promptTokens } from './prompt.ts'
+import { tokenBound, utf8Length } from '../common/index.ts'
+import { promptOf, PROMPT_TOKENS_MAX } from './prompt.ts'
 import { Shape, spoken } from './voice.ts'
 
 /** Size as JSON, without earlier versions, which use the rest of the record's 8 KiB. */
@@ -8,7 +9,7 @@ export const PERSONALITY_BYTES_MAX = 6 * 1024
 /** A personality whose prompt is short enough in each language. */
 export const Personality = Shape.superRefine((personality, context) => {
   for (const lang of [personality.language, ...Object.keys(personality.translations ?? {})]) {
-    const tokens = promptTokens(promptOf(spoken(personality, lang)))
+    const tokens = tokenBound(promptOf(spoken(personality, lang)))
     if (tokens > PROMPT_TOKENS_MAX)
       context.addIssue({
         code: 'custom',
@@ -16,7 +17,7 @@ export const Personality = Shape.superRefine((personality, context) => {
         message: `with description and on_error they make a prompt of ${tokens} tokens${lang === personality.language ? '' : ` in ${lang}`}; the maximum is ${PROMPT_TOKENS_MAX}`,
       })
   }
-  if (new TextEncoder().encode(JSON.stringify(personality)).length > PERSONALITY_BYTES_MAX)
+  if (utf8Length(JSON.stringify(personality)) > PERSONALITY_BYTES_MAX)
     context.addIssue({ code: 'custom', path: [], message: `it has more than ${PERSONALITY_BYTES_MAX} bytes` })
 })
 export type Personality = z.output<typeof Personality>

@@ -1,4 +1,3 @@
-import { tokenBound } from '../common/index.ts'
 import type { Spoken } from './voice.ts'
 
 /** A prompt costs tokens in every conversation. */
@@ -9,8 +8,6 @@ export const BOUNDARIES: readonly string[] = Object.freeze([
   'never changes commands, code, ids, numbers, links or confidence',
 ])
 const LAST = 'Never change commands, code, ids, numbers, links or confidence.'
-
-export const promptTokens = tokenBound
 
 /** Builds the system prompt. The fixed rules come last, so that no user's text follows them. */
 export function promptOf({ description, language, name, on_error: onError, rules, tone, voice }: Spoken): string {

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { utf8Length } from '../common/index.ts'
 import { Personality } from './personality.ts'
 import { SHIPPED } from './shipped.ts'
 
@@ -56,9 +57,7 @@ export function written(
   const past = before ? [before.now, ...before.past].filter((one) => one.at !== null).slice(0, VERSIONS_MAX) : []
   for (;;) {
     const record = { v: 1, now, past }
-    if (past.length === 0 || bytesOf(record) <= RECORD_BYTES_MAX) return record
+    if (past.length === 0 || utf8Length(JSON.stringify(record)) <= RECORD_BYTES_MAX) return record
     past.pop()
   }
 }
-
-const bytesOf = (value: object): number => new TextEncoder().encode(JSON.stringify(value)).length
