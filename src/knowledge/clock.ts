@@ -1,35 +1,35 @@
 import type { Clock } from '../common/index.ts'
 
-/** A stamp further ahead does not move the clock: one wrong machine must not move all others. Milliseconds. */
+/** A stamp further ahead is ignored, so that one wrong clock cannot move all others. Milliseconds. */
 export const STAMP_AHEAD_MS_MAX = 60_000
 
-const COUNTS = 1024
+const STAMPS_PER_MS = 1024
 
-export const millisOf = (stamp: number): number => Math.floor(stamp / COUNTS)
+export const millisOf = (stamp: number): number => Math.floor(stamp / STAMPS_PER_MS)
 
-/** The last stamp that a clock may give, the year 2200: a later one could leave none to follow it. */
-export const STAMP_MAX = 7_258_118_400_000 * COUNTS
+/** The greatest valid stamp, in the year 2200. Without a limit, one stamp could leave no room for later ones. */
+export const STAMP_MAX = 7_258_118_400_000 * STAMPS_PER_MS
 
 /**
- * Hybrid logical clock (Kulkarni et al. 2014) in one safe integer: milliseconds × 1024 + counter. Stamps follow the
- * members' time as soon as a wrong clock is corrected, so they may go back. They are always greater than those of the
- * versions being replaced, and than the floor that this node promised.
+ * Hybrid logical clock (Kulkarni et al. 2014) in one safe integer: milliseconds × 1024 + counter. Stamps go back when
+ * a clock that ran far ahead is corrected. A stamp is always greater than those of the versions it replaces, and than
+ * the floor that this node promised.
  */
 export class HybridClock {
   readonly #clock: Clock
-  /** The greatest stamp given, or seen close to this node's time. */
+  /** The greatest stamp that was issued, or observed and not too far ahead. */
   #last: number
   #floor: number
   #correctionMs = 0
 
-  /** `last`: the greatest stamp in the store. `floor`: no stamp is given at or below it. */
+  /** `last`: the greatest stamp in the store. `floor`: no stamp is issued at or below it. */
   constructor(clock: Clock, last: number, floor = 0) {
     this.#clock = clock
     this.#last = last
     this.#floor = floor
   }
 
-  /** Time of the majority of the members, milliseconds since 1970. */
+  /** The time according to most members, milliseconds since 1970. */
   get now(): number {
     return this.#clock.now() + this.#correctionMs
   }
@@ -42,7 +42,7 @@ export class HybridClock {
   /** Returns a stamp greater than `above`, the greatest of the versions being replaced. */
   stamp(above = 0): number {
     const next = this.isAhead(this.#last) ? 0 : this.#last + 1
-    this.#last = Math.max(this.now * COUNTS, next, this.#floor + 1)
+    this.#last = Math.max(this.now * STAMPS_PER_MS, next, this.#floor + 1)
     return Math.max(this.#last, above + 1)
   }
 
@@ -50,7 +50,7 @@ export class HybridClock {
     return millisOf(stamp) > this.now + STAMP_AHEAD_MS_MAX
   }
 
-  /** Takes a stamp from elsewhere into account, unless it lies too far ahead. */
+  /** Advances the clock to a received stamp, unless that is too far ahead. */
   observe(stamp: number): void {
     if (!this.isAhead(stamp)) this.#last = Math.max(this.#last, stamp)
   }

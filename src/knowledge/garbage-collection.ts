@@ -11,8 +11,8 @@ import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
  *    disk before the sum is sent.
  * 2. The swarm agrees on a watermark (through Raft) only when the sums of all members up to it were equal.
  * 3. A member whose own sum equals the agreed one collects. The result is the same on every node.
- * 4. A member with another sum was away. It drops revisions that the others collected, and sends them those that they
- *    never had, like anything new. So nothing comes back, and nothing is lost.
+ * 4. A member with another sum was away. It drops the revisions that the others collected, and replicates as usual
+ *    the ones that they never had. So no deleted item is resurrected, and no write is lost.
  */
 
 /** A stamp, and the sum (`SetSum`) of everything up to it. */
@@ -21,8 +21,8 @@ export interface GcWatermark {
   readonly sum: string
 }
 
-/** Time between two tries of a node that was away, ticks of 100 ms. */
-const TRY_TICKS = 50
+/** Retry interval of a node whose sum differs, ticks of 100 ms. */
+const RETRY_TICKS = 50
 
 interface Peers {
   /** Peers that sent their version vector and have collected up to this stamp. */
@@ -33,7 +33,7 @@ interface Peers {
 /** Garbage collection on one node. */
 export class GarbageCollection {
   /** Stamp and sum of the last watermark that was applied. */
-  #name: string
+  #applied: string
   #agreed: number
   #wanted: GcWatermark | null = null
   /** A newer watermark, which waits until the store has finished its work on `#wanted`. */
@@ -41,34 +41,34 @@ export class GarbageCollection {
   #busy: 'sum' | 'collect' | 'drop' | null = null
   #isBehind = false
   #tick = 0
-  #count = 0
+  #removed = 0
 
-  constructor(shelf: readonly SideTableEntry[]) {
-    this.#name = shelf.find(({ kind, key }) => kind === 'mark' && key === AGREED)?.body ?? ''
-    this.#agreed = Number(this.#name.split(' ')[0])
+  constructor(sideTable: readonly SideTableEntry[]) {
+    this.#applied = sideTable.find(({ kind, key }) => kind === 'mark' && key === AGREED)?.body ?? ''
+    this.#agreed = Number(this.#applied.split(' ')[0])
   }
 
-  /** Everything up to this stamp that the swarm collected is collected here too. 0 at first. */
+  /** Stamp of the last watermark that was applied here; 0 before the first. */
   get agreed(): number {
     return this.#agreed
   }
 
-  /** Sets the watermark that the swarm agreed on, as known here. */
+  /** Sets the latest watermark committed through Raft. */
   set(mark: GcWatermark | null): readonly ReplicaEffect[] {
     const latest = this.#queued ?? this.#wanted
-    if (!mark || nameOf(mark) === this.#name || (latest && nameOf(mark) === nameOf(latest))) return []
+    if (!mark || textOf(mark) === this.#applied || (latest && textOf(mark) === textOf(latest))) return []
     this.#queued = mark
     return this.#beginQueued()
   }
 
   tick(peers: Peers): readonly ReplicaEffect[] {
     this.#tick += 1
-    if (!this.#wanted || !this.#isBehind || this.#busy !== null || this.#tick % TRY_TICKS !== 0) return []
+    if (!this.#wanted || !this.#isBehind || this.#busy !== null || this.#tick % RETRY_TICKS !== 0) return []
     const { stamp } = this.#wanted
-    const knowing = peers.collected(stamp)
-    if (knowing.length === 0) return []
+    const upToDate = peers.collected(stamp)
+    if (upToDate.length === 0) return []
     this.#busy = 'drop'
-    return [{ do: 'drop', numbers: confirmedByMost(knowing.map((peer) => peers.goneOf(peer))), until: stamp }]
+    return [{ do: 'drop', numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))), until: stamp }]
   }
 
   summed(result: Result<string>): readonly ReplicaEffect[] {
@@ -82,7 +82,7 @@ export class GarbageCollection {
     return result.ok ? [{ do: 'note', level: 'info', text }] : []
   }
 
-  /** Returns which numbers are gone: collected by this node itself, or reported by others. */
+  /** Handles the result of a `collect` or a `drop`. `how`: `sure` after collecting, `reported` after dropping. */
   collected(result: Result<Collected>): {
     readonly how: 'sure' | 'reported'
     readonly effects: readonly ReplicaEffect[]
@@ -92,21 +92,21 @@ export class GarbageCollection {
     this.#busy = null
     const wanted = this.#wanted
     if (!wanted || !result.ok) {
-      // Tried again with the next watermark, or with the next tick of a node that is behind.
+      // `tick` retries, unless a newer watermark comes first.
       this.#isBehind = wanted !== null
       return { how, effects: this.#beginQueued() }
     }
-    this.#count += result.value.removed.length
+    this.#removed += result.value.removed.length
     if (result.value.more) return { how, effects: collecting ? this.#collect(wanted) : this.#beginQueued() }
     this.#agreed = wanted.stamp
-    this.#name = nameOf(wanted)
+    this.#applied = textOf(wanted)
     this.#isBehind = false
     const effects: ReplicaEffect[] = [
-      { do: 'shelve', put: [{ kind: 'mark', key: AGREED, body: this.#name }], remove: [] },
+      { do: 'shelve', put: [{ kind: 'mark', key: AGREED, body: this.#applied }], remove: [] },
     ]
-    if (this.#count > 0)
-      effects.push({ do: 'note', level: 'info', text: `${this.#count} revisions of deleted items were removed` })
-    this.#count = 0
+    if (this.#removed > 0)
+      effects.push({ do: 'note', level: 'info', text: `${this.#removed} revisions of deleted items were removed` })
+    this.#removed = 0
     return { how, effects: [...effects, ...this.#beginQueued()] }
   }
 
@@ -140,7 +140,7 @@ function confirmedByMost(all: readonly ReadonlyMap<OriginId, SeqRanges>[]): Numb
   })
 }
 
-/** Returns the numbers that occur in at least `most` of these. */
+/** Returns the sequence numbers that at least `most` of the ranges contain. */
 function commonTo(most: number, all: SeqRanges): SeqRanges {
   const edges = all
     .flatMap(([from, to]) => [
@@ -159,23 +159,23 @@ function commonTo(most: number, all: SeqRanges): SeqRanges {
   return joined(common)
 }
 
-const nameOf = ({ stamp, sum }: GcWatermark): string => `${stamp} ${sum}`
+const textOf = ({ stamp, sum }: GcWatermark): string => `${stamp} ${sum}`
 
 const AGREED = 'collected-up-to'
-/** This node never writes below this stamp again. */
+/** Side-table key of the clock floor: this node never writes at or below that stamp. */
 export const FLOOR = 'never-before'
 
-export const floorIn = (shelf: readonly SideTableEntry[]): number =>
-  Number(shelf.find(({ kind, key }) => kind === 'mark' && key === FLOOR)?.body ?? 0)
+export const floorIn = (sideTable: readonly SideTableEntry[]): number =>
+  Number(sideTable.find(({ kind, key }) => kind === 'mark' && key === FLOOR)?.body ?? 0)
 
-/** Seconds between two tries. */
+/** Longest interval between two rounds, seconds. */
 const ROUND_S = 60
-/** Seconds until the first try. */
-const SOON_S = 2
-/** A member that has not sent its sum by then is asked in the next round. Seconds. */
+/** Delay of the first round, and shortest interval between two, seconds. */
+const FIRST_ROUND_S = 2
+/** Time-out of a round, seconds. */
 const ANSWER_S_MAX = 30
-/** The watermark advances by at least this part of the keeping time, since each step reads all stores. */
-const STEP_PART = 4
+/** The watermark advances by at least `keepMs` divided by this, because each step reads every node's whole store. */
+const STEPS_PER_KEEP = 4
 
 export interface GcWatermarkView {
   readonly now: number
@@ -205,14 +205,14 @@ interface Round {
  */
 export class GcWatermarkJob {
   #second = 0
-  #nextAt = SOON_S
+  #nextAt = FIRST_ROUND_S
   #id = 0
   #round: Round | null = null
-  #why: string | null = null
+  #failure: string | null = null
 
-  /** Why the last round failed, for people; null when it succeeded. */
+  /** Why the last round failed, for status output; null when it succeeded. */
   get why(): string | null {
-    return this.#why
+    return this.#failure
   }
 
   /** Called once a second. */
@@ -221,13 +221,13 @@ export class GcWatermarkJob {
     if (this.#round && this.#second - this.#round.since > ANSWER_S_MAX)
       this.#end('not all members sent their checksum')
     if (this.#round || this.#second < this.#nextAt) return []
-    this.#nextAt = this.#second + Math.min(ROUND_S, Math.max(SOON_S, Math.ceil(view.keepMs / 1000)))
+    this.#nextAt = this.#second + Math.min(ROUND_S, Math.max(FIRST_ROUND_S, Math.ceil(view.keepMs / 1000)))
     const until = Math.floor(view.now - view.keepMs) * 1024
     const currentMs = (view.current?.stamp ?? 0) / 1024
-    if (until <= 0 || until / 1024 - currentMs < view.keepMs / STEP_PART) return []
+    if (until <= 0 || until / 1024 - currentMs < view.keepMs / STEPS_PER_KEEP) return []
     const away = view.members.filter((node) => !view.connected(node))
     if (away.length > 0) {
-      this.#why = `${away.length} of ${view.members.length} members are away`
+      this.#failure = `${away.length} of ${view.members.length} members are away`
       return []
     }
     this.#id += 1
@@ -258,6 +258,6 @@ export class GcWatermarkJob {
 
   #end(why: string | null): void {
     this.#round = null
-    this.#why = why
+    this.#failure = why
   }
 }

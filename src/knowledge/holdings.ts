@@ -24,17 +24,18 @@ export interface SetWatch {
 }
 
 /**
- * Tracks what this node holds, what it knows of without holding it, and what it reports to others about both.
+ * Tracks the revisions that this node holds or knows to be collected, and derives the version vector and digest that
+ * peers see.
  *
  * 1. A private origin appears in no version vector, digest, announcement or page, and private origins of others are
  *    refused.
- * 2. An own revision that must not leave is withheld in the same ways, until a peer shows that it has it anyway.
+ * 2. A revision of this node that contains a secret is withheld in the same way, unless a peer already has it.
  * 3. A record about a private item is private: its id is derived from the item's text.
  */
 export class Holdings {
   readonly #self: NodeId
-  /** This node's identities: a private origin of another id is from a former one. */
-  readonly #selves: Set<NodeId>
+  /** This node's current and former ids. Private origins never replicate, so each one here belongs to this node. */
+  readonly #ownIds: Set<NodeId>
   readonly #mayLeave: (body: string) => boolean
   /** Items whose newest version by this node is private. */
   readonly #private = new Set<ItemId>()
@@ -42,7 +43,7 @@ export class Holdings {
   readonly #gone: Record<'sure' | 'reported', Map<OriginId, SeqRanges>>
   /** Sum of all public revisions. */
   readonly #sum: SetSum
-  /** Kept until the sum changes: it is read several times a tick. */
+  /** Cached until the sum changes, because it is read several times a tick. */
   #digest: string | undefined
   readonly #watch: SetWatch | undefined
   /** Own revisions that are withheld, by origin and number. They are not in the sum. */
@@ -56,9 +57,9 @@ export class Holdings {
     this.#self = self
     this.#mayLeave = mayLeave
     const { claims } = state
-    this.#selves = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
-    const own = claims.filter(({ origin }) => this.#selves.has(nodeOf(origin)))
-    for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#wrote(claim)
+    this.#ownIds = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
+    const own = claims.filter(({ origin }) => this.#ownIds.has(nodeOf(origin)))
+    for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#noteOwnWrite(claim)
   }
 
   /** Number of live private items; the count sent to peers excludes them. */
@@ -66,13 +67,13 @@ export class Holdings {
     return this.#private.size
   }
 
-  /** Whether a text must go under the private origin, whatever its writer asked for. */
+  /** Returns true for a record that mentions a private item. Such a record must be private too. */
   namesPrivate(item: string, body: string): boolean {
     if (isItemId(item) || this.#private.size === 0) return false
     return (body.match(/k_[a-z2-7]{16}/g) ?? []).some((id) => this.#private.has(id as ItemId))
   }
 
-  /** Equal on two nodes exactly when they hold the same public revisions: 8 bytes of count, 32 of sum. */
+  /** Digest of the public revisions, equal exactly for equal sets: 8 bytes of count, 32 of sum. */
   get digest(): string {
     const sum = this.#sum
     this.#digest ??= Buffer.from(sum.count.toString(16).padStart(16, '0') + sum.hex, 'hex').toString('base64url')
@@ -83,7 +84,7 @@ export class Holdings {
     return this.#have.get(origin) ?? []
   }
 
-  /** Numbers that are held or collected. */
+  /** Returns the sequence numbers that are held or collected. */
   known(origin: OriginId): SeqRanges {
     const held = this.held(origin)
     const gone = [this.#gone.sure, this.#gone.reported].flatMap((one) => one.get(origin) ?? [])
@@ -92,18 +93,18 @@ export class Holdings {
 
   hold(revision: Revision, hash: string): void {
     const { origin, seq } = revision
-    if (isPrivateOrigin(origin)) this.#selves.add(nodeOf(origin))
-    if (this.#selves.has(nodeOf(origin))) this.#wrote(revision)
+    if (isPrivateOrigin(origin)) this.#ownIds.add(nodeOf(origin))
+    if (this.#ownIds.has(nodeOf(origin))) this.#noteOwnWrite(revision)
     this.#have.set(origin, withRange(this.held(origin), seq, seq))
     if (!isPrivateOrigin(origin)) this.#add(hash)
   }
 
-  /** Another content is stored under its number now. */
+  /** Removes a revision that the store replaced by another with the same sequence number. */
   displaced(revision: Revision): void {
     this.#deleted(revision.origin, revision.seq, revisionHash(revision))
   }
 
-  /** Removes collected revisions: `sure` by this node itself, `reported` because others report it. */
+  /** Removes collected revisions. `sure`: this node verified the watermark; `reported`: it relied on its peers. */
   forget(removed: Collected['removed'], how: 'sure' | 'reported'): void {
     for (const { hash, origin, seq } of removed) {
       this.#have.set(origin, missingFrom([[seq, seq]], this.held(origin)))
@@ -117,7 +118,7 @@ export class Holdings {
     for (const [origin, ranges] of numbers) for (const [from, to] of ranges) this.#mark('reported', origin, from, to)
   }
 
-  /** The version vector for others, without hidden revisions, and the numbers in it whose revisions are gone. */
+  /** The version vector for peers, without private and withheld revisions; `gone` is its collected part. */
   get advertised(): { readonly have: Numbers; readonly gone: Numbers } {
     const gone = new Map<OriginId, SeqRanges>()
     for (const all of [this.#gone.sure, this.#gone.reported])
@@ -135,7 +136,7 @@ export class Holdings {
     return { have: [...have], gone: [...gone] }
   }
 
-  /** Separates the revisions that may go to a peer from own ones that are withheld from now on. */
+  /** Splits revisions into those that may be sent (`go`) and those that are withheld from here on (`held`). */
   sift(revisions: readonly Revision[]): { readonly go: Revision[]; readonly held: readonly Revision[] } {
     const go: Revision[] = []
     const held: Revision[] = []
@@ -178,7 +179,7 @@ export class Holdings {
     return reported.hex
   }
 
-  /** Fetches again what others reported as gone. */
+  /** Forgets which revisions peers reported as collected, so that they are fetched again. */
   doubt(): void {
     this.#gone.reported.clear()
   }
@@ -196,11 +197,12 @@ export class Holdings {
     const text = Buffer.from(elements).toString('hex').match(/.{32}/g) ?? []
     return Uint8Array.from(Buffer.from(text.filter((one) => !hidden.has(one)).join(''), 'hex'))
   }
+
   get hidesSome(): boolean {
     return this.#withheld.size > 0
   }
 
-  #wrote({ deleted, item, origin }: Pick<Revision, 'item' | 'origin' | 'deleted'>): void {
+  #noteOwnWrite({ deleted, item, origin }: Pick<Revision, 'item' | 'origin' | 'deleted'>): void {
     if (!isItemId(item)) return
     if (isPrivateOrigin(origin) && !deleted) this.#private.add(item)
     else this.#private.delete(item)

@@ -3,7 +3,6 @@ import { ITEM_LIMITS as MAX, type ItemId, itemId, joinLines, shortHash, VISIBILI
 
 /* The schema of an item, one per kind; unknown fields are kept. `docs/schema` is generated from these objects. */
 
-/** Kinds of items. */
 export const ITEM_KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa'] as const
 export type ItemKind = (typeof ITEM_KINDS)[number]
 
@@ -16,7 +15,7 @@ const short = (max: number): z.ZodString => z.string().trim().min(1).max(max)
 const texts = (max: number, entriesMax: number): z.ZodOptional<z.ZodArray<z.ZodString>> =>
   z.array(short(max)).max(entriesMax).optional()
 
-/** What a command may do. Every reader judges it again and takes the worse result. */
+/** The risk of a command. Every reader classifies it again and uses the higher risk. */
 const Risk = z.enum(['none', 'writes', 'network', 'destructive'])
 
 const Command = z.looseObject({
@@ -56,7 +55,7 @@ const Solution = z.looseObject({
 })
 
 const Step = z.looseObject({
-  /** Names the step in reports and edits; stays when steps are moved. */
+  /** Names the step in reports and edits; stable when steps are reordered. */
   id: short(MAX.stepIdMax).regex(STEP_ID, 'lower-case letters, digits, - and _'),
   do: short(MAX.stepMax),
   why: short(MAX.stepWhyMax).optional(),
@@ -95,11 +94,11 @@ const Applies = z.looseObject({
 })
 
 const Provenance = z.looseObject({
-  /** Name of the node that wrote it, for people; programs use the signature. */
+  /** Name of the node that wrote it, for display; programs use the signature. */
   node: short(MAX.nodeNameMax),
   source: z.enum(['cli', 'agent', 'api', 'capture', 'import']),
   agent: short(MAX.agentMax).optional(),
-  /** Items this was made from: it is trusted as much as the least trusted of them, and is removed with any of them. */
+  /** Source items. This item is trusted as much as the least trusted of them, and is withdrawn with any of them. */
   derived_from: z
     .array(z.string().regex(/^k_[a-z2-7]{16}$/))
     .max(MAX.derivedEntriesMax)
@@ -118,7 +117,7 @@ const common = {
   /** Free text. */
   text: z.string().max(MAX.textMax).optional(),
   applies: Applies.optional(),
-  /** Who may see it; the whole swarm when missing. `project` is a hash that only members can compute. */
+  /** Visibility; the whole swarm by default. `project` is a hash that only members can compute. */
   scope: z
     .looseObject({ visibility: z.enum(VISIBILITIES), project: z.string().regex(PROJECT).optional() })
     .optional(),
@@ -200,27 +199,27 @@ export function newItemId(item: Item, problem?: string): ItemId {
  */
 function keyOf(item: Item, problem: string | undefined): readonly string[] {
   const { error, kind, solution, text = '', title } = item
-  const said = error?.sample ?? error?.message ?? title
+  const problemText = error?.sample ?? error?.message ?? title
   switch (kind) {
     case 'fix':
     case 'pitfall':
-      return [kind, problem ?? folded(said), folded(solution?.action ?? text)]
+      return [kind, problem ?? folded(problemText), folded(solution?.action ?? text)]
     case 'guide':
       return [kind, item.slug ?? slugOf(title)]
     case 'qa':
       return [kind, questionKey(item.qa?.question ?? title)]
     case 'note':
-      return [kind, folded(said), folded(solution?.action ?? ''), folded(text)]
+      return [kind, folded(problemText), folded(solution?.action ?? ''), folded(text)]
   }
 }
 
-/** Two projects have separate items on the same subject, and so has a node that keeps its own one private. */
+/** Adds the scope to the key, so that each project, and a private guide or answer, gets its own id for a subject. */
 function scopeOf({ kind, scope }: Item): readonly string[] {
   if (scope?.project !== undefined) return [scope.project]
   return scope?.visibility === 'private' && (kind === 'guide' || kind === 'qa') ? ['private'] : []
 }
 
-/** Letter case stays: `-d` and `-D` are two flags. */
+/** Normalises Unicode and white space. Case is kept, because `-d` and `-D` are different flags. */
 export const folded = (text: string): string => text.normalize('NFC').replaceAll(/\s+/g, ' ').trim()
 
 /** Returns a name made of the title, in any script: `Add dark mode!` → `add-dark-mode`; C, C++ and C# stay distinct. */
@@ -234,7 +233,7 @@ export function slugOf(title: string): string {
   return words?.join('-') ?? folded(title)
 }
 
-/** Ignores spelling variants and a missing question mark. */
+/** Normalises a question: ignores case, spacing, Unicode variants and final punctuation. */
 function questionKey(question: string): string {
   const flat = folded(question).normalize('NFKC').toLowerCase()
   return flat.replace(/[\s?!.:;,？！。]+$/u, '') || flat

@@ -3,9 +3,9 @@ import { type NodeId, type OriginId, PAGE_REVISIONS_MAX, type Result } from '../
 import { origin, Revision } from './revision.ts'
 import type { Numbers, SideTableEntry, StoredRevision } from './store.ts'
 
-/** A version vector with more holes than this is not sent; reconciliation by sketches handles such a store. */
+/** Ranges per origin in a version vector. Further ranges are cut off; reconciliation finds those revisions. */
 const RANGES_MAX = 1000
-/** A node keeps one origin for life; thousands of them mean that a peer invents them. */
+/** Origins in a version vector. A node rarely changes its origin, so more mean that a peer invents them. */
 const ORIGINS_MAX = 10_000
 
 const seq = z.int().min(1)
@@ -21,7 +21,7 @@ const ranges = z.array(z.tuple([seq, seq])).max(RANGES_MAX)
 export const Heads = z.object({
   kind: z.literal('heads'),
   have: z.array(z.tuple([origin, ranges])).max(ORIGINS_MAX),
-  /** Numbers of these whose revisions the sender no longer holds. */
+  /** The part of `have` that the sender has garbage-collected. */
   gone: z
     .array(z.tuple([origin, ranges]))
     .max(ORIGINS_MAX)
@@ -34,7 +34,7 @@ export const Heads = z.object({
 
 export const Pull = z.object({ kind: z.literal('pull'), id: seq, origin, from: seq, to: seq })
 
-/** Answer to a pull: what the holder has of the range, from its start. When it is less than asked, pull again. */
+/** Answer to a pull: the first revisions of the range that the sender holds. The receiver pulls the rest again. */
 export const Page = z.object({
   kind: z.literal('page'),
   id: seq,
@@ -57,10 +57,10 @@ export const Announce = z.object({
   revisions: z.array(Revision).max(PAGE_REVISIONS_MAX),
 })
 
-/** Asks for the sum of everything up to a stamp, and for the promise to write nothing at or below it any more. */
+/** Asks for the sum of all revisions up to a stamp, and for a promise never to write at or below it. */
 export const Cut = z.object({ kind: z.literal('cut'), id: seq, until: z.int().nonnegative() })
 
-/** The sum, or why there is none now. */
+/** Answer to a `cut`: the sum, or the reason for refusing. */
 export const CutSum = z.object({
   kind: z.literal('cut-sum'),
   id: seq,
@@ -78,7 +78,7 @@ export type KnowledgeMessage =
   | z.infer<typeof Page>
   | z.infer<typeof Announce>
 
-/** Shortens the numbers to what a message may contain: the first RANGES_MAX ranges of each origin. */
+/** Truncates a version vector to the first RANGES_MAX ranges of each origin. */
 export const onWire = (numbers: Numbers): [OriginId, [number, number][]][] =>
   numbers.map(([from, held]) => [
     from,
@@ -92,7 +92,7 @@ export interface SeqRange {
   readonly to: number
 }
 
-/** The peer that asked for a sum, and the number of its question; null: garbage collection did. */
+/** The peer that asked for a sum, and its request id; null for this node's garbage collection. */
 export type SumFor = { readonly peer: NodeId; readonly id: number } | null
 
 /** Effects that the replica returns; the engine performs them in this order. */
@@ -115,6 +115,6 @@ export type ReplicaEffect =
   | { readonly do: 'settle'; readonly request: number; readonly result: Result<StoredRevision> }
   | { readonly do: 'index' }
   | { readonly do: 'renew-origin' }
-  /** An own revision that must not leave this node as it is: write it again without the part that holds it back. */
+  /** Write a new, redacted version of a withheld revision. */
   | { readonly do: 'rewrite'; readonly revision: Revision }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }

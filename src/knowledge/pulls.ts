@@ -3,14 +3,14 @@ import type { SeqRange } from './messages.ts'
 import { joined, missingFrom, withRange } from './ranges.ts'
 import type { Numbers, SeqRanges } from './store.ts'
 
-/** Revisions of one origin that this node holds: more than a person or an agent writes in a lifetime. */
+/** Limit of revisions per origin: more than a person or an agent writes in a lifetime. */
 export const ORIGIN_REVISIONS_MAX = 2_000_000
 
 /** After this time without an answer, a peer is not asked again until it sends its version vector. Ticks of 100 ms. */
 const PULL_TICKS_MAX = 100
 /**
  * Concurrent pulls from one peer. They bound its buffers (1 MiB) even if the transport does not slow down a fast
- * sender. More would not be faster; a single one would wait for every round trip.
+ * sender. More would not be faster; with one, every page would wait for a round trip.
  */
 const PULLS_PER_PEER = 4
 
@@ -25,10 +25,10 @@ interface Started {
 
 interface Peer {
   readonly have: Map<OriginId, SeqRanges>
-  /** Numbers that the peer knows and no longer holds. */
+  /** Sequence numbers that the peer has garbage-collected. */
   readonly gone: Map<OriginId, SeqRanges>
   readonly pulls: Map<number, Pull & { readonly since: number }>
-  /** True when it sent its version vector. */
+  /** True once the peer has sent its version vector. */
   shown: boolean
 }
 
@@ -42,7 +42,7 @@ export class Pulls {
   readonly #union = new Map<OriginId, SeqRanges>()
   readonly #changed = new Set<OriginId>()
   /** True when a peer may hold something that is neither here nor being fetched. */
-  #mayLack = false
+  #mayBeMissing = false
   #id = 0
 
   up(peer: NodeId): void {
@@ -69,9 +69,9 @@ export class Pulls {
     return (this.#peers.get(peer)?.pulls.size ?? 0) > 0
   }
 
-  /** Checks every peer again for missing revisions. */
+  /** Makes the next call of `next` search for missing revisions. */
   lookAgain(): void {
-    this.#mayLack = true
+    this.#mayBeMissing = true
   }
 
   setHave(peer: NodeId, have: Numbers, gone: Numbers): void {
@@ -97,13 +97,13 @@ export class Pulls {
     this.lookAgain()
   }
 
-  /** The peer does not send what it claimed to hold of this origin. */
+  /** Forgets what a peer claimed to hold of an origin, after it failed to deliver. */
   forget(peer: NodeId, origin: OriginId): void {
     this.#peers.get(peer)?.have.delete(origin)
     this.#changed.add(origin)
   }
 
-  /** Returns what a peer knows; with `live`, only what it still holds. */
+  /** Returns a peer's version vector, collected revisions included; `live` leaves those out. */
   of(peer: NodeId): ReadonlyMap<OriginId, SeqRanges> {
     return this.#peers.get(peer)?.have ?? new Map()
   }
@@ -126,7 +126,7 @@ export class Pulls {
     return this.#union
   }
 
-  /** Union of what connected peers know of an origin, held or not. */
+  /** Returns the union of the peers' ranges of an origin, collected revisions included. */
   known(origin: OriginId): SeqRanges {
     return joined([...this.#peers.values()].flatMap(({ have }) => have.get(origin) ?? []))
   }
@@ -141,7 +141,7 @@ export class Pulls {
     return pull
   }
 
-  /** Ends pulls without an answer, and returns their peers. */
+  /** Ends pulls that timed out, and returns their peers. */
   expire(tick: number): readonly NodeId[] {
     const late: NodeId[] = []
     for (const [peer, known] of this.#peers) {
@@ -156,15 +156,15 @@ export class Pulls {
 
   /** Returns at most `room` pulls of revisions that are neither here nor being fetched, each to the least busy peer. */
   next(tick: number, room: number, here: (origin: OriginId) => SeqRanges): readonly Started[] {
-    if (!this.#mayLack || room <= 0) return []
+    if (!this.#mayBeMissing || room <= 0) return []
     const lacking = this.#lacking(here)
-    const helpers = new Map(lacking.size > 0 ? this.#peers : [])
+    const candidates = new Map(lacking.size > 0 ? this.#peers : [])
     const started: Started[] = []
-    while (started.length < room && helpers.size > 0) {
-      const [peer, known] = [...helpers].reduce((a, b) => (b[1].pulls.size < a[1].pulls.size ? b : a))
+    while (started.length < room && candidates.size > 0) {
+      const [peer, known] = [...candidates].reduce((a, b) => (b[1].pulls.size < a[1].pulls.size ? b : a))
       const gap = known.pulls.size < PULLS_PER_PEER ? gapOf(known, lacking) : undefined
       if (!gap) {
-        helpers.delete(peer)
+        candidates.delete(peer)
         continue
       }
       lacking.set(gap.origin, withRange(lacking.get(gap.origin) ?? [], gap.from, gap.to))
@@ -173,7 +173,7 @@ export class Pulls {
       known.pulls.set(pull.id, { ...pull, since: tick })
       started.push({ peer, pull })
     }
-    this.#mayLack = helpers.size > 0
+    this.#mayBeMissing = candidates.size > 0
     return started
   }
 

@@ -3,7 +3,7 @@ import type { SeqRanges } from './store.ts'
 /** Returns the ranges with `from..to` added; adjacent ranges are joined. */
 export const withRange = (ranges: SeqRanges, from: number, to: number): SeqRanges => joined([...ranges, [from, to]])
 
-/** Returns any ranges as one sorted list without overlaps. */
+/** Sorts ranges, and merges those that overlap or touch. */
 export function joined(ranges: SeqRanges): SeqRanges {
   const out: [number, number][] = []
   for (const [from, to] of [...ranges].sort((a, b) => a[0] - b[0])) {

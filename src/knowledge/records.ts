@@ -13,20 +13,20 @@ import {
 } from '../common/index.ts'
 
 /*
- * Records: statements about items and their authors. They are revisions like any other (signed, numbered, spread and
- * stored in the same way), with their own kind of id and a body of one of these shapes. A record is written once and
- * never changed; `src/knowledge/trust` evaluates them.
+ * Records: statements about items and their authors. They are revisions like any other (signed, numbered, replicated
+ * and stored in the same way), with their own kind of id and a body of one of these shapes. A record is written once
+ * and never changed; `src/knowledge/trust` evaluates them.
  */
 
-/** Limit of an error message without its names. */
+/** Length of an error message with its names masked. */
 const MET_TEMPLATE_MAX = 600
-/** One fingerprint for each level that contains nothing of a machine, for two versions. */
+/** Fingerprints of one error: one per machine-independent level, for two versions of the algorithm. */
 const MET_FINGERPRINTS_MAX = 8
 /** Limit of a note on an outcome: a sentence or two, not a log. */
 const OUTCOME_NOTE_MAX = 300
 /** Limit of a card: a certificate has a few hundred bytes. */
 const CARD_BYTES_MAX = 8_192
-/** Owners are names or keys as text. */
+/** Length of an owner's name or key. */
 const OWNER_MAX = 200
 
 const RESULTS = ['worked', 'partly', 'failed', 'inapplicable'] as const
@@ -36,6 +36,7 @@ const item = z.string().refine((text): text is ItemId => isItemId(text))
 const withdrawal = z.string().refine((text): text is RecordId => isRecordId(text) && text.startsWith('w_'))
 const line = (max: number): z.ZodString => z.string().trim().min(1).max(max)
 
+/** The error that an item was tried against, without names, paths and numbers. */
 export const MetRecord = z.looseObject({
   tool: z.string().max(ITEM_LIMITS.toolMax),
   language: line(60).optional(),
@@ -60,13 +61,12 @@ const OutcomeRecord = z.looseObject({
   result: z.enum(RESULTS),
   /** True when the writer saw the command succeed, or fail again. */
   verified: z.boolean(),
-  /** Who tried it: the owner of the writing node, or an unknown person. */
+  /** The reporter: the owner of the writing node, or an anonymous caller. */
   principal: z.enum(['owner', 'anonymous']),
   agent: line(100).optional(),
   note: line(OUTCOME_NOTE_MAX).optional(),
   /** The environment: `os`, `arch`, versions. */
   env: z.record(z.string().max(60), z.string().max(100)).optional(),
-  /** The error it was tried against, without names, paths and numbers. */
   met: MetRecord.optional(),
 })
 
@@ -77,7 +77,7 @@ const CardRecord = z.looseObject({
   certificate: line(CARD_BYTES_MAX),
 })
 
-/** Removes everything by an author (a node, or an owner with all nodes), and what was made from it. */
+/** Withdraws all items of an author (a node, or an owner with all nodes), and the items derived from them. */
 const WithdrawalRecord = z.looseObject({
   v: z.literal(1),
   kind: z.literal('withdrawal'),
@@ -102,7 +102,7 @@ const DecisionRecord = z.looseObject({
    * value of that name is redacted, and a record with a secret does not leave a node.
    */
   ticket: line(40).optional(),
-  /** From when on the node is a guest, if before this decision. Milliseconds since 1970. */
+  /** Time since which the node is a guest, if earlier than this decision. Milliseconds since 1970. */
   since: z.int().nonnegative().optional(),
 })
 
@@ -113,7 +113,7 @@ export type Decision = z.infer<typeof DecisionRecord>
 
 const PREFIX = { outcome: 'o', card: 'c', withdrawal: 'w', decision: 'd' } as const
 
-/** Returns the id of a new record. `once` differs from that of all other records: node, time and count, for example. */
+/** Returns the id of a new record. `once` must be unique, for example node, time and a counter. */
 export const newRecordId = (kind: SwarmRecord['kind'], once: readonly (string | number)[]): RecordId =>
   recordId(`${PREFIX[kind]}_${shortHash(JSON.stringify([kind, ...once]), 16)}`)
 

@@ -36,12 +36,13 @@ import { Writes } from './writes.ts'
  * 4. Events change state; only `#evaluate` decides what to pull, and from whom.
  * 5. A lost frame costs time, never data: digests in probes show the difference, and version vectors are exchanged
  *    again.
- * 6. A version has a greater stamp than those it follows, and a record than this node's earlier records.
+ * 6. A version has a greater stamp than those it follows, and a record has a greater stamp than this node's earlier
+ *    records of its kind.
  */
 
-/** Commits that wait for the disk. Above this, gossip is dropped and nothing is pulled until the disk is free. */
+/** Pending commits at which gossip is dropped. The dropped revisions are pulled later. */
 const COMMITS_MAX = 256
-/** Pages on their way from peers to the disk: more would only wait there. */
+/** Pending commits at which pulling pauses: further pages would only queue for the disk. */
 const PAGES_MAX = 32
 /** Shortest interval between two exchanges with one peer, ticks of 100 ms: digests differ briefly at every write. */
 const EXCHANGE_TICKS = 10
@@ -50,17 +51,17 @@ const CUT_TICKS = 10
 /** Interval at which deferred revisions are checked. */
 const SWEEP_TICKS = 10
 const TICK_MS = 100
-/** Revisions of one origin accepted by gossip; others are pulled later, at this node's pace. */
-const PUSHED = { quota: 20_000, windowMs: 10_000 }
+/** Rate limit of gossip per origin; revisions beyond it are pulled later, at this node's pace. */
+const GOSSIP_LIMIT = { quota: 20_000, windowMs: 10_000 }
 
 export interface ReplicaParts {
   readonly identity: Identity
   readonly origin: OriginId
-  /** Part of every revision written here; decides between equal clocks. */
+  /** Part of every revision written here; breaks ties between equal stamps. */
   readonly priority: number
   readonly clock: Clock
   readonly state: StoreState
-  /** Returns whether a body of this node may go to others as it is. All may when missing. */
+  /** Returns whether a body written by this node may be sent to peers unchanged. Default: always. */
   readonly mayLeave?: (body: string) => boolean
   /** Observes the set of public revisions. */
   readonly watch?: SetWatch
@@ -78,7 +79,7 @@ export interface Lag {
 interface Commit {
   readonly revisions: readonly Revision[]
   readonly hashes: ReadonlyMap<Revision, string>
-  /** The same as ranges: numbers that need no pull because they are being written to disk. */
+  /** The sequence numbers of `revisions`, which need no pull while they are being written. */
   readonly coming: ReadonlyMap<OriginId, SeqRanges>
 }
 
@@ -88,29 +89,29 @@ const DECISION = 'd_'
 
 export class Replica {
   readonly #signatures: Signatures
-  readonly #hybrid: HybridClock
+  readonly #clock: HybridClock
   readonly #holdings: Holdings
   readonly #pulls = new Pulls()
   /** A flood from one origin must not slow down the others. */
-  readonly #intake = new Limiter(PUSHED, { now: () => this.#tick * TICK_MS })
-  readonly #parking: DeferredRevisions
+  readonly #gossipLimiter = new Limiter(GOSSIP_LIMIT, { now: () => this.#tick * TICK_MS })
+  readonly #deferred: DeferredRevisions
   readonly #contradictions: Contradictions
-  readonly #horizon: GarbageCollection
+  readonly #gc: GarbageCollection
   readonly #writes: Writes
   /** Writes under the private origin. */
-  readonly #secrets: Writes
-  /** Handlers of open commits and reads. */
+  readonly #privateWrites: Writes
+  /** Pending commits and reads, by token. */
   readonly #commits = new Map<number, Commit>()
   readonly #reads = new Map<number, { readonly to: NodeId; readonly id: number }>()
   readonly #exchanged = new Map<NodeId, number>()
   /** The last digest of each peer. */
   readonly #digests = new Map<NodeId, string>()
-  /** When a peer last asked for a sum: each one reads the whole store. */
+  /** Tick at which each peer last asked for a sum. Rate-limited, because a sum reads the whole store. */
   readonly #cutAt = new Map<NodeId, number>()
   /** Stamp up to which each peer has collected. */
   readonly #collected = new Map<NodeId, number>()
   readonly #flooding = new Set<OriginId>()
-  /** By kind, the greatest stamp of this node's records and of all decisions: of two on one topic the later counts. */
+  /** Greatest stamp of this node's records and of all nodes' decisions, by kind. A new record must be later to win. */
   readonly #recordStamps = new Map<string, number>()
   #origin: OriginId
   readonly #effects: ReplicaEffect[] = []
@@ -119,12 +120,12 @@ export class Replica {
   #items: number
   #conflicts: number
 
-  /** No function here may use `state`: it would stay in memory. */
+  /** Closures must not capture `state`: it is large and would stay in memory. */
   constructor({ clock, identity, mayLeave = () => true, origin, priority, state, watch }: ReplicaParts) {
     const { shelf } = state
     this.#signatures = new Signatures(identity)
     this.#origin = origin
-    this.#hybrid = new HybridClock(clock, state.hlcMax, floorIn(shelf))
+    this.#clock = new HybridClock(clock, state.hlcMax, floorIn(shelf))
     this.#items = state.items
     this.#conflicts = state.conflicts
     const writing = {
@@ -133,11 +134,11 @@ export class Replica {
       priority,
     }
     this.#writes = new Writes(writing)
-    this.#secrets = new Writes(writing)
+    this.#privateWrites = new Writes(writing)
     this.#holdings = new Holdings(identity.self, state, mayLeave, watch)
-    this.#parking = new DeferredRevisions(shelf)
+    this.#deferred = new DeferredRevisions(shelf)
     this.#contradictions = new Contradictions(shelf)
-    this.#horizon = new GarbageCollection(shelf)
+    this.#gc = new GarbageCollection(shelf)
     for (const record of state.records) this.#noteRecord(record)
   }
 
@@ -145,7 +146,7 @@ export class Replica {
   get items(): number {
     return this.#items
   }
-  /** The number of items that is sent to others. */
+  /** The item count reported to peers: without private items. */
   get itemsVisible(): number {
     return this.#items - this.#holdings.privateItems
   }
@@ -158,17 +159,17 @@ export class Replica {
   }
   /** Verified revisions with a stamp too far ahead. */
   get deferred(): readonly Revision[] {
-    return this.#parking.all
+    return this.#deferred.all
   }
   get contradictions(): readonly Contradiction[] {
     return this.#contradictions.all
   }
   /** Stamp up to which deleted items were collected here, 0 at first. */
   get collectedUpTo(): number {
-    return this.#horizon.agreed
+    return this.#gc.agreed
   }
 
-  /** Equal on two nodes exactly when they hold the same public revisions. 54 characters. */
+  /** Digest of the public revisions, equal exactly for equal sets. 54 characters. */
   get digest(): string {
     return this.#holdings.digest
   }
@@ -185,7 +186,7 @@ export class Replica {
     // A peer may have received gossip after it sent its vector.
     return this.#pulls.peers
       .filter((peer) => this.#pulls.hasShown(peer))
-      .map((peer) => (this.isSame(peer) ? { peer, behind: 0, ahead: 0 } : this.#apart(peer)))
+      .map((peer) => (this.isSame(peer) ? { peer, behind: 0, ahead: 0 } : this.#lagOf(peer)))
   }
 
   /** True when every connected peer sent its version vector, and this node has all of it. */
@@ -193,19 +194,19 @@ export class Replica {
     return this.#pulls.peers.every((peer) => this.#pulls.hasShown(peer)) && this.missing === 0
   }
 
-  /** Whether a peer holds the same as this node, by its last digest. */
+  /** Returns whether a peer's last digest equals this node's. */
   isSame(peer: NodeId): boolean {
     return this.#digests.get(peer) === this.digest
   }
 
-  /** True when neither lacks a number of the other, by their last reports. */
+  /** Returns whether the version vectors agree, by the peer's last report. */
   agreesWith(peer: NodeId): boolean {
     if (!this.#pulls.hasShown(peer)) return false
-    const { ahead, behind } = this.#apart(peer)
+    const { ahead, behind } = this.#lagOf(peer)
     return ahead === 0 && behind === 0
   }
 
-  #apart(peer: NodeId): Lag {
+  #lagOf(peer: NodeId): Lag {
     const theirs = this.#pulls.of(peer)
     let behind = 0
     for (const origin of theirs.keys())
@@ -232,25 +233,25 @@ export class Replica {
   }
 
   /**
-   * Takes revisions that were found by content address, whatever is known of their numbers: one that was collected
-   * here stays deleted, one under a number in use proves that its origin contradicts itself, and the store decides.
+   * Accepts revisions that reconciliation found, even under known sequence numbers: the store detects an origin that
+   * signed two revisions with one number. Revisions that were collected here stay deleted.
    */
   take(from: NodeId, revisions: readonly Revision[]): readonly ReplicaEffect[] {
     const fresh: (readonly [Revision, string])[] = []
     for (const revision of revisions) {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
-      if (hlc <= this.#horizon.agreed && this.#holdings.isGoneForSure(origin, seq)) continue
+      if (hlc <= this.#gc.agreed && this.#holdings.isGoneForSure(origin, seq)) continue
       const hash = this.#check(from, revision)
       if (hash === undefined) continue
       if (hlc <= STAMP_MAX) fresh.push([revision, hash])
-      else if (!holds(this.#parking.numbers(origin), seq)) this.#park(revision)
+      else if (!holds(this.#deferred.numbers(origin), seq)) this.#defer(revision)
     }
     if (fresh.length > 0) this.#commit(fresh)
     return this.#evaluate()
   }
 
-  /** A peer holds much that this node lacks although their numbers agree: fetches what was reported as gone. */
+  /** Fetches again what peers reported as collected. Called when a peer has far more, although the vectors agree. */
   doubt(peer: NodeId): readonly ReplicaEffect[] {
     this.#holdings.doubt()
     this.#effects.push({ do: 'unmark-gone' })
@@ -260,13 +261,13 @@ export class Replica {
 
   /** Sets how far this machine's clock is behind the majority, milliseconds. */
   correctClock(ms: number): void {
-    this.#hybrid.correct(ms)
+    this.#clock.correct(ms)
   }
 
-  /** Answered by `settle` when the revision is on disk or could not be written. */
+  /** Writes a new revision. A `settle` effect reports that it is on disk, or why not. */
   record(request: number, draft: Draft): readonly ReplicaEffect[] {
     const isPrivate = draft.isPrivate === true || this.#holdings.namesPrivate(draft.item, draft.body)
-    const writes = isPrivate ? this.#secrets : this.#writes
+    const writes = isPrivate ? this.#privateWrites : this.#writes
     writes.add(request, draft)
     return this.#evaluate()
   }
@@ -291,9 +292,9 @@ export class Replica {
     this.#tick += 1
     for (const peer of this.#pulls.expire(this.#tick))
       this.#effects.push({ do: 'note', level: 'info', text: `${peer} did not send requested revisions in time` })
-    if (this.#tick % SWEEP_TICKS === 0) this.#release()
+    if (this.#tick % SWEEP_TICKS === 0) this.#commitDeferred()
     this.#effects.push(
-      ...this.#horizon.tick({
+      ...this.#gc.tick({
         collected: (stamp) =>
           [...this.#collected]
             .filter(([peer, up]) => up >= stamp && this.#pulls.hasShown(peer))
@@ -304,15 +305,15 @@ export class Replica {
     return this.#evaluate()
   }
 
-  /** Sets the watermark that the swarm agreed on, as known here. */
+  /** Sets the latest garbage-collection watermark committed through Raft. */
   setHorizon(mark: GcWatermark | null): readonly ReplicaEffect[] {
-    return this.#horizon.set(mark)
+    return this.#gc.set(mark)
   }
 
-  /** A probe or its answer contained the digest of what the peer holds. */
+  /** Handles the digest from a peer's probe or probe reply. */
   peerDigest(peer: NodeId, digest: string): readonly ReplicaEffect[] {
     this.#digests.set(peer, digest)
-    // Equal digests: it also has what others sent it since its version vector.
+    // With equal digests the peer holds all that this node does, even if its last version vector says less.
     if (digest === this.digest)
       for (const [origin, ranges] of this.#holdings.advertised.have)
         for (const [from, to] of ranges) this.#pulls.addHave(peer, origin, from, to)
@@ -329,8 +330,8 @@ export class Replica {
         break
       case 'announce':
         this.#pulls.addHave(nodeOf(message.origin), message.origin, 1, message.last)
-        if (this.#commits.size < COMMITS_MAX && this.#intake.take(message.origin, message.revisions.length).ok)
-          this.#arrive(from, message.revisions)
+        if (this.#commits.size < COMMITS_MAX && this.#gossipLimiter.take(message.origin, message.revisions.length).ok)
+          this.#accept(from, message.revisions)
         break
       case 'page':
         this.#page(from, message.id, message.revisions)
@@ -355,12 +356,12 @@ export class Replica {
     isOwn: boolean,
   ): { readonly good: number; readonly effects: readonly ReplicaEffect[] } {
     const self = nodeOf(this.#origin)
-    const mayCome = revisions.filter(({ origin }) => isOwn || !isPrivateOrigin(origin) || nodeOf(origin) === self)
-    const good = this.#arrive(self, mayCome, { secrets: true })
+    const allowed = revisions.filter(({ origin }) => isOwn || !isPrivateOrigin(origin) || nodeOf(origin) === self)
+    const good = this.#accept(self, allowed, { withPrivate: true })
     return { good, effects: this.#evaluate() }
   }
 
-  /** Answer of the store to a `commit`. */
+  /** Handles the store's answer to a `commit`. */
   committed(token: number, result: Result<CommitReport>): readonly ReplicaEffect[] {
     const commit = this.#commits.get(token)
     assert(commit !== undefined, `an answer to commit ${token}, which was not asked`)
@@ -368,36 +369,36 @@ export class Replica {
     if (result.ok) {
       this.#hold(commit, result.value)
       if (result.value.stored.length > 0) this.#effects.push({ do: 'index' })
-      this.#tellRefused(result.value)
+      this.#reportContradictions(result.value)
     }
     this.#pulls.lookAgain()
     const leaving = (revisions: readonly Revision[]): readonly Revision[] => this.#sift(revisions)
     this.#effects.push(...this.#writes.committed(token, result, leaving))
-    this.#effects.push(...this.#secrets.committed(token, result, leaving))
+    this.#effects.push(...this.#privateWrites.committed(token, result, leaving))
     return this.#evaluate()
   }
 
-  /** Answer of the store to a `read`. */
+  /** Handles the store's answer to a `read`. */
   loaded(token: number, result: Result<readonly Revision[]>): readonly ReplicaEffect[] {
     const read = this.#reads.get(token)
     this.#reads.delete(token)
-    // A peer that left needs no answer; one whose read failed asks again after its time-out.
+    // A peer that left needs no answer; after a failed read the peer asks again after its time-out.
     if (read && result.ok) this.#send(read.to, { kind: 'page', id: read.id, revisions: this.#sift(result.value) })
     return this.#evaluate()
   }
 
-  /** Answer of the store to a `sum`. */
+  /** Handles the store's answer to a `sum`. */
   summed(until: number, to: SumFor, result: Result<string>): readonly ReplicaEffect[] {
     const sum = result.ok ? ok(this.#holdings.visibleSum(result.value, until)) : result
-    if (to === null) return this.#horizon.summed(sum)
+    if (to === null) return this.#gc.summed(sum)
     const answer = sum.ok ? { sum: sum.value } : { sum: null, why: 'the disk does not answer' }
     this.#send(to.peer, { kind: 'cut-sum', id: to.id, until, ...answer })
     return this.#evaluate()
   }
 
-  /** Answer of the store to a `collect` or a `drop`. */
+  /** Handles the store's answer to a `collect` or a `drop`. */
   collected(result: Result<Collected>): readonly ReplicaEffect[] {
-    const { effects, how } = this.#horizon.collected(result)
+    const { effects, how } = this.#gc.collected(result)
     if (result.ok) {
       this.#holdings.forget(result.value.removed, how)
       this.#items = result.value.items
@@ -415,7 +416,7 @@ export class Replica {
 
   #evaluate(): readonly ReplicaEffect[] {
     this.#write(this.#writes, this.#origin)
-    this.#write(this.#secrets, privateOriginOf(this.#origin))
+    this.#write(this.#privateWrites, privateOriginOf(this.#origin))
     const room = PAGES_MAX - this.#commits.size
     for (const { peer, pull } of this.#pulls.next(this.#tick, room, (origin) => this.#hereOrComing(origin)))
       this.#send(peer, { kind: 'pull', ...pull })
@@ -432,7 +433,7 @@ export class Replica {
   #heads(from: NodeId, message: Extract<KnowledgeMessage, { kind: 'heads' }>): void {
     this.#pulls.setHave(from, message.have, message.gone ?? [])
     this.#collected.set(from, message.collected ?? 0)
-    this.#releaseHeld(new Map(message.have))
+    this.#releaseWithheld(new Map(message.have))
     this.#exchanged.set(from, this.#tick)
     if (message.reply) this.#sendHeads(from, false)
     this.#checkOwnOrigin()
@@ -465,19 +466,19 @@ export class Replica {
     return go
   }
 
-  #releaseHeld(theirs: ReadonlyMap<OriginId, SeqRanges>): void {
+  #releaseWithheld(theirs: ReadonlyMap<OriginId, SeqRanges>): void {
     const known = this.#holdings.release(theirs)
     if (known > 0) this.#warn(`${known} own revisions with newly recognised secrets are on other nodes already`)
   }
 
-  /** Numbers that need no pull, except those being written to disk. */
+  /** Returns the sequence numbers that are held, collected or deferred. */
   #here(origin: OriginId): SeqRanges {
     let ranges = this.#holdings.known(origin)
-    for (const [from, to] of this.#parking.numbers(origin)) ranges = withRange(ranges, from, to)
+    for (const [from, to] of this.#deferred.numbers(origin)) ranges = withRange(ranges, from, to)
     return ranges
   }
 
-  /** Numbers that need no pull because they are here or being written to disk. */
+  /** Returns the sequence numbers that need no pull: those of `#here`, and those being written to disk. */
   #hereOrComing(origin: OriginId): SeqRanges {
     if (this.#flooding.has(origin)) return [[1, Number.MAX_SAFE_INTEGER]]
     let ranges = this.#here(origin)
@@ -490,19 +491,19 @@ export class Replica {
     const pull = this.#pulls.answered(from, id)
     if (!pull) return
     const wanted = revisions.filter(({ origin, seq }) => origin === pull.origin && pull.from <= seq && seq <= pull.to)
-    const good = this.#arrive(from, wanted)
+    const good = this.#accept(from, wanted)
     // A peer that sent nothing of what it claimed is not asked for it again until its next version vector.
     if (good === 0 || good < revisions.length) this.#pulls.forget(from, pull.origin)
   }
 
   /** Commits revisions that are new and correctly signed. Returns how many were valid, known ones included. */
-  #arrive(from: NodeId, revisions: readonly Revision[], { secrets } = { secrets: false }): number {
+  #accept(from: NodeId, revisions: readonly Revision[], { withPrivate } = { withPrivate: false }): number {
     const known = new Map<OriginId, SeqRanges>()
     const fresh: (readonly [Revision, string])[] = []
     let good = 0
     for (const revision of revisions) {
       const { origin, seq } = revision
-      if ((isPrivateOrigin(origin) && !secrets) || this.#isFlooding(origin)) continue
+      if ((isPrivateOrigin(origin) && !withPrivate) || this.#isFlooding(origin)) continue
       const held = known.get(origin) ?? this.#hereOrComing(origin)
       known.set(origin, held)
       if (holds(held, seq)) {
@@ -514,7 +515,7 @@ export class Replica {
       good += 1
       known.set(origin, withRange(held, seq, seq))
       if (revision.hlc <= STAMP_MAX) fresh.push([revision, hash])
-      else this.#park(revision)
+      else this.#defer(revision)
     }
     if (fresh.length > 0) this.#commit(fresh)
     return good
@@ -527,7 +528,7 @@ export class Replica {
     return hash
   }
 
-  /** The origin has written more than is plausible: no more of it is accepted. */
+  /** Returns true, and warns once, when an origin has reached its limit of revisions. */
   #isFlooding(origin: OriginId): boolean {
     if (this.#flooding.has(origin)) return true
     if (countOf(this.#holdings.held(origin)) < ORIGIN_REVISIONS_MAX) return false
@@ -536,31 +537,31 @@ export class Replica {
     return true
   }
 
-  #park(revision: Revision): void {
-    const shelved = this.#parking.park(revision)
+  #defer(revision: Revision): void {
+    const shelved = this.#deferred.park(revision)
     const writer = nodeOf(revision.origin)
     this.#warn(`${writer} wrote ${revision.item} with a time beyond the year 2200; it does not count`)
     if (shelved) this.#effects.push({ do: 'shelve', put: [shelved], remove: [] })
   }
 
-  /** Earlier versions deferred every revision stamped more than a minute ahead. */
-  #release(): void {
-    const waiting = this.#parking.all.filter(({ hlc, origin, seq }) => {
+  /** Commits deferred revisions with a valid stamp. Release 0.1.0 deferred all that were more than a minute ahead. */
+  #commitDeferred(): void {
+    const waiting = this.#deferred.all.filter(({ hlc, origin, seq }) => {
       const coming = [...this.#commits.values()].flatMap((commit) => commit.coming.get(origin) ?? [])
       return hlc <= STAMP_MAX && !coming.some(([from, to]) => from <= seq && seq <= to)
     })
     if (waiting.length > 0) this.#commit(waiting.map((revision) => [revision, revisionHash(revision)]))
   }
 
-  /** A member asks for the sum up to a stamp: this node writes nothing at or below it any more. */
+  /** Answers a request for the sum up to a stamp, and promises never to write at or below that stamp. */
   #cut(from: NodeId, id: number, until: number): void {
     const refuse = (why: string): void => this.#send(from, { kind: 'cut-sum', id, until, sum: null, why })
     if (this.#tick - (this.#cutAt.get(from) ?? -CUT_TICKS) < CUT_TICKS) return refuse('it was asked a moment ago')
     this.#cutAt.set(from, this.#tick)
-    if (millisOf(until) > this.#hybrid.now) return refuse('that date is in the future')
-    if (this.#parking.all.some(({ hlc }) => hlc <= until)) return refuse('it has deferred revisions of that time')
+    if (millisOf(until) > this.#clock.now) return refuse('that date is in the future')
+    if (this.#deferred.all.some(({ hlc }) => hlc <= until)) return refuse('it has deferred revisions of that time')
     if (!this.isCaughtUp) return refuse('it is not in sync yet')
-    const floor = this.#hybrid.neverBelow(until)
+    const floor = this.#clock.neverBelow(until)
     this.#effects.push(
       { do: 'shelve', put: [{ kind: 'mark', key: FLOOR, body: String(floor) }], remove: [] },
       { do: 'sum', until, to: { peer: from, id } },
@@ -568,8 +569,8 @@ export class Replica {
   }
 
   #stamp({ above, item }: Draft): number {
-    if (isItemId(item)) return this.#hybrid.stamp(above)
-    const hlc = this.#hybrid.stamp(this.#recordStamps.get(kindOf(item)))
+    if (isItemId(item)) return this.#clock.stamp(above)
+    const hlc = this.#clock.stamp(this.#recordStamps.get(kindOf(item)))
     this.#noteRecord({ hlc, item, origin: this.#origin })
     return hlc
   }
@@ -584,7 +585,7 @@ export class Replica {
     const coming = new Map<OriginId, SeqRanges>()
     for (const [revision] of entries) {
       const { hlc, origin, seq } = revision
-      this.#hybrid.observe(hlc)
+      this.#clock.observe(hlc)
       this.#noteRecord(revision)
       coming.set(origin, withRange(coming.get(origin) ?? [], seq, seq))
     }
@@ -597,14 +598,17 @@ export class Replica {
   #hold({ hashes, revisions }: Commit, { conflicts, displaced, items, stored }: CommitReport): void {
     for (const { revision } of stored) this.#holdings.hold(revision, hashes.get(revision) ?? revisionHash(revision))
     for (const revision of displaced) this.#holdings.displaced(revision)
-    const taken = this.#parking.taken(revisions)
+    const taken = this.#deferred.taken(revisions)
     if (taken.length > 0) this.#effects.push({ do: 'shelve', put: [], remove: taken })
     this.#items = items
     this.#conflicts = conflicts
   }
 
-  /** Reports two contents under one number. An own number was used before this node's files were restored. */
-  #tellRefused({ displaced, refused, stored }: CommitReport): void {
+  /**
+   * Reports origins that signed two revisions with one sequence number. If the origin is this node's, its files were
+   * restored from an old copy, and it needs a new origin.
+   */
+  #reportContradictions({ displaced, refused, stored }: CommitReport): void {
     if (refused.length + displaced.length === 0) return
     const isOwn = ({ origin }: Revision): boolean =>
       origin === this.#origin || origin === privateOriginOf(this.#origin)
@@ -630,7 +634,7 @@ export class Replica {
   #sendHeads(peer: NodeId, reply: boolean): void {
     this.#exchanged.set(peer, this.#tick)
     const { gone, have } = this.#holdings.advertised
-    const collected = this.#horizon.agreed
+    const collected = this.#gc.agreed
     this.#send(peer, {
       kind: 'heads',
       have: onWire(have),
@@ -645,8 +649,8 @@ export class Replica {
   }
 
   /**
-   * Peers know more of this node's own revisions than it does: its files are an old copy. It would give out used
-   * numbers, so it writes under a new origin and pulls the rest like any other.
+   * Detects that this node's files are an old copy: peers know revisions of its origin that it lacks. To avoid
+   * reusing sequence numbers it switches to a new origin, and pulls the missing revisions like any others.
    */
   #checkOwnOrigin(): void {
     const theirs = this.#pulls.known(this.#origin)

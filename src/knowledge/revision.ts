@@ -14,7 +14,7 @@ import {
   versionIdOf,
 } from '../common/index.ts'
 
-/** A longer list of ancestors is cut; at worst this shows a conflict that is none. */
+/** Limit of `follows`. Truncation can report a false conflict, but never hides a real one. */
 export const FOLLOWS_MAX = 16
 /** Length of a signature with the longest path. */
 export const SIGNATURE_LENGTH_MAX = 320
@@ -74,7 +74,7 @@ export function isNewer(a: RevisionOrder, b: RevisionOrder): boolean {
   return a.seq > b.seq
 }
 
-/** Who wrote a version of an item: everything that trust is computed from, without the text. */
+/** The authorship of one version of an item: all that trust is computed from, without the text. */
 export interface Claim {
   readonly item: ItemId
   readonly origin: OriginId
@@ -98,7 +98,7 @@ export function claimOf({ body, deleted, hlc, item, origin, priority, seq }: Rev
   return { item, origin, seq, hlc, priority, deleted, name: nameIn(node), derived: derivedIn(derived_from) }
 }
 
-/** Returns a name for any value: bodies are not checked on arrival. */
+/** Returns the value as a node name, or an empty string: bodies are not validated on arrival. */
 export const nameIn = (node: unknown): string =>
   typeof node === 'string' ? node.slice(0, ITEM_LIMITS.nodeNameMax) : ''
 
@@ -119,33 +119,36 @@ export interface Draft {
   readonly isPrivate?: boolean
   /** The versions it replaces: see `following`. Missing for the first. */
   readonly follows?: readonly string[]
-  /** The greatest stamp of these: the new version gets a greater one, whatever the clock says. */
+  /** The greatest stamp of the replaced versions. The new version gets a greater one, whatever the clock says. */
   readonly above?: number
 }
 
-/** The versions of one item that count, newest first. */
+/** The current version of an item, and the versions in conflict with it. */
 export interface Versions {
   /** The newest in the order of `isNewer`; undefined when there is no version. */
   readonly winner: Revision | undefined
-  /** Versions of the same time as the winner, with other text, that no later one replaces: a person has to decide. */
+  /**
+   * Concurrent versions with different content that no later version replaces, newest first. A user must resolve
+   * them.
+   */
   readonly copies: readonly Revision[]
 }
 
 /**
  * Sorts the versions of one item. `follows` decides what is a conflict, `isNewer` alone which version wins; the order
- * of arrival does not matter. A shortened `follows` (FOLLOWS_MAX) can show a conflict that is none, but hides none.
+ * of arrival does not matter.
  */
 export function versionsOf(revisions: readonly Revision[]): Versions {
   const newestFirst = [...revisions].sort((a, b) => (isNewer(a, b) ? -1 : 1))
   const [winner] = newestFirst
   const followed = new Set(newestFirst.flatMap(({ follows = [] }) => follows))
   const copies: Revision[] = []
-  const said = new Set(winner ? [saying(winner)] : [])
+  const contents = new Set(winner ? [saying(winner)] : [])
   for (const revision of newestFirst.slice(1)) {
     const text = saying(revision)
-    if (followed.has(revisionId(revision)) || said.has(text)) continue
+    if (followed.has(revisionId(revision)) || contents.has(text)) continue
     copies.push(revision)
-    said.add(text)
+    contents.add(text)
   }
   return { winner, copies }
 }
@@ -160,12 +163,12 @@ export function following(replaced: readonly Revision[]): Required<Pick<Draft, '
   }
 }
 
-/** Returns the content of a version without its writer and time. */
+/** Returns the content of a version without its provenance, for comparing versions. */
 export function saying({ body, deleted }: Pick<Revision, 'body' | 'deleted'>): string {
   if (deleted) return ''
   try {
-    const { provenance: _provenance, ...said } = JSON.parse(body) as { readonly provenance?: unknown }
-    return JSON.stringify(said)
+    const { provenance: _provenance, ...content } = JSON.parse(body) as { readonly provenance?: unknown }
+    return JSON.stringify(content)
   } catch {
     return body
   }

@@ -4,30 +4,29 @@ import { Revision } from './revision.ts'
 import type { SeqRanges, SideTableEntry } from './store.ts'
 import { z } from 'zod'
 
-/** Limit per origin. */
+/** Limits of deferred revisions: per origin, and in all. */
 const PER_ORIGIN_MAX = 256
-const PARKED_MAX = 4_096
+const DEFERRED_MAX = 4_096
 
 const keyOf = ({ origin, seq }: Pick<Revision, 'origin' | 'seq'>): string => `${origin} ${seq}`
 
 /**
- * Deferred revisions: their stamp lies too far ahead to be followed. They are verified, kept on disk and shown, but
- * neither counted nor passed on. Above the limits they are dropped, and fetched again from the next peer that has
- * them.
+ * Deferred revisions: their stamp is beyond STAMP_MAX. They are verified, kept on disk and shown, but neither counted
+ * nor passed on. Above the limits they are dropped, and fetched again from the next peer that has them.
  */
 export class DeferredRevisions {
-  readonly #parked = new Map<string, Revision>()
+  readonly #revisions = new Map<string, Revision>()
   readonly #numbers = new Map<OriginId, SeqRanges>()
 
-  constructor(shelf: readonly SideTableEntry[]) {
-    for (const { body, kind } of shelf) {
+  constructor(sideTable: readonly SideTableEntry[]) {
+    for (const { body, kind } of sideTable) {
       const revision = kind === 'parked' ? Revision.safeParse(JSON.parse(body)).data : undefined
       if (revision) this.#keep(revision)
     }
   }
 
   get all(): readonly Revision[] {
-    return [...this.#parked.values()].sort((a, b) => a.hlc - b.hlc)
+    return [...this.#revisions.values()].sort((a, b) => a.hlc - b.hlc)
   }
 
   numbers(origin: OriginId): SeqRanges {
@@ -37,23 +36,23 @@ export class DeferredRevisions {
   /** Returns the entry to store; undefined when there is no space for it. */
   park(revision: Revision): SideTableEntry | undefined {
     const ofOrigin = countOf(this.numbers(revision.origin))
-    if (this.#parked.size >= PARKED_MAX || ofOrigin >= PER_ORIGIN_MAX) return undefined
+    if (this.#revisions.size >= DEFERRED_MAX || ofOrigin >= PER_ORIGIN_MAX) return undefined
     this.#keep(revision)
     return { kind: 'parked', key: keyOf(revision), body: JSON.stringify(revision) }
   }
 
-  /** Returns the entries to delete, because these revisions are stored now. */
+  /** Forgets revisions that were committed, and returns their entries for deletion. */
   taken(revisions: readonly Revision[]): readonly Omit<SideTableEntry, 'body'>[] {
-    const keys = revisions.map(keyOf).filter((key) => this.#parked.delete(key))
+    const keys = revisions.map(keyOf).filter((key) => this.#revisions.delete(key))
     if (keys.length > 0) {
       this.#numbers.clear()
-      for (const revision of this.#parked.values()) this.#number(revision)
+      for (const revision of this.#revisions.values()) this.#number(revision)
     }
     return keys.map((key) => ({ kind: 'parked', key }))
   }
 
   #keep(revision: Revision): void {
-    this.#parked.set(keyOf(revision), revision)
+    this.#revisions.set(keyOf(revision), revision)
     this.#number(revision)
   }
 
@@ -62,12 +61,12 @@ export class DeferredRevisions {
   }
 }
 
-/** Limit of stored proofs; more of them say nothing new about an origin. */
+/** Limit of stored proofs; more would add no information. */
 const PROOFS_MAX = 256
 
 const Proof = z.tuple([Revision, Revision])
 
-/** Two revisions that one origin signed under one number. Both together are the proof. */
+/** Proof of equivocation: two revisions that one origin signed with the same sequence number. */
 export interface Contradiction {
   readonly origin: OriginId
   readonly seq: number
@@ -80,8 +79,8 @@ export interface Contradiction {
 export class Contradictions {
   readonly #proofs = new Map<string, Contradiction>()
 
-  constructor(shelf: readonly SideTableEntry[]) {
-    for (const { body, kind } of shelf) {
+  constructor(sideTable: readonly SideTableEntry[]) {
+    for (const { body, kind } of sideTable) {
       const pair = kind === 'proof' ? Proof.safeParse(JSON.parse(body)).data : undefined
       if (pair) this.#keep(...pair)
     }

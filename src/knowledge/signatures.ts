@@ -10,11 +10,11 @@ import type { Revision, UnsignedRevision } from './revision.ts'
  * the path>` (over the root).
  */
 
-/** Leaves of one tree: 16 cost each revision 4 × 32 bytes, and make signing 16 times cheaper. */
+/** Leaves per tree. With 16, a path takes 4 × 32 bytes per revision, and signing is 16 times cheaper. */
 export const SIGNED_TOGETHER_MAX = 16
 
 const HASH_BYTES = 32
-/** Verified signatures that are remembered: those of the pages being received. */
+/** Verified signatures in the cache: enough for the pages being received. */
 const CHECKED_MAX = 256
 
 /** Signs revisions in the given order; up to SIGNED_TOGETHER_MAX share a signature. */
@@ -38,10 +38,13 @@ function signTogether(revisions: readonly UnsignedRevision[], identity: Identity
   }))
 }
 
-/** Remembers what a valid signature covers: a batch costs one signature check and about one hash per revision. */
+/**
+ * Verifies revisions. Verified tree nodes are cached, so a batch costs one signature check and about one hash per
+ * revision.
+ */
 export class Signatures {
   readonly #identity: Identity
-  /** By node and signature: hashes known to be below the root. */
+  /** Hashes known to be in a signed tree, by node and signature. */
   readonly #covered = new BoundedMap<string, Set<string>>(CHECKED_MAX)
 
   constructor(identity: Identity) {
@@ -54,12 +57,12 @@ export class Signatures {
     const hash = revisionHash(revision)
     const node = nodeOf(revision.origin)
     if (index === undefined) return this.#identity.verify(node, singleText(hash), sig) ? hash : undefined
-    const others = othersIn(path ?? '', Number(index))
-    return others && this.#isBelow(leafOf(hash), others, Number(index), node, sig) ? hash : undefined
+    const others = siblingsIn(path ?? '', Number(index))
+    return others && this.#isInSignedTree(leafOf(hash), others, Number(index), node, sig) ? hash : undefined
   }
 
   /** Hashes upwards until it reaches a hash known to be covered, or the root, whose signature is then checked. */
-  #isBelow(leaf: string, others: readonly string[], index: number, node: NodeId, sig: string): boolean {
+  #isInSignedTree(leaf: string, others: readonly string[], index: number, node: NodeId, sig: string): boolean {
     const key = `${node} ${sig}`
     const covered = this.#covered.get(key)
     const passed: string[] = []
@@ -88,7 +91,9 @@ const hashed = (prefix: number, hex: string): string => {
 const leafOf = (hash: string): string => hashed(0, hash)
 const parentOf = (left: string, right: string): string => hashed(1, left + right)
 
-/** The levels from the leaves to the root. One of odd length repeats its last hash, so that an index tells the side. */
+/**
+ * Returns the levels from leaves to root. An odd level repeats its last hash, so an index's bits give left or right.
+ */
 function treeOf(leaves: readonly string[]): readonly (readonly string[])[] {
   const levels: (readonly string[])[] = [leaves]
   for (let level = leaves; level.length > 1; levels.push(level)) {
@@ -107,8 +112,8 @@ const pathOf = (levels: readonly (readonly string[])[], index: number): readonly
     return level[at ^ 1] ?? level[at] ?? ''
   })
 
-/** Returns the sibling hashes on the way to the root, from below; undefined for an invalid path. */
-function othersIn(path: string, index: number): readonly string[] | undefined {
+/** Returns the sibling hashes on the way to the root, leaf first; undefined for an invalid path. */
+function siblingsIn(path: string, index: number): readonly string[] | undefined {
   const bytes = Buffer.from(path, 'base64url')
   const height = bytes.length / HASH_BYTES
   if (!Number.isInteger(height) || !Number.isInteger(index) || index < 0 || index >= 2 ** height) return undefined

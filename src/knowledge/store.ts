@@ -7,7 +7,7 @@ export type SeqRanges = readonly (readonly [from: number, to: number])[]
 /** Content of the store when it is opened. */
 export interface StoreState {
   readonly have: ReadonlyMap<OriginId, SeqRanges>
-  /** The greatest clock of any revision, 0 when empty. */
+  /** The greatest stamp of any revision, 0 when empty. */
   readonly hlcMax: number
   /** Items whose newest version is not a tombstone, without records. */
   readonly items: number
@@ -21,7 +21,7 @@ export interface StoreState {
   readonly records: readonly Revision[]
   /** `SetSum` of all public revisions. */
   readonly sum: { readonly hex: string; readonly count: number }
-  /** Numbers that are known but no longer held. */
+  /** Sequence numbers of garbage-collected revisions. */
   readonly gone: Gone
   /** Entries of the side table. */
   readonly shelf: readonly SideTableEntry[]
@@ -34,19 +34,19 @@ export interface StoreState {
 }
 
 /**
- * Numbers whose revisions were collected. `sure`: by this node itself, up to an agreed watermark. `reported`: peers
- * report it, and none of them holds them.
+ * Sequence numbers of garbage-collected revisions. `sure`: this node collected them, up to an agreed watermark.
+ * `reported`: peers report them as collected, and no peer holds them.
  */
 export interface Gone {
   readonly sure: ReadonlyMap<OriginId, SeqRanges>
   readonly reported: ReadonlyMap<OriginId, SeqRanges>
 }
 
-/** Numbers of several origins. */
+/** Ranges of sequence numbers by origin, such as a version vector. */
 export type Numbers = readonly (readonly [origin: OriginId, ranges: SeqRanges])[]
 
 /**
- * Entries beside the revisions, neither counted nor sent: deferred revisions (`parked`), proofs that an origin
+ * Local state beside the revisions, never replicated: deferred revisions (`parked`), proofs that an origin
  * contradicts itself (`proof`), and this node's own marks (`mark`). The writer limits their number.
  */
 export interface SideTableEntry {
@@ -55,7 +55,7 @@ export interface SideTableEntry {
   readonly body: string
 }
 
-/** Result of one collecting step. */
+/** Result of one step of garbage collection. */
 export interface Collected {
   /** Numbers and content addresses (64 hex digits) of removed revisions. */
   readonly removed: readonly { readonly origin: OriginId; readonly seq: number; readonly hash: string }[]
@@ -74,7 +74,7 @@ export interface ElementsPage {
 
 export interface GivenPage {
   readonly revisions: readonly Revision[]
-  /** Elements that this page covers, from the first on; those that are not held are covered and left out. */
+  /** Number of requested elements that this page answers, counted from the first. Includes those that are not held. */
   readonly covered: number
 }
 
@@ -84,7 +84,7 @@ export interface StoredRevision {
   readonly revision: Revision
 }
 
-/** Two contents under one number: the offered one, and the one that is held. */
+/** Two revisions with the same origin and sequence number: the offered one, and the stored one. */
 export interface Refused {
   readonly revision: Revision
   readonly held: Revision
@@ -95,7 +95,7 @@ export interface CommitReport {
   readonly stored: readonly StoredRevision[]
   /** Revisions refused because another is stored under their number: their origin contradicts itself. */
   readonly refused: readonly Refused[]
-  /** Revisions that one of `stored` replaced for the same reason. */
+  /** Revisions that one of `stored` replaced, because it has the same number and a smaller content address. */
   readonly displaced: readonly Revision[]
   /** Items whose newest version is not a tombstone, after the commit. */
   readonly items: number
@@ -105,8 +105,8 @@ export interface CommitReport {
 
 /**
  * Stores revisions. Every call is answered through `done` exactly once, after it returned, in the order of the calls.
- * Expected failures: SWARM_DISK_FULL, SWARM_STORE_IO, SWARM_STORE_CORRUPT. Two refusals may come earlier than their
- * turn: SWARM_OVERLOADED when too many calls wait, SWARM_STOPPING before `open` and after `close`.
+ * Expected failures: SWARM_DISK_FULL, SWARM_STORE_IO, SWARM_STORE_CORRUPT. Two errors may be reported out of order:
+ * SWARM_OVERLOADED when too many calls wait, SWARM_STOPPING before `open` and after `close`.
  */
 export interface KnowledgeStore {
   open(): Promise<StoreState>
@@ -128,7 +128,7 @@ export interface KnowledgeStore {
   /**
    * Removes what is no longer needed up to the stamp `horizon`: items deleted by the only node that ever wrote them,
    * with all versions (other deletions stay as tombstones, because each node judges for itself whether they count),
-   * and replaced versions beyond the newest HISTORY_KEPT of an item. Equal sets stay equal. Handles some hundred
+   * and replaced versions beyond the newest HISTORY_KEPT of an item. Equal sets stay equal. Handles a few hundred
    * items per call; their numbers are `gone.sure` afterwards.
    */
   collect(horizon: number, done: Done<Collected>): void

@@ -21,14 +21,14 @@ export interface WritesParts {
 /** Bytes that JSON and the envelope add per revision in an announcement, at most. */
 const ENVELOPE_BYTES = 1024
 
-/** Revisions of one write that gossip carries, several times to each node. A larger write is pulled, once by each. */
+/** Largest batch that is gossiped. Gossip delivers several copies to each node, so a larger batch is pulled instead. */
 const GOSSIPED_MAX = 16
 
-/** Own writes on their way to disk: those that wait, and the one batch in flight. */
+/** Queue of this node's writes, with at most one batch being committed. */
 export class Writes {
   readonly #parts: WritesParts
   #waiting: { readonly request: number; readonly draft: Draft }[] = []
-  #flight:
+  #inFlight:
     | { readonly token: number; readonly requests: readonly number[]; readonly revisions: readonly Revision[] }
     | undefined
 
@@ -37,14 +37,14 @@ export class Writes {
   }
 
   get isBusy(): boolean {
-    return this.#flight !== undefined
+    return this.#inFlight !== undefined
   }
 
   add(request: number, draft: Draft): void {
     this.#waiting.push({ request, draft })
   }
 
-  /** Signs the waiting writes, numbered from `seq`, as the batch that `token` stands for. */
+  /** Signs the waiting writes, numbered from `seq`, as the batch of commit `token`. */
   batch(origin: OriginId, seq: number, token: number): readonly Revision[] {
     const batch = this.#waiting.splice(0, PAGE_REVISIONS_MAX)
     if (batch.length === 0) return []
@@ -65,38 +65,39 @@ export class Writes {
         }
       }),
     )
-    this.#flight = { token, requests: batch.map(({ request }) => request), revisions }
+    this.#inFlight = { token, requests: batch.map(({ request }) => request), revisions }
     return revisions
   }
 
-  /** `leaving`: the written revisions that others may have. */
+  /** Acknowledges and announces a committed batch. `leaving` selects the revisions that peers may see. */
   committed(
     token: number,
     result: Result<CommitReport>,
     leaving: (revisions: readonly Revision[]) => readonly Revision[],
   ): readonly ReplicaEffect[] {
-    const flight = this.#flight
+    const flight = this.#inFlight
     if (flight?.token !== token) return []
-    this.#flight = undefined
+    this.#inFlight = undefined
     if (!result.ok) return flight.requests.map((request) => ({ do: 'settle', request, result }))
     const stored = new Map(result.value.stored.map((arrival) => [arrival.revision.seq, arrival]))
     const settled = flight.requests.map((request, index): ReplicaEffect => {
       const arrival = stored.get((flight.revisions[index] as Revision).seq)
-      // The commit succeeded but this one was not stored, because its number was in use: it must not be acknowledged.
-      return { do: 'settle', request, result: arrival ? ok(arrival) : failed(taken()) }
+      // The commit succeeded but this revision was not stored, because its number was in use: it must not be
+      // acknowledged.
+      return { do: 'settle', request, result: arrival ? ok(arrival) : failed(numberInUse()) }
     })
     return [...settled, ...announcements(leaving(flight.revisions.filter(({ seq }) => stored.has(seq))))]
   }
 }
 
-const taken = (): SwarmError =>
+const numberInUse = (): SwarmError =>
   new SwarmError(
     'SWARM_STORE_IO',
     "the number of this revision was used before the node's files were restored",
     'Share it again: the node has a new number series.',
   )
 
-/** A revision too large for a frame is announced by its number and pulled. */
+/** Returns the gossip messages for a batch. A revision too large for a frame is announced by number only. */
 function announcements(revisions: readonly Revision[]): ReplicaEffect[] {
   const last = revisions.at(-1)
   if (last === undefined) return []

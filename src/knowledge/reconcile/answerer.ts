@@ -5,10 +5,10 @@ import { Cells, cellsText, type Sketch, SKETCH_CELLS } from './sketch.ts'
 import { BUCKET_CELLS_MAX, FIRST_CELLS, FRAME_CELLS_MAX, type ReconcileMessage } from './messages.ts'
 
 /** Peers served bucket by bucket at one time; each costs one sketch of 96 KiB and one read of the store. */
-const GUESTS_MAX = 4
+const CLIENTS_MAX = 4
 /** Ticks of 100 ms after which an idle peer is forgotten. */
-const GUEST_TICKS_MAX = 300
-/** Cells of the kept sketch sent to one peer per minute: a small request has a large answer. */
+const IDLE_TICKS_MAX = 300
+/** Cells of the main sketch sent to one peer per minute. Limited, because a small request has a large answer. */
 const CELLS_PER_MINUTE = 4 * SKETCH_CELLS
 const MINUTE_TICKS = 600
 
@@ -21,31 +21,31 @@ export type AnswerEffect =
   /** Answered by `loaded` with the peer and the serial number. Only the latest read of a peer matters. */
   | {
       readonly do: 'read'
-      readonly guest: NodeId
+      readonly peer: NodeId
       readonly serial: number
       readonly bucket: number
       readonly after: Elements | undefined
     }
 
-/** A peer that is served from the store. */
-interface Guest {
-  /** Its open request; a later one replaces it. */
+/** A peer whose bucket or list requests are being answered from the store. */
+interface Client {
+  /** The pending request; a later one replaces it. */
   asked: BucketAsk | ListAsk | undefined
-  /** The read whose answer is awaited. */
+  /** Serial number of the pending store read. */
   serial: number
-  /** Its current bucket, as far as it was read. */
+  /** Sketch of the current bucket, as far as it has been read. */
   built: { readonly of: BucketAsk; readonly cells: Cells; size: number; whole: boolean } | undefined
   idle: number
 }
 
 /**
- * The answering side of a comparison. For the kept sketch it stores nothing about the asking peer: the request
+ * The answering side of a comparison. For the main sketch it stores nothing about the asking peer: the request
  * contains the version. For buckets it keeps one small sketch for each of a few peers.
  */
 export class Answerer {
   readonly #sketch: Sketch
-  readonly #guests = new Map<NodeId, Guest>()
-  readonly #given = new Map<NodeId, number>()
+  readonly #clients = new Map<NodeId, Client>()
+  readonly #cellsSent = new Map<NodeId, number>()
   #serial = 0
   #ticks = 0
 
@@ -55,24 +55,24 @@ export class Answerer {
 
   receive(from: NodeId, message: SketchAsk | BucketAsk | ListAsk): readonly AnswerEffect[] {
     if (message.kind === 'sketch-ask') return this.#fromSketch(from, message)
-    const guest = this.#guestOf(from)
-    if (!guest) return [refusal(from, message.id, 'busy')]
-    guest.idle = 0
-    return message.kind === 'list-ask' ? this.#list(from, guest, message) : this.#bucket(from, guest, message)
+    const client = this.#clientOf(from)
+    if (!client) return [refusal(from, message.id, 'busy')]
+    client.idle = 0
+    return message.kind === 'list-ask' ? this.#list(from, client, message) : this.#bucket(from, client, message)
   }
 
-  /** Answer to a `read`; no page when the store failed. */
-  loaded(guestId: NodeId, serial: number, page: ElementPage | undefined): readonly AnswerEffect[] {
-    const guest = this.#guests.get(guestId)
-    if (!guest || guest.serial !== serial || !guest.asked) return []
-    const { asked } = guest
+  /** Handles the store's answer to a `read`; `page` is undefined when the store failed. */
+  loaded(peer: NodeId, serial: number, page: ElementPage | undefined): readonly AnswerEffect[] {
+    const client = this.#clients.get(peer)
+    if (!client || client.serial !== serial || !client.asked) return []
+    const { asked } = client
     if (!page) {
-      this.#guests.delete(guestId)
-      return [refusal(guestId, asked.id, 'failed')]
+      this.#clients.delete(peer)
+      return [refusal(peer, asked.id, 'failed')]
     }
-    guest.idle = 0
-    if (asked.kind === 'bucket-ask') return this.#build(guestId, guest, page)
-    guest.asked = undefined
+    client.idle = 0
+    if (asked.kind === 'bucket-ask') return this.#build(peer, client, page)
+    client.asked = undefined
     const { after, bucket, id } = asked
     const message: ReconcileMessage = {
       kind: 'list',
@@ -82,20 +82,20 @@ export class Answerer {
       elements: base85(page.elements),
       more: page.more,
     }
-    return [{ do: 'send', to: guestId, message }]
+    return [{ do: 'send', to: peer, message }]
   }
 
   down(peer: NodeId): void {
-    this.#guests.delete(peer)
-    this.#given.delete(peer)
+    this.#clients.delete(peer)
+    this.#cellsSent.delete(peer)
   }
 
   tick(): void {
     this.#ticks += 1
-    if (this.#ticks % MINUTE_TICKS === 0) this.#given.clear()
-    for (const [peer, guest] of this.#guests) {
-      guest.idle += 1
-      if (guest.idle > GUEST_TICKS_MAX) this.#guests.delete(peer)
+    if (this.#ticks % MINUTE_TICKS === 0) this.#cellsSent.clear()
+    for (const [peer, client] of this.#clients) {
+      client.idle += 1
+      if (client.idle > IDLE_TICKS_MAX) this.#clients.delete(peer)
     }
   }
 
@@ -103,9 +103,9 @@ export class Answerer {
     const { id, more = { from: 0, to: FIRST_CELLS, at: this.#sketch.version } } = ask
     const { at } = more
     const end = Math.min(more.to, this.#sketch.length)
-    const given = (this.#given.get(to) ?? 0) + Math.max(0, end - more.from)
+    const given = (this.#cellsSent.get(to) ?? 0) + Math.max(0, end - more.from)
     if (given > CELLS_PER_MINUTE) return [refusal(to, id, 'busy')]
-    this.#given.set(to, given)
+    this.#cellsSent.set(to, given)
     const size = this.#sketch.sizeAt(at)
     const effects: AnswerEffect[] = []
     for (let from = more.from; from < end; from += FRAME_CELLS_MAX) {
@@ -116,56 +116,56 @@ export class Answerer {
     return effects
   }
 
-  #list(from: NodeId, guest: Guest, ask: ListAsk): readonly AnswerEffect[] {
+  #list(from: NodeId, client: Client, ask: ListAsk): readonly AnswerEffect[] {
     const after = ask.after === undefined ? undefined : fromBase85(ask.after)
     // Five characters can encode more than four bytes, which the message's schema does not check.
     if (after && !after.ok) return []
-    guest.built = undefined
-    guest.asked = ask
-    return [this.#read(from, guest, ask.bucket, after?.value)]
+    client.built = undefined
+    client.asked = ask
+    return [this.#read(from, client, ask.bucket, after?.value)]
   }
 
-  #bucket(from: NodeId, guest: Guest, ask: BucketAsk): readonly AnswerEffect[] {
-    const { built } = guest
-    guest.asked = ask
-    if (built && isSame(built.of, ask)) return built.whole ? this.#give(from, guest) : []
-    guest.built = { of: ask, cells: new Cells(BUCKET_CELLS_MAX), size: 0, whole: false }
-    return [this.#read(from, guest, ask.bucket, undefined)]
+  #bucket(from: NodeId, client: Client, ask: BucketAsk): readonly AnswerEffect[] {
+    const { built } = client
+    client.asked = ask
+    if (built && isSame(built.of, ask)) return built.whole ? this.#sendCells(from, client) : []
+    client.built = { of: ask, cells: new Cells(BUCKET_CELLS_MAX), size: 0, whole: false }
+    return [this.#read(from, client, ask.bucket, undefined)]
   }
 
-  #build(guestId: NodeId, guest: Guest, page: ElementPage): readonly AnswerEffect[] {
-    const { built } = guest
+  #build(peer: NodeId, client: Client, page: ElementPage): readonly AnswerEffect[] {
+    const { built } = client
     if (!built) return []
     const [lo, hi] = built.of.salt
     addTo(built.cells, page.elements, { lo, hi })
     built.size += page.elements.length / ELEMENT_BYTES
     if (page.more && built.size <= BUCKET_ELEMENTS_MAX)
-      return [this.#read(guestId, guest, built.of.bucket, lastElement(page.elements))]
+      return [this.#read(peer, client, built.of.bucket, lastElement(page.elements))]
     built.whole = true
-    return this.#give(guestId, guest)
+    return this.#sendCells(peer, client)
   }
 
-  #give(to: NodeId, guest: Guest): readonly AnswerEffect[] {
-    const { asked, built } = guest
-    guest.asked = undefined
+  #sendCells(to: NodeId, client: Client): readonly AnswerEffect[] {
+    const { asked, built } = client
+    client.asked = undefined
     if (asked?.kind !== 'bucket-ask' || !built || asked.from >= asked.to) return []
     const { bucket, from, id } = asked
     const cells = cellsText(built.cells.slice(from, asked.to))
     return [{ do: 'send', to, message: { kind: 'bucket', id, bucket, from, size: built.size, cells } }]
   }
 
-  #read(guestId: NodeId, guest: Guest, bucket: number, after: Elements | undefined): AnswerEffect {
-    guest.serial = ++this.#serial
-    return { do: 'read', guest: guestId, serial: guest.serial, bucket, after }
+  #read(peer: NodeId, client: Client, bucket: number, after: Elements | undefined): AnswerEffect {
+    client.serial = ++this.#serial
+    return { do: 'read', peer, serial: client.serial, bucket, after }
   }
 
-  #guestOf(peer: NodeId): Guest | undefined {
-    const known = this.#guests.get(peer)
+  #clientOf(peer: NodeId): Client | undefined {
+    const known = this.#clients.get(peer)
     if (known) return known
-    if (this.#guests.size >= GUESTS_MAX) return undefined
-    const guest: Guest = { asked: undefined, serial: 0, built: undefined, idle: 0 }
-    this.#guests.set(peer, guest)
-    return guest
+    if (this.#clients.size >= CLIENTS_MAX) return undefined
+    const client: Client = { asked: undefined, serial: 0, built: undefined, idle: 0 }
+    this.#clients.set(peer, client)
+    return client
   }
 }
 

@@ -4,8 +4,8 @@ import type { ReconcileMessage } from './messages.ts'
 
 /*
  * The keyed audit. The digest of a set is a plain sum, so that each write can update it. An attacker who can choose
- * some ten thousand hashes can therefore make two different sets with one digest, and they would never be compared.
- * Under a key that is drawn after the elements exist, this is infeasible.
+ * tens of thousands of hashes can therefore make two different sets with one digest, and they would never be
+ * compared. Under a key that is drawn after the elements exist, this is infeasible.
  */
 
 /** Result of one side: the sums of all buckets, and the digest of its set before and after. */
@@ -20,7 +20,7 @@ type AuditVerdict =
   | { readonly kind: 'equal' }
   /** The sets differ, and so do their digests: an ordinary difference. */
   | { readonly kind: 'different'; readonly buckets: readonly number[] }
-  /** The sets differ and their digests are equal: elements were crafted for that. */
+  /** The sets differ and their digests are equal: the elements were crafted to collide. */
   | { readonly kind: 'crafted'; readonly buckets: readonly number[] }
 
 /** Compares the results of both sides. */
@@ -32,8 +32,8 @@ export function judgeAudit(mine: AuditView, theirs: AuditView): AuditVerdict {
     if (!equal) buckets.push(bucket)
   }
   if (buckets.length === 0) return { kind: 'equal' }
-  const still = [mine.after, theirs.before, theirs.after].every((digest) => digest === mine.before)
-  return { kind: still ? 'crafted' : 'different', buckets }
+  const unchanged = [mine.after, theirs.before, theirs.after].every((digest) => digest === mine.before)
+  return { kind: unchanged ? 'crafted' : 'different', buckets }
 }
 
 /** An audit in progress: the sums of this node's buckets, one after the other. */
@@ -108,7 +108,7 @@ interface AuditsParts {
   readonly digest: () => string
 }
 
-/** The daily audit that this node makes with one peer, and the one it is asked for: one of each at a time. */
+/** Runs this node's daily audit, and answers those of peers: one of each at a time. */
 export class Audits {
   readonly #parts: AuditsParts
   readonly #answered = new Map<NodeId, number>()
@@ -127,7 +127,7 @@ export class Audits {
     return this.#tick >= this.#due && this.#own === undefined
   }
 
-  /** Starts an audit with a peer whose digest is equal. `key`: 32 hex digits that were unknown before. */
+  /** Starts an audit with a peer whose digest is equal. `key`: 32 fresh random hex digits. */
   begin(peer: NodeId, id: number, key: string): readonly AuditEffect[] {
     this.#due = this.#tick + DAY_TICKS
     const summing = new AuditSumming(key, this.#parts.digest())
@@ -146,12 +146,12 @@ export class Audits {
     return this.#judge(own)
   }
 
-  /** The peer is busy: tried again in an hour. */
+  /** Handles a peer's refusal; the audit is retried in an hour. */
   refused(from: NodeId, id: number): void {
     if (this.#own?.peer === from && this.#own.id === id) this.#giveUp()
   }
 
-  /** Sum of the bucket that was asked for last; undefined when the store failed. */
+  /** Handles the store's sum of the current bucket; `sum` is undefined when the store failed. */
   summed(summing: AuditSumming, sum: Uint8Array | undefined): readonly AuditEffect[] {
     const own = this.#own?.summing === summing ? this.#own : undefined
     const asked = this.#asked?.summing === summing ? this.#asked : undefined
@@ -184,7 +184,7 @@ export class Audits {
   }
 
   #answer(from: NodeId, { id, key }: { readonly id: number; readonly key: string }): readonly AuditEffect[] {
-    // A repeated request gets the answer to the first.
+    // Ignores a duplicate: the first request is still being answered.
     if (this.#asked?.from === from && this.#asked.id === id) return []
     if (this.#asked || this.#answered.has(from))
       return [{ do: 'send', to: from, message: { kind: 'not-now', id, why: 'busy' } }]

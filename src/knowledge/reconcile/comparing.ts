@@ -31,7 +31,7 @@ interface Active {
   readonly accused: boolean
   /** Elements that only one side has, so far. */
   found: number
-  /** A read that waits until some of the found revisions arrived. */
+  /** A read that is postponed until enough of the missing revisions have arrived (back-pressure). */
   held: Extract<SessionEffect, { do: 'read' }> | undefined
 }
 
@@ -59,7 +59,7 @@ export class Comparing {
     return plan ? this.#begin(plan.peer, plan.by, bucketsFrom(plan.bucket), false) : []
   }
 
-  /** An audit found crafted sets. It replaces the session in progress, which cannot be trusted. */
+  /** Compares by lists after an audit found crafted sets. Replaces the running session, which cannot be trusted. */
   accuse(peer: NodeId, buckets: readonly number[]): readonly CompareEffect[] {
     return this.#begin(peer, 'list', buckets, true)
   }
@@ -67,14 +67,14 @@ export class Comparing {
   receive(from: NodeId, message: Extract<ReconcileMessage, { id: number }>): readonly CompareEffect[] {
     const active = this.#active
     if (active?.peer !== from || active.id !== message.id) return []
-    return this.#follow(active, active.session.receive(message))
+    return this.#perform(active, active.session.receive(message))
   }
 
-  /** A page of this node's own elements; undefined when its store failed. */
+  /** Handles a page of this node's own elements; `page` is undefined when the store failed. */
   loaded(session: Session, page: ElementPage | undefined): readonly CompareEffect[] {
     const active = this.#active
     if (active?.session !== session) return []
-    return this.#follow(active, session.loaded(page))
+    return this.#perform(active, session.loaded(page))
   }
 
   down(peer: NodeId): void {
@@ -84,7 +84,7 @@ export class Comparing {
   tick(): readonly CompareEffect[] {
     const active = this.#active
     // A session that waits for found revisions does not time out.
-    return active && !active.held ? this.#follow(active, active.session.tick()) : []
+    return active && !active.held ? this.#perform(active, active.session.tick()) : []
   }
 
   #begin(
@@ -97,10 +97,10 @@ export class Comparing {
     const id = this.#parts.id()
     const session = new Session({ id, salt, sketch, fresh: saltOf(secret(8)), by, buckets })
     this.#active = { peer, id, session, accused, found: 0, held: undefined }
-    return this.#follow(this.#active, session.start())
+    return this.#perform(this.#active, session.start())
   }
 
-  #follow(active: Active, effects: readonly SessionEffect[]): readonly CompareEffect[] {
+  #perform(active: Active, effects: readonly SessionEffect[]): readonly CompareEffect[] {
     return effects.flatMap((effect): readonly CompareEffect[] => {
       switch (effect.do) {
         case 'send':
@@ -149,7 +149,7 @@ function release(
   return [{ do: 'read', session: active.session, bucket, after }]
 }
 
-/** Returns what an operator should know about the end of a session. */
+/** Returns the log line for the end of a session, if it needs one. */
 function noteOf(
   peer: NodeId,
   end: SessionEnd,

@@ -2,8 +2,8 @@ import { type Cells, CHECK_MASK, KeyedHash, Mapping, type Salt, shareOf } from '
 import { assert } from '../../common/index.ts'
 import { ELEMENT_BYTES, type Elements, writeWords } from './element.ts'
 
-/** Completes an 8-bit count to the value closest to `mean`. */
-const near = (count: number, mean: number): number => {
+/** Returns how far a count is from `mean`, given only its low 8 bits. */
+const deviation = (count: number, mean: number): number => {
   const off = (count - mean) % 256
   return off < -128 ? off + 256 : off >= 128 ? off - 256 : off
 }
@@ -12,8 +12,8 @@ const near = (count: number, mean: number): number => {
  * Estimates how many elements only one of two sets has, from the counts in the first cells of their difference. In
  * cell i the count has the mean Δ·ρ and the variance d·ρ(1 − ρ), where Δ is the difference of the sizes, so every
  * cell but the first gives an estimate of d. They are averaged; later cells, with few elements and a wide spread,
- * weigh less. With 64 cells the estimate is within 20 % in two of three cases. Above some 20,000 the 8 bits overflow,
- * and it only says that there are many.
+ * weigh less. With 64 cells the estimate is within 20 % in two of three cases. Above about 20,000 differences the
+ * 8-bit counts overflow, and the estimate only says that there are many.
  */
 function estimate(counts: Int8Array, cells: number, sizeDifference: number): number {
   const least = Math.max(Math.abs(sizeDifference), 1)
@@ -23,7 +23,7 @@ function estimate(counts: Int8Array, cells: number, sizeDifference: number): num
     let weights = 0
     for (let index = 1; index < cells; index++) {
       const share = shareOf(index)
-      const off = near(counts[index] as number, sizeDifference * share)
+      const off = deviation(counts[index] as number, sizeDifference * share)
       const weight = 1 / (2 + 1 / (guess * share))
       sum += (weight * off * off) / (share * (1 - share))
       weights += weight
@@ -35,21 +35,22 @@ function estimate(counts: Int8Array, cells: number, sizeDifference: number): num
 
 /** Cells requested per difference: the mean need is 1.4, the rest covers the spread of the estimate. */
 const MARGIN = 1.6
-/** The same for an estimate from so many cells that its spread is small. */
+/** The margin for an estimate from more than 512 cells, whose spread is small. */
 const MARGIN_SURE = 1.45
-/** Extra cells, because few differences need more cells each, with a wider spread. */
-const CELLS_MORE = 16
+/** Extra cells: a small difference needs more cells per element, and varies more. */
+const CELLS_EXTRA = 16
 
-/** Returns how many cells in all probably suffice to find `difference` elements. */
+/** Returns the total number of cells that probably suffices to decode `difference` elements. */
 export const cellsFor = (difference: number, estimatedFrom: number): number =>
-  Math.ceil(difference * (estimatedFrom > 512 ? MARGIN_SURE : MARGIN) + CELLS_MORE)
+  Math.ceil(difference * (estimatedFrom > 512 ? MARGIN_SURE : MARGIN) + CELLS_EXTRA)
 
 /** `open`: more cells are needed. `broken`: no two sets produce such cells. */
 type Progress = 'done' | 'open' | 'broken'
 
 /**
- * Finds the elements that are in only one of two sets, from the first cells of both sketches. A cell whose difference
- * is one element reveals it; removed from its other cells, it may leave a single one there.
+ * Finds the elements that are in only one of two sets, from the first cells of both sketches. It is a peeling
+ * decoder: a pure cell holds exactly one element, and subtracting that element from its other cells can make them
+ * pure.
  *
  * 1. Never more elements than cells are solved, so a hostile peer cannot cause unbounded work.
  * 2. `done` requires every cell to be empty, not only the first: elements can be chosen so that their XOR vanishes in
@@ -68,8 +69,8 @@ export class Decoder {
   #solved = 0
   readonly #elements: Int32Array
   readonly #sides: Int8Array
-  /** Cells that may contain a single element. */
-  #alone: number[] = []
+  /** Cells that may be pure. */
+  #candidates: number[] = []
   #broken = false
 
   constructor(salt: Salt, cellsMax: number) {
@@ -105,8 +106,8 @@ export class Decoder {
       this.#raw[cell] = this.#counts[cell] as number
     }
     this.#length = to
-    for (let element = 0; element < this.#solved; element++) this.#takeOut(element, from)
-    for (let cell = to - 1; cell >= from; cell--) this.#alone.push(cell)
+    for (let element = 0; element < this.#solved; element++) this.#subtract(element, from)
+    for (let cell = to - 1; cell >= from; cell--) this.#candidates.push(cell)
     return this.#peel()
   }
 
@@ -115,7 +116,7 @@ export class Decoder {
     return estimate(this.#raw, this.#length, sizeDifference)
   }
 
-  /** Returns the elements that only one side has: 1 theirs, −1 mine. Valid when everything is `done`. */
+  /** Returns the elements that only one side has: 1 theirs, −1 mine. Valid after `extend` returned `done`. */
   found(side: 1 | -1): Elements {
     const count = this.#sides.subarray(0, this.#solved).reduce((sum, one) => sum + (one === side ? 1 : 0), 0)
     const bytes = new Uint8Array(ELEMENT_BYTES * count)
@@ -128,7 +129,7 @@ export class Decoder {
   }
 
   #peel(): Progress {
-    while (this.#alone.length > 0 && !this.#broken) this.#solve(this.#alone.pop() as number)
+    while (this.#candidates.length > 0 && !this.#broken) this.#solve(this.#candidates.pop() as number)
     if (this.#broken) return 'broken'
     for (let cell = 0; cell < this.#length; cell++) if (!this.#isEmpty(cell)) return 'open'
     return 'done'
@@ -153,7 +154,7 @@ export class Decoder {
     const mapping = this.#mapping
     mapping.start(lo, hi)
     while (mapping.index < cell) mapping.next()
-    // An element that does not map to this cell is the sum of several.
+    // A value that does not map to this cell is the XOR of several elements.
     if (mapping.index !== cell) return
     if (this.#solved === this.#length) {
       this.#broken = true
@@ -162,11 +163,11 @@ export class Decoder {
     const element = this.#solved++
     this.#elements.set(this.#sums.subarray(4 * cell, 4 * cell + 4), 4 * element)
     this.#sides[element] = side
-    this.#takeOut(element, 0)
+    this.#subtract(element, 0)
   }
 
   /** Removes a solved element from its cells, starting with `from`. */
-  #takeOut(element: number, from: number): void {
+  #subtract(element: number, from: number): void {
     const mapping = this.#mapping
     const at = 4 * element
     this.#hash.of(this.#elements, at)
@@ -182,7 +183,7 @@ export class Decoder {
       this.#checks[cell] = (this.#checks[cell] as number) ^ lo
       const count = (((this.#counts[cell] as number) - side) << 24) >> 24
       this.#counts[cell] = count
-      if (count === 1 || count === -1) this.#alone.push(cell)
+      if (count === 1 || count === -1) this.#candidates.push(cell)
     }
   }
 }

@@ -1,6 +1,6 @@
 import { failed, ok, type Result, SwarmError } from '../../common/index.ts'
 
-/** Elements of 16 bytes each, one after the other. */
+/** Concatenated elements of 16 bytes each. */
 export type Elements = Uint8Array
 
 /** An element is the first 16 bytes of a revision's hash. */
@@ -68,10 +68,9 @@ export function difference(a: Elements, b: Elements): { readonly onlyA: Elements
   return { onlyA: joined(onlyA), onlyB: joined(onlyB) }
 }
 
-/** Joins several lists. */
 export const joined = (lists: readonly Elements[]): Elements => new Uint8Array(Buffer.concat(lists))
 
-/** Calls of the store, which answers from its own thread, in slices; each answer has the token of its call. */
+/** Calls to the store, each small enough not to delay commits. The answer carries the call's token. */
 export type StoreCall =
   /** Reads one page of the bucket's elements, or of all (null), ascending, after `after`. Answer: an `ElementPage`. */
   | {
@@ -91,9 +90,9 @@ export interface ElementPage {
 }
 
 /**
- * How far the set was read from the store into the sketch, in the order of the elements. The store answers reads and
- * commits in order. So a revision written meanwhile arrives with a later page when it lies behind this position, and
- * must be added at once when it lies before it.
+ * Progress of loading the set from the store into the sketch, in ascending order. The store answers reads and commits
+ * in order. So a revision written meanwhile arrives with a later page if it sorts after this position, and must be
+ * added at once otherwise.
  */
 export class Filling {
   #isDone = false
@@ -107,7 +106,7 @@ export class Filling {
     return this.#after
   }
 
-  /** True when the sketch contains this element if the store does. */
+  /** Returns whether loading has passed this element, so that a change of it must be applied to the sketch. */
   holds(element: Elements): boolean {
     return this.#isDone || (this.#after !== undefined && Buffer.compare(element, this.#after) <= 0)
   }
@@ -139,17 +138,17 @@ export function base85(bytes: Uint8Array): string {
 
 /** Decodes text from another node; refuses everything that `base85` does not produce. */
 export function fromBase85(text: string): Result<Uint8Array> {
-  if (text.length % 5 !== 0) return refuse(`${text.length} characters, which is no multiple of 5`)
+  if (text.length % 5 !== 0) return refuse(`base85 text of ${text.length} characters, not a multiple of 5`)
   const words = new DataView(new ArrayBuffer((text.length / 5) * 4))
   for (let from = 0, to = 0; from < text.length; from += 5, to += 4) {
     let value = 0
     for (let digit = 0; digit < 5; digit++) {
       const code = text.charCodeAt(from + digit)
       const known = code < 128 ? (VALUES[code] as number) : -1
-      if (known < 0) return refuse(`a character at ${from + digit} that is none of base85`)
+      if (known < 0) return refuse(`an invalid base85 character at ${from + digit}`)
       value = value * 85 + known
     }
-    if (value > 0xffff_ffff) return refuse(`five characters at ${from} that are more than four bytes`)
+    if (value > 0xffff_ffff) return refuse(`a base85 group at ${from} that exceeds four bytes`)
     words.setUint32(to, value)
   }
   return ok(new Uint8Array(words.buffer))

@@ -5,7 +5,7 @@ import { BUCKETS } from './element.ts'
 
 /* Unknown fields of a message are dropped when it is read. */
 
-/** Cells of the first answer: enough for about 30 differences; their counts estimate how many there are else. */
+/** Cells of the first answer: enough for about 30 differences; if there are more, the counts give an estimate. */
 export const FIRST_CELLS = 64
 /** Cells in one frame: 100 KiB of text, so that a heartbeat behind it waits a few milliseconds. */
 export const FRAME_CELLS_MAX = 4096
@@ -64,7 +64,7 @@ export const SketchPart = z.object({
   cells,
 })
 
-/** The same for a sketch of one bucket, built for this session under a salt chosen by the asking node. */
+/** Asks for cells of one bucket's sketch, built for this session with a salt that the asking node chose. */
 export const BucketAsk = z.object({
   kind: z.literal('bucket-ask'),
   id,
@@ -94,7 +94,7 @@ export const Want = z.object({ kind: z.literal('want'), id, elements: wanted })
 /** Elements that the receiver seems to lack; it asks for those it does not hold. */
 export const Offer = z.object({ kind: z.literal('offer'), elements })
 
-/** Asks for the keyed sums of all buckets, under a key drawn for this audit (32 hex digits). */
+/** Asks for the keyed sums of all buckets, with a random key for this audit (32 hex digits). */
 export const AuditAsk = z.object({ kind: z.literal('audit-ask'), id, key: z.string().regex(/^[0-9a-f]{32}$/) })
 const digest = z.string().min(1).max(DIGEST_CHARACTERS_MAX)
 

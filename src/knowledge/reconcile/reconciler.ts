@@ -26,26 +26,27 @@ export type ReconcileEffect =
    * elements that the page covers. Revisions that are not held, or must not leave, are covered and left out.
    */
   | { readonly do: 'give'; readonly to: NodeId; readonly id: number; readonly elements: Elements }
-  /** The peer holds these: those that are missing here are returned by `want`. */
+  /** Look up the elements that a peer offered, and pass the missing ones to `want`. */
   | { readonly do: 'offered'; readonly from: NodeId; readonly elements: Elements }
-  /** Copies everything this peer holds, which is cheaper when much is missing. */
+  /** Copy everything this peer holds, which is cheaper when much is missing. */
   | { readonly do: 'snapshot'; readonly from: NodeId }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }
 
 /*
- * Reconciles this node's set of revisions with those of its peers by sketches: the kept sketch, one session at a
- * time, fetching of what was found, requests of others, and the daily audit.
+ * Reconciles this node's set of revisions with those of its peers by sketches: it maintains the main sketch, runs
+ * sessions, fetches the missing revisions, answers peers, and runs the daily audit.
  *
  * 1. The sketch contains what is on disk: `add` and `remove` follow the commit.
  * 2. At most one own session and one own audit run at a time.
  * 3. Events change state; only `#evaluate` decides what to start.
- * 4. Found revisions are fetched from the peer that showed them; those that it does not send are found again later.
+ * 4. Missing revisions are fetched from the peer whose sketch had them. If it does not send them, a later session
+ *    finds them again.
  */
 
 /** Offered elements looked up for one peer per minute: a set of a million in a quarter of an hour. */
 const OFFERED_PER_MINUTE = 65_536
 const MINUTE_TICKS = 600
-/** Wait before a failed store is read again. */
+/** Delay before retrying a failed read of the store. */
 const REFILL_TICKS = 100
 
 export interface ReconcilerParts {
@@ -72,12 +73,12 @@ export class Reconciler {
   readonly #wants = new Wants()
   readonly #comparing: Comparing
   readonly #audits: Audits
-  /** Receivers of the store's answers, by token. They get undefined when the store failed. */
+  /** Callbacks for the store's answers, by token. They get undefined when the store failed. */
   readonly #callers = new Map<number, (value: unknown) => void>()
   readonly #offered = new Map<NodeId, number>()
   readonly #effects: ReconcileEffect[] = []
-  /** When to read again from a store that did not answer. */
-  #refill: number | undefined
+  /** Tick at which a failed read of the store is retried. */
+  #refillAt: number | undefined
   #tick = 0
   #id = 0
   #token = 0
@@ -118,13 +119,13 @@ export class Reconciler {
     return this.#evaluate()
   }
 
-  /** A revision was written to disk. `hash`: its content address, 64 hex digits. */
+  /** Adds a revision that was written to disk. `hash`: its content address, 64 hex digits. */
   add(hash: string): void {
     const element = elementOf(hash)
     if (this.#filling.holds(element)) this.#sketch.add(element)
   }
 
-  /** A revision was deleted, or is withheld from now on. */
+  /** Removes a revision that was deleted or is withheld. */
   remove(hash: string): void {
     const element = elementOf(hash)
     if (this.#filling.holds(element)) this.#sketch.remove(element)
@@ -144,18 +145,18 @@ export class Reconciler {
     return this.#evaluate()
   }
 
-  /** A peer's heartbeat: whether its digest equals this node's, and whether neither lacks a number of the other. */
+  /** Handles a peer's heartbeat. `equal`: its digest equals this node's. */
   heard(peer: NodeId, equal: boolean, vectorsAgree: boolean): readonly ReconcileEffect[] {
     this.#schedule.heard(peer, equal, vectorsAgree)
     return this.#evaluate()
   }
 
   receive(from: NodeId, message: ReconcileMessage): readonly ReconcileEffect[] {
-    if (this.#schedule.knows(from)) this.#take(from, message)
+    if (this.#schedule.knows(from)) this.#dispatch(from, message)
     return this.#evaluate()
   }
 
-  /** Answer of the store to the call with this token. */
+  /** Handles the store's answer to the call with this token. */
   loaded(token: number, answer: StoreAnswer): readonly ReconcileEffect[] {
     const caller = this.#callers.get(token)
     assert(caller !== undefined, `an answer to call ${token}, which was not made`)
@@ -164,13 +165,13 @@ export class Reconciler {
     return this.#evaluate()
   }
 
-  /** The answer to `want` number `id` arrived and covers this many of its elements. Others handle the revisions. */
+  /** Notes that the reply to `want` number `id` covers this many elements. The replica handles its revisions. */
   fetched(peer: NodeId, id: number, covered: number): readonly ReconcileEffect[] {
     this.#wants.answered(peer, id, covered)
     return this.#evaluate()
   }
 
-  /** The elements of a peer's offer that are missing here. */
+  /** Fetches the elements of a peer's offer that are missing here. */
   want(peer: NodeId, elements: Elements): readonly ReconcileEffect[] {
     if (this.#schedule.knows(peer)) this.#wants.add(peer, elements)
     return this.#evaluate()
@@ -180,7 +181,7 @@ export class Reconciler {
   tick(): readonly ReconcileEffect[] {
     this.#tick += 1
     if (this.#tick % MINUTE_TICKS === 0) this.#offered.clear()
-    if (this.#refill === this.#tick) this.#fill()
+    if (this.#refillAt === this.#tick) this.#fill()
     this.#schedule.tick()
     this.#answerer.tick()
     this.#audits.tick()
@@ -189,7 +190,7 @@ export class Reconciler {
     return this.#evaluate()
   }
 
-  #take(from: NodeId, message: ReconcileMessage): void {
+  #dispatch(from: NodeId, message: ReconcileMessage): void {
     switch (message.kind) {
       case 'sketch-ask':
       case 'bucket-ask':
@@ -208,7 +209,7 @@ export class Reconciler {
         return this.#audit(this.#audits.receive(from, message))
       case 'want':
       case 'offer':
-        return this.#asked(from, message)
+        return this.#wantOrOffer(from, message)
       default:
         unreachable(message)
     }
@@ -221,7 +222,7 @@ export class Reconciler {
 
   #filled(page: ElementPage | undefined): void {
     if (!page) {
-      this.#refill = this.#tick + REFILL_TICKS
+      this.#refillAt = this.#tick + REFILL_TICKS
       return
     }
     for (let at = 0; at < page.elements.length; at += ELEMENT_BYTES) this.#sketch.add(page.elements, at)
@@ -229,7 +230,7 @@ export class Reconciler {
     this.#fill()
   }
 
-  #asked(from: NodeId, message: Extract<ReconcileMessage, { kind: 'want' | 'offer' }>): void {
+  #wantOrOffer(from: NodeId, message: Extract<ReconcileMessage, { kind: 'want' | 'offer' }>): void {
     const read = fromBase85(message.elements)
     if (!read.ok || read.value.length === 0) return
     const elements = read.value
@@ -253,7 +254,7 @@ export class Reconciler {
   #answer(effects: readonly AnswerEffect[]): void {
     for (const effect of effects)
       if (effect.do === 'send') this.#effects.push(effect)
-      else this.#read(effect, (page) => this.#answer(this.#answerer.loaded(effect.guest, effect.serial, page)))
+      else this.#read(effect, (page) => this.#answer(this.#answerer.loaded(effect.peer, effect.serial, page)))
   }
 
   #audit(effects: readonly AuditEffect[]): void {

@@ -5,7 +5,7 @@ import type { SessionEnd } from './session.ts'
 
 /** Digests differ briefly at every write; a longer difference is a real one. */
 const DIFFER_TICKS = 50
-/** One of two peers starts at once, the other only if that had no result. */
+/** The peer with the greater id waits longer, so that it starts only if the other's session had no effect. */
 const SECOND_TICKS = 150
 /** Comparison regardless of the version vectors: every ten minutes. */
 export const PERIOD_TICKS = 6000
@@ -14,26 +14,26 @@ const DAY_TICKS = 864_000
 const BUSY_TICKS = 300
 const BACKOFF_TICKS = 100
 
-/** Each way costs more than the one before, and is harder to deceive. */
+/** Methods of comparing. Each costs more than the one before, and is harder to deceive. */
 const WAYS = ['sketch', 'buckets', 'list'] as const
 export type Way = (typeof WAYS)[number]
 
 interface Peer {
-  /** Whether the sets were equal at the last heartbeat; undefined before the first. */
+  /** True when the digests were equal at the last heartbeat; undefined before the first. */
   equal: boolean | undefined
-  /** Since when the sets differ although the version vectors agree, and when a heartbeat last said so. */
+  /** Tick since which the digests differ although the version vectors agree, and tick of the last heartbeat. */
   differs: number | undefined
   heard: number
-  /** End of the last session with it. */
+  /** Tick at which the last session with this peer ended. */
   ended: number
   notBefore: number
   /** Consecutive sessions without a result. */
   failures: number
-  /** Differences found last, and consecutive sessions that found no fewer: one side does not take what it lacks. */
+  /** Differences in the last session, and consecutive sessions that found no fewer (one side rejects what it lacks). */
   found: number
   stuck: number
   way: number
-  /** The bucket in which a lost session continues. */
+  /** The bucket at which to resume an interrupted session. */
   bucket: number
 }
 
@@ -84,7 +84,7 @@ export class Schedule {
     this.#tick += 1
   }
 
-  /** A heartbeat: whether the sets and the version vectors are equal. */
+  /** Records from a heartbeat whether the digests and the version vectors are equal. */
   heard(peer: NodeId, equal: boolean, vectorsAgree: boolean): void {
     const known = this.#peers.get(peer)
     if (!known) return
@@ -115,14 +115,14 @@ export class Schedule {
     return { peer, by: bucket > 0 && way === 0 ? 'buckets' : (WAYS[way] ?? 'list'), bucket }
   }
 
-  /** A session ended and found this many elements. */
+  /** Records the end of a session that found this many differences. */
   ended(id: NodeId, end: SessionEnd, found: number): void {
     const peer = this.#peers.get(id)
     if (!peer) return
     peer.ended = this.#tick
-    // Found revisions are arriving; if the digests still differ afterwards, this starts again.
-    const stayedApart = peer.differs !== undefined
-    if (stayedApart) peer.differs = this.#tick
+    // Restarts the delay, since the missing revisions are still on their way.
+    const stillDiffers = peer.differs !== undefined
+    if (stillDiffers) peer.differs = this.#tick
     peer.bucket = 'bucket' in end ? (end.bucket ?? 0) : 0
     const wentWell = end.kind === 'done' || (found > 0 && end.kind !== 'hostile')
     peer.failures = wentWell ? 0 : peer.failures + 1
@@ -130,10 +130,10 @@ export class Schedule {
       peer.stuck = found > 0 && peer.found > 0 && found >= peer.found ? peer.stuck + 1 : 0
       peer.found = found
     }
-    // Nothing was found although the digests differ: crafted elements deceived this way of comparing.
-    const inVain = end.kind === 'done' && found === 0 && stayedApart
-    peer.notBefore = this.#tick + (inVain && WAYS[peer.way] === 'list' ? PERIOD_TICKS : this.#pause(end, peer))
-    if (inVain) peer.way = Math.min(peer.way + 1, WAYS.length - 1)
+    // Nothing was found although the digests differ: crafted elements deceived this method.
+    const fruitless = end.kind === 'done' && found === 0 && stillDiffers
+    peer.notBefore = this.#tick + (fruitless && WAYS[peer.way] === 'list' ? PERIOD_TICKS : this.#pause(end, peer))
+    if (fruitless) peer.way = Math.min(peer.way + 1, WAYS.length - 1)
   }
 
   #pause(end: SessionEnd, { failures, stuck }: Peer): number {
@@ -153,10 +153,10 @@ export class Schedule {
     }
   }
 
-  /** In a large swarm heartbeats of a peer are rare, so one alone may have come in the midst of a write. */
+  /** A difference must show in two heartbeats: in a large swarm they are rare, and one may coincide with a write. */
   #isDue(id: NodeId, { differs, ended, equal, heard, notBefore }: Peer): boolean {
     if (equal !== false || this.#tick < notBefore) return false
-    const patience = this.#self < id ? DIFFER_TICKS : SECOND_TICKS
-    return (differs !== undefined && heard - differs > patience) || this.#tick - ended >= PERIOD_TICKS
+    const delay = this.#self < id ? DIFFER_TICKS : SECOND_TICKS
+    return (differs !== undefined && heard - differs > delay) || this.#tick - ended >= PERIOD_TICKS
   }
 }

@@ -56,11 +56,11 @@ const WAIT_TICKS = 50
 const ASKS_MAX = 4
 
 /** Time-out and retries of a request. */
-class Patience {
+class RetryTimer {
   #waited = 0
   #asked = 1
 
-  /** Part of the answer arrived. */
+  /** Restarts the timer after a part of the answer arrived. */
   renew(): void {
     this.#waited = 0
     this.#asked = 1
@@ -79,8 +79,8 @@ class Patience {
 const SNAPSHOT_SHARE = 0.25
 /** Below this size a session costs less than the overhead of copying, whatever the share. */
 const SNAPSHOT_ELEMENTS_MIN = 4096
-/** With fewer cells per difference nothing can be solved, so the first try is skipped. */
-const NEED_LEAST = 1.25
+/** Decoding fails with fewer cells per difference, so the session then goes straight to buckets. */
+const CELLS_PER_DIFFERENCE_MIN = 1.25
 
 interface SketchSessionParts {
   readonly id: number
@@ -92,17 +92,17 @@ interface SketchSessionParts {
 }
 
 /**
- * The asking side of a comparison by the kept sketches. It asks for 64 cells, then for as many as the estimate
+ * The asking side of a comparison by the main sketches. It asks for 64 cells, then for as many as the estimate
  * suggests, then for a few more each time, until the sketch ends.
  *
- * 1. All cells of one session show one moment on either side: the first answer fixes the version.
+ * 1. All cells of a session come from one version of each sketch: the first answer fixes the version.
  * 2. A frame must contain exactly what was asked for next, or the session ends, so a peer cannot delay it with small
  *    pieces.
  */
 class SketchSession {
   readonly #parts: SketchSessionParts
   readonly #decoder: Decoder
-  readonly #patience = new Patience()
+  readonly #retry = new RetryTimer()
   #to: number
   #theirs: { readonly at: number; readonly size: number } | undefined
   #mine = { at: 0, size: 0 }
@@ -119,13 +119,13 @@ class SketchSession {
 
   receive(message: ReconcileMessage): readonly SessionEffect[] {
     if (message.kind === 'not-now') return ended({ kind: 'later', why: message.why, bucket: undefined })
-    // A repeated frame, after an answer that was only late.
+    // Ignores a duplicate frame, caused by a retry after a late answer.
     if (message.kind !== 'sketch' || message.from !== this.#decoder.length) return []
     return this.#take(message)
   }
 
   tick(): readonly SessionEffect[] {
-    const verdict = this.#patience.tick()
+    const verdict = this.#retry.tick()
     if (verdict === 'lost') return ended({ kind: 'lost', bucket: undefined })
     return verdict === 'again' ? [this.#ask()] : []
   }
@@ -139,13 +139,13 @@ class SketchSession {
     if (this.#theirs === undefined) {
       this.#theirs = { at: part.at, size: part.size }
       this.#mine = { at: this.#parts.sketch.version, size: this.#parts.sketch.size }
-      const apart = this.#farApart(part.size)
+      const apart = this.#fullCopy(part.size)
       if (apart) return ended(apart)
     } else if (part.at !== this.#theirs.at || part.size !== this.#theirs.size)
-      return hostile('cells of another moment than the first')
+      return hostile('cells of a different version than in its first answer')
     const mine = this.#parts.sketch.at(this.#mine.at, length, length + due)
     if (mine === undefined) return ended({ kind: 'later', why: 'moved', bucket: undefined })
-    this.#patience.renew()
+    this.#retry.renew()
     const progress = this.#decoder.extend(read.value, mine)
     if (progress === 'done') return this.#done()
     if (progress === 'broken') return this.#parts.overflow()
@@ -155,7 +155,8 @@ class SketchSession {
   #done(): readonly SessionEffect[] {
     const theirs = this.#decoder.found(1)
     const mine = this.#decoder.found(-1)
-    // The set sizes contradict the result: a lie, or elements crafted to vanish. Buckets use another salt.
+    // The set sizes contradict the result: the peer lied, or elements were crafted to cancel out. Buckets use another
+    // salt.
     if ((theirs.length - mine.length) / ELEMENT_BYTES !== this.#sizeDifference()) return this.#parts.overflow()
     return [{ do: 'found', theirs, mine }, ...ended({ kind: 'done' })]
   }
@@ -164,12 +165,13 @@ class SketchSession {
     const { length } = this.#decoder
     const cellsMax = this.#parts.sketch.length
     const difference = this.#decoder.estimate(this.#sizeDifference())
-    if (length >= cellsMax || difference * NEED_LEAST > cellsMax) return this.#parts.overflow(difference)
+    if (length >= cellsMax || difference * CELLS_PER_DIFFERENCE_MIN > cellsMax)
+      return this.#parts.overflow(difference)
     this.#to = Math.min(cellsMax, nextLength(difference, length))
     return [this.#ask()]
   }
 
-  #farApart(theirs: number): SessionEnd | undefined {
+  #fullCopy(theirs: number): SessionEnd | undefined {
     const mine = this.#mine.size
     const apart = Math.abs(theirs - mine)
     if (apart < SNAPSHOT_ELEMENTS_MIN || apart < SNAPSHOT_SHARE * Math.max(theirs, mine)) return undefined
@@ -199,12 +201,12 @@ export const BUCKET_ELEMENTS_MAX = 65_536
 /** Bytes on the wire of a cell and of an element; they decide when a list is cheaper. */
 const CELL_COST = 25
 const ELEMENT_COST = 20
-/** Time-out of the whole session, for a peer that answers each request just in time. */
+/** Time-out per bucket, for a peer that answers each request just in time. */
 const BUCKET_TICKS_MAX = 600
 
 interface BucketSessionParts {
   readonly id: number
-  /** Drawn for this session, after the elements existed, so that elements cannot be chosen for it. */
+  /** Random for each session, so that no existing element can have been crafted for it. */
   readonly salt: Salt
   /** The buckets in the order in which they are compared. */
   readonly buckets: readonly number[]
@@ -231,14 +233,14 @@ interface Work {
 }
 
 /**
- * Compares two sets bucket by bucket: for more differences than the kept sketch can show, and for sets with crafted
+ * Compares two sets bucket by bucket: for more differences than the main sketch can decode, and for sets with crafted
  * elements. Each bucket is compared by a sketch built for it, or by its list when that is shorter or the sketch
  * fails, so every bucket completes. Results are returned after each bucket, and a lost session continues in the
  * bucket where it stopped.
  */
 class BucketSession {
   readonly #parts: BucketSessionParts
-  #patience = new Patience()
+  #retry = new RetryTimer()
   #next = 0
   #work: Work | undefined
   readonly #effects: SessionEffect[] = []
@@ -264,7 +266,7 @@ class BucketSession {
     return this.#effects.splice(0)
   }
 
-  /** Answer to a `read`; undefined when this node's store failed. */
+  /** Handles the store's answer to a `read`; `page` is undefined when the store failed. */
   loaded(page: ElementPage | undefined): readonly SessionEffect[] {
     const work = this.#work
     if (!work || work.own) return []
@@ -283,7 +285,7 @@ class BucketSession {
     const work = this.#work
     if (!work) return []
     work.ticks += 1
-    const verdict = work.ticks > BUCKET_TICKS_MAX ? 'lost' : this.#patience.tick()
+    const verdict = work.ticks > BUCKET_TICKS_MAX ? 'lost' : this.#retry.tick()
     if (verdict === 'lost') this.#end({ kind: 'lost', bucket: work.bucket })
     // A request that waits for this node's own store is not sent again.
     else if (verdict === 'again' && !work.part && !work.listed) this.#ask(work)
@@ -311,7 +313,7 @@ class BucketSession {
       listed: false,
     }
     this.#work = work
-    this.#patience = new Patience()
+    this.#retry = new RetryTimer()
     this.#ask(work)
     this.#effects.push({ do: 'read', bucket, after: undefined })
   }
@@ -344,7 +346,7 @@ class BucketSession {
     if (work.list || work.part || part.from !== work.decoder.length) return
     if (part.size > BUCKET_ELEMENTS_MAX) return this.#end(tooLarge(work.bucket))
     work.part = part
-    this.#patience.renew()
+    this.#retry.renew()
     this.#compare(work)
   }
 
@@ -402,7 +404,7 @@ class BucketSession {
       return this.#end({ kind: 'hostile', why: 'an empty page before the end' })
     work.list.push(page.value)
     if (countOf(work.list) > BUCKET_ELEMENTS_MAX) return this.#end(tooLarge(work.bucket))
-    this.#patience.renew()
+    this.#retry.renew()
     if (part.more) return this.#ask(work)
     work.listed = true
     this.#compare(work)
@@ -445,12 +447,12 @@ const countOf = (pages: readonly Elements[]): number =>
 const tooLarge = (bucket: number): SessionEnd => ({ kind: 'too-large', bucket })
 
 export interface SessionParts {
-  /** Part of all messages of the session; never used before with this peer. */
+  /** Session id, sent in every message; never reused with this peer. */
   readonly id: number
-  /** Salt of the kept sketches. */
+  /** Salt of the main sketches. */
   readonly salt: Salt
   readonly sketch: Sketch
-  /** Salt drawn for this session. */
+  /** Random salt for this session's bucket sketches. */
   readonly fresh: Salt
   /** `sketch` continues with buckets if needed; `buckets` starts with them; `list` uses no sketch. */
   readonly by: 'sketch' | 'buckets' | 'list'
@@ -480,31 +482,31 @@ export class Session {
     const { id, salt, sketch } = this.#parts
     const session = new SketchSession({ id, salt, sketch, overflow: (difference) => this.#byBuckets(difference) })
     this.#part = session
-    return this.#watch(session.start())
+    return this.#checkEnd(session.start())
   }
 
-  /** A message with this session's id. */
+  /** Handles a message with this session's id. */
   receive(message: ReconcileMessage): readonly SessionEffect[] {
-    return this.#watch(this.#part?.receive(message))
+    return this.#checkEnd(this.#part?.receive(message))
   }
 
-  /** Answer to a `read`; undefined when this node's store failed. */
+  /** Handles the store's answer to a `read`; `page` is undefined when the store failed. */
   loaded(page: ElementPage | undefined): readonly SessionEffect[] {
-    return this.#watch(this.#part instanceof BucketSession ? this.#part.loaded(page) : [])
+    return this.#checkEnd(this.#part instanceof BucketSession ? this.#part.loaded(page) : [])
   }
 
   tick(): readonly SessionEffect[] {
-    return this.#watch(this.#part?.tick())
+    return this.#checkEnd(this.#part?.tick())
   }
 
   #byBuckets(difference = DIFFERENCE_UNKNOWN): readonly SessionEffect[] {
     const { buckets = ALL_BUCKETS, by, fresh, id } = this.#parts
     const session = new BucketSession({ id, salt: fresh, buckets, difference, byList: by === 'list' })
     this.#part = session
-    return this.#watch(session.start())
+    return this.#checkEnd(session.start())
   }
 
-  #watch(effects: readonly SessionEffect[] = []): readonly SessionEffect[] {
+  #checkEnd(effects: readonly SessionEffect[] = []): readonly SessionEffect[] {
     if (effects.some((effect) => effect.do === 'end')) this.#part = undefined
     return effects
   }

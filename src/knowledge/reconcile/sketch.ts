@@ -1,7 +1,7 @@
 import { assert, ok, type Result, sha256 } from '../../common/index.ts'
 import { base85, fromBase85, readWords, writeWords } from './element.ts'
 
-/** 64 bits: from a secret of the swarm for the kept sketch, random for a sketch built in a session. */
+/** 64 bits: from a secret of the swarm for the main sketch, random for a sketch built in a session. */
 export interface Salt {
   readonly lo: number
   readonly hi: number
@@ -9,7 +9,7 @@ export interface Salt {
 
 const rotl = (value: number, by: number): number => (value << by) | (value >>> (32 - by))
 
-/** Rounds per word of the element, and at the end before each half of the result. */
+/** Words of an element, one round each. Seven more rounds finalise the two halves of the result. */
 const WORDS = 4
 const LAST_BLOCK = 16 << 24
 
@@ -55,7 +55,7 @@ export class KeyedHash {
   }
 }
 
-/** Returns the salt of the sketch that all members keep, from a secret that only they have. */
+/** Returns the salt of the main sketch, equal on all members, from a secret that only they have. */
 export function saltFrom(secret: string): Salt {
   const hash = sha256(`mcp-swarm sketch ${secret}`)
   return { lo: Number.parseInt(hash.slice(0, 8), 16) | 0, hi: Number.parseInt(hash.slice(8, 16), 16) | 0 }
@@ -66,7 +66,7 @@ export function saltFrom(secret: string): Salt {
  * independently of the others, so that any prefix of the cells is a sketch of its own. The probability that no cell
  * after i up to j contains it is (i+1)(i+2) / ((j+1)(j+2)); the inverse, in the paper's form, gives the next cell
  * from one random number. About 2·ln(m) steps for m cells. This form puts 4 % too few elements into cell 1 and 1 %
- * into cell 2; the exact one takes half as long again.
+ * into cell 2; the exact form takes 50 % longer.
  *
  * Random numbers come from the element's keyed hash by xoroshiro64*.
  */
@@ -80,7 +80,7 @@ export class Mapping {
   start(lo: number, hi: number): void {
     this.index = 0
     this.#s0 = lo
-    // The generator would stay in a state of zeros.
+    // An all-zero state would make the generator return zeros forever.
     this.#s1 = hi === 0 && lo === 0 ? 1 : hi
   }
 
@@ -178,17 +178,17 @@ export function cellsOf(text: string): Result<Cells> {
   return ok(cells)
 }
 
-/** Enough for some 11,000 differences; 384 KiB. For more, buckets are compared. */
+/** Cells of the main sketch: enough for about 11,000 differences; 384 KiB. For more, buckets are compared. */
 export const SKETCH_CELLS = 16_384
-/** Changes that can be undone, so that a session sees one moment of a changing set. 68 KiB. */
+/** Changes that can be undone, so that a session sees a consistent snapshot of a changing set. 68 KiB. */
 export const CHANGES_KEPT = 4096
 
 /**
- * The sketch of this node's set, updated with every change: constant in size for any number of elements. A change
- * touches about 19 cells.
+ * The main sketch of this node's set, updated with every change: constant in size for any number of elements. A
+ * change touches about 19 cells.
  *
  * The version counts the changes. `at` returns cells as they were at an earlier version, so that all cells of a
- * session show one moment without any state per asking peer.
+ * session come from one snapshot without any state per asking peer.
  */
 export class Sketch {
   readonly #cells: Cells

@@ -1,7 +1,7 @@
 import { type NodeId, PAGE_REVISIONS_MAX } from '../../common/index.ts'
 import { ELEMENT_BYTES, type Elements } from './element.ts'
 
-/** Above this a session waits until some of what it found arrived: 512 KiB per peer. */
+/** Wanted elements per peer (512 KiB) above which a session pauses until some have arrived. */
 const WAITING_MAX = 32_768
 /** Ticks of 100 ms without an answer, after which the wanted elements are forgotten; they are found again. */
 const ANSWER_TICKS_MAX = 100
@@ -29,7 +29,7 @@ export class Wants {
     return this.waiting(peer) > WAITING_MAX
   }
 
-  /** Number of elements still wanted from it. */
+  /** Returns the number of elements still wanted from a peer. */
   waiting(peer: NodeId): number {
     const bytes = this.#peers.get(peer)?.lists.reduce((sum, { length }) => sum + length, 0) ?? 0
     return bytes / ELEMENT_BYTES
@@ -39,7 +39,7 @@ export class Wants {
     this.#peers.delete(peer)
   }
 
-  /** An answer that covers the first `covered` elements of the request. Ignored when it is not awaited. */
+  /** Handles a reply that covers the first `covered` elements of the request. Ignores an unexpected one. */
   answered(peer: NodeId, id: number, covered: number): void {
     const known = this.#peers.get(peer)
     const [first] = known?.lists ?? []
@@ -47,7 +47,7 @@ export class Wants {
     const done = Math.min(Math.max(covered, 0), known.asked.count)
     known.asked = undefined
     known.ticks = 0
-    // The peer sends nothing of what it showed.
+    // The peer delivers none of the elements that it claimed to have.
     if (done === 0) this.#peers.delete(peer)
     else {
       const rest = first.subarray(done * ELEMENT_BYTES)

@@ -12,9 +12,9 @@ export interface AuthorsParts {
 /** The right to admit is passed on at most eight times. */
 const HOSTS_MAX = 8
 /** Results are recomputed after this time, because a revocation writes no record. Milliseconds. */
-const KEPT_MS = 5_000
+const CACHE_MS = 5_000
 
-interface Conclusions {
+interface Cache {
   readonly version: number
   readonly at: number
   readonly facts: Map<NodeId, AuthorFact>
@@ -28,22 +28,21 @@ interface Conclusions {
 /**
  * Standing of each author.
  *
- * 1. Who is a guest follows from signed decisions of members and from certificates, so all nodes agree on it. Without
- *    a decision a node is a guest if a guest admitted it, or if its certificate is not known; otherwise it is
- *    trusted.
+ * 1. Guest status follows from signed decisions of members and from certificates, so all nodes agree on it. Without a
+ *    decision a node is a guest if a guest admitted it, or if its certificate is not known; otherwise it is trusted.
  * 2. Blocks apply to the nodes of their owner, and no other owner withdraws what this owner wrote.
  * 3. Withdrawals of other owners count when they come from members that are not guests, or from the author.
  */
 export class Authors {
   readonly #parts: AuthorsParts
-  #kept: Conclusions | undefined
+  #cache: Cache | undefined
 
   constructor(parts: AuthorsParts) {
     this.#parts = parts
   }
 
   fact(node: NodeId, now: number): AuthorFact {
-    const { facts } = this.#conclusions(now)
+    const { facts } = this.#cached(now)
     const known = facts.get(node)
     if (known) return known
     const fact = this.#parts.facts(node, this.#parts.ledger.card(node)) ?? {
@@ -56,7 +55,10 @@ export class Authors {
     return fact
   }
 
-  /** Returns the author of a version. Private ones never leave a node, so they are its own under any former identity. */
+  /**
+   * Returns the author of a version. Private versions never replicate, so they belong to this node even under a
+   * former id.
+   */
   of({ origin }: { readonly origin: OriginId }): NodeId {
     return isPrivateOrigin(origin) ? this.#parts.self : nodeOf(origin)
   }
@@ -77,7 +79,7 @@ export class Authors {
   }
 
   standing(node: NodeId, now: number): Standing {
-    const { standings } = this.#conclusions(now)
+    const { standings } = this.#cached(now)
     const known = standings.get(node)
     if (known) return known
     const standing = this.#judge(node, now)
@@ -90,7 +92,7 @@ export class Authors {
     return this.fact(node, now).standing === 'stranger' || this.guestSince(node, now) !== undefined
   }
 
-  /** Since when a node is a guest by decisions; undefined when it is none. Milliseconds since 1970. */
+  /** Returns since when a node is a guest by decisions, or undefined if it is not. Milliseconds since 1970. */
   guestSince(node: NodeId, now: number): number | undefined {
     return this.#guestSince(this.#admitted(now), node, now)
   }
@@ -100,19 +102,19 @@ export class Authors {
     return this.#admitted(now).has(node)
   }
 
-  /** True when a node may change what counts for the whole swarm: its certificate lets it admit, and it is no guest. */
+  /** True when a node may make swarm-wide decisions: its certificate lets it admit, and it is not a guest. */
   mayGovern(node: NodeId, now: number): boolean {
     const { mayAdmit, standing } = this.fact(node, now)
     return mayAdmit && standing !== 'revoked' && !this.isGuest(node, now)
   }
 
-  /** True when nothing that a node says counts here. */
+  /** True when a node is revoked, blocked or withdrawn, so that its items and reports are ignored. */
   isShutOut(node: NodeId, now: number): boolean {
     const standing = this.fact(node, now).standing
     return standing === 'revoked' || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
   }
 
-  /** Reports about an item that are heard here: of a time when their author was a member, and not of the future. */
+  /** Returns the reports on an item that count: dated after their author's admission, and not in the future. */
   reportsOn(item: ItemId, now: number): readonly Report[] {
     return [...this.#parts.ledger.outcomes.of(item)].flatMap(([node, reports]) => {
       if (this.isShutOut(node, now)) return []
@@ -123,9 +125,9 @@ export class Authors {
 
   /** Authors (nodes and owners) that this node's owner blocked. */
   blocked(now: number): ReadonlySet<string> {
-    const kept = this.#conclusions(now)
-    kept.blocked ??= this.#blocks(now)
-    return kept.blocked
+    const cache = this.#cached(now)
+    cache.blocked ??= this.#blocks(now)
+    return cache.blocked
   }
 
   /** The withdrawal that removes an author's items here; the oldest of several. */
@@ -137,9 +139,9 @@ export class Authors {
 
   /** Withdrawals that count here, by author. */
   withdrawals(now: number): ReadonlyMap<string, readonly Withdrawal[]> {
-    const kept = this.#conclusions(now)
-    kept.withdrawals ??= this.#counted(now)
-    return kept.withdrawals
+    const cache = this.#cached(now)
+    cache.withdrawals ??= this.#validWithdrawals(now)
+    return cache.withdrawals
   }
 
   #judge(node: NodeId, now: number): Standing {
@@ -151,15 +153,15 @@ export class Authors {
     return this.isGuest(node, now) ? 'new' : 'member'
   }
 
-  /** Replays the decisions in order; each counts if its author was no guest at that time. */
+  /** Replays the decisions in order; each counts if its author was not a guest at that time. */
   #admitted(now: number): ReadonlyMap<string, Decided> {
-    const kept = this.#conclusions(now)
-    if (kept.admitted) return kept.admitted
+    const cache = this.#cached(now)
+    if (cache.admitted) return cache.admitted
     const admitted = new Map<string, Decided>()
     for (const decision of this.#parts.ledger.admissions)
       if (this.#mayHaveDecided(decision, now) && this.#guestSince(admitted, decision.by, now) === undefined)
         admitted.set(decision.about, decision)
-    kept.admitted = admitted
+    cache.admitted = admitted
     return admitted
   }
 
@@ -171,7 +173,7 @@ export class Authors {
     const { admitted: entered, host } = this.fact(node, now)
     const since =
       host === undefined || hosts === HOSTS_MAX ? undefined : this.#guestSince(admitted, host, now, hosts + 1)
-    // A certificate also names the node that renewed it: a renewal by a guest makes no older member a guest.
+    // A certificate also names the node that renewed it: renewal by a guest must not turn an older member into a guest.
     return since !== undefined && entered >= since - ADMITTED_SLACK_MS ? entered : undefined
   }
 
@@ -195,23 +197,23 @@ export class Authors {
     return new Set([...newest].filter(([, { block }]) => block).map(([about]) => about))
   }
 
-  #counted(now: number): ReadonlyMap<string, readonly Withdrawal[]> {
+  #validWithdrawals(now: number): ReadonlyMap<string, readonly Withdrawal[]> {
     const all = [...this.#parts.ledger.withdrawals]
-    const said = all.filter(({ by, undoes }) => undoes === undefined && !this.#isBlocked(by, now))
-    const own = said.filter(({ by }) => this.isOwn(by, now))
-    const outcast = new Set(own.map(({ author }) => author))
-    const others = said.filter(({ author, by }) => {
+    const candidates = all.filter(({ by, undoes }) => undoes === undefined && !this.#isBlocked(by, now))
+    const own = candidates.filter(({ by }) => this.isOwn(by, now))
+    const withdrawnHere = new Set(own.map(({ author }) => author))
+    const others = candidates.filter(({ author, by }) => {
       if (this.isOwn(by, now)) return false
       const { owner, standing } = this.fact(by, now)
       // An author that this node's owner withdrew cannot withdraw others in return.
-      if (outcast.has(by) || outcast.has(owner) || standing === 'revoked') return false
+      if (withdrawnHere.has(by) || withdrawnHere.has(owner) || standing === 'revoked') return false
       return author === by || author === owner || !this.isGuest(by, now)
     })
     const counted = [...own, ...others].filter((one) => !this.#isUndone(one, all, now))
     return Map.groupBy(counted, ({ author }) => author)
   }
 
-  /** Cancelled by the owner that made it, or by this node's owner. */
+  /** True when a withdrawal was undone by the owner who made it, or by this node's owner. */
   #isUndone({ by, id }: Withdrawal, all: readonly Withdrawal[], now: number): boolean {
     return all.some(
       (one) =>
@@ -219,10 +221,10 @@ export class Authors {
     )
   }
 
-  #conclusions(now: number): Conclusions {
+  #cached(now: number): Cache {
     const { version } = this.#parts.ledger
-    if (this.#kept?.version !== version || Math.abs(now - this.#kept.at) > KEPT_MS)
-      this.#kept = {
+    if (this.#cache?.version !== version || Math.abs(now - this.#cache.at) > CACHE_MS)
+      this.#cache = {
         version,
         at: now,
         facts: new Map(),
@@ -231,6 +233,6 @@ export class Authors {
         blocked: undefined,
         withdrawals: undefined,
       }
-    return this.#kept
+    return this.#cache
   }
 }

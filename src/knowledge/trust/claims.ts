@@ -19,7 +19,7 @@ const ROW = 4
  * half the memory of an object.
  */
 export class Claims {
-  /** The beginning of an item's row, or its writings. */
+  /** Per item: the offset of its row in `#rows`, or its writings if a row cannot hold them. */
   readonly #items = new Map<ItemId, number | readonly Writing[]>()
   readonly #rows: number[] = []
   readonly #writers: Writer[] = []

@@ -25,30 +25,29 @@ export function wilson(good: number, all: number, z: number): Bounds {
 const Z = 1.96
 /** Belief in an item that failed for this node's owner: offered with a warning, whatever others report. */
 const FAILED_HERE = 0.5
-const FLOORS = [SHOWN_MIN, CONFIRMED_MIN] as const
-/** Just below a threshold. */
-const BELOW = 1e-9
+const THRESHOLDS = [SHOWN_MIN, CONFIRMED_MIN] as const
+const EPSILON = 1e-9
 
 /**
  * Returns how far an item is believed, 0 to 1: the trust in its author, until outcomes show with 95 % confidence that
  * the item is better or worse. Reports of guests change it between the thresholds and never move it across one.
  */
 function believed(trust: number, { all, known, own }: Pick<Tally, 'all' | 'known' | 'own'>): number {
-  const settled = within(trust, known)
+  const settled = clampToInterval(trust, known)
   const here = own === 'worked' ? Math.max(settled, TRUST.member) : settled
-  const belief = keptBetweenFloors(own === 'worked' ? here : within(trust, all), here)
+  const belief = clampToThresholds(own === 'worked' ? here : clampToInterval(trust, all), here)
   return own === 'failed' ? Math.min(belief, FAILED_HERE) : belief
 }
 
-function within(trust: number, { all, good }: Weight): number {
+function clampToInterval(trust: number, { all, good }: Weight): number {
   const { high, low } = wilson(good, all, Z)
   return Math.min(Math.max(trust, low), high)
 }
 
-function keptBetweenFloors(moved: number, from: number): number {
-  const floor = Math.max(0, ...FLOORS.filter((one) => one <= from))
-  const ceiling = FLOORS.find((one) => one > from)
-  return Math.max(floor, ceiling === undefined ? moved : Math.min(moved, ceiling - BELOW))
+function clampToThresholds(moved: number, from: number): number {
+  const floor = Math.max(0, ...THRESHOLDS.filter((one) => one <= from))
+  const ceiling = THRESHOLDS.find((one) => one > from)
+  return Math.max(floor, ceiling === undefined ? moved : Math.min(moved, ceiling - EPSILON))
 }
 
 /** Reports of guests on one item in one hour that count as a burst; at most five per node are counted. */
@@ -93,11 +92,11 @@ export type ItemState = (typeof ITEM_STATES)[number]
 
 export interface Verdict {
   readonly state: ItemState
-  /** Why it is held or gone, for people; null while it is offered. */
+  /** Why the item is not offered, for users; null if it is. */
   readonly why: string | null
   /** Standing of its author, or of the least trusted author it is derived from. */
   readonly standing: Standing
-  /** 0 to 1: how far it is believed. */
+  /** Trust in the item, 0 to 1. */
   readonly belief: number
   /** True when it is offered without a warning. */
   readonly confirmed: boolean
@@ -105,14 +104,14 @@ export interface Verdict {
   readonly tally: Tally
 }
 
-/** Sources of one item that are followed; others count as unknown. */
+/** Limit of transitive sources that are checked per item; the rest count as a guest's. */
 const LINEAGE_MAX = 256
 
-/** The result for an item together with all it was made from. */
+/** The result for an item and all its sources. */
 interface Lineage {
   readonly standing: Standing
   readonly held: { readonly state: ItemState; readonly why: string } | undefined
-  /** A person on this node accepted it: its sources do not matter any more. */
+  /** True when this node's owner accepted the item, so that its sources are ignored. */
   readonly vouched?: true
 }
 
@@ -123,7 +122,10 @@ export class Judge {
   readonly #collisions: ReadonlyMap<ItemId, ItemId>
   readonly #os: string | undefined
 
-  /** `os`: of this node. `collisions`: guests' items, with the confirmed ones that solve the same problem otherwise. */
+  /**
+   * `os`: of this node. `collisions`: maps a guest's item to a confirmed item with a different fix for the same
+   * problem.
+   */
   constructor(ledger: Ledger, authors: Authors, collisions: ReadonlyMap<ItemId, ItemId>, os?: string) {
     this.ledger = ledger
     this.authors = authors
@@ -147,29 +149,29 @@ export class Judge {
   }
 
   /**
-   * Returns the present version of an item: the newest, as in the store, without those whose author is blocked,
-   * withdrawn or revoked, or is a guest while another node wrote the item first.
+   * Returns the current version of an item: the newest, as in the store, without those whose author is blocked,
+   * withdrawn or revoked, or is a guest who changed another node's item.
    */
   standingClaim(item: ItemId, now: number): Writing | undefined {
     const all = this.ledger.claims(item)
     if (all.length < 2) return all[0]
-    const heard = all.filter((one) => !this.authors.isShutOut(this.authors.of(one), now))
-    const members = heard.filter((one) => !this.authors.isGuest(this.authors.of(one), now))
+    const allowed = all.filter((one) => !this.authors.isShutOut(this.authors.of(one), now))
+    const members = allowed.filter((one) => !this.authors.isGuest(this.authors.of(one), now))
     if (members.length > 0) return newestOf(members)
-    const [first] = heard.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
-    return newestOf(first ? heard.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
+    const [first] = allowed.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
+    return newestOf(first ? allowed.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */
   #lineage(claim: Writing, now: number): Lineage {
     const seen = new Set<ItemId>([claim.item])
-    const line = [claim]
+    const queue = [claim]
     let least: Standing = 'local'
     const lower = (standing: Standing): void => {
       if (TRUST[standing] < TRUST[least]) least = standing
     }
     // The list grows during the loop.
-    for (const one of line) {
+    for (const one of queue) {
       const { held, standing, vouched } = this.#held(one, now)
       if (held)
         return one === claim
@@ -180,7 +182,7 @@ export class Judge {
         if (seen.has(source)) continue
         const parent = seen.size < LINEAGE_MAX ? this.standingClaim(source, now) : undefined
         seen.add(source)
-        if (parent && !parent.deleted) line.push(parent)
+        if (parent && !parent.deleted) queue.push(parent)
         else lower('new')
       }
     }

@@ -26,14 +26,14 @@ export interface Report {
   readonly os?: string
 }
 
-/** Reports of one owner on one item in one hour that count; more are repetition, not experience. */
+/** Reports that count per owner, item and hour; more are mere repetition. */
 export const REPORTS_PER_HOUR = 5
-/** Hours remembered per node and item, the latest ones: twice what can count. */
+/** Most recent hours with reports that are kept per node and item. */
 const HOURS_MAX = 32
 
 type Hours = Map<number, readonly Report[]>
 
-/** Reports by item and node, as many as can count, whatever their order or repetition. */
+/** Reports by item and node, limited to those that can count. Adding is idempotent and order-independent. */
 export class OutcomeBook {
   readonly #items = new Map<ItemId, Map<NodeId, Hours>>()
 
@@ -64,10 +64,10 @@ export class OutcomeBook {
   }
 }
 
-/** By time, then by id, so that all nodes have the same order. */
+/** Orders reports by time, then by id, so that all nodes agree. */
 export const compare = (a: Report, b: Report): number => a.hlc - b.hlc || (a.id < b.id ? -1 : Number(a.id > b.id))
 
-/** `by` wants everything by `author` removed. */
+/** A request by node `by` to remove everything by `author`. */
 export interface Withdrawal {
   readonly id: RecordId
   readonly by: NodeId
@@ -84,7 +84,7 @@ export interface Decided {
   readonly decide: Decision['decide']
   readonly about: string
   readonly ticket?: string | undefined
-  /** Start time. Milliseconds since 1970. */
+  /** Time from which the decision applies. Milliseconds since 1970. */
   readonly since: number
 }
 
@@ -98,7 +98,10 @@ const WRITE_HOURS_MAX = 240
 /** The topic of a decision: on each topic the newest decision of a node counts. */
 const TOPIC = { block: 'author', unblock: 'author', accept: 'item', reject: 'item' } as const
 
-/** All claims to items and all records on this node, without any judgement, whatever the order or repetition. */
+/**
+ * The authorship of all items and all records on this node, not yet judged. Adding is idempotent and
+ * order-independent.
+ */
 export class Ledger {
   readonly outcomes = new OutcomeBook()
   readonly #claims = new Claims()
@@ -110,7 +113,7 @@ export class Ledger {
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
   readonly #writes = new Map<NodeId, Map<number, Set<ItemId>>>()
-  readonly #once = interning()
+  readonly #intern = interning()
   #version = 0
 
   /** Grows with every addition, so that cached conclusions can be checked. */
@@ -159,7 +162,7 @@ export class Ledger {
   card(node: NodeId): string | undefined {
     return this.#cards.get(node)?.certificate
   }
-  /** Stamp of the oldest revision of a node, by its own clock. */
+  /** Time of a node's oldest revision by its own clock, milliseconds since 1970. */
   oldest(node: NodeId): number | undefined {
     return this.#oldest.get(node)
   }
@@ -233,7 +236,7 @@ export class Ledger {
 
   #seen({ hlc, origin }: Pick<Revision, 'hlc' | 'origin'>): NodeId {
     this.#version += 1
-    const node = this.#once(nodeOf(origin))
+    const node = this.#intern(nodeOf(origin))
     this.#oldest.set(node, Math.min(millisOf(hlc), this.#oldest.get(node) ?? Infinity))
     return node
   }

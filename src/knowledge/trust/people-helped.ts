@@ -4,14 +4,14 @@ import type { Authors } from './authors.ts'
 import type { Ledger, Report } from './ledger.ts'
 import type { Judge } from './judge.ts'
 
-/** An error that an item was tried against, without anything that identifies the person who met it. */
+/** An error that an item was tried against, without anything that identifies the person who encountered it. */
 export type MetError = NonNullable<Outcome['met']>
 
-/** Errors kept per item, of each result. */
+/** Errors returned per item, for each of `helped` and `failed`. */
 const MET_MAX = 12
 
-/** What an owner reported about an item. */
-interface Word {
+/** One owner's report on an item. */
+interface Vote {
   readonly owner: string
   readonly at: number
   readonly helped: boolean
@@ -28,19 +28,19 @@ export interface TriedErrors {
  * could attach an item to any error. The last report of each owner on an error counts, and the majority of owners decides.
  */
 export function errorsTried(authors: Authors, item: ItemId, now: number): TriedErrors {
-  const errors = new Map<string, { readonly met: MetError; readonly words: Map<string, Word> }>()
-  for (const { met, ...word } of wordsOn(authors, item, now)) {
+  const errors = new Map<string, { readonly met: MetError; readonly votes: Map<string, Vote> }>()
+  for (const { met, ...vote } of votesOn(authors, item, now)) {
     if (!met) continue
     const key = JSON.stringify([met.tool, met.code, met.template, met.names])
-    const one = errors.get(key) ?? { met, words: new Map() }
+    const one = errors.get(key) ?? { met, votes: new Map() }
     errors.set(key, one)
-    keepLast(one.words, word)
+    keepLast(one.votes, vote)
   }
   const judgedAs = (helped: boolean): readonly MetError[] =>
     [...errors]
-      .map(([key, { met, words }]) => {
-        const same = [...words.values()].filter((one) => one.helped === helped)
-        return { key, met, surplus: 2 * same.length - words.size, at: Math.max(0, ...same.map(({ at }) => at)) }
+      .map(([key, { met, votes }]) => {
+        const same = [...votes.values()].filter((one) => one.helped === helped)
+        return { key, met, surplus: 2 * same.length - votes.size, at: Math.max(0, ...same.map(({ at }) => at)) }
       })
       .filter(({ surplus }) => surplus > 0)
       .sort((a, b) => b.surplus - a.surplus || b.at - a.at || (a.key < b.key ? -1 : 1))
@@ -56,7 +56,7 @@ export const itemsWithErrors = (ledger: Ledger): readonly ItemId[] =>
   )
 
 /** Returns the reports about an item that count: not anonymous, and by no guest or excluded author. */
-const wordsOn = (authors: Authors, item: ItemId, now: number): readonly (Word & Pick<Report, 'met' | 'node'>)[] =>
+const votesOn = (authors: Authors, item: ItemId, now: number): readonly (Vote & Pick<Report, 'met' | 'node'>)[] =>
   authors
     .reportsOn(item, now)
     .filter(({ anonymous, node }) => !anonymous && (authors.isOwn(node, now) || !authors.isGuest(node, now)))
@@ -68,8 +68,8 @@ const wordsOn = (authors: Authors, item: ItemId, now: number): readonly (Word & 
       helped: result === 'worked' || result === 'partly',
     }))
 
-function keepLast(words: Map<string, Word>, word: Word): void {
-  if (word.at >= (words.get(word.owner)?.at ?? 0)) words.set(word.owner, word)
+function keepLast(votes: Map<string, Vote>, vote: Vote): void {
+  if (vote.at >= (votes.get(vote.owner)?.at ?? 0)) votes.set(vote.owner, vote)
 }
 
 /** Other people whom items of this node's owner helped. */
@@ -81,8 +81,8 @@ export interface PeopleHelped {
 
 /**
  * Counts the other owners who reported since a time that an item of this node's owner helped. The last report of each
- * owner on an item counts. Anonymous reports are left out, because they may be this owner's; guests count as little as
- * they do elsewhere.
+ * owner on an item counts. Anonymous reports are left out, because they may be this owner's, and so are those of
+ * guests.
  */
 export function peopleHelped(judge: Judge, since: number, now: number): PeopleHelped | undefined {
   const { authors, ledger } = judge
@@ -101,8 +101,8 @@ export function peopleHelped(judge: Judge, since: number, now: number): PeopleHe
 }
 
 function ownersHelped(authors: Authors, item: ItemId, since: number, now: number): readonly string[] {
-  const last = new Map<string, Word>()
-  for (const word of wordsOn(authors, item, now))
-    if (word.at >= since && !authors.isOwn(word.node, now)) keepLast(last, word)
+  const last = new Map<string, Vote>()
+  for (const vote of votesOn(authors, item, now))
+    if (vote.at >= since && !authors.isOwn(vote.node, now)) keepLast(last, vote)
   return [...last.values()].flatMap(({ helped, owner }) => (helped ? [owner] : []))
 }

@@ -1,13 +1,13 @@
 import { HOUR_MS, type NodeId } from '../../common/index.ts'
 
-/** What admission knows about a node. */
+/** Facts about a node from its certificate. */
 export interface AuthorFact {
   /** Owner of the node. Votes are counted per owner, however many nodes it has. */
   readonly owner: string
   /** Time of its admission by its certificate, milliseconds since 1970. */
   readonly admitted: number
   readonly standing: 'local' | 'same-owner' | 'member' | 'stranger' | 'revoked'
-  /** Its role lets it admit others, so its decisions about guests count. */
+  /** True when the node's role may admit others, so that its decisions about guests count. */
   readonly mayAdmit: boolean
   /** The node that admitted it, as far as its certificate says; a renewal by another node may hide it. */
   readonly host?: NodeId | undefined

@@ -7,11 +7,11 @@ import type { Ledger } from './ledger.ts'
 export interface Reach {
   /** Items written by the author, and by no other author that counts. */
   readonly written: readonly ItemId[]
-  /** Items made from those, directly or indirectly. */
+  /** Items derived from those, directly or indirectly. */
   readonly derived: readonly ItemId[]
 }
 
-/** Returns what is removed when all revisions of an author go: a node, or an owner with all nodes. */
+/** Returns the items that withdrawing an author would remove. The author is a node, or an owner with all nodes. */
 export function reachOf(ledger: Ledger, authors: Authors, author: string, now: number): Reach {
   const isTheirs = (claim: Claim): boolean => {
     const node = authors.of(claim)
@@ -30,12 +30,12 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
       children.set(source, [...(children.get(source) ?? []), item])
   }
   const derived = new Set<ItemId>()
-  const look = [...written]
-  for (let source = look.pop(); source; source = look.pop())
+  const queue = [...written]
+  for (let source = queue.pop(); source; source = queue.pop())
     for (const child of children.get(source) ?? [])
       if (!written.has(child) && !derived.has(child)) {
         derived.add(child)
-        look.push(child)
+        queue.push(child)
       }
   return { written: [...written].sort(), derived: [...derived].sort() }
 }

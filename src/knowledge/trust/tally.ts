@@ -7,7 +7,7 @@ import { compare, type Report, REPORTS_PER_HOUR } from './ledger.ts'
 const REPORTED = 0.5
 /** Days per owner that count, the newest ones: repetition over weeks is still one experience. */
 const DAYS_MAX = 5
-/** Reports of fewer people than this weigh less. */
+/** With fewer reporters than PEOPLE_MIN, weights are multiplied by FEW. */
 const PEOPLE_MIN = 3
 const FEW = 0.7
 /** Weight of an outcome on another operating system. */
@@ -26,7 +26,7 @@ export interface Weight {
   readonly all: number
 }
 
-/** Counts for people: how often, and by how many. */
+/** Unweighted counts, for display. */
 export interface Count {
   readonly tried: number
   readonly worked: number
@@ -61,7 +61,6 @@ export const UNTRIED: Tally = {
   verifiedAt: undefined,
 }
 
-/** Voter class. */
 type VoterClass = 'own' | 'member' | 'guest'
 
 interface Principal {
@@ -70,9 +69,9 @@ interface Principal {
 }
 
 /**
- * Evaluates the reports about an item. Each owner, with all nodes, has one report per day, the last that counts; all
- * anonymous reports together count as one owner. `os`: of this node; outcomes on another one weigh less. The same set
- * of records gives the same result in any order.
+ * Evaluates the reports about an item. Only an owner's last report of each day counts, across all the owner's nodes;
+ * all anonymous reports together count as one owner. `os`: of this node; outcomes on another one weigh less. The same
+ * set of records gives the same result in any order.
  */
 export function tally(authors: Authors, item: ItemId, author: NodeId | undefined, now: number, os?: string): Tally {
   const all = authors.reportsOn(item, now)
@@ -127,7 +126,7 @@ function voterOf(authors: Authors, node: NodeId, now: number): VoterClass {
   return authors.isGuest(node, now) ? 'guest' : 'member'
 }
 
-/** Returns a limited number per hour, one per day, and the newest days; ascending. */
+/** Returns the reports that count, ascending: the last of each day within the hourly limit, for the newest days. */
 function effectiveOf(reports: readonly Report[]): readonly Report[] {
   const perHour = new Map<number, number>()
   const perDay = new Map<number, Report>()
@@ -158,7 +157,7 @@ const sum = (weights: readonly Weight[]): Weight => ({
 
 /** Adds in ascending order: the order changes the last digit of a sum, and all nodes must get the same result. */
 const total = (numbers: readonly number[]): number =>
-  numbers.toSorted((a, b) => a - b).reduce((so, one) => so + one, 0)
+  numbers.toSorted((a, b) => a - b).reduce((subtotal, one) => subtotal + one, 0)
 
 function countOf(principals: readonly (readonly Report[])[]): Count {
   const tries = principals.flat()
