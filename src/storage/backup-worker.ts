@@ -11,7 +11,7 @@ import { type Call, hostWorker, wireError, type WireResult } from './worker.ts'
 
 /** The oldest format of a backup. */
 const FORMAT_MIN = 3
-/** Bodies in one answer, bytes: two threads hold it in memory. */
+/** Limit of the bodies in one page, bytes: both threads hold a page in memory. */
 const PAGE_BYTES_MAX = 4 * 1024 * 1024
 
 const damaged = (file: string, why: string): SwarmError =>
@@ -20,13 +20,13 @@ const damaged = (file: string, why: string): SwarmError =>
 const noBackup = (file: string, why: string): SwarmError =>
   new SwarmError('SWARM_BAD_INPUT', `${file} is not a backup: ${why}`, 'Use a file written by `mcp-swarm backup`.')
 
-/** Verifies a finished copy, and makes it a single file: without a log, and with its manifest inside. */
+/** Verifies a finished copy, and makes it a single file: without a WAL, and with its manifest inside. */
 function seal(file: string, about: About): Manifest {
   const db = new Database(file, { fileMustExist: true })
   try {
     db.pragma('journal_mode = DELETE')
     check(db, file)
-    const manifest: Manifest = { v: 1, ...about, ...factsOf(db) }
+    const manifest: Manifest = { v: 1, ...about, ...summaryOf(db) }
     db.exec('DROP TABLE IF EXISTS backup; CREATE TABLE backup (manifest TEXT NOT NULL) STRICT')
     db.prepare('INSERT INTO backup VALUES (?)').run(JSON.stringify(manifest))
     return manifest
@@ -46,7 +46,7 @@ function openBackup(file: string): { readonly db: Database.Database; readonly ma
   try {
     const manifest = manifestIn(db, file)
     check(db, file)
-    const { digest, revisions } = factsOf(db)
+    const { digest, revisions } = summaryOf(db)
     if (revisions !== manifest.revisions)
       throw damaged(file, `it has ${revisions} revisions instead of ${manifest.revisions}`)
     if (digest !== manifest.digest) throw damaged(file, 'its revisions do not match the checksum in its manifest')
@@ -95,8 +95,8 @@ function check(db: Database.Database, file: string): void {
   if (fault !== undefined) throw damaged(file, fault)
 }
 
-/** Computed from the rows, not taken from the copy's own counters. */
-function factsOf(db: Database.Database): Pick<Manifest, 'revisions' | 'items' | 'heads' | 'digest'> {
+/** Summarises a copy for its manifest. Revisions are counted from the rows themselves. */
+function summaryOf(db: Database.Database): Pick<Manifest, 'revisions' | 'items' | 'heads' | 'digest'> {
   const hash = createHash('sha256')
   const rows = db.prepare<[], Pick<RevisionRow, 'row' | 'item' | 'origin' | 'seq' | 'crc'>>(
     'SELECT row, item, origin, seq, crc FROM revisions ORDER BY row',

@@ -10,7 +10,7 @@ import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
 import { type Call, methodCaller, promised, WorkerClient, workerEntry } from './worker.ts'
 
-/** What a backup says about itself. */
+/** Metadata stored in a backup. */
 export interface Manifest {
   readonly v: 1
   /** Milliseconds since 1970. */
@@ -23,7 +23,7 @@ export interface Manifest {
   readonly items: number
   /** For each origin: the first and last number, and how many there are. */
   readonly heads: readonly (readonly [origin: string, first: number, last: number, held: number])[]
-  /** SHA-256 over the names, numbers and checksums of all rows, in order. */
+  /** SHA-256 over the row number, item, origin, sequence number and CRC of every row, in order. */
   readonly digest: string
 }
 
@@ -58,13 +58,16 @@ const COPY_POLL_MS = 20
 
 type ReadState = (done: Done<CopyState>) => void
 
-/** Copies the open database to `file` in the store's thread; `start` begins the copy, `state` tells how far it is. */
+/**
+ * Copies the open database to `file` in the store's thread; `start` begins the copy, `state` reports whether it has
+ * ended.
+ */
 export async function copied(file: string, start: ReadState, state: ReadState): Promise<void> {
   await using target = await open(file, 'r+')
   let copy = await promised(start)
   while (!copy.ended) {
     await setTimeout(COPY_POLL_MS)
-    // SQLite syncs the finished copy in the store's thread: syncing here leaves it little to do.
+    // SQLite syncs the finished copy in the store's thread, blocking it. Syncing as it grows keeps that pause short.
     await target.datasync()
     copy = await promised(state)
   }
@@ -96,14 +99,14 @@ export async function makeBackup(
   force: boolean,
 ): Promise<MadeBackup> {
   const file = fileToWrite(path)
-  refuseBadPlace(file, force)
+  checkTarget(file, force)
   const draft = `${file}.${randomBytes(4).toString('hex')}${DRAFT}`
   try {
     // Created here, so that only this user can ever read it.
     closeSync(openSync(draft, 'wx', 0o600))
     await source.copyTo(draft)
     const manifest = await sealed(draft, about)
-    give(draft, file, force)
+    publish(draft, file, force)
     return { file, bytes: statSync(file).size, manifest }
   } catch (thrown) {
     throw explain(thrown, file)
@@ -141,8 +144,8 @@ async function sealed(file: string, seal: About): Promise<Manifest> {
   }
 }
 
-function refuseBadPlace(file: string, force: boolean): void {
-  if (!force && existsSync(file)) throw taken(file)
+function checkTarget(file: string, force: boolean): void {
+  if (!force && existsSync(file)) throw alreadyExists(file)
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory())
     throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file.')
   const directory = dirname(file)
@@ -160,17 +163,17 @@ function refuseBadPlace(file: string, force: boolean): void {
   }
 }
 
-const taken = (file: string): SwarmError =>
+const alreadyExists = (file: string): SwarmError =>
   new SwarmError('SWARM_CONFLICT', `${basename(file)} exists already`, 'Use another name, or --force to replace it.')
 
-/** When two processes make the same file, one of them gets the name. */
-function give(draft: string, file: string, force: boolean): void {
+/** Gives the draft its final name. A hard link fails if the name exists, so only one of two processes wins. */
+function publish(draft: string, file: string, force: boolean): void {
   if (force) renameSync(draft, file)
   else
     try {
       linkSync(draft, file)
     } catch (thrown) {
-      if (codeOf(thrown) === 'EEXIST') throw taken(file)
+      if (codeOf(thrown) === 'EEXIST') throw alreadyExists(file)
       // Not every file system has hard links.
       renameSync(draft, file)
     }

@@ -5,7 +5,7 @@ import { SwarmError } from '../common/index.ts'
 
 /** Describes one kind of database file. */
 export interface Layout {
-  /** For people, inside a sentence: "the knowledge of this node". */
+  /** Name in error messages: "the knowledge of this node". */
   readonly name: string
   /** Stored in the file's header; distinguishes our files from others. */
   readonly applicationId: number
@@ -23,17 +23,17 @@ export interface Layout {
 export const PAGE_BYTES = 4096
 /** Time-out for a lock that a backup or a second process holds. Milliseconds. */
 const BUSY_MS = 5000
-/** A checkpoint costs two syncs; at 4000 pages (16 MiB) of log they are rare enough not to affect latencies. */
+/** A checkpoint costs two syncs; at 4000 pages (16 MiB) of WAL they are rare enough not to affect latencies. */
 const WAL_PAGES = 4000
-/** Size to which the log file is cut after a checkpoint. Bytes. */
+/** Size to which the WAL is truncated after a checkpoint. Bytes. */
 const WAL_BYTES_KEPT = 32 * 1024 * 1024
 
 const MAGIC = 'SQLite format 3\0'
 
 /**
- * Opens or creates a file, and creates or migrates its tables. Throws SWARM_STATE_DIR, without changing anything, for
- * a file that is not ours or comes from a newer version; and SQLite's errors. Returns what `use` makes of the open
- * file, which is closed when that fails.
+ * Opens or creates a database, migrates it, and returns the result of `use`; closes the database if that throws.
+ * Throws SQLite's errors, and SWARM_STATE_DIR for a file of another program or a newer version, which is left
+ * unchanged.
  */
 export function connected<Of>(file: string, layout: Layout, use: (db: Database.Database) => Of): Of {
   checkHeader(file, layout)
@@ -47,7 +47,7 @@ export function connected<Of>(file: string, layout: Layout, use: (db: Database.D
     db.pragma(`page_size = ${PAGE_BYTES}`)
     addFunctions(db, layout)
     migrate(db, layout, file)
-    // After creating the tables, so that the header with our id is in the file itself, not only in its log.
+    // After creating the tables, so that the header with our id is in the file itself, not only in its WAL.
     if (db.pragma('journal_mode = WAL', { simple: true }) !== 'wal')
       throw new SwarmError('SWARM_STATE_DIR', `the file system of ${file} does not support write-ahead logging`)
     db.pragma(`wal_autocheckpoint = ${WAL_PAGES}`)
@@ -80,7 +80,7 @@ function addFunctions(db: Database.Database, { functions = {} }: Layout): void {
     db.function(name, { deterministic: true, varargs: true }, compute as (...args: unknown[]) => unknown)
 }
 
-/** Writes the log into the file and empties it, unless another program reads it: waiting would delay all calls. */
+/** Checkpoints and truncates the WAL, without waiting for other readers: waiting would delay all calls. */
 export function checkpointAtOnce(db: Database.Database): void {
   db.pragma('busy_timeout = 0')
   try {
@@ -90,7 +90,7 @@ export function checkpointAtOnce(db: Database.Database): void {
   }
 }
 
-/** Writes the log into the file, then closes. If that fails, the next opening does it. */
+/** Checkpoints and closes. If the checkpoint fails, the next open recovers the WAL. */
 export function disconnect(db: Database.Database): void {
   try {
     db.pragma('wal_checkpoint(TRUNCATE)')
@@ -128,7 +128,10 @@ export interface Header {
   readonly version: number
 }
 
-/** Undefined for a file that is missing, unreadable, being created, or no SQLite file: SQLite reports what it is. */
+/**
+ * Reads a database's header. Returns undefined for a file that is missing, unreadable, half created or not a
+ * database; SQLite reports those cases.
+ */
 export function readHeader(file: string): Header | undefined {
   // An interrupted creation: SQLite rolls it back, and the header is not valid yet.
   if (existsSync(`${file}-journal`)) return undefined

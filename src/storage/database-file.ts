@@ -7,7 +7,7 @@ import { asSwarmError, codeOf, messageOf, SwarmError } from '../common/index.ts'
 export const sizeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
 
 /** Creates the directory of a database file, for this user only. Throws the file system's errors. */
-export function makePlace(file: string): void {
+export function makeParentDirectory(file: string): void {
   makeDirectory(dirname(file))
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory())
     throw Object.assign(new Error('there is a directory with this name'), { code: 'EISDIR' })
@@ -24,7 +24,7 @@ export function markSuspect(file: string): void {
   }
 }
 
-/** Ends of the names under which SQLite keeps one database. */
+/** Suffixes of the files that make up one SQLite database. */
 export const COMPANIONS = ['', '-wal', '-shm', '-journal'] as const
 
 export function removeDatabase(file: string): void {
@@ -34,26 +34,26 @@ export function removeDatabase(file: string): void {
 /** The file cannot be used as it is. */
 export class Unusable extends Error {}
 
-/** Opens a file whose content is elsewhere too: an unusable one is put away and replaced. `why`: the reason. */
+/** Opens a database that can be rebuilt; an unusable one is set aside and replaced. `why` says why it was unusable. */
 export function openOrReplace<Of>(
   file: string,
   open: () => Of,
-  putAway: () => void,
+  setAside: () => void,
 ): { readonly opened: Of; readonly why?: string } {
-  makePlace(file)
+  makeParentDirectory(file)
   try {
     if (existsSync(suspectMark(file))) throw new Unusable('damage was found while it was in use')
     return { opened: open() }
   } catch (thrown) {
     if (!(thrown instanceof Unusable) && !isDamage(thrown)) throw thrown
-    putAway()
+    setAside()
     removeDatabase(file)
     rmSync(suspectMark(file), { force: true })
     return { opened: open(), why: (thrown as Error).message }
   }
 }
 
-/** With less free space the disk counts as full: SQLite needs shared memory and a log even for reading. Bytes. */
+/** With less free space the disk counts as full: SQLite needs shared memory and a WAL even for reading. Bytes. */
 const FREE_BYTES_MIN = 256 * 1024
 
 /** Thrown when one of our checksums fails; SQLite does not notice a flipped bit in a text. */
@@ -89,11 +89,11 @@ export function explain(thrown: unknown, file: string): SwarmError {
       `another process kept ${file} locked for too long`,
       'Stop the other process that uses this state directory, and try again.',
     )
-  if (/^(SQLITE_|E[A-Z]+$)/.test(code)) return diskTrouble(code, reason, file)
+  if (/^(SQLITE_|E[A-Z]+$)/.test(code)) return ioError(code, reason, file)
   return asSwarmError(thrown)
 }
 
-function diskTrouble(code: string, reason: string, file: string): SwarmError {
+function ioError(code: string, reason: string, file: string): SwarmError {
   // When the shared-memory file cannot grow, SQLite reports a full disk under other codes.
   if (code.startsWith('SQLITE_IOERR') && hasNoSpace(file)) return diskFull(file)
   if (code.startsWith('SQLITE_IOERR') || code.startsWith('E'))

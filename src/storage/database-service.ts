@@ -5,7 +5,7 @@ import { explain, isDamage, markSuspect, sizeOf } from './database-file.ts'
 
 interface DatabaseHandler<Of extends Methods> {
   readonly methods: Of
-  /** Methods that write: a turn with one of them is a transaction. */
+  /** Methods that write. A batch with one of them runs in a write transaction. */
   readonly writes: readonly (keyof Of)[]
   /** Called first and last inside each transaction. */
   readonly begin?: () => void
@@ -20,7 +20,7 @@ export const callMethod = <Of extends object>(
   { args, method }: { readonly method: keyof Of; readonly args: readonly unknown[] },
 ): unknown => (methods[method] as (...args: readonly unknown[]) => unknown)(...args)
 
-/** Serves the methods of one open database to another thread: every turn is one transaction. */
+/** Serves the methods of one open database to another thread. Each batch of calls is one transaction. */
 export function databaseService<Of extends Methods>(
   db: Database,
   file: string,
@@ -31,9 +31,9 @@ export function databaseService<Of extends Methods>(
   const commit = db.prepare('COMMIT')
 
   /**
-   * Answers all calls in one transaction: one sync for many commits, and reads see earlier writes. Answers are sent
-   * after the commit. If it fails, nothing is kept and each call is tried alone, so that one bad call does not affect
-   * others.
+   * Answers all calls in one transaction (group commit): one sync for many writes, and reads see earlier writes.
+   * Answers are sent after the commit. If it fails, nothing is kept and each call is tried alone, so that one bad
+   * call does not affect others.
    */
   function answer(calls: readonly Call<Of>[]): readonly WireResult[] {
     const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
@@ -49,7 +49,7 @@ export function databaseService<Of extends Methods>(
     }
   }
 
-  /** Reads share a transaction too: alone, each statement would lock the file. */
+  /** Reads share a transaction too; otherwise each statement would take its own lock. */
   function reading<Value>(run: () => Value): Value {
     beginReading.run()
     const value = run()
@@ -75,12 +75,12 @@ export function databaseService<Of extends Methods>(
   return { answer, close }
 }
 
-/** Time without a write after which the log is written into the file. Milliseconds. */
+/** Time without a write after which the WAL is checkpointed. Milliseconds. */
 const IDLE_MS = 5_000
 
 /**
- * Empties the log of an idle database, however small: it has the texts of deleted rows. SQLite only reuses a log, and only
- * in a commit during which no other program reads it.
+ * Truncates the WAL of an idle database, however small, because it contains the texts of deleted rows. SQLite's
+ * automatic checkpoints only reuse the WAL, and only during a commit while no other program reads it.
  */
 export class IdleCheckpoint {
   readonly #db: Database
@@ -107,7 +107,7 @@ export class IdleCheckpoint {
     } catch {
       // The next write reports the error.
     }
-    // Another reader prevented it: tries again.
+    // Retries if another reader blocked the checkpoint.
     if ((sizeOf(this.#log) ?? 0) > 0) this.#timer?.refresh()
   }
 }

@@ -32,15 +32,15 @@ import {
 } from './worker.ts'
 
 export interface KnowledgeDbOptions {
-  /** Its directory is created when missing. Beside it are `-wal`, `-shm`, and copies of damaged files. */
+  /** Its directory is created when missing. Next to it are `-wal`, `-shm`, and copies of damaged files. */
   readonly file: string
   readonly clock: Clock
 }
 
-/** A sum is computed in this many turns, by the first byte of the content addresses, so that commits run in between. */
+/** A sum is split into this many calls, by the first byte of the content address, so that commits run in between. */
 const SUM_TURNS = 256
 const BUCKETS = 256
-/** Claims or records in one message: some hundred thousand need more memory than the thread has. */
+/** Claims or records per message: a few hundred thousand would exceed the thread's memory limit. */
 const PAGE_ROWS = 20_000
 
 /**
@@ -75,7 +75,7 @@ export function openKnowledgeStore({ file, clock }: KnowledgeDbOptions): Knowled
   }
 }
 
-/** The calls of the store, for methods that are served in any thread. */
+/** Builds the store's methods on a caller, which may serve them in a worker or in this thread. */
 export const knowledgeCalls = (
   call: MethodCaller<KnowledgeMethods>,
   sumTurns: number,
@@ -113,17 +113,19 @@ async function inPages<Row extends { readonly row: number }, Value>(
 
 export const revisionOf = ({ revision }: StoredRevision): Revision => revision
 
-/** Returns a reader of claims for this thread: importing the knowledge module would cost the worker 20 MiB. */
+/**
+ * Returns a converter from rows to claims. Runs in the main thread: the knowledge module would cost a worker 20 MiB.
+ */
 export function claimReader(): (row: ClaimRow) => Claim {
-  const once = interning()
+  const intern = interning()
   return ({ deleted, derived, hlc, item, name, origin, priority, seq }) => ({
     item: item as ItemId,
-    origin: once(origin as OriginId),
+    origin: intern(origin as OriginId),
     seq,
     hlc,
     priority,
     deleted: deleted === 1,
-    name: once(nameIn(name)),
+    name: intern(nameIn(name)),
     derived: derivedIn(typeof derived === 'string' ? readJson(derived) : undefined),
   })
 }

@@ -10,7 +10,7 @@ import type {
 } from '../knowledge/index.ts'
 import { type ClaimRow, type OpenedState, type RevisionRow, storedRevision } from './knowledge-schema.ts'
 
-/** Bodies in one answer, UTF-8 bytes: two threads hold them in memory. Enough for a page of the greatest items. */
+/** Bodies in one answer, UTF-8 bytes: two threads hold them in memory. Enough for a page of the largest items. */
 const ANSWER_BYTES_MAX = PAGE_REVISIONS_MAX * ITEM_BYTES_MAX
 /** Versions of one item in one answer. */
 const VERSIONS_MAX = 256
@@ -19,7 +19,7 @@ const HASH_BYTES = 32
 /** Elements in one page, as `reconcile/` requests them. */
 const PAGE_ELEMENTS_MAX = 4096
 
-/** The port's reads, with prepared statements. No cursor outlives its call: it would keep the log from shrinking. */
+/** The port's reads, with prepared statements. No cursor outlives its call: it would block checkpoints. */
 export function knowledgeReads(db: Database) {
   const ofOrigin = db.prepare<[string, number, number], RevisionRow>(
     `SELECT * FROM revisions WHERE origin = ? AND seq BETWEEN ? AND ? ORDER BY seq LIMIT ${PAGE_REVISIONS_MAX}`,
@@ -34,7 +34,7 @@ export function knowledgeReads(db: Database) {
   const ofItem = db.prepare<[string], RevisionRow>(
     `SELECT * FROM revisions WHERE item = ? ORDER BY hlc DESC, priority DESC, origin DESC, seq DESC LIMIT ${VERSIONS_MAX}`,
   )
-  const contested = db
+  const inConflict = db
     .prepare<[string, number], ItemId>('SELECT item FROM heads WHERE copies > 0 AND item > ? ORDER BY item LIMIT ?')
     .pluck()
   const hashesUntil = db
@@ -48,14 +48,14 @@ export function knowledgeReads(db: Database) {
     )
     .pluck()
   const hashes = db.prepare<[Buffer, Buffer], Buffer>('SELECT hash FROM versions WHERE hash BETWEEN ? AND ?').pluck()
-  const named = db.prepare<[Buffer, Buffer], RevisionRow>(
+  const byHash = db.prepare<[Buffer, Buffer], RevisionRow>(
     'SELECT r.* FROM versions v JOIN revisions r ON r.row = v.row WHERE v.hash BETWEEN ? AND ? LIMIT 1',
   )
 
   const provenance = (field: string): string =>
     `CASE WHEN json_valid(body) THEN json_extract(body, '$.provenance.${field}') END`
-  // Extracts author and sources, so that the bodies need not be sent to another thread. `+`: in the order of the rows,
-  // without the index of items, which would sort all for each page.
+  // Extracts author and sources, so that the bodies need not be sent to another thread. The unary `+` keeps SQLite from
+  // using the index on `item`, which would sort all rows for each page.
   const claims = db.prepare<[number, number, number], ClaimRow>(
     `SELECT row, item, origin, seq, hlc, priority, deleted,
             ${provenance('node')} AS name, ${provenance('derived_from')} AS derived
@@ -77,7 +77,7 @@ export function knowledgeReads(db: Database) {
       [...new Set(items)].flatMap((item) => head.all(item).map(storedRevision)),
     versions: (items: readonly string[]): readonly StoredRevision[] =>
       [...new Set(items)].flatMap((item) => ofItem.all(item).map(storedRevision)),
-    conflicts: (after: string, limit: number): readonly ItemId[] => contested.all(after, limit),
+    conflicts: (after: string, limit: number): readonly ItemId[] => inConflict.all(after, limit),
 
     /** Sums the content addresses whose first byte is in this range. */
     sum(until: number, first: number, last: number): string {
@@ -102,13 +102,13 @@ export function knowledgeReads(db: Database) {
       return sum.bytes
     },
 
-    /** Returns as many as fit, in the given order; `covered` also counts those that are not held. */
+    /** Returns as many revisions as fit, in the given order; `covered` also counts elements that are not held. */
     given(elements: Uint8Array, bytesMax: number): GivenPage {
       const revisions: Revision[] = []
       let bytes = 0
       let covered = 0
       for (const element of each(elements)) {
-        const found = named.get(padded(element, 0), padded(element, 0xff))
+        const found = byHash.get(padded(element, 0), padded(element, 0xff))
         bytes += found ? Buffer.byteLength(found.body) : 0
         if (revisions.length > 0 && (bytes > bytesMax || revisions.length === PAGE_REVISIONS_MAX)) break
         if (found) revisions.push(storedRevision(found).revision)

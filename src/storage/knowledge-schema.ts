@@ -20,7 +20,7 @@ export interface RevisionRow {
   readonly more: string
 }
 
-/** Encodes fields that are newer than the table. */
+/** Encodes the column `more`: the fields that were added after the first schema. */
 export const moreOf = ({ ext, follows }: Pick<Revision, 'follows' | 'ext'>): string =>
   follows === undefined && ext === undefined ? '' : JSON.stringify({ follows, ext })
 
@@ -64,7 +64,7 @@ export function kindOf(body: string): string {
   return typeof kind === 'string' ? kind : ''
 }
 
-/** Everything else is a record: stored and sent, but neither counted nor listed. */
+/** True for the id of an item. Any other subject is a record: replicated, but neither counted nor listed. */
 export const isItem = (subject: string): boolean => subject.startsWith('k_')
 
 /** Private revisions have no content address that others could ask for. */
@@ -86,14 +86,14 @@ export interface ClaimRow extends Omit<RevisionRow, 'body' | 'crc' | 'more' | 's
   readonly derived: unknown
 }
 
-/** State at the opening. Claims and records, of which there may be millions, are read in pages. */
+/** State read on opening. Claims and records, of which there may be millions, are read in pages. */
 export type OpenedState = Omit<StoreState, 'claims' | 'records'>
 
 /**
- * `revisions` is the source of truth; rows are only added. Each row contains its origin as text and its own checksum,
- * so that it can be recovered without any other page. The body is the last column: the others are read without its
- * overflow pages. `heads` and `counters` are derived. A head is `live` when it belongs to an item and is no
- * tombstone.
+ * `revisions` is the source of truth; rows are never updated. Each row contains its origin as text and its own
+ * checksum, so that it can be recovered without any other page. The body is the last column: the others are read
+ * without its overflow pages. `heads` and `counters` are derived. A head is `live` when it belongs to an item and is
+ * not a tombstone.
  */
 const V1 = `
   CREATE TABLE revisions (
@@ -126,8 +126,8 @@ const V2 = `CREATE INDEX records ON revisions (row) WHERE item NOT GLOB 'k_*';`
 
 /**
  * `more`: see `RevisionRow`. `versions` maps the content address (32 bytes) of each public row to its number, in the
- * order in which sets are compared. `copies` counts the concurrent versions of an item. `gone`: numbers that are
- * known but no longer held. `shelf`: see `SideTableEntry`.
+ * order in which sets are compared. `copies` counts the concurrent versions of an item. `gone`: garbage-collected
+ * sequence numbers. `shelf`: see `SideTableEntry`.
  */
 const V3 = `
   ALTER TABLE revisions ADD COLUMN more TEXT NOT NULL DEFAULT '';

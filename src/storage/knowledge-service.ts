@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { checkHeader, connected, faultIn } from './connection.ts'
-import { explain, isDamage, makePlace, sizeOf, suspectMark } from './database-file.ts'
+import { explain, isDamage, makeParentDirectory, sizeOf, suspectMark } from './database-file.ts'
 import { knowledgeLayout, type OpenedState } from './knowledge-schema.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { finishRepair, hasBrokenLog, repair } from './repair.ts'
@@ -23,7 +23,7 @@ export function openKnowledgeFile({ file, now }: FileOptions): {
   readonly service: Service<Call<KnowledgeMethods>>
   readonly state: OpenedState
 } {
-  makePlace(file)
+  makeParentDirectory(file)
   const repaired = repairIfNeeded(file, now)
   return connected(file, knowledgeLayout, (db) => {
     const state = openedState(db)
@@ -38,7 +38,7 @@ function repairIfNeeded(file: string, now: number): string | undefined {
   const logSize = sizeOf(`${file}-wal`) ?? 0
   if (size === undefined && logSize === 0) return undefined
   if ((size ?? 0) === 0) {
-    // SQLite would delete the log.
+    // Opening an empty database would delete its WAL.
     if (logSize > 0) return repair(file, 'it was empty or missing, but its write-ahead log was not', now)
     return `${file} was an empty file: nothing could be saved from it, and a new one was created.`
   }
@@ -60,7 +60,7 @@ function damageOf(file: string, size: number): string | undefined {
   }
 }
 
-/** Read-only: closing the last writing connection would change the file and remove its log. */
+/** Read-only: closing the last writing connection would change the file and remove its WAL. */
 function check(file: string, size: number): string | undefined {
   const db = new Database(file, { readonly: true, fileMustExist: true })
   try {
@@ -99,7 +99,7 @@ export interface CopyState {
   readonly error?: WireError
 }
 
-/** Copies the open database between the turns of the thread, by its connection: later commits are copied too. */
+/** Runs SQLite's online backup between batches. It uses the store's own connection, so later commits are copied too. */
 function copying(db: Database.Database) {
   let state: CopyState = { ended: true }
   return {

@@ -13,7 +13,7 @@ import {
   storedRevision,
 } from './knowledge-schema.ts'
 
-/** Items collected in one turn: a few milliseconds, after which commits run. */
+/** Items collected in one call: a few milliseconds, after which commits run. */
 const ITEMS_PER_TURN = 256
 
 type Removed = Collected['removed'][number]
@@ -22,7 +22,7 @@ type Removed = Collected['removed'][number]
 export function knowledgeWrites(db: Database) {
   const known = db.prepare<[string, number], RevisionRow>('SELECT * FROM revisions WHERE origin = ? AND seq = ?')
   const insert = db.prepare('INSERT INTO revisions VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
-  const name = db.prepare('INSERT OR IGNORE INTO versions VALUES (?, ?)')
+  const addHash = db.prepare('INSERT OR IGNORE INTO versions VALUES (?, ?)')
   // The order of `isNewer` as a row value; a test compares both.
   const headBefore = db.prepare<unknown[], { live: number; older: number; copies: number }>(
     `SELECT h.live, h.copies, (r.hlc, r.priority, r.origin, r.seq) < (?, ?, ?, ?) AS older
@@ -46,7 +46,7 @@ export function knowledgeWrites(db: Database) {
     .pluck()
   const setCopies = db.prepare('UPDATE heads SET copies = ? WHERE item = ?')
   const deleteRow = db.prepare('DELETE FROM revisions WHERE row = ?')
-  const deleteName = db.prepare('DELETE FROM versions WHERE hash = ?')
+  const deleteHash = db.prepare('DELETE FROM versions WHERE hash = ?')
   const deleteHead = db.prepare('DELETE FROM heads WHERE item = ?')
   const headOf = db.prepare<[string], { row: number; live: number; copies: number }>(
     'SELECT row, live, copies FROM heads WHERE item = ?',
@@ -58,7 +58,7 @@ export function knowledgeWrites(db: Database) {
   const counter = db.prepare<[string], number>('SELECT value FROM counters WHERE name = ?').pluck()
   const setCounter = db.prepare('UPDATE counters SET value = ? WHERE name = ?')
 
-  const dead = db
+  const deletedItems = db
     .prepare<[{ readonly horizon: number; readonly limit: number }], string>(
       // Only items of one author: the node id is the part of the origin before the first dot.
       `SELECT r.item FROM revisions r
@@ -69,7 +69,7 @@ export function knowledgeWrites(db: Database) {
        ORDER BY r.hlc LIMIT @limit`,
     )
     .pluck()
-  const long = db
+  const longHistories = db
     .prepare<[number, string, number], string>(
       `SELECT item FROM revisions WHERE hlc <= ? AND item > ? GROUP BY item
        HAVING count(*) > ${HISTORY_KEPT} ORDER BY item LIMIT ?`,
@@ -96,10 +96,10 @@ export function knowledgeWrites(db: Database) {
 
   const counts = { items: 0, conflicts: 0, hlcMax: 0 }
   const countNames = Object.keys(counts) as (keyof typeof counts)[]
-  /** Position in the walk over items with a long history. */
-  let walked = ''
+  /** The last item whose history was trimmed; the next `collect` continues after it. */
+  let historyCursor = ''
 
-  function point({ body, deleted, item, row }: Pick<RevisionRow, 'item' | 'row' | 'deleted' | 'body'>): void {
+  function makeHead({ body, deleted, item, row }: Pick<RevisionRow, 'item' | 'row' | 'deleted' | 'body'>): void {
     const live = isItem(item) ? 1 - deleted : 0
     setHead.run(item, row, kindOf(body), live)
     counts.items += live
@@ -113,16 +113,16 @@ export function knowledgeWrites(db: Database) {
     counts.conflicts += Number(copies > 0) - Number(before > 0)
   }
 
-  function add(fields: Omit<RevisionRow, 'row'>, free: number | null): number {
+  function add(fields: Omit<RevisionRow, 'row'>, wantedRow: number | null): number {
     const { item, origin, seq, hlc, priority, deleted, crc, sig, body, more } = fields
-    const added = insert.run(free, item, origin, seq, hlc, priority, deleted, crc, sig, body, more)
+    const added = insert.run(wantedRow, item, origin, seq, hlc, priority, deleted, crc, sig, body, more)
     const row = Number(added.lastInsertRowid)
-    if (!isPrivate(origin)) name.run(hashOf(fields), row)
+    if (!isPrivate(origin)) addHash.run(hashOf(fields), row)
     counts.hlcMax = Math.max(counts.hlcMax, hlc)
     const head = headBefore.get(hlc, priority, origin, seq, item)
     if (head?.older !== 0) {
       counts.items -= head?.live ?? 0
-      point({ item, row, deleted, body })
+      makeHead({ item, row, deleted, body })
     }
     if (head && isItem(item)) countCopies(item, head.copies)
     return row
@@ -131,7 +131,7 @@ export function knowledgeWrites(db: Database) {
   /** Deletes one row and determines the head of its item again. */
   function remove({ item, row }: Pick<RevisionRow, 'item' | 'row'>, hash: Buffer): void {
     deleteRow.run(row)
-    deleteName.run(hash)
+    deleteHash.run(hash)
     const head = headOf.get(item)
     if (!head) return
     if (head.row === row) {
@@ -142,25 +142,25 @@ export function knowledgeWrites(db: Database) {
         deleteHead.run(item)
         return
       }
-      point(next)
+      makeHead(next)
     }
     if (isItem(item)) countCopies(item, head.copies)
   }
 
-  /** Adds a range to the numbers that are gone, joined with adjacent ones. */
-  function remember(origin: string, sure: 0 | 1, from: number, to: number): void {
+  /** Adds a range to the table `gone`, merged with the ranges that it overlaps or touches. */
+  function addGoneRange(origin: string, sure: 0 | 1, from: number, to: number): void {
     const near = touching.all(origin, sure, from - 1, to + 1)
     for (const { first } of near) deleteGone.run(origin, sure, first)
     const first = Math.min(from, ...near.map((range) => range.first))
     addGone.run(origin, sure, first, Math.max(to, ...near.map((range) => range.last)))
   }
 
-  const take = (rows: readonly RevisionRow[], sure: 0 | 1): readonly Removed[] =>
+  const removeRows = (rows: readonly RevisionRow[], sure: 0 | 1): readonly Removed[] =>
     rows.map((row) => {
       const { origin, seq } = row
       const hash = hashOf(row)
       remove(row, hash)
-      remember(origin, sure, seq, seq)
+      addGoneRange(origin, sure, seq, seq)
       return { origin: origin as OriginId, seq, hash: hash.toString('hex') }
     })
 
@@ -181,7 +181,7 @@ export function knowledgeWrites(db: Database) {
         if (held !== undefined) {
           const hash = hashOf(held)
           const order = hashOf(fields).compare(hash)
-          // Of two contents under one number every node keeps the same one, in any order of arrival.
+          // If two revisions have the same number, every node keeps the smaller address, in any order of arrival.
           if (order > 0) refused.push([index, storedRevision(held).revision])
           if (order >= 0) continue
           displaced.push(storedRevision(held).revision)
@@ -194,14 +194,14 @@ export function knowledgeWrites(db: Database) {
     },
 
     collect(horizon: number): Collected {
-      const gone = dead.all({ horizon, limit: ITEMS_PER_TURN })
-      const removed = gone.flatMap((item) => take(ofItem.all(item, horizon), 1))
-      // Continues with the history only after all deleted items were removed.
+      const gone = deletedItems.all({ horizon, limit: ITEMS_PER_TURN })
+      const removed = gone.flatMap((item) => removeRows(ofItem.all(item, horizon), 1))
+      // Trims histories only after all deleted items have been removed.
       if (gone.length === ITEMS_PER_TURN) return collected(removed, true)
-      const items = long.all(horizon, walked, ITEMS_PER_TURN)
-      for (const item of items) removed.push(...take(superseded.all(item, horizon).slice(HISTORY_KEPT), 1))
+      const items = longHistories.all(horizon, historyCursor, ITEMS_PER_TURN)
+      for (const item of items) removed.push(...removeRows(superseded.all(item, horizon).slice(HISTORY_KEPT), 1))
       const more = items.length === ITEMS_PER_TURN
-      walked = more ? (items.at(-1) ?? '') : ''
+      historyCursor = more ? (items.at(-1) ?? '') : ''
       return collected(removed, more)
     },
 
@@ -211,13 +211,13 @@ export function knowledgeWrites(db: Database) {
         for (const [from, to] of ranges) {
           const left = ITEMS_PER_TURN - removed.length
           if (left <= 0) return collected(removed, true)
-          removed.push(...take(numbered.all(origin, from, to, horizon, left), 0))
+          removed.push(...removeRows(numbered.all(origin, from, to, horizon, left), 0))
         }
       return collected(removed, removed.length >= ITEMS_PER_TURN)
     },
 
     markGone(numbers: Numbers): void {
-      for (const [origin, ranges] of numbers) for (const [from, to] of ranges) remember(origin, 0, from, to)
+      for (const [origin, ranges] of numbers) for (const [from, to] of ranges) addGoneRange(origin, 0, from, to)
     },
     unmarkGone: (): void => void unmark.run(),
 

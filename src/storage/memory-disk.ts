@@ -9,7 +9,7 @@ import { taskCalls } from './requests-db.ts'
 import { requestsLayout, requestsService, storedTasks, type TaskMethods } from './requests-service.ts'
 import { type Call, type MethodCaller, type Methods, resultOf, type Service } from './worker.ts'
 
-/** Called once for each call of a store; `run` answers the oldest waiting call. A simulated crash never runs it. */
+/** Called once for each call of a store; `run` answers the oldest waiting call. To simulate a crash, do not call it. */
 type Defer = (run: () => void) => void
 
 /** The databases of a simulated node, in memory and in this thread. They outlive the process that opened them. */

@@ -48,12 +48,12 @@ interface SyncedFile {
   readonly size: number
 }
 
-/** How long the old log of a group is kept after leaving it. Milliseconds. */
+/** How long a log that was set aside is kept. Milliseconds. */
 const KEPT_MS = 7 * DAY_MS
 const ASIDE = /^(?:old-.*|corrupt)-(\d+)\.wal$/
 
-/** The folder of a node's Raft state: files appear in it completely, and for this user only. */
-class RaftPlace {
+/** The directory of a node's Raft state. Files are replaced atomically, and are readable by this user only. */
+class RaftDirectory {
   readonly #fs: RaftFs
   readonly #directory: string
 
@@ -112,13 +112,13 @@ class RaftPlace {
     await this.#fs.unlink(this.#pathOf(DRAFT)).catch(() => {})
   }
 
-  /** Replaces the log by its draft. After a failure it is unknown whether that lasts. */
+  /** Replaces the log by its draft. After a failure it is unknown whether the rename is durable. */
   async publish(): Promise<void> {
     await this.#fs.rename(this.#pathOf(DRAFT), this.log)
     await this.#syncFolder(this.#directory)
   }
 
-  /** Gives the log a second name, so that it always exists under its own. */
+  /** Keeps the old log under a second name. A hard link, so that `raft.wal` exists at every moment. */
   async copyAside(group: string, now: number): Promise<void> {
     const names = await this.#fs.readdir(this.#directory)
     if (!names.includes(LOG)) return
@@ -139,7 +139,7 @@ class RaftPlace {
     return aside
   }
 
-  /** Removes drafts of an earlier process, and logs that were set aside long ago. */
+  /** Removes drafts of an earlier process, and logs that were set aside more than a week ago. */
   async sweep(now: number): Promise<void> {
     for (const name of await this.#fs.readdir(this.#directory)) {
       const since = Number(ASIDE.exec(name)?.[1] ?? now)
@@ -159,11 +159,11 @@ class RaftPlace {
   }
 }
 
-/** Repeats until everything is written: a nearly full disk accepts a part, and reports the error at the next try. */
+/** Retries short writes: a nearly full disk accepts some bytes, and reports the error on the next write. */
 async function writeAll(handle: RaftHandle, bytes: Uint8Array, position: number): Promise<void> {
   for (let done = 0; done < bytes.length;) {
     const { bytesWritten } = await handle.write(bytes, done, bytes.length - done, position + done)
-    if (bytesWritten === 0) throw Object.assign(new Error('the log is closed'), { code: 'ENOSPC' })
+    if (bytesWritten === 0) throw Object.assign(new Error('the disk accepted no bytes'), { code: 'ENOSPC' })
     done += bytesWritten
   }
 }
@@ -175,13 +175,13 @@ function asideName(prefix: string, now: number, taken: readonly string[]): strin
   return `${prefix}-${at}.wal`
 }
 
-/** Smaller files are not rewritten. Bytes. */
+/** Smaller files are not compacted. Bytes. */
 const COMPACT_BYTES_MIN = 1024 * 1024
-/** Factor since the last rewrite: while the state keeps its size, rewriting adds a third to all writes. */
+/** Growth factor that triggers compaction. For a state of constant size, compaction adds a third to the writes. */
 const COMPACT_GROWTH = 4
 
-interface Whole {
-  readonly place: RaftPlace
+interface Rewrite {
+  readonly folder: RaftDirectory
   readonly swarm: string
   readonly image: RaftImage
   /** Called between syncing the new file and renaming it. */
@@ -190,14 +190,14 @@ interface Whole {
 
 /** The log file of one member, open for writing, with the state it describes. Unusable after an error. */
 class RaftLogFile {
-  readonly #place: RaftPlace
+  readonly #folder: RaftDirectory
   readonly #swarm: string
   readonly #image: RaftImage
   #file: SyncedFile
   #compactAt: number
 
-  private constructor({ image, place, swarm }: Whole, file: SyncedFile) {
-    this.#place = place
+  private constructor({ image, folder, swarm }: Rewrite, file: SyncedFile) {
+    this.#folder = folder
     this.#swarm = swarm
     this.#image = image
     this.#file = file
@@ -205,15 +205,15 @@ class RaftLogFile {
   }
 
   /** Replaces the file by one with the given state. */
-  static async write(whole: Whole): Promise<RaftLogFile> {
-    const { before, image, place, swarm } = whole
-    const file = await place.draft(encodeState(image.state, swarm))
+  static async write(rewrite: Rewrite): Promise<RaftLogFile> {
+    const { before, image, folder, swarm } = rewrite
+    const file = await folder.draft(encodeState(image.state, swarm))
     try {
       await before?.()
-      await place.publish()
-      return new RaftLogFile(whole, file)
+      await folder.publish()
+      return new RaftLogFile(rewrite, file)
     } catch (thrown) {
-      await place.discard(file)
+      await folder.discard(file)
       throw thrown
     }
   }
@@ -244,7 +244,7 @@ class RaftLogFile {
     const old = this.#file
     let file: SyncedFile
     try {
-      file = await this.#place.draft(encodeState(this.#image.state, this.#swarm))
+      file = await this.#folder.draft(encodeState(this.#image.state, this.#swarm))
     } catch {
       // A disk without space for a second file may still have some for the next record.
       this.#compactAt = old.size * 2
@@ -254,7 +254,7 @@ class RaftLogFile {
     await old.handle.close()
     this.#file = file
     this.#compactAt = compactAt(file)
-    await this.#place.publish()
+    await this.#folder.publish()
   }
 
   close(): Promise<void> {
@@ -281,7 +281,7 @@ interface Write {
 
 type Job = { readonly write: Write } | { readonly write?: undefined; readonly run: () => Promise<void> }
 
-/** Length of one record; in a longer one the first writes would wait too long. Characters. */
+/** Limit of the writes grouped into one record, so that the first does not wait too long. Characters. */
 const GROUP_LENGTH_MAX = 1024 * 1024
 /** Records read at a time during recovery, so that other work can run. */
 const RECORDS_PER_TURN = 32
@@ -299,47 +299,47 @@ export function openRaftStore(options: RaftStoreOptions): RaftStore {
 class DiskStore implements RaftStore {
   readonly #clock: Clock
   readonly #swarm: string
-  readonly #place: RaftPlace
+  readonly #folder: RaftDirectory
   readonly #jobs: Job[] = []
   #isRunning = false
   #isOpen = false
   #log: RaftLogFile | undefined
-  /** Why there is no log. */
-  #why = stopping()
+  /** The error that calls get while there is no open log. */
+  #failure = stopping()
   #group = 'unknown'
 
   constructor({ clock, directory, fs = systemFs, swarm }: RaftStoreOptions) {
     this.#clock = clock
     this.#swarm = swarm
-    this.#place = new RaftPlace(directory, fs)
+    this.#folder = new RaftDirectory(directory, fs)
   }
 
   open(): Promise<RaftFound> {
     return new Promise((resolve, reject) => {
       const refused = (thrown: unknown): void => {
-        this.#why = this.#explain(thrown)
-        reject(this.#why)
+        this.#failure = this.#explain(thrown)
+        reject(this.#failure)
       }
-      this.#ask({ run: () => this.#open().then(resolve, refused) })
+      this.#enqueue({ run: () => this.#open().then(resolve, refused) })
     })
   }
 
   create(state: RaftState, done: Done<void>): void {
     const image = imageOf(state)
-    this.#ask({ run: async () => done(this.#isOpen ? await this.#create(image) : failed(this.#why)) })
+    this.#enqueue({ run: async () => done(this.#isOpen ? await this.#create(image) : failed(this.#failure)) })
   }
 
   write(batch: RaftBatch, done: Done<void>): void {
-    this.#ask({ write: { batch, text: encodeBatch(batch), done } })
+    this.#enqueue({ write: { batch, text: encodeBatch(batch), done } })
   }
 
   close(): Promise<void> {
     return new Promise((resolve) => {
-      this.#ask({ run: () => this.#shut(stopping()).then(resolve) })
+      this.#enqueue({ run: () => this.#close(stopping()).then(resolve) })
     })
   }
 
-  #ask(job: Job): void {
+  #enqueue(job: Job): void {
     this.#jobs.push(job)
     if (this.#isRunning) return
     this.#isRunning = true
@@ -373,43 +373,43 @@ class DiskStore implements RaftStore {
     const log = this.#log
     // Outside the error handling: a batch that does not continue the log is a bug.
     log?.follow(group.map(({ batch }) => batch))
-    const result = log ? await this.#tried(() => log.append(group.map(({ text }) => text))) : failed(this.#why)
+    const result = log ? await this.#attempt(() => log.append(group.map(({ text }) => text))) : failed(this.#failure)
     for (const { done } of group) done(result)
-    if (log && result.ok) await this.#tried(() => log.compact())
+    if (log && result.ok) await this.#attempt(() => log.compact())
   }
 
-  /** After a failure there is no log until one is opened or created. */
-  async #tried(act: () => Promise<void>): Promise<Result<void>> {
+  /** Runs a file operation. A failure closes the log until it is opened or created again. */
+  async #attempt(act: () => Promise<void>): Promise<Result<void>> {
     try {
       await act()
       return ok(undefined)
     } catch (thrown) {
       await this.#drop(this.#explain(thrown))
-      return failed(this.#why)
+      return failed(this.#failure)
     }
   }
 
   async #open(): Promise<RaftFound> {
-    await this.#shut(stopping())
-    const place = this.#place
-    await place.make()
+    await this.#close(stopping())
+    const folder = this.#folder
+    await folder.make()
     const found = await this.#recover()
-    if (found.kind === 'newer' || found.kind === 'foreign') throw refusal(found, place.log)
+    if (found.kind === 'newer' || found.kind === 'foreign') throw refusal(found, folder.log)
     const now = this.#clock.now()
-    await place.sweep(now)
-    // Rewrites the file without its cut end: data that was read may never have reached the disk, as after a failed
-    // sync.
+    await folder.sweep(now)
+    // Rewrites the file, which drops a torn tail and syncs the rest: after a failed sync, data that was just read may
+    // exist only in the page cache.
     if (found.kind === 'state') await this.#replace(imageOf(found.state))
-    else this.#why = new SwarmError('SWARM_INTERNAL', 'there is no Raft log yet, `create` comes first')
-    const kept = found.kind === 'damaged' ? await place.putAside(now) : ''
+    else this.#failure = new SwarmError('SWARM_INTERNAL', 'there is no Raft log yet, `create` comes first')
+    const kept = found.kind === 'damaged' ? await folder.putAside(now) : ''
     this.#isOpen = true
     return found.kind === 'damaged'
-      ? { kind: 'damaged', why: `${place.log} was damaged (${found.why}); it is kept as ${kept}` }
+      ? { kind: 'damaged', why: `${folder.log} was damaged (${found.why}); it is kept as ${kept}` }
       : found
   }
 
   async #recover(): Promise<Recovered> {
-    const bytes = await this.#place.read()
+    const bytes = await this.#folder.read()
     if (!bytes) return { kind: 'nothing' }
     const steps = recovering(bytes, this.#swarm)
     for (let record = 1; ; record++) {
@@ -421,7 +421,7 @@ class DiskStore implements RaftStore {
 
   #create(image: RaftImage): Promise<Result<void>> {
     const group = this.#group
-    return this.#tried(() => this.#replace(image, () => this.#place.copyAside(group, this.#clock.now())))
+    return this.#attempt(() => this.#replace(image, () => this.#folder.copyAside(group, this.#clock.now())))
   }
 
   async #replace(image: RaftImage, aside?: () => Promise<void>): Promise<void> {
@@ -429,11 +429,11 @@ class DiskStore implements RaftStore {
       await this.#drop(stopping())
       await aside?.()
     }
-    this.#log = await RaftLogFile.write({ place: this.#place, swarm: this.#swarm, image, before })
+    this.#log = await RaftLogFile.write({ folder: this.#folder, swarm: this.#swarm, image, before })
     this.#group = image.state.group
   }
 
-  async #shut(why: SwarmError): Promise<void> {
+  async #close(why: SwarmError): Promise<void> {
     this.#isOpen = false
     await this.#drop(why)
   }
@@ -441,11 +441,11 @@ class DiskStore implements RaftStore {
   async #drop(why: SwarmError): Promise<void> {
     const log = this.#log
     this.#log = undefined
-    this.#why = why
+    this.#failure = why
     await log?.close().catch(() => {})
   }
 
   #explain(thrown: unknown): SwarmError {
-    return explain(thrown, this.#place.log)
+    return explain(thrown, this.#folder.log)
   }
 }

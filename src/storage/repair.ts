@@ -7,17 +7,17 @@ import { COMPANIONS, removeDatabase, suspectMark } from './database-file.ts'
 import { checksum, knowledgeLayout, type RevisionRow } from './knowledge-schema.ts'
 import { knowledgeWrites } from './knowledge-write.ts'
 
-/** Format of the log: a header of 32 bytes, then frames of 24 bytes and a page (sqlite.org/fileformat2.html, 4). */
+/** WAL format: a header of 32 bytes, then frames of 24 bytes and a page (sqlite.org/fileformat2.html, 4). */
 const LOG_HEADER_BYTES = 32
 const FRAME_HEADER_BYTES = 24
 const FRAME_BYTES = FRAME_HEADER_BYTES + PAGE_BYTES
 const LOG_MAGIC = 0x377f0682
 
-/** All pages in a database file and its log, read without SQLite; assumes only our page size. To be closed. */
+/** Reads the pages of a database file and its WAL without SQLite, assuming PAGE_BYTES. The caller must close it. */
 class PageImages {
   readonly #file: number | undefined
   readonly #log: number | undefined
-  /** Position in the log of each page's newest committed image. */
+  /** Offset in the WAL of each page's newest committed image. */
   readonly #newest = new Map<number, number>()
   readonly #frames: number[] = []
 
@@ -27,20 +27,20 @@ class PageImages {
     this.#readLog()
   }
 
-  /** Yields the pages as a reader of the database would see them, then older images of the same pages. */
+  /** Yields every page of the file, then every committed frame of the WAL, oldest first. */
   *all(): Generator<Buffer> {
     const count = this.#file === undefined ? 0 : Math.ceil(fstatSync(this.#file).size / PAGE_BYTES)
     for (let page = 1; page <= count; page++) yield this.inFile(page) as Buffer
-    for (const place of this.#frames) {
-      const image = read(this.#log, place)
+    for (const offset of this.#frames) {
+      const image = read(this.#log, offset)
       if (image) yield image
     }
   }
 
-  /** Returns the current image: from the log if it has the page, else from the file. */
+  /** Returns the current image: from the WAL if it has the page, else from the file. */
   current(page: number): Buffer | undefined {
-    const place = this.#newest.get(page)
-    return place === undefined ? this.inFile(page) : read(this.#log, place)
+    const offset = this.#newest.get(page)
+    return offset === undefined ? this.inFile(page) : read(this.#log, offset)
   }
 
   inFile(page: number): Buffer | undefined {
@@ -51,7 +51,7 @@ class PageImages {
     for (const fd of [this.#file, this.#log]) if (fd !== undefined) closeSync(fd)
   }
 
-  /** Frames are valid while they have the log's salts, up to the last one that ends a commit. */
+  /** Frames are valid while they have the WAL's salts, up to the last one that ends a commit. */
   #readLog(): void {
     if (this.#log === undefined) return
     const header = readBytes(this.#log, 0, LOG_HEADER_BYTES + FRAME_HEADER_BYTES)
@@ -59,27 +59,27 @@ class PageImages {
     // If the header is broken, the first frame's salts are the best guess.
     const salts = isLogHeader(header) ? header.subarray(16, 24) : header.subarray(40, 48)
     let committed = 0
-    const frames: { readonly page: number; readonly place: number }[] = []
-    for (let place = LOG_HEADER_BYTES; ; place += FRAME_BYTES) {
-      const frame = readBytes(this.#log, place, FRAME_HEADER_BYTES)
+    const frames: { readonly page: number; readonly offset: number }[] = []
+    for (let offset = LOG_HEADER_BYTES; ; offset += FRAME_BYTES) {
+      const frame = readBytes(this.#log, offset, FRAME_HEADER_BYTES)
       if (frame.length < FRAME_HEADER_BYTES || !frame.subarray(8, 16).equals(salts)) break
-      frames.push({ page: frame.readUInt32BE(0), place: place + FRAME_HEADER_BYTES })
+      frames.push({ page: frame.readUInt32BE(0), offset: offset + FRAME_HEADER_BYTES })
       if (frame.readUInt32BE(4) !== 0) committed = frames.length
     }
-    for (const { page, place } of frames.slice(0, committed)) {
-      this.#newest.set(page, place)
-      this.#frames.push(place)
+    for (const { page, offset } of frames.slice(0, committed)) {
+      this.#newest.set(page, offset)
+      this.#frames.push(offset)
     }
   }
 }
 
-/** True for a non-empty log that SQLite would ignore because of an invalid header. */
+/** True for a non-empty WAL that SQLite would ignore because of an invalid header. */
 export function hasBrokenLog(file: string): boolean {
   const fd = openIfThere(`${file}-wal`)
   if (fd === undefined) return false
   try {
     const header = readBytes(fd, 0, LOG_HEADER_BYTES)
-    // All zeros: the machine stopped before the first commit of this log.
+    // All zeros: the machine stopped before the first commit of this WAL.
     return header.length === LOG_HEADER_BYTES && !isLogHeader(header) && header.some((byte) => byte !== 0)
   } finally {
     closeSync(fd)
@@ -92,16 +92,16 @@ const isLogHeader = (header: Buffer): boolean => header.readUInt32BE(0) >>> 1 ==
 const openIfThere = (file: string): number | undefined => (existsSync(file) ? openSync(file, 'r') : undefined)
 
 /** Returns a page, padded with zeros if the file ends within it; undefined when it ends before, or cannot be read. */
-function read(fd: number | undefined, place: number): Buffer | undefined {
-  if (fd === undefined || place < 0) return undefined
-  const bytes = readBytes(fd, place, PAGE_BYTES)
+function read(fd: number | undefined, offset: number): Buffer | undefined {
+  if (fd === undefined || offset < 0) return undefined
+  const bytes = readBytes(fd, offset, PAGE_BYTES)
   return bytes.length === 0 ? undefined : Buffer.concat([bytes], PAGE_BYTES)
 }
 
-function readBytes(fd: number, place: number, length: number): Buffer {
+function readBytes(fd: number, offset: number, length: number): Buffer {
   const buffer = Buffer.alloc(length)
   try {
-    return buffer.subarray(0, readSync(fd, buffer, 0, length, place))
+    return buffer.subarray(0, readSync(fd, buffer, 0, length, offset))
   } catch {
     // An unreadable sector counts as missing.
     return buffer.subarray(0, 0)
@@ -118,7 +118,7 @@ const TABLE_LEAF = 0x0d
 /** Length of the local part of a long row: formulas of the file format for our page size. */
 const LOCAL_MAX = PAGE_BYTES - 35
 const LOCAL_MIN = Math.floor(((PAGE_BYTES - 12) * 32) / 255) - 23
-/** Greatest plausible row: items have at most 64 KiB, their envelope below 1 KiB. */
+/** Largest plausible row: items have at most 64 KiB, and the other columns a few KiB. */
 const ROW_BYTES_MAX = 4 * 1024 * 1024
 const COLUMNS_MIN = 10
 const COLUMNS = 11
@@ -133,11 +133,11 @@ function* rowsOf(page: Buffer, images: PageImages): Generator<RevisionRow> {
   }
 }
 
-function rowAt(page: Buffer, place: number, images: PageImages): RevisionRow | undefined {
-  const length = varint(page, place)
+function rowAt(page: Buffer, offset: number, images: PageImages): RevisionRow | undefined {
+  const length = varint(page, offset)
   const number = length && varint(page, length.end)
   if (!length || !number || length.value < COLUMNS_MIN || length.value > ROW_BYTES_MAX) return undefined
-  // A long row continues on other pages: those in the log, or, where that is damaged, those in the file.
+  // A long row continues on overflow pages. Tries their current images first, then those in the file.
   for (const pageOf of [images.current.bind(images), images.inFile.bind(images)]) {
     const payload = payloadAt(page, number.end, length.value, pageOf)
     const row = payload && decode(payload, number.value)
@@ -149,13 +149,13 @@ function rowAt(page: Buffer, place: number, images: PageImages): RevisionRow | u
 
 type PageOf = (page: number) => Buffer | undefined
 
-function payloadAt(page: Buffer, place: number, length: number, pageOf: PageOf): Buffer | undefined {
-  if (length <= LOCAL_MAX) return page.subarray(place, place + length)
+function payloadAt(page: Buffer, offset: number, length: number, pageOf: PageOf): Buffer | undefined {
+  if (length <= LOCAL_MAX) return page.subarray(offset, offset + length)
   const fitting = LOCAL_MIN + ((length - LOCAL_MIN) % (PAGE_BYTES - 4))
   const local = fitting <= LOCAL_MAX ? fitting : LOCAL_MIN
-  if (place + local + 4 > PAGE_BYTES) return undefined
-  const parts = [page.subarray(place, place + local)]
-  let next = page.readUInt32BE(place + local)
+  if (offset + local + 4 > PAGE_BYTES) return undefined
+  const parts = [page.subarray(offset, offset + local)]
+  let next = page.readUInt32BE(offset + local)
   for (let missing = length - local; missing > 0; missing -= PAGE_BYTES - 4) {
     const overflow = pageOf(next)
     if (!overflow) return undefined
@@ -171,11 +171,11 @@ function decode(payload: Buffer, row: number): RevisionRow | undefined {
   if (!header) return undefined
   const values: (number | string | undefined)[] = []
   let type = varint(payload, header.end)
-  let place = header.value
+  let offset = header.value
   while (type && values.length < COLUMNS) {
-    const [value, end] = column(payload, type.value, place)
+    const [value, end] = column(payload, type.value, offset)
     values.push(value)
-    place = end
+    offset = end
     type = type.end < header.value ? varint(payload, type.end) : undefined
   }
   // The first column is the row number, which is stored beside the record. Old rows have no `more`.
@@ -188,24 +188,24 @@ function decode(payload: Buffer, row: number): RevisionRow | undefined {
 
 const INTEGER_BYTES = [0, 1, 2, 3, 4, 6, 8] as const
 
-function column(payload: Buffer, type: number, place: number): [value: number | string | undefined, end: number] {
-  if (type === 8 || type === 9) return [type - 8, place]
+function column(payload: Buffer, type: number, offset: number): [value: number | string | undefined, end: number] {
+  if (type === 8 || type === 9) return [type - 8, offset]
   const bytes = INTEGER_BYTES[type]
-  if (bytes !== undefined) return [bytes === 0 ? undefined : integer(payload, place, bytes), place + bytes]
-  if (type < 13 || type % 2 === 0) return [undefined, place]
-  const end = place + (type - 13) / 2
-  return [end <= payload.length ? payload.toString('utf8', place, end) : undefined, end]
+  if (bytes !== undefined) return [bytes === 0 ? undefined : integer(payload, offset, bytes), offset + bytes]
+  if (type < 13 || type % 2 === 0) return [undefined, offset]
+  const end = offset + (type - 13) / 2
+  return [end <= payload.length ? payload.toString('utf8', offset, end) : undefined, end]
 }
 
-function integer(payload: Buffer, place: number, bytes: number): number | undefined {
-  if (place + bytes > payload.length) return undefined
-  return bytes === 8 ? Number(payload.readBigInt64BE(place)) : payload.readIntBE(place, bytes)
+function integer(payload: Buffer, offset: number, bytes: number): number | undefined {
+  if (offset + bytes > payload.length) return undefined
+  return bytes === 8 ? Number(payload.readBigInt64BE(offset)) : payload.readIntBE(offset, bytes)
 }
 
 /** Big-endian groups of seven bits; a ninth byte never occurs in our rows. */
-function varint(from: Buffer, place: number): { readonly value: number; readonly end: number } | undefined {
+function varint(from: Buffer, offset: number): { readonly value: number; readonly end: number } | undefined {
   let value = 0
-  for (let end = place; end < Math.min(from.length, place + 8); end++) {
+  for (let end = offset; end < Math.min(from.length, offset + 8); end++) {
     const byte = from[end] as number
     value = value * 128 + (byte & 0x7f)
     if (byte < 0x80) return { value, end: end + 1 }
@@ -220,11 +220,11 @@ const isNumber = (value: unknown): value is number => typeof value === 'number'
  * Repairs a damaged knowledge file without deleting it or writing to it.
  *
  * 1. Everything readable goes into a new file, which is complete and synced before anything is renamed.
- * 2. Then the damaged file and its log are renamed, then the new file takes their place.
- * 3. After a crash in between, the new file is beside the empty place: `finishRepair` moves it there.
+ * 2. Then the damaged file and its WAL are renamed, then the new file takes their place.
+ * 3. After a crash in between, only the new file exists, under its temporary name; `finishRepair` renames it.
  */
 
-/** Gap after the recovered rows, larger than any file: the search index may know the numbers of lost revisions. */
+/** New rows start this far after the recovered ones, because the search index may still refer to lost rows. */
 const ROW_GAP = 2 ** 32
 
 const salvagedFile = (file: string): string => `${file}.salvaged`
@@ -261,8 +261,8 @@ function replace(file: string, why: string, saved: number, now: number): string 
   renameSync(salvagedFile(file), file)
   syncDirectory(dirname(file))
   rmSync(suspectMark(file), { force: true })
-  const place = kept ? `the damaged file is kept as ${kept}` : 'the damaged file is kept beside it'
-  return `${file} was damaged (${why}); ${saved} revisions were saved from it, and ${place}.`
+  const where = kept ? `the damaged file is kept as ${kept}` : 'the damaged file is kept beside it'
+  return `${file} was damaged (${why}); ${saved} revisions were saved from it, and ${where}.`
 }
 
 /** Copies every undamaged row, wherever it is. Returns how many there were. */

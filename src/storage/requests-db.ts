@@ -36,7 +36,7 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
         return state as StoredTasks
       },
       (error: unknown) => {
-        // A full disk may have space again.
+        // The next call tries again with a new worker: a full disk may have space by then.
         if (!isClosed) worker = start()
         opening = undefined
         throw error
@@ -57,6 +57,6 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
   }
 }
 
-/** The calls of the store, for methods that are served in any thread. */
+/** Builds the store's methods on a caller, which may serve them in a worker or in this thread. */
 export const taskCalls = (call: MethodCaller<TaskMethods>): Omit<TaskStore, 'close' | 'open'> =>
   portOf(call, ['put', 'remove', 'texts'])

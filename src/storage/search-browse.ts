@@ -6,7 +6,7 @@ import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 /** Limits of the port. */
 const LIMIT_MAX = 1000
 const WORDS_MAX = 64
-const STRETCH_MAX = 20_000
+const WINDOW_MAX = 20_000
 const KNOWN_MAX = 200
 
 interface Ranked {
@@ -32,7 +32,7 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   const counted = db
     .prepare<[string, string, number], string>('SELECT term FROM df WHERE term >= ? AND term < ? LIMIT ?')
     .pluck()
-  const walks = new Walks(writer.row)
+  const rankings = new Rankings(writer.row)
 
   function list(query: BrowseQuery, limit: number): BrowsePage {
     const before = query.after === undefined ? Number.MAX_SAFE_INTEGER : Number(query.after)
@@ -42,15 +42,15 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   }
 
   function walk(query: BrowseQuery, limit: number): BrowsePage {
-    const step = walks.step(query.after, limit, (below) => stretch(query, below))
+    const step = rankings.step(query.after, limit, (below) => rankBelow(query, below))
     if (!step) return { hits: [], next: null, lost: true }
     return { hits: hitsOf(step.ids, (_, at) => step.places[at] ?? ''), next: step.next }
   }
 
   /** Ranks only the newest matches, so that the cost of a query is limited for any word. */
-  function stretch(query: BrowseQuery, below: number | null): Stretch {
-    const found = ranked.all(matchOf(query), below ?? Number.MAX_SAFE_INTEGER, STRETCH_MAX)
-    const rest = found.length === STRETCH_MAX ? (found.at(-1)?.id ?? null) : null
+  function rankBelow(query: BrowseQuery, below: number | null): RankedWindow {
+    const found = ranked.all(matchOf(query), below ?? Number.MAX_SAFE_INTEGER, WINDOW_MAX)
+    const rest = found.length === WINDOW_MAX ? (found.at(-1)?.id ?? null) : null
     const best = found.sort((a, b) => b.score - a.score || b.id - a.id)
     return { ids: Uint32Array.from(best, ({ id }) => id), below: rest }
   }
@@ -84,30 +84,30 @@ function matchOf({ facets, words }: BrowseQuery): string {
   return [...groups, ...terms.map((term) => `"${term}"`)].join(' AND ')
 }
 
-/** Rankings that are remembered. */
-const WALKS_MAX = 32
+/** Ranked windows that are cached. */
+const WINDOWS_MAX = 32
 
-/** One page range of a ranking: row numbers in the order in which they are shown. */
-interface Stretch {
+/** Up to WINDOW_MAX matches, ranked together: document ids in display order. */
+interface RankedWindow {
   readonly ids: readonly number[] | Uint32Array
-  /** Everything that follows lies below this number; null at the end. */
+  /** The next window has ids below this one; null at the end. */
   readonly below: number | null
 }
 
 interface Step {
   readonly ids: readonly number[]
-  /** The cursor after each of them. */
+  /** The cursor after each id. */
   readonly places: readonly string[]
   readonly next: string | null
 }
 
 /**
- * Pages through a ranking that changes meanwhile: the order found at the start is kept, and cursors are positions in
- * it. A cursor is `w<start>-<number>.<offset>`, where `start` identifies the process.
+ * Pages through a ranking while the index changes: the order of the first page is cached, and cursors are positions
+ * in it. A cursor is `w<start>-<number>.<offset>`, where `start` is the last indexed row.
  */
-class Walks {
+class Rankings {
   readonly #start: () => number
-  readonly #walks = new RecentMap<string, Stretch>(WALKS_MAX)
+  readonly #windows = new RecentMap<string, RankedWindow>(WINDOWS_MAX)
   #count = 0
 
   constructor(start: () => number) {
@@ -115,24 +115,28 @@ class Walks {
   }
 
   /** Returns undefined when the ranking of the cursor `after` was forgotten. */
-  step(after: string | undefined, limit: number, stretchBelow: (below: number | null) => Stretch): Step | undefined {
+  step(
+    after: string | undefined,
+    limit: number,
+    windowBelow: (below: number | null) => RankedWindow,
+  ): Step | undefined {
     const [key = '', offset = ''] = after?.split('.') ?? []
-    if (after === undefined) return this.#begin(stretchBelow(null), limit)
-    const stretch = this.#walks.get(key)
-    if (!stretch || !/^\d{1,9}$/.test(offset)) return undefined
+    if (after === undefined) return this.#begin(windowBelow(null), limit)
+    const window = this.#windows.get(key)
+    if (!window || !/^\d{1,9}$/.test(offset)) return undefined
     const from = Number(offset)
-    if (from < stretch.ids.length || stretch.below === null) return this.#cut(key, stretch, from, limit)
-    return this.#begin(stretchBelow(stretch.below), limit)
+    if (from < window.ids.length || window.below === null) return this.#page(key, window, from, limit)
+    return this.#begin(windowBelow(window.below), limit)
   }
 
-  #begin(stretch: Stretch, limit: number): Step {
+  #begin(window: RankedWindow, limit: number): Step {
     this.#count += 1
     const key = `w${this.#start()}-${this.#count}`
-    this.#walks.set(key, stretch)
-    return this.#cut(key, stretch, 0, limit)
+    this.#windows.set(key, window)
+    return this.#page(key, window, 0, limit)
   }
 
-  #cut(key: string, { below, ids }: Stretch, from: number, limit: number): Step {
+  #page(key: string, { below, ids }: RankedWindow, from: number, limit: number): Step {
     const cut = Array.from(ids.slice(from, from + limit))
     const end = from + cut.length
     return {

@@ -8,7 +8,7 @@ import { type Call, methodCaller, type MethodCaller, portOf, WorkerClient, worke
 export interface SearchDbOptions {
   /** Its directory is created when missing. A damaged file is replaced, because the index is derived. */
   readonly file: string
-  /** Identifies the source of the index: one made from another source, or in another way, is rebuilt. Any text. */
+  /** Identifies the source of the index: an index of another source or document version is rebuilt. Any text. */
   readonly of?: string
 }
 
@@ -56,6 +56,6 @@ export function openMemorySearch({ defer }: { readonly defer: (run: () => void) 
   }
 }
 
-/** The calls of the index, for methods that are served in any thread. */
+/** Builds the index's methods on a caller, which may serve them in a worker or in this thread. */
 const searchCalls = (call: MethodCaller<SearchMethods>): Omit<SearchIndex, 'close' | 'open' | 'mayVanish'> =>
   portOf(call, ['index', 'find', 'browse', 'lacking', 'keep', 'standing'])

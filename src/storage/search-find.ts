@@ -14,16 +14,17 @@ const POSTINGS_MAX = 20_000
 /** This many of the rarest terms are always used, or a query of common words would find nothing. */
 const TERMS_MIN = 3
 /** Limits when a fingerprint identifies the problem, and words only order additional results. */
-const BESIDE = { postings: 500, terms: 1, limit: 12 }
-const ALONE = { postings: POSTINGS_MAX, terms: TERMS_MIN, limit: LIMIT_MAX }
+const WITH_FINGERPRINT = { postings: 500, terms: 1, limit: 12 }
+const WORDS_ONLY = { postings: POSTINGS_MAX, terms: TERMS_MIN, limit: LIMIT_MAX }
 /** Documents read per fingerprint, the newest: one shared by thousands distinguishes nothing. */
 const SHARED_MAX = 256
-/** The same when another fingerprint identifies the problem. */
-const SHARED_BESIDE_MAX = 32
-const TELLING_MAX = 8
+/** The same limit when another fingerprint identifies the problem. */
+const SHARED_IDENTIFIED_MAX = 32
+/** A fingerprint identifies the problem when at most this many documents have it. */
+const IDENTIFYING_MAX = 8
 
-/** Estimated postings skipped for each match. */
-const SKIPPED_BESIDE = 16
+/** Estimated postings of a word that are read for each document that has the facets. */
+const POSTINGS_PER_MATCH = 16
 
 /** `fingerprints` and `facets` are JSON lists. */
 type Doc = readonly [id: number, row: number, fingerprints: string, facets: string]
@@ -61,7 +62,7 @@ export function searchFinder(
     named: readonly number[],
     limit: number,
     facets: Groups,
-    bounds: typeof ALONE,
+    bounds: typeof WORDS_ONLY,
   ): ReadonlyMap<number, number> {
     const rarest = rarestOf(terms, facets, bounds)
     if (rarest.length === 0) return new Map()
@@ -73,10 +74,10 @@ export function searchFinder(
     return new Map(best.map(({ id, score }) => [id, score]))
   }
 
-  function rarestOf(terms: readonly string[], facets: Groups, bounds: typeof ALONE): readonly string[] {
+  function rarestOf(terms: readonly string[], facets: Groups, bounds: typeof WORDS_ONLY): readonly string[] {
     // If few documents have the facets, few postings of any word are read.
     const sizes = facets.map((group) => group.reduce((sum, one) => sum + writer.countOf(one), 0))
-    const read = SKIPPED_BESIDE * Math.min(Infinity, ...sizes)
+    const read = POSTINGS_PER_MATCH * Math.min(Infinity, ...sizes)
     if (read === 0) return []
     const tokens = [...new Set(terms.slice(0, TERMS_MAX).flatMap(tokensOf))]
     const counted = tokens
@@ -97,16 +98,16 @@ export function searchFinder(
     const asked = [...new Set(query.fingerprints)].slice(0, FINGERPRINTS_MAX)
     const rarities = new Map<string, number>()
     const shared = new Set<number>()
-    const byFingerprint = asked.map((hash) => ({ hash, docs: sharing.all(hash, SHARED_BESIDE_MAX) }))
-    const isIdentified = byFingerprint.some(({ docs }) => docs.length > 0 && docs.length <= TELLING_MAX)
+    const byFingerprint = asked.map((hash) => ({ hash, docs: sharing.all(hash, SHARED_IDENTIFIED_MAX) }))
+    const isIdentified = byFingerprint.some(({ docs }) => docs.length > 0 && docs.length <= IDENTIFYING_MAX)
     for (const { docs: newest, hash } of byFingerprint) {
-      const isMore = !isIdentified && newest.length === SHARED_BESIDE_MAX
+      const isMore = !isIdentified && newest.length === SHARED_IDENTIFIED_MAX
       const docs = isMore ? sharing.all(hash, SHARED_MAX) : newest
       if (docs.length > 0) rarities.set(hash, 1 / docs.length)
       for (const id of docs) shared.add(id)
     }
     const { facets = [] } = query
-    const bounds = isIdentified ? BESIDE : ALONE
+    const bounds = isIdentified ? WITH_FINGERPRINT : WORDS_ONLY
     const limit = Math.min(query.limit, bounds.limit)
     const scores = scoresOf(query.terms, [...shared], limit, facets, bounds)
     const near = query.vector && vectors.near(query.vector)

@@ -10,7 +10,7 @@ import { searchWriter } from './search-write.ts'
 import type { Call, Service } from './worker.ts'
 
 /** Files of older versions are rebuilt, not migrated. */
-const NOTHING = 'SELECT 1'
+const NO_OP = 'SELECT 1'
 
 /**
  * `doc.id`: position of an item in the order of arrival; it stays when the item changes. `doc.terms`: distinct terms
@@ -45,8 +45,8 @@ export const searchLayout: Layout = {
   name: 'the search index of this node',
   /** "msws" */
   applicationId: 0x6d737773,
-  migrations: [NOTHING, NOTHING, NOTHING, V4],
-  /** Derived data: the newest commits may be lost with the machine, and are indexed again from `row` on. */
+  migrations: [NO_OP, NO_OP, NO_OP, V4],
+  /** Derived data: commits lost in a power failure are indexed again, from `row` on. */
   synchronous: 'NORMAL',
   /** A query touches a few hundred pages of postings; this caches those of common terms. */
   cacheKiB: 8192,

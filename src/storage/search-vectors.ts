@@ -13,9 +13,9 @@ const LIMIT_MAX = 1000
 const DIMENSIONS_MAX = 8192
 
 interface VectorMatch {
-  /** Documents that stand out, the nearest first. */
+  /** Documents that are clearly nearer than average, nearest first. */
   readonly ids: readonly number[]
-  /** For any document with a vector of the space. */
+  /** Returns the similarity score of a document; undefined when it has no vector of the space. */
   readonly meaningOf: (id: number) => number | undefined
 }
 
@@ -60,7 +60,7 @@ export function searchVectors(db: Database) {
   }
 
   return {
-    /** The texts of a document are new or changed. */
+    /** Discards the vector of a document whose texts are new or changed. */
     changed(id: number): void {
       drop.run(id)
       if (wanted.get() !== undefined) list.run(id)
@@ -114,8 +114,8 @@ export function searchVectors(db: Database) {
       const known = new Map<number, number | undefined>()
       const meaningOf = (id: number): number | undefined => {
         if (!known.has(id)) {
-          const its = cosine(id)
-          known.set(id, its === undefined ? undefined : standingOut(its, usual))
+          const value = cosine(id)
+          known.set(id, value === undefined ? undefined : standingOut(value, usual))
         }
         return known.get(id)
       }

@@ -48,7 +48,7 @@ export const isCounted = (item: string): boolean => crc32(item) % COUNTED_ONE_IN
 /** A term counted in at most this many documents is looked up for its exact frequency, up to FEW_MAX. */
 const RARE_COUNTED_MAX = 2
 const FEW_MAX = 64
-/** Frequencies that are remembered until the next write: most words of an error stand in other errors too. */
+/** Frequencies cached until the next write: most words of an error occur in other errors too. */
 const ESTIMATES_MAX = 4_096
 
 /** Updates documents, fingerprints, postings and document frequencies. Runs inside a transaction. */
@@ -82,7 +82,7 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
     .pluck()
   const getRow = db.prepare<[], number>("SELECT value FROM state WHERE name = 'row'").pluck()
   const setRow = db.prepare("UPDATE state SET value = ? WHERE name = 'row'")
-  /** Changes of document frequencies by the present call of `index`, written at its end, in the order of the table. */
+  /** Changes of document frequencies by the current call of `index`, written at its end, in the order of the table. */
   const frequencies = new Map<string, number>()
   const estimates = new BoundedMap<string, number>(ESTIMATES_MAX)
 
@@ -171,5 +171,5 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
 }
 export type SearchWriter = ReturnType<typeof searchWriter>
 
-/** Neighbouring terms are on one page. */
+/** Sorts updates by key, so that consecutive ones touch the same B-tree page. */
 const byTerm = ([a]: readonly [string, number], [b]: readonly [string, number]): number => (a < b ? -1 : 1)

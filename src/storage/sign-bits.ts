@@ -1,12 +1,12 @@
 /** One bit per dimension, in words of 32. */
 const WORD_BITS = 32
-const ROOM_MIN = 256
+const CAPACITY_MIN = 256
 /** Evictions that one sort prepares. */
 const EVICTION_BATCH = 4096
 
 /**
- * The signs of many vectors, packed in memory: the number of different signs estimates the distance of two vectors at
- * a thirtieth of the cost. When it is full, the oldest (lowest ids) are removed.
+ * Binary-quantised vectors in memory. The Hamming distance of the signs estimates the distance of two vectors at a
+ * thirtieth of the cost. When it is full, the oldest vectors (lowest ids) are evicted.
  */
 export class SignBits {
   readonly #words: number
@@ -20,14 +20,14 @@ export class SignBits {
   constructor(dimensions: number, bytesMax: number) {
     this.#words = Math.ceil(dimensions / WORD_BITS)
     this.#countMax = Math.max(1, Math.floor(bytesMax / (this.#words * 4)))
-    this.#bits = new Uint32Array(ROOM_MIN * this.#words)
+    this.#bits = new Uint32Array(CAPACITY_MIN * this.#words)
   }
 
   get size(): number {
     return this.#ids.length
   }
 
-  /** Returns false when it is full of newer ones. */
+  /** Adds a vector. Returns false when the set is full and all its vectors are newer. */
   put(id: number, values: Int8Array): boolean {
     return this.putSigns(id, signBits(values, this.#words))
   }
@@ -45,7 +45,7 @@ export class SignBits {
       slot = this.#ids.length
       this.#ids.push(id)
       this.#slots.set(id, slot)
-      this.#makeRoom()
+      this.#grow()
     }
     this.#bits.set(signs, slot * this.#words)
     return true
@@ -66,35 +66,38 @@ export class SignBits {
   /** Returns the `count` ids whose signs differ least, and up to as many again at equal distance. */
   nearest(values: ArrayLike<number>, count: number): readonly number[] {
     const [asked, bits, words, ids] = [signBits(values, this.#words), this.#bits, this.#words, this.#ids]
-    const apart = new Uint16Array(ids.length)
+    const distances = new Uint16Array(ids.length)
     const counts = new Uint32Array(words * WORD_BITS + 1)
     for (let slot = 0, at = 0; slot < ids.length; slot++) {
       let sum = 0
-      for (let word = 0; word < words; word++, at++) sum += ones((bits[at] as number) ^ (asked[word] as number))
-      apart[slot] = sum
+      for (let word = 0; word < words; word++, at++) sum += popcount((bits[at] as number) ^ (asked[word] as number))
+      distances[slot] = sum
       counts[sum] = (counts[sum] as number) + 1
     }
-    let far = 0
-    for (let total = 0; far < counts.length; far++) {
-      total += counts[far] as number
+    let cutoff = 0
+    for (let total = 0; cutoff < counts.length; cutoff++) {
+      total += counts[cutoff] as number
       if (total >= count) break
     }
     const found: number[] = []
     const edge: number[] = []
     for (let slot = ids.length - 1; slot >= 0; slot--) {
-      const distance = apart[slot] as number
-      if (distance < far) found.push(ids[slot] as number)
-      else if (distance === far && edge.length < count) edge.push(ids[slot] as number)
+      const distance = distances[slot] as number
+      if (distance < cutoff) found.push(ids[slot] as number)
+      else if (distance === cutoff && edge.length < count) edge.push(ids[slot] as number)
     }
     return [...found, ...edge]
   }
 
-  /** Returns the `count` of these ids whose signs agree best, weighted by the asked values: better than counting. */
+  /**
+   * Returns the `count` of these ids with the greatest dot product of signs and query values: more exact than
+   * Hamming.
+   */
   weighed(values: ArrayLike<number>, ids: readonly number[], count: number): readonly number[] {
     if (ids.length <= count) return ids
     const bytes = new Uint8Array(this.#bits.buffer)
     const width = this.#words * 4
-    // For each position and value of a byte of signs: half the sum of the weights whose signs are set.
+    // For each position and value of a byte of signs: the sum of the query values whose bits are set.
     const sums = new Float32Array(width * 256)
     for (let place = 0; place < width; place++)
       for (let byte = 1; byte < 256; byte++) {
@@ -129,7 +132,7 @@ export class SignBits {
     return this.#lowest.at(-1) as number
   }
 
-  #makeRoom(): void {
+  #grow(): void {
     const needed = this.#ids.length * this.#words
     if (needed <= this.#bits.length) return
     const larger = new Uint32Array(this.#bits.length * 2)
@@ -150,7 +153,7 @@ export function signBits(
 }
 
 /** Counts the set bits of a 32-bit word. */
-function ones(word: number): number {
+function popcount(word: number): number {
   let sum = word - ((word >>> 1) & 0x55555555)
   sum = (sum & 0x33333333) + ((sum >>> 2) & 0x33333333)
   return Math.imul((sum + (sum >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24

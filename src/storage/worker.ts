@@ -61,7 +61,7 @@ export type WireResult =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly error: WireError }
 
-/** Answers of one turn, in the order of the requests. */
+/** Answers to one batch, in the order of the requests. */
 export type FromWorker = readonly WireResult[]
 
 export const wireError = ({ code, why, next }: SwarmError): WireError => ({ code, why, next })
@@ -74,12 +74,12 @@ export const CALLS_IN_FLIGHT_MAX = 16_384
 /** Bytes of requests that may wait for one worker; both threads hold them in memory. */
 export const BYTES_IN_FLIGHT_MAX = 24 * 1024 * 1024
 
-/** Most objects live for one turn, so the young generation can be small; the old one fits a full queue and answer. */
+/** Most objects live for one batch, so the young generation can be small; the old one fits a full queue and reply. */
 const LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 4, maxOldGenerationSizeMb: 256 }
 
 interface WorkerClientOptions {
   readonly entry: URL
-  /** For people, inside a sentence: "the knowledge store". */
+  /** Name in error messages: "the knowledge store". */
   readonly name: string
 }
 
@@ -91,9 +91,9 @@ interface Pending {
 /**
  * One worker, and the calls that wait for it.
  *
- * 1. Every call is answered exactly once, after it returned: by the worker, or by the worker's end.
+ * 1. Every call is answered exactly once, asynchronously: by the worker, or with an error when the worker exits.
  * 2. Answers come in the order of the calls; only refusals come earlier.
- * 3. After the worker's end calls fail at once.
+ * 3. After the worker has exited, calls fail at once.
  */
 export class WorkerClient<Options, Request> {
   readonly #options: WorkerClientOptions
@@ -101,7 +101,7 @@ export class WorkerClient<Options, Request> {
   #worker: Worker | undefined
   #ended: Promise<void> = Promise.resolve()
   #stage: 'new' | 'open' | 'closing' | 'dead' = 'new'
-  #death: SwarmError | undefined
+  #crash: SwarmError | undefined
   #outbox: Request[] = []
   #bytes = 0
 
@@ -138,11 +138,11 @@ export class WorkerClient<Options, Request> {
       return
     }
     this.#bytes += bytes
-    // Requests made in one turn of the event loop are sent as one message: each wakes a thread.
+    // Requests made in one turn of the event loop are sent as one message, because every message wakes the thread.
     if (this.#outbox.push(request) === 1) setImmediate(() => this.#flush())
   }
 
-  /** Waits for open calls. May be called twice, and after the worker's end. */
+  /** Waits for open calls. May be called twice, and after the worker has exited. */
   close(): Promise<void> {
     if (this.#stage === 'open') {
       this.#flush()
@@ -162,7 +162,7 @@ export class WorkerClient<Options, Request> {
   }
 
   #refusal(): SwarmError | undefined {
-    if (this.#death) return this.#death
+    if (this.#crash) return this.#crash
     return this.#stage === 'open' ? undefined : new SwarmError('SWARM_STOPPING', `${this.#options.name} is not open`)
   }
 
@@ -192,13 +192,13 @@ export class WorkerClient<Options, Request> {
   #end(why: string): void {
     if (this.#stage === 'open') {
       this.#stage = 'dead'
-      this.#death = new SwarmError(
+      this.#crash = new SwarmError(
         'SWARM_STORE_IO',
         `the thread of ${this.#options.name} ended: ${why}`,
         'Restart the node. Confirmed writes are on disk.',
       )
     }
-    const error = this.#death ?? new SwarmError('SWARM_STOPPING', `${this.#options.name} is closed`)
+    const error = this.#crash ?? new SwarmError('SWARM_STOPPING', `${this.#options.name} is closed`)
     while (this.#settle(failed(error)));
   }
 }
@@ -231,7 +231,7 @@ export function workerEntry(name: WorkerName, from: string = import.meta.url): U
   return new URL(`./${name}${from.endsWith('.ts') ? '.ts' : '.js'}`, from)
 }
 
-/** What a worker serves once it is open. */
+/** The service that a worker provides once it is open. */
 export interface Service<Request, Answers = readonly WireResult[]> {
   /** Returns one answer per request, in order. An exception ends the worker. */
   answer(requests: readonly Request[]): Answers
@@ -246,7 +246,7 @@ interface Opened<Request> {
   readonly state: unknown
 }
 
-/** Serves the thread that started this worker. All waiting requests are answered in one turn, to share a commit. */
+/** Serves the thread that started this worker. All queued requests are answered as one batch, to share a commit. */
 export function hostWorker<Request>(openService: (options: never) => Awaitable<Opened<Request>>): void {
   const port = parentPort
   assert(port !== null, 'a worker file was started as a program')
@@ -272,7 +272,7 @@ export function hostWorker<Request>(openService: (options: never) => Awaitable<O
   }
   const serve = async (): Promise<void> => {
     while (waiting.length > 0) {
-      // Message events come one at a time.
+      // Drains the port, because `message` events deliver only one message at a time.
       for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port)) waiting.push(next.message)
       const messages = waiting.splice(0)
       for (const message of messages) if (message.ask === 'open') await open(message.options)

@@ -1,7 +1,7 @@
 import type { MemoryStore } from '../../memory/index.ts'
 import type { Call } from '../worker.ts'
 
-/** What answers the calls of one open database. */
+/** The methods of one open database. */
 export type MemoryMethods = Omit<MemoryStore, 'close'>
 export type MemoryCall = Call<MemoryMethods>
 

@@ -1,6 +1,6 @@
 import { sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
-import { type MemoryDb, rowsOf } from './particulars.ts'
+import { type MemoryDb, rowsOf } from './dialect.ts'
 import type { Backend } from './tables.ts'
 
 type Migration = (db: MemoryDb, backend: Backend) => Promise<void>
@@ -34,7 +34,7 @@ async function v1(db: MemoryDb, backend: Backend): Promise<void> {
       : [
           'ALTER TABLE memory_versions ADD COLUMN terms tsvector NOT NULL',
           'CREATE INDEX memory_versions_terms ON memory_versions USING gin (terms) WHERE newest = 1',
-          // A transaction may commit after a reader passed its row numbers; its own number tells that.
+          // Ids are not in commit order, so readers page by the id of the writing transaction.
           'ALTER TABLE memory_vectors ADD COLUMN writer xid8 NOT NULL DEFAULT pg_current_xact_id()',
           'CREATE INDEX memory_vectors_writer ON memory_vectors (space, writer)',
         ]),

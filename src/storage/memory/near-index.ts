@@ -1,19 +1,19 @@
 import { BoundedMap, cosineOf } from '../../common/index.ts'
 import { SignBits, signBits } from '../sign-bits.ts'
 import type { MemoryVector } from '../../memory/index.ts'
-import type { Admit, NearHit, NearVersion } from './particulars.ts'
+import type { Admit, NearHit, NearVersion } from './dialect.ts'
 
 /** Shorter vectors have too few values to mix. */
-const TURNED_MIN = 64
+const ROTATED_MIN = 64
 
 /**
- * Rotates the vector so that each value depends on all others: vectors of hashed letter groups are mostly zeros,
+ * Rotates the vector so that each value depends on all others: vectors of hashed character n-grams are mostly zeros,
  * whose signs are useless. Angles stay the same. Only for lengths that are powers of two (fixed signs and a
  * Walsh-Hadamard transform); models of other lengths produce dense vectors.
  */
-function turned(values: Float32Array): Float32Array {
+function rotated(values: Float32Array): Float32Array {
   const count = values.length
-  if (count < TURNED_MIN || (count & (count - 1)) !== 0) return values
+  if (count < ROTATED_MIN || (count & (count - 1)) !== 0) return values
   const out = values.map((value, at) => (mixed(at) & 1 ? value : -value))
   for (let half = 1; half < count; half *= 2)
     for (let from = 0; from < count; from += 2 * half)
@@ -34,7 +34,7 @@ function mixed(number: number): number {
 
 /** One bit per dimension of the rotated vector, in words of 32, for values above zero. */
 export function signsOf(given: Float32Array): Uint8Array {
-  return new Uint8Array(signBits(turned(given)).buffer)
+  return new Uint8Array(signBits(rotated(given)).buffer)
 }
 
 /** Returns floats as stored; copies them when they are not aligned to four bytes. */
@@ -52,13 +52,13 @@ const aligned = (bytes: Uint8Array): Uint8Array => (bytes.byteOffset % 4 === 0 ?
 
 /** Signs of one space that are kept in memory: 700,000 vectors of 384 dimensions, the newest. Bytes. */
 const SIGNS_BYTES_MAX = 32 * 1024 * 1024
-/** Two, so that both can be searched while memories get vectors of another model. */
+/** Spaces in memory: the n-gram vectors and those of one model. */
 const SPACES_MAX = 2
-/** Vectors compared exactly, of eight times as many with the best signs; short vectors, with few signs, need more. */
+/** Vectors compared exactly, chosen from OVERSAMPLING times as many. Short vectors have few signs, and need more. */
 const COMPARED_MIN = 128
 const COMPARED_FIRST_MAX = 768
 const SIGNS_ENOUGH = 384
-const LOOKED_AT = 8
+const OVERSAMPLING = 8
 /** Upper limit when most of the candidates must not be shown to the caller. */
 const COMPARED_MAX = 12_288
 
@@ -111,10 +111,12 @@ export class NearIndex<Mark> {
   async near({ space, values }: MemoryVector, limit: number, admit: Admit): Promise<readonly NearHit[]> {
     const bits = await this.#bitsOf(space, values.length)
     if (bits === undefined) return []
-    const asked = turned(values)
+    const asked = rotated(values)
     for (let compared = firstCompared(values.length); ; compared *= 4) {
-      // By number, which is their order in the file.
-      const ids = bits.weighed(asked, bits.nearest(asked, compared * LOOKED_AT), compared).toSorted((a, b) => a - b)
+      // Sorted by id, which is their order in the file.
+      const ids = bits
+        .weighed(asked, bits.nearest(asked, compared * OVERSAMPLING), compared)
+        .toSorted((a, b) => a - b)
       const found = await this.#source.values(ids)
       if (found.length < ids.length) {
         const there = new Set(found.map(({ id }) => id))
@@ -155,7 +157,7 @@ export class NearIndex<Mark> {
 const firstCompared = (dimensions: number): number =>
   Math.min(COMPARED_FIRST_MAX, Math.max(COMPARED_MIN, Math.ceil((COMPARED_MIN * SIGNS_ENOUGH) / dimensions)))
 
-/** Returns the first ones that may be shown, checked a few at a time, since usually the first may. */
+/** Returns the first `limit` versions that the caller may see. Checks `limit` at a time, which usually suffices. */
 export async function admitted(
   near: readonly NearVersion[],
   limit: number,

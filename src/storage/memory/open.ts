@@ -8,7 +8,10 @@ import { openPgStore } from './pg-store.ts'
 /** Longest duration of a call, whatever the disk or the server does. Milliseconds. */
 const CALL_MS_MAX = 5000
 
-/** Adds a time-out to each call. The call goes on: a `put` may be stored anyway, and returns `same` when repeated. */
+/**
+ * Adds a time-out to each call. The call is not cancelled: a `put` may be stored anyway, and returns `same` when
+ * repeated.
+ */
 const withDeadline = (store: MemoryStore): MemoryStore =>
   storeOf(
     async (call) => {

@@ -2,7 +2,7 @@ import { getCACertificates } from 'node:tls'
 import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient } from 'kysely'
 import pg from 'pg'
 import { codeOf, SwarmError } from '../../common/index.ts'
-import type { MemoryDb } from './particulars.ts'
+import type { MemoryDb } from './dialect.ts'
 
 /** A server usually allows 100 connections, and a swarm has several nodes. */
 const CONNECTIONS_MAX = 4
@@ -92,12 +92,12 @@ export function openPool(url: string, onLost: (error: Error) => void): OpenedPoo
       pool.options.connectionString = plain
       return pool.connect()
     })
-  const db = new Kysely<unknown>({ dialect: new PostgresDialect({ pool: wary(pool, connect) }) })
+  const db = new Kysely<unknown>({ dialect: new PostgresDialect({ pool: configured(pool, connect) }) })
   return { db, end: () => db.destroy() }
 }
 
 /** Configures each new connection, and discards broken ones. */
-function wary(pool: pg.Pool, open: () => Promise<pg.PoolClient>): PostgresPool {
+function configured(pool: pg.Pool, open: () => Promise<pg.PoolClient>): PostgresPool {
   /** True when a pooler such as PgBouncer is between this node and the server. */
   const pooled = new WeakMap<pg.PoolClient, boolean>()
   return {
@@ -106,10 +106,10 @@ function wary(pool: pg.Pool, open: () => Promise<pg.PoolClient>): PostgresPool {
     connect: async () => {
       const client = await open()
       let broken = false
-      const noting = (): void => void (broken = true)
-      client.on('error', noting)
+      const markBroken = (): void => void (broken = true)
+      client.on('error', markBroken)
       const release = (destroy = false): void => {
-        client.off('error', noting)
+        client.off('error', markBroken)
         client.release(broken || destroy)
       }
       let isPooled = pooled.get(client)
@@ -147,7 +147,10 @@ async function hasPooler(client: pg.PoolClient): Promise<boolean> {
   return Boolean(processID) && rows[0]?.pid !== processID
 }
 
-/** Wraps each statement in a transaction with the settings: those of a session would affect another program. */
+/**
+ * Wraps each statement in a transaction with the settings: behind a pooler, session settings would leak to other
+ * clients.
+ */
 function inTransactions(client: pg.PoolClient): Ask {
   let isOpen = false
   const begin = (text: string): Promise<unknown> => client.query(`${text}; ${settings('LOCAL')}`)
@@ -190,7 +193,7 @@ export const isLost = (thrown: unknown): boolean => {
   return thrown instanceof AggregateError && thrown.errors.some(isLost)
 }
 
-/** Two transactions collided: a repetition succeeds. */
+/** True for a serialisation failure, a deadlock or a unique violation: a retry can succeed. */
 export const isClash = (thrown: unknown): boolean => /^(40001|40P01|23505)$/.test(codeOf(thrown))
 
 export const isReadOnly = (thrown: unknown): boolean => codeOf(thrown) === '25006'

@@ -1,8 +1,8 @@
 import { sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import { migrate, MIGRATIONS, newer, versionOf } from './migrations.ts'
-import type { MemoryDb, Particulars } from './particulars.ts'
-import { LOCKS, pgParticulars } from './pg-particulars.ts'
+import type { MemoryDb, Dialect } from './dialect.ts'
+import { LOCKS, pgDialect } from './pg-dialect.ts'
 import { hasHalf, hasPgvector, Pgvector } from './pgvector.ts'
 import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
@@ -11,14 +11,14 @@ import { explainPg, isLost, isReadOnly, type OpenedPool, openPool, placeOfUrl } 
 import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
 
-/** PostgreSQL 13, the first with the transaction numbers that this uses. */
+/** PostgreSQL 13, the first with the type `xid8`. */
 const SERVER_MIN = 130_000
 /** Longest wait for the migration by another node. Milliseconds. */
 const MIGRATION_MS_MAX = 10 * 60_000
 
-/** What is known of the server once its tables are there. */
-interface PgGround extends Pick<MemoryFacts, 'version' | 'readOnly' | 'vectors'> {
-  readonly own: Particulars
+/** Facts about a server whose tables are ready. */
+interface Prepared extends Pick<MemoryFacts, 'version' | 'readOnly' | 'vectors'> {
+  readonly dialect: Dialect
 }
 
 interface Server {
@@ -28,7 +28,7 @@ interface Server {
 }
 
 /** Determines the server's version, and creates or upgrades the tables. Throws `pg`'s errors, and SwarmErrors. */
-async function groundOf(db: MemoryDb, now: number): Promise<PgGround> {
+async function prepareServer(db: MemoryDb, now: number): Promise<Prepared> {
   const { rows } = await sql<Server>`
     SELECT current_setting('server_version') AS version, current_setting('server_version_num')::int AS number,
       (pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on') AS "readOnly"`.execute(db)
@@ -42,7 +42,7 @@ async function groundOf(db: MemoryDb, now: number): Promise<PgGround> {
   await (readOnly ? checkTables(db) : makeTables(db, now))
   const pgvector = (await hasPgvector(db, readOnly)) ? new Pgvector(db, readOnly, await hasHalf(db)) : undefined
   return {
-    own: pgParticulars(db, pgvector),
+    dialect: pgDialect(db, pgvector),
     version: `PostgreSQL ${version.split(' ')[0]}`,
     readOnly,
     vectors: pgvector ? 'pgvector' : 'in-process',
@@ -52,11 +52,11 @@ async function groundOf(db: MemoryDb, now: number): Promise<PgGround> {
 /** The lock belongs to the transaction, so a crashed node leaves none behind. */
 async function makeTables(db: MemoryDb, now: number): Promise<void> {
   if ((await tablesVersion(db)) === MIGRATIONS.length) return
-  await db.transaction().execute(async (alone) => {
+  await db.transaction().execute(async (within) => {
     await sql`SELECT set_config('statement_timeout', ${String(MIGRATION_MS_MAX)}, true),
-      set_config('lock_timeout', ${String(MIGRATION_MS_MAX)}, true)`.execute(alone)
-    await sql`SELECT pg_advisory_xact_lock(${LOCKS}, 0)`.execute(alone)
-    await migrate(alone, 'postgresql', now)
+      set_config('lock_timeout', ${String(MIGRATION_MS_MAX)}, true)`.execute(within)
+    await sql`SELECT pg_advisory_xact_lock(${LOCKS}, 0)`.execute(within)
+    await migrate(within, 'postgresql', now)
   })
 }
 
@@ -107,7 +107,7 @@ export async function openPgStore(options: PgStoreOptions): Promise<MemoryStore>
   return store
 }
 
-/** The server, whether it can be reached or not. */
+/** The connection to the server, with back-off while it is unreachable. */
 class PgServer {
   readonly #place: string
   readonly #note: (text: string) => void
@@ -123,7 +123,7 @@ class PgServer {
     this.#pool = openPool(url, () => (this.#ready = undefined))
   }
 
-  async #facts({ readOnly, vectors, version }: PgGround): Promise<MemoryFacts> {
+  async #facts({ readOnly, vectors, version }: Prepared): Promise<MemoryFacts> {
     const { db } = this.#pool
     const { rows } = await sql<{ bytes: number }>`
       SELECT sum(pg_total_relation_size(oid))::bigint AS bytes FROM pg_class
@@ -142,7 +142,7 @@ class PgServer {
     if (before && performance.now() < before.until) throw before.why
     try {
       const value = await run(await (this.#ready ??= this.#prepare()))
-      // An older failure says nothing about the present connection.
+      // An older failure is cleared; one that a concurrent call reported since then stays.
       if (this.#down === before) this.#down = undefined
       return value
     } catch (thrown) {
@@ -156,15 +156,15 @@ class PgServer {
 
   async #prepare(): Promise<MemoryMethods> {
     try {
-      const ground = await groundOf(this.#pool.db, Date.now())
+      const prepared = await prepareServer(this.#pool.db, Date.now())
       const { db } = this.#pool
       // Reported once per connection, so that a slow server does not fill the log.
-      let isTold = false
-      const reads = memoryReads(db, ground.own, (why) => {
-        if (!isTold) this.#note(`memory: searching by words only: ${explainPg(why, this.#place).why}`)
-        isTold = true
+      let isReported = false
+      const reads = memoryReads(db, prepared.dialect, (why) => {
+        if (!isReported) this.#note(`memory: searching by words only: ${explainPg(why, this.#place).why}`)
+        isReported = true
       })
-      return { ...reads, ...memoryWrites(db, ground.own), facts: () => this.#facts(ground) }
+      return { ...reads, ...memoryWrites(db, prepared.dialect), facts: () => this.#facts(prepared) }
     } catch (thrown) {
       this.#ready = undefined
       throw thrown

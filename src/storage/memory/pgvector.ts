@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { sql } from 'kysely'
 import { sha256 } from '../../common/index.ts'
 import type { MemoryVector } from '../../memory/index.ts'
-import type { KeptVector, MemoryDb, NearVersion } from './particulars.ts'
+import type { KeptVector, MemoryDb, NearVersion } from './dialect.ts'
 import { floatsOf } from './near-index.ts'
 
 /** Dimensions that pgvector can index in single precision. */
@@ -14,12 +14,12 @@ const DIMENSIONS_MAX = 16_000
 const FILLED_PAGE = 200
 /** Interval for adding rows written by nodes that did not know the extension. Milliseconds. */
 const FILL_EVERY_MS = 60_000
-/** Longest wait of a question for that. Milliseconds. */
+/** Longest wait of a search for the table to be filled. Milliseconds. */
 const FILL_WAIT_MS = 1_000
 /** Same as `hnsw.ef_search`. */
 export const PGVECTOR_FOUND_MAX = 200
 
-interface VectorMatch {
+interface VectorTable {
   readonly table: string
   readonly dimensions: number
   readonly type: 'vector' | 'halfvec'
@@ -45,17 +45,17 @@ export async function hasPgvector(db: MemoryDb, readOnly: boolean): Promise<bool
     await sql`CREATE EXTENSION IF NOT EXISTS vector`.execute(db)
     return true
   } catch {
-    // This user lacks the right to install it: this process compares instead.
+    // This user lacks the right to install it: the in-process search is used instead.
     return false
   }
 }
 
-/** One pgvector table per space and length, filled from the stored vectors. Until it is full, this process compares. */
+/** One pgvector table per space and length, filled from the stored vectors. Until it is filled, `NearIndex` is used. */
 export class Pgvector {
   readonly #db: MemoryDb
   readonly #readOnly: boolean
   readonly #hasHalf: boolean
-  readonly #tables = new Map<string, VectorMatch>()
+  readonly #tables = new Map<string, VectorTable>()
 
   constructor(db: MemoryDb, readOnly: boolean, half: boolean) {
     this.#db = db
@@ -65,7 +65,7 @@ export class Pgvector {
 
   /** Returns undefined while the table is not full. At most PGVECTOR_FOUND_MAX. */
   async near({ space, values }: MemoryVector): Promise<readonly NearVersion[] | undefined> {
-    const near = this.#nearOf(space, values.length)
+    const near = this.#tableOf(space, values.length)
     if (near === undefined) return undefined
     if (near.filling === undefined && performance.now() - near.filled > FILL_EVERY_MS) {
       near.filling = this.#fill(space, near)
@@ -89,8 +89,8 @@ export class Pgvector {
   /** Called in the transaction that stores the vectors. */
   async kept(db: MemoryDb, space: string, kept: readonly KeptVector[]): Promise<void> {
     for (const [dimensions, group] of Map.groupBy(kept, ({ values }) => values.length)) {
-      const near = this.#nearOf(space, dimensions)
-      // The process that fills the table adds them.
+      const near = this.#tableOf(space, dimensions)
+      // Otherwise `#fill` adds them later.
       if (near?.isFull) await add(db, near, group)
     }
   }
@@ -106,7 +106,7 @@ export class Pgvector {
     }
   }
 
-  #nearOf(space: string, dimensions: number): VectorMatch | undefined {
+  #tableOf(space: string, dimensions: number): VectorTable | undefined {
     if (this.#readOnly || dimensions < 1 || dimensions > DIMENSIONS_MAX) return undefined
     const isHalf = this.#hasHalf && dimensions > INDEXED_MAX && dimensions <= HALF_INDEXED_MAX
     const table = `${tablePrefix(space)}${dimensions}${isHalf ? '_half' : ''}`
@@ -122,7 +122,7 @@ export class Pgvector {
     return near
   }
 
-  async #fill(space: string, near: VectorMatch): Promise<void> {
+  async #fill(space: string, near: VectorTable): Promise<void> {
     await this.#make(near)
     for (;;) {
       const { rows } = await sql<{ id: number; vals: Uint8Array }>`
@@ -138,7 +138,7 @@ export class Pgvector {
     near.isFull = true
   }
 
-  async #make({ dimensions, table, type }: VectorMatch): Promise<void> {
+  async #make({ dimensions, table, type }: VectorTable): Promise<void> {
     await this.#db.transaction().execute(async (db) => {
       // Creating the same table twice at once fails, even with IF NOT EXISTS.
       await sql`SELECT pg_advisory_xact_lock(hashtext(${table}))`.execute(db)
@@ -152,7 +152,7 @@ export class Pgvector {
   }
 }
 
-async function add(db: MemoryDb, near: VectorMatch, rows: readonly KeptVector[]): Promise<void> {
+async function add(db: MemoryDb, near: VectorTable, rows: readonly KeptVector[]): Promise<void> {
   // Only for memories that still exist: one may have been deleted since its vector was read.
   await sql`INSERT INTO ${sql.table(near.table)} (id, vals)
     SELECT x.id, given.vals FROM unnest(${rows.map(({ id }) => id)}::bigint[], ${rows.map(({ values }) => textOf(values, near))}::${sql.raw(near.type)}[])
@@ -163,7 +163,7 @@ async function add(db: MemoryDb, near: VectorMatch, rows: readonly KeptVector[])
 const tablePrefix = (space: string): string => `memory_near_${sha256(space).slice(0, 12)}_`
 
 /** Normalised for half precision, whose greatest number is 65,504; the cosine stays the same. */
-function textOf(values: Float32Array, { type }: VectorMatch): string {
+function textOf(values: Float32Array, { type }: VectorTable): string {
   const length = type === 'halfvec' ? Math.hypot(...values) || 1 : 1
   return `[${length === 1 ? values.join(',') : values.map((value) => value / length).join(',')}]`
 }

@@ -2,16 +2,7 @@ import { type RawBuilder, sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
-import {
-  type Admit,
-  askedTerms,
-  LIVING,
-  type MemoryDb,
-  type Particulars,
-  rowsOf,
-  seen,
-  visibleTo,
-} from './particulars.ts'
+import { type Admit, askedTerms, LIVING, type MemoryDb, type Dialect, rowsOf, seen, visibleTo } from './dialect.ts'
 import { memoryOf, type VersionRow } from './tables.ts'
 
 /** The port's limit; pages of `walk` may be larger. */
@@ -23,7 +14,7 @@ const EMBEDDED_CHARS = 8000
 type Reads = Pick<MemoryStore, 'get' | 'history' | 'search' | 'list' | 'without' | 'walk'>
 
 /** The read operations of the memory store. `onSkipped` gets the reason when a search ignored vectors. */
-export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unknown) => void = () => {}): Reads {
+export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unknown) => void = () => {}): Reads {
   const versionsOf = (
     questionId: string,
     audience: Audience,
@@ -37,8 +28,13 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
     )
 
   /** With `hasWords`, a failed vector search (a time-out, a damaged index) is ignored. */
-  const near = (vector: MemoryVector, limit: number, admit: Admit, hasWords: boolean): ReturnType<typeof own.near> =>
-    own.near(vector, limit, admit).catch((thrown: unknown) => {
+  const near = (
+    vector: MemoryVector,
+    limit: number,
+    admit: Admit,
+    hasWords: boolean,
+  ): ReturnType<typeof dialect.near> =>
+    dialect.near(vector, limit, admit).catch((thrown: unknown) => {
       if (!hasWords) throw thrown
       onSkipped(thrown)
       return []
@@ -57,7 +53,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
 
     async search(query) {
       const limit = bounded(query.limit, LIMIT_MAX)
-      const those = seen(own.backend, query)
+      const those = seen(dialect.backend, query)
       const admit: Admit = async (ids) => {
         if (ids.length === 0) return new Map()
         const query = sql<VersionRow>`SELECT * FROM memory_versions v WHERE v.id IN (${sql.join(ids)}) AND ${those}`
@@ -66,7 +62,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
       const hits = new Map<number, { row: VersionRow; text: number; cosine: number | null }>()
       const asked = askedTerms(query.words ?? [])
       if (asked.length > 0) {
-        const found = await own.words(db, asked, those, limit)
+        const found = await dialect.words(db, asked, those, limit)
         const rows = await admit(found.map(({ id }) => id))
         for (const { id, text } of found) {
           const row = rows.get(id)
@@ -88,7 +84,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
     async list(filter) {
       const limit = bounded(filter.limit, LIMIT_MAX)
       const { after, forExport } = filter
-      const those = forExport ? exported(filter) : seen(own.backend, filter)
+      const those = forExport ? exported(filter) : seen(dialect.backend, filter)
       const [beyond, order] = forExport ? [sql`>`, sql`ASC`] : [sql`<`, sql`DESC`]
       const rest = after === undefined ? sql`` : sql`AND (v.updated, v.id) ${beyond} (${sql.join(placeOf(after, 2))})`
       const found = await rowsOf(
@@ -134,7 +130,7 @@ export function memoryReads(db: MemoryDb, own: Particulars, onSkipped: (why: unk
   }
 }
 
-/** Returns the facts that both databases tell in the same way. */
+/** Returns the counts that are read in the same way from both databases. */
 export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memories' | 'spaces' | 'migration'>> {
   const [{ memories } = { memories: 0 }] = await rowsOf(
     db,
@@ -148,7 +144,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
   return { memories, spaces: [...spaces], migration: await versionOf(db) }
 }
 
-/** A version behind a newer one for the whole swarm is visible to no one, and is left out. */
+/** Selects the versions to export. One that a newer swarm-wide version hides from everyone is left out. */
 const exported = (audience: Audience): RawBuilder<boolean> =>
   sql`${LIVING} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
     AND NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev AND o.realm = '')`

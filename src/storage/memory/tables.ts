@@ -4,7 +4,7 @@ import type { Audience, Draft, Memory, StoredVersion } from '../../memory/index.
 export type Backend = 'sqlite' | 'postgresql'
 
 /**
- * One version of a memory, by the types of PostgreSQL; those with `?` may be null. `realm` says who may see it
+ * The columns of a version, with their PostgreSQL types; those with `?` may be null. `realm` says who may see it
  * (`realmOf`). Among the versions of one question in one realm the one with the greatest `rev` is `newest`, so a
  * private version never hides a shared one. Booleans are 0 or 1, and `tags` is JSON.
  */
@@ -39,7 +39,7 @@ export type VersionRow = NewVersion & { readonly id: number }
 const asText = (text: string): string => text.replaceAll('\0', '\u{fffd}').toWellFormed()
 const maybeText = (text: string | null): string | null => (text === null ? null : asText(text))
 
-/** Who may see it: everyone, a project, or the owner of one node. */
+/** Returns a memory's realm, the audience that may see it: everyone, a project, or the owner of one node. */
 export function realmOf({ node, project, visibility }: Pick<Memory, 'node' | 'project' | 'visibility'>): string {
   if (visibility === 'swarm') return ''
   return visibility === 'project' && project !== null ? `p:${project}` : `n:${node}`
@@ -62,7 +62,7 @@ export const rowOfDraft = (draft: Draft): NewVersion => {
   return { ...rowOfVersion({ ...given, ...fields, agent, context, model, tags, tokens }), newest: 1 }
 }
 
-/** Keeps the version as another store had it; the newest is determined after all are imported. */
+/** Converts a version from another store. `newest` is set after all versions are imported. */
 export const rowOfVersion = (memory: StoredVersion): NewVersion => ({
   question_id: asText(memory.questionId),
   rev: memory.rev,

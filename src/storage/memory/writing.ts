@@ -1,7 +1,7 @@
 import { MEMORY_LIMITS, reach, type Visibility } from '../../common/index.ts'
 import type { Draft, Memory, MemoryStore, Stored } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
-import { LIVING, type MemoryDb, type Particulars, rowsOf, visibleTo } from './particulars.ts'
+import { LIVING, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
 import {
   memoryOf,
   type NewVersion,
@@ -14,14 +14,17 @@ import {
 import { signsOf } from './near-index.ts'
 
 /** Determines the newest versions of these questions, one per realm. Only the newest have vectors. */
-async function settle(db: MemoryDb, questions: readonly string[]): Promise<void> {
+async function updateNewest(db: MemoryDb, questions: readonly string[]): Promise<void> {
   const those = sql`v.question_id IN (${sql.join(questions)})`
   const later = sql`EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
     AND o.realm = v.realm AND o.rev > v.rev)`
-  const passed = await idsOf(db, sql`SELECT v.id FROM memory_versions v WHERE ${those} AND v.newest = 1 AND ${later}`)
-  if (passed.length > 0) {
-    await sql`UPDATE memory_versions SET newest = 0 WHERE id IN (${sql.join(passed)})`.execute(db)
-    await sql`DELETE FROM memory_vectors WHERE version IN (${sql.join(passed)})`.execute(db)
+  const superseded = await idsOf(
+    db,
+    sql`SELECT v.id FROM memory_versions v WHERE ${those} AND v.newest = 1 AND ${later}`,
+  )
+  if (superseded.length > 0) {
+    await sql`UPDATE memory_versions SET newest = 0 WHERE id IN (${sql.join(superseded)})`.execute(db)
+    await sql`DELETE FROM memory_vectors WHERE version IN (${sql.join(superseded)})`.execute(db)
   }
   await sql`UPDATE memory_versions AS v SET newest = 1 WHERE ${those} AND v.newest = 0 AND NOT ${later}`.execute(db)
 }
@@ -30,7 +33,7 @@ const idsOf = async (db: MemoryDb, query: RawBuilder<unknown>): Promise<readonly
   (await rowsOf(db, query as RawBuilder<{ id: number }>)).map(({ id }) => id)
 
 /** Replaces each newest version by a tombstone; its texts, vectors and earlier versions are deleted. */
-async function forgetHeads(db: MemoryDb, own: Particulars, heads: readonly number[], at: number): Promise<void> {
+async function forgetHeads(db: MemoryDb, dialect: Dialect, heads: readonly number[], at: number): Promise<void> {
   if (heads.length === 0) return
   const older = await idsOf(
     db,
@@ -38,7 +41,7 @@ async function forgetHeads(db: MemoryDb, own: Particulars, heads: readonly numbe
       WHERE h.id IN (${sql.join(heads)}) AND v.newest = 0`,
   )
   const all = [...older, ...heads]
-  await own.dropWords(db, all)
+  await dialect.dropWords(db, all)
   await sql`DELETE FROM memory_vectors WHERE version IN (${sql.join(all)})`.execute(db)
   if (older.length > 0) await sql`DELETE FROM memory_versions WHERE id IN (${sql.join(older)})`.execute(db)
   await sql`UPDATE memory_versions SET forgotten = 1, pinned = 0, question = '', response = '', context = NULL, tags = '[]',
@@ -53,10 +56,10 @@ const PRUNED_MAX = 1000
 type Writes = Pick<MemoryStore, 'put' | 'pin' | 'forget' | 'prune' | 'keepVectors' | 'dropSpace' | 'take'>
 
 /** The write operations of the memory store; for SQLite the caller holds the transaction. */
-export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
+export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
   /**
-   * The question exists already. The same content is the same memory when it is the newest version, or when it is
-   * older than that version or than its deletion. An import replaces nothing newer.
+   * Stores an answer to an existing question. Known content adds no version if it is the newest version, or if the
+   * draft predates that version or its deletion. An import replaces nothing newer.
    */
   async function putAgain(
     within: MemoryDb,
@@ -70,7 +73,7 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
         SELECT id, rev, realm, newest, content, forgotten, pinned, created, updated, source FROM memory_versions
         WHERE question_id = ${row.question_id} ORDER BY rev DESC`,
     )
-    // A remembered answer would hide one that a user stored, also in a realm that its writer does not see.
+    // An automatically remembered answer must not hide one that a user stored, even in a realm its writer cannot see.
     const stored = all.find(
       ({ forgotten, newest, source }) => newest === 1 && forgotten === 0 && source !== 'request',
     )
@@ -84,9 +87,9 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
     const isOlder = isOther && draft.answered !== undefined && (draft.answered ?? 0) <= head.updated
     if (isOlder) return unchanged(within, head.id)
     const isLate = head !== undefined && draft.at <= head.updated
-    const lives = head !== undefined && head.forgotten === 0
+    const isLive = head !== undefined && head.forgotten === 0
     const same =
-      head && !lives
+      head && !isLive
         ? isLate && head
         : known.find(({ content, rev }) => content === row.content && (rev === head?.rev || isLate))
     if (same) return { memory: await widen(within, same.id, draft), is: 'same', duplicateOf: null }
@@ -94,27 +97,32 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
       ...row,
       rev: (all[0]?.rev ?? 0) + 1,
       newest: 0,
-      pinned: lives ? head.pinned : 0,
-      created: lives ? head.created : draft.at,
+      pinned: isLive ? head.pinned : 0,
+      created: isLive ? head.created : draft.at,
     }
-    const inserted = await own.insert(within, version, realms, false)
-    // The greatest number is the newest version, so later answers are repeated after one that waited.
+    const inserted = await dialect.insert(within, version, realms, false)
+    // The highest `rev` is the newest version, so answers given while this one was queued are stored again after it.
     const later = all.filter(
       (one) => draft.waited && one.newest === 1 && one.forgotten === 0 && one.updated > draft.at,
     )
     for (const [at, { id }] of later.toReversed().entries())
-      await own.insert(within, { ...(await rowWith(within, id)), rev: version.rev + 1 + at, newest: 0 }, [], false)
-    await settle(within, [row.question_id])
-    return { memory: memoryOf(version), is: lives ? 'revised' : 'created', duplicateOf: inserted?.twin ?? null }
+      await dialect.insert(
+        within,
+        { ...(await rowWith(within, id)), rev: version.rev + 1 + at, newest: 0 },
+        [],
+        false,
+      )
+    await updateNewest(within, [row.question_id])
+    return { memory: memoryOf(version), is: isLive ? 'revised' : 'created', duplicateOf: inserted?.twin ?? null }
   }
 
   return {
     async put(draft) {
       const row = rowOfDraft(draft)
       const realms = realmsOfWriter(draft)
-      const inserted = await own.insert(db, row, realms, true)
+      const inserted = await dialect.insert(db, row, realms, true)
       if (inserted) return { memory: memoryOf(row), is: 'created', duplicateOf: inserted.twin }
-      return own.alone([row.question_id], (within) => putAgain(within, draft, row, realms))
+      return dialect.withLocks([row.question_id], (within) => putAgain(within, draft, row, realms))
     },
 
     async pin(questionId, audience, pinned) {
@@ -124,12 +132,12 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
     },
 
     forget: (questionId, audience, at) =>
-      own.alone([questionId], async (within) => {
+      dialect.withLocks([questionId], async (within) => {
         const heads = await idsOf(
           within,
           sql`SELECT id FROM memory_versions WHERE ${LIVING} AND question_id = ${questionId} AND ${visibleTo(audience)}`,
         )
-        await forgetHeads(within, own, heads, at)
+        await forgetHeads(within, dialect, heads, at)
         return heads.length > 0
       }),
 
@@ -147,13 +155,13 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
       const old = oldest.filter(({ updated }, at) => at < beyond || (ageMsMax !== null && updated < now - ageMsMax))
       if (old.length === 0) return 0
       const ids = old.map(({ id }) => id)
-      return own.alone([...new Set(old.map((one) => one.question_id))], async (within) => {
+      return dialect.withLocks([...new Set(old.map((one) => one.question_id))], async (within) => {
         // A memory may have been stored or pinned meanwhile.
         const still = await idsOf(
           within,
           sql`SELECT id FROM memory_versions WHERE ${LIVING} AND id IN (${sql.join(ids)}) AND pinned = 0`,
         )
-        await forgetHeads(within, own, still, now)
+        await forgetHeads(within, dialect, still, now)
         return still.length
       })
     },
@@ -161,7 +169,7 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
     async keepVectors(space, vectors) {
       const questions = [...new Set(vectors.map(({ questionId }) => questionId))]
       if (questions.length === 0) return
-      await own.alone(questions, async (within) => {
+      await dialect.withLocks(questions, async (within) => {
         const newest = await rowsOf(
           within,
           sql<VersionRow>`SELECT id, question_id, rev FROM memory_versions
@@ -189,7 +197,7 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
           sql<{ id: number; version: number }>`
             INSERT INTO memory_vectors (version, space, vals, signs) VALUES ${sql.join(given)} RETURNING id, version`,
         )
-        await own.keptVectors(
+        await dialect.keptVectors(
           within,
           space,
           kept.map(({ id, version }) => ({ id, values: rows.get(version) as Float32Array })),
@@ -199,13 +207,13 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
 
     async dropSpace(space) {
       await sql`DELETE FROM memory_vectors WHERE space = ${space}`.execute(db)
-      await own.droppedSpace(db, space)
+      await dialect.droppedSpace(db, space)
     },
 
     async take(versions) {
       const questions = [...new Set(versions.map(({ questionId }) => questionId))]
       if (questions.length === 0) return 0
-      return own.alone(questions, async (within) => {
+      return dialect.withLocks(questions, async (within) => {
         const gone = await rowsOf(
           within,
           sql<VersionRow>`SELECT question_id, realm, rev FROM memory_versions
@@ -216,10 +224,10 @@ export function memoryWrites(db: MemoryDb, own: Particulars): Writes {
         for (const row of versions.map(rowOfVersion)) {
           // A memory that was deleted here stays deleted.
           if (row.rev <= (until.get(JSON.stringify([row.question_id, row.realm])) ?? 0)) continue
-          if (await own.insert(within, row, [], false)) taken += 1
+          if (await dialect.insert(within, row, [], false)) taken += 1
         }
-        await settle(within, questions)
-        await dropForgotten(within, own, questions)
+        await updateNewest(within, questions)
+        await dropForgotten(within, dialect, questions)
         return taken
       })
     },
@@ -244,12 +252,12 @@ async function widen(db: MemoryDb, id: number, draft: Draft): Promise<Memory> {
   // Clears `newest` first, so that two rows never have it at once.
   await sql`UPDATE memory_versions SET visibility = ${visibility}, project = ${project}, realm = ${realm}, tags = ${tags},
     newest = 0 WHERE id = ${id}`.execute(db)
-  await settle(db, [row.question_id])
+  await updateNewest(db, [row.question_id])
   return memoryOf({ ...row, ...wider })
 }
 
 /** Deletes versions older than an imported deletion. */
-async function dropForgotten(db: MemoryDb, own: Particulars, questions: readonly string[]): Promise<void> {
+async function dropForgotten(db: MemoryDb, dialect: Dialect, questions: readonly string[]): Promise<void> {
   const ids = await idsOf(
     db,
     sql`SELECT v.id FROM memory_versions v WHERE v.question_id IN (${sql.join(questions)}) AND v.newest = 0
@@ -257,7 +265,7 @@ async function dropForgotten(db: MemoryDb, own: Particulars, questions: readonly
         AND h.realm = v.realm AND h.newest = 1 AND h.forgotten = 1)`,
   )
   if (ids.length === 0) return
-  await own.dropWords(db, ids)
+  await dialect.dropWords(db, ids)
   await sql`DELETE FROM memory_versions WHERE id IN (${sql.join(ids)})`.execute(db)
 }
 

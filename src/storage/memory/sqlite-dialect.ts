@@ -2,19 +2,19 @@ import type { Database } from 'better-sqlite3'
 import { sql } from 'kysely'
 import { tokensOf } from '../search-write.ts'
 import { NearIndex, type SignRow, type ValueRow, type VectorSource } from './near-index.ts'
-import { insertion, type MemoryDb, type Particulars, rowsOf, termsOf, type WordHit } from './particulars.ts'
+import { insertion, type MemoryDb, type Dialect, rowsOf, termsOf, type WordHit } from './dialect.ts'
 
 const SIGNS_PAGE = 5000
 
 const tokens = (terms: readonly string[]): string[] => tokensOf(terms.join(' '))
 
 /** The parts that differ for SQLite. The caller holds the transaction, and calls `abandon` when it failed. */
-export function liteParticulars(lite: Database, db: MemoryDb): Particulars & { abandon(): void } {
+export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon(): void } {
   const near = new NearIndex(liteVectors(lite))
   return {
     backend: 'sqlite',
     abandon: () => near.forget(),
-    alone: (_questions, run) => run(db),
+    withLocks: (_questions, run) => run(db),
     async insert(within, row, realms, ifNew) {
       const [inserted] = await rowsOf(within, insertion('sqlite', row, realms, ifNew))
       if (inserted && row.forgotten === 0) {
@@ -41,7 +41,7 @@ export function liteParticulars(lite: Database, db: MemoryDb): Particulars & { a
   }
 }
 
-/** Reads vectors by number with prepared statements, some hundred per question. The mark is the last number read. */
+/** Reads vectors by id with prepared statements, a few hundred per search. The mark is the last id read. */
 function liteVectors(db: Database): VectorSource<number> {
   const after = db.prepare<[string, number, number], SignRow>(
     'SELECT id, length(vals) / 4 AS dimensions, signs FROM memory_vectors WHERE space = ? AND id > ? ORDER BY id LIMIT ?',

@@ -1,22 +1,22 @@
 import { sql } from 'kysely'
 import { admitted, NearIndex, type SignRow, type ValueRow, type VectorSource } from './near-index.ts'
-import { insertion, type MemoryDb, type Particulars, rowsOf, termsOf, type WordHit } from './particulars.ts'
+import { insertion, type MemoryDb, type Dialect, rowsOf, termsOf, type WordHit } from './dialect.ts'
 import { isClash } from './pg-pool.ts'
 import { type Pgvector, PGVECTOR_FOUND_MAX } from './pgvector.ts'
 
 const SIGNS_PAGE = 10_000
 
-/** Position of a reader: all transactions before `writer` had ended; within a long page, also row `id`. */
+/** A reader's position: the next page starts after this transaction id and row id. */
 interface PgMark {
   readonly writer: string
   readonly id: number
-  /** Start of the next reading. */
+  /** The snapshot's xmin when this scan began; the next scan starts there. */
   readonly until: string
 }
 
 /**
- * Vectors in PostgreSQL, including those of other nodes. Row numbers do not show when a row became visible, so each
- * reading starts at the oldest transaction that was open at the last one, and repeats a few rows.
+ * Vectors in PostgreSQL, including those of other nodes. Row ids are not in commit order, so each scan starts at the
+ * oldest transaction that was open during the previous scan, and reads a few rows again.
  */
 const pgVectors = (db: MemoryDb): VectorSource<PgMark> => ({
   async since(space, mark = { writer: '0', id: 0, until: '' }) {
@@ -47,11 +47,11 @@ const TRIES_MAX = 4
 const RANKED_MAX = 20_000
 
 /** The parts that differ for PostgreSQL. */
-export function pgParticulars(db: MemoryDb, pgvector: Pgvector | undefined): Particulars {
+export function pgDialect(db: MemoryDb, pgvector: Pgvector | undefined): Dialect {
   const nearIndex = new NearIndex(pgVectors(db))
   return {
     backend: 'postgresql',
-    async alone(questions, run) {
+    async withLocks(questions, run) {
       for (let attempt = 1; ; attempt++) {
         try {
           return await db.transaction().execute(async (within) => {
@@ -88,7 +88,7 @@ export function pgParticulars(db: MemoryDb, pgvector: Pgvector | undefined): Par
     async near(vector, limit, admit) {
       const found = await pgvector?.near(vector)
       const hits = found && (await admitted(found, limit, admit))
-      // Compares all of them when most of the nearest must not be shown to the caller.
+      // Falls back to the in-process search when the caller may see too few of pgvector's results.
       if (hits && (hits.length >= limit || found.length < PGVECTOR_FOUND_MAX)) return hits
       return nearIndex.near(vector, limit, admit)
     },

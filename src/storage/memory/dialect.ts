@@ -5,7 +5,7 @@ import { type Backend, COLUMNS, type NewVersion, realmsOf, type VersionRow } fro
 
 export type MemoryDb = Kysely<unknown>
 
-/** Indexed words of one memory; of a longer one the first. */
+/** Indexed words per memory; further words are not searchable. */
 const TERMS_MAX = 4000
 /** Words of one question. */
 const ASKED_TERMS_MAX = 64
@@ -42,17 +42,17 @@ export interface Inserted {
 }
 
 /** The operations that differ between SQLite and PostgreSQL. */
-export interface Particulars {
+export interface Dialect {
   readonly backend: Backend
-  /** Runs one transaction with these questions locked. */
-  alone<T>(questions: readonly string[], run: (db: MemoryDb) => Promise<T>): Promise<T>
-  /** Also indexes its words. Returns undefined when this version exists, or, with `ifNew`, any of the question. */
+  /** Runs `run` in a transaction that holds locks on these questions. */
+  withLocks<T>(questions: readonly string[], run: (db: MemoryDb) => Promise<T>): Promise<T>
+  /** Inserts a version and indexes its words. Returns undefined if it exists or, with `ifNew`, if the question does. */
   insert(db: MemoryDb, row: NewVersion, realms: readonly string[], ifNew: boolean): Promise<Inserted | undefined>
   /** Removes the words of deleted versions. */
   dropWords(db: MemoryDb, ids: readonly number[]): Promise<void>
-  /** Best first. */
+  /** Searches by words; best first. */
   words(db: MemoryDb, asked: readonly string[], seen: RawBuilder<boolean>, limit: number): Promise<readonly WordHit[]>
-  /** Best first, only admitted ones. */
+  /** Searches by vector; best first, and only versions that `admit` returns. */
   near(vector: MemoryVector, limit: number, admit: Admit): Promise<readonly NearHit[]>
   /** Called after writing vectors, in the same transaction. */
   keptVectors(db: MemoryDb, space: string, kept: readonly KeptVector[]): Promise<void>
@@ -86,7 +86,7 @@ export function visibleTo(audience: Audience, table = 'memory_versions'): RawBui
   return sql`${of}.realm IN (${sql.join(realmsOf(audience))}) ${own}`
 }
 
-/** The newest of their realm, not deleted, and without a newer one for the same audience. The table is aliased `v`. */
+/** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */
 export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,

@@ -3,17 +3,17 @@ import { Kysely, SqliteDialect } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { MemoryFacts } from '../../memory/index.ts'
 import { connect, disconnect, type Layout } from '../connection.ts'
-import { explain, isDamage, makePlace, sizeOf } from '../database-file.ts'
+import { explain, isDamage, makeParentDirectory, sizeOf } from '../database-file.ts'
 import { callMethod, IdleCheckpoint } from '../database-service.ts'
 import { type Service, wireError, type WireResult } from '../worker.ts'
 import { isWrite, type MemoryCall, type MemoryMethods } from './calls.ts'
-import { liteParticulars } from './lite-particulars.ts'
+import { sqliteDialect } from './sqlite-dialect.ts'
 import { migrate, MIGRATIONS } from './migrations.ts'
-import type { MemoryDb } from './particulars.ts'
+import type { MemoryDb } from './dialect.ts'
 import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
 
-/** The migrations of both databases run below; their number is in the header, so that a newer file is recognised. */
+/** Empty migrations: `openLite` runs the real ones. Their count in the header makes older releases refuse the file. */
 const layout: Layout = {
   name: 'the memory of this node',
   /** "mswy" */
@@ -30,7 +30,7 @@ interface OpenedLite {
 
 /** Opens or creates the file, with the newest tables. Throws the errors of `connect`. */
 export async function openLite(file: string, now: number): Promise<OpenedLite> {
-  makePlace(file)
+  makeParentDirectory(file)
   let lite: Database.Database | undefined
   try {
     lite = connect(file, layout)
@@ -38,7 +38,7 @@ export async function openLite(file: string, now: number): Promise<OpenedLite> {
     // Overwrites deleted texts in the file.
     lite.pragma('secure_delete = ON')
     const db = new Kysely<unknown>({ dialect: new SqliteDialect({ database: lite }) })
-    await alone(lite, () => migrate(db, 'sqlite', now))
+    await inTransaction(lite, () => migrate(db, 'sqlite', now))
     return { lite, db }
   } catch (thrown) {
     lite?.close()
@@ -52,7 +52,7 @@ export async function openLite(file: string, now: number): Promise<OpenedLite> {
 }
 
 /** Runs a transaction that takes the write lock at once; an error rolls it back. */
-async function alone<T>(lite: Database.Database, run: () => Promise<T>): Promise<T> {
+async function inTransaction<T>(lite: Database.Database, run: () => Promise<T>): Promise<T> {
   lite.exec('BEGIN IMMEDIATE')
   try {
     const value = await run()
@@ -65,13 +65,13 @@ async function alone<T>(lite: Database.Database, run: () => Promise<T>): Promise
   }
 }
 
-/** The memory inside its thread. Each turn is one transaction, so waiting calls share a sync. */
+/** The memory inside its thread. Each batch of calls is one transaction, so waiting calls share a sync. */
 export function liteService(
   { db, lite }: OpenedLite,
   file: string,
 ): Service<MemoryCall, Promise<readonly WireResult[]>> {
   const checkpoint = new IdleCheckpoint(lite, file)
-  const own = liteParticulars(lite, db)
+  const dialect = sqliteDialect(lite, db)
   const facts = async (): Promise<MemoryFacts> => ({
     backend: 'sqlite',
     version: `SQLite ${lite.prepare<[], string>('SELECT sqlite_version()').pluck().get() ?? ''}`,
@@ -81,9 +81,9 @@ export function liteService(
     readOnly: false,
     bytes: (sizeOf(file) ?? 0) + (sizeOf(`${file}-wal`) ?? 0),
   })
-  const methods: MemoryMethods = { ...memoryReads(db, own), ...memoryWrites(db, own), facts }
+  const methods: MemoryMethods = { ...memoryReads(db, dialect), ...memoryWrites(db, dialect), facts }
 
-  /** Answers each call, in order. If the turn fails, each is tried alone: a bad call does not affect others. */
+  /** Answers each call, in order. If the batch fails, each is tried alone: a bad call does not affect others. */
   async function answer(calls: readonly MemoryCall[]): Promise<readonly WireResult[]> {
     const all = async (): Promise<readonly WireResult[]> => {
       const results: WireResult[] = []
@@ -92,11 +92,11 @@ export function liteService(
     }
     try {
       if (!calls.some(isWrite)) return await all()
-      const results = await alone(lite, all)
+      const results = await inTransaction(lite, all)
       checkpoint.wrote()
       return results
     } catch (thrown) {
-      own.abandon()
+      dialect.abandon()
       if (calls.length === 1) return [{ ok: false, error: wireError(explain(thrown, file)) }]
       const results: WireResult[] = []
       for (const call of calls) results.push(...(await answer([call])))
