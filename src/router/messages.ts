@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { failed, isItemId, type ItemId, ok, type Result, SwarmError } from '../common/index.ts'
 
-/** Items that one search may name. */
+/** Items in one reply. */
 export const FINDINGS_MAX = 40
 export const REASONS_MAX = 16
 export const REASON_CHARS_MAX = 400
@@ -12,7 +12,7 @@ const count = z.int().nonnegative()
 const moduleName = z.string().regex(/^[a-z][a-z-]{0,39}$/)
 const reasons = z.array(z.string().max(REASON_CHARS_MAX)).max(REASONS_MAX)
 
-/** One item that a node found. Items are named and not sent: the other node has a signed copy of its own. */
+/** An item that a node found. Only its id is sent, because the asking node has its own signed copy. */
 const FoundOnWire = z.object({
   item: z.string().refine((text): text is ItemId => isItemId(text)),
   level: z.enum(['exact', 'near', 'lexical']),
@@ -26,41 +26,41 @@ export type Finding = Readonly<
   Omit<z.infer<typeof FoundOnWire>, 'why' | 'differs'> & Record<'why' | 'differs', readonly string[]>
 >
 
-/** The load of a node. It comes with every answer, and when it changes. */
+/** The load of a node; part of every reply. */
 const load = {
   /** Open questions. */
   open: count,
-  /** Lateness of its event loop, milliseconds. */
+  /** Event-loop lag, milliseconds. */
   late: count,
 }
 
-/** Asks a node to search for something. It does so by itself and asks no other node. */
+/** Asks a node to search its own copy. The receiver never forwards the question. */
 const Work = z.object({
   kind: z.literal('work'),
   id: count,
   /** Kind of the question: `error`, `guide`, or a module. */
   about: moduleName,
   input: z.record(z.string(), z.unknown()),
-  /** Milliseconds until the answer is of no use. */
+  /** Milliseconds until the asking node stops waiting. */
   left: count,
 })
 
-/** The answer: items, the words of a module, or a refusal. */
+/** The reply: items, a module's result, or a refusal. */
 export const Worked = z.object({
   kind: z.literal('worked'),
   id: count,
   found: z.array(FoundOnWire).max(FINDINGS_MAX).exactOptional(),
-  /** The words of a module; the caller checks them. */
+  /** A module's result; the caller validates it. */
   said: z.unknown().optional(),
   failed: z.object({ code: z.string().max(60), why: z.string().max(500) }).exactOptional(),
   ...load,
 })
 export type Worked = z.infer<typeof Worked>
 
-/** The answer is not needed any more. */
+/** Cancels a question. Sent by release 0.1.0 only. */
 const WorkOff = z.object({ kind: z.literal('work-off'), id: count })
 
-/** Sent first on a connection, and when the load changes. */
+/** Sent at the start of a connection, and when a node starts or stops draining. */
 export const Load = z.object({
   kind: z.literal('load'),
   ...load,
@@ -130,7 +130,7 @@ export type Question =
   | { readonly about: 'error'; readonly input: ErrorQuestion }
   | { readonly about: 'guide'; readonly input: GuideQuestion }
 
-/** readQuestion checks a question of another node, which may be of another version. */
+/** Validates a question from a peer, which may run another version. */
 export function readQuestion(about: string, input: unknown): Result<Question> {
   if (about === 'error') return parsed(ErrorQuestion, input, (read) => ({ about, input: read }))
   if (about === 'guide') return parsed(GuideQuestion, input, (read) => ({ about, input: read }))

@@ -26,43 +26,43 @@ import {
   type Worked,
 } from './messages.ts'
 
-/** Nodes asked for one question when the first ones are gone or refuse, and how long the next one is tried. */
+/** Failover limits: nodes tried per question, and the time after which no further node is tried. */
 const TRIES_MAX = 3
 const TRIES_MS_MAX = 1_000
 /**
- * Longest wait for an answer: from the node that was chosen, from one that is asked for more after a weak answer, and from a
- * module, which may be a database behind a network and at no other node. Milliseconds.
+ * Reply time-outs in milliseconds. `search`: the chosen node. `more`: an additional node, after no known fix was
+ * found. `module`: longer, because it may query a remote database and often has no substitute.
  */
 const ANSWER_MS_MAX = { search: 2_500, more: 150, module: 5_000 } as const
 /** A node that failed is not asked for this long. Milliseconds. */
-const REST_MS = 5_000
-/** Questions to one peer in a second. It accepts 2,000 frames, and cuts off who sends more. */
+const PAUSE_MS = 5_000
+/** Questions to one peer in a second. A peer disconnects a node that sends more than 2,000 frames a second. */
 const PER_SECOND = 1_500
-/** Nodes asked for more after a weak answer. */
+/** Additional nodes asked when no known fix was found. */
 const MORE_MAX = 2
-/** Questions of other nodes that are searched for at once. Those beyond are refused: the asker goes elsewhere. */
+/** Concurrent questions from other nodes. Further ones are refused, so that the asker fails over. */
 const SERVED_MAX = 128
 const WHY_CHARS_MAX = 500
 
-/** A question as other nodes get it. */
+/** A question, redacted for sending to peers. */
 export type SentQuestion = Outbound<'peers', object>
 
 export interface Ask {
   /** `error`, `guide`, or a module. */
   readonly about: string
-  /** Makes the question when it is first sent; null when it is for this node alone. */
+  /** Builds the question to send; null when it must stay on this node. */
   readonly input: (() => SentQuestion) | null
-  /** The subject, as the table of specialists has it. */
+  /** Key into the table of specialists. */
   readonly topic?: string | undefined
-  /** A module that the node must have. Without one, this node can answer by itself. */
+  /** A module that the node must have. Without one, this node can answer the question itself. */
   readonly needs?: string | undefined
-  /** The node whose report this is. Reports do not count as questions. */
+  /** Set to fetch a report from exactly this node. Reports are not counted as questions. */
   readonly reporter?: NodeId | undefined
 }
 
 /** A question that this node can answer too. */
 export interface LookUp extends Ask {
-  /** Equal for questions that one search answers. */
+  /** Concurrent questions with the same key share one search. */
   readonly key: string
 }
 
@@ -80,10 +80,10 @@ export interface LookedUp {
   readonly by: readonly Part[]
 }
 
-/** The reply of a node: what it found, or the words of a module. */
+/** A node's reply: the items it found, or a module's result in `said`. */
 export type Answered = Part & { readonly said?: unknown }
 
-/** Another node asks a module of this one; `done` is called once, at any time. */
+/** A peer's call to a module of this node. `done` is called once, synchronously or later. */
 export interface ModuleCall {
   readonly from: NodeId
   readonly module: string
@@ -96,15 +96,15 @@ export interface RouterParts {
   readonly role: NodeView['role']
   readonly clock: Clock
   readonly modules: readonly string[]
-  /** With `local` no other node is asked for what this one does not know. */
+  /** With `local`, errors and goals are never sent to other nodes. */
   readonly questions: 'redacted' | 'local'
   /** Returns whether this node has private items, which no other node can find. */
   readonly hasPrivateItems: () => boolean
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void
-  /** Searches this node for another one. */
+  /** Searches this node's copy on behalf of a peer. */
   readonly search: (question: Question, done: Done<readonly Finding[]>) => void
-  /** Answers another node for a module of this one. */
+  /** Passes a peer's call to a module of this node. */
   readonly serve: ((call: ModuleCall) => void) | undefined
 }
 
@@ -115,22 +115,22 @@ export interface NodeView {
   readonly role: 'auto' | 'leader' | 'backup' | 'worker' | 'gateway'
   /** Connected and not suspect. */
   readonly isFit: boolean
-  /** An operator took work from it. */
+  /** True when an operator drained it. */
   readonly isDrained: boolean
   readonly rttMs: number | null
   /** True when it holds the same knowledge as this node. */
   readonly isSame: boolean
 }
 
-/** Order in which roles are asked, the first ones first. */
+/** Preference of roles; lower is asked first. */
 const RANK: Readonly<Record<NodeView['role'], number>> = { worker: 0, auto: 0, leader: 0, backup: 1, gateway: 2 }
 /** Usual time of a search, milliseconds. */
 const SEARCH_MS = 5
 /** A specialist with more open questions is no better than another node. */
 const SPECIALIST_OPEN_MAX = 32
 
-/** Another node: its own report, and how questions of this one went there. */
-class Worker {
+/** A peer's load report, and statistics of this node's questions to it. */
+class Peer {
   isDraining = false
   modules: readonly string[] = []
   /** Questions without an answer yet. */
@@ -139,14 +139,14 @@ class Worker {
   failed = 0
   /** Questions that it did not answer in time. */
   hedged = 0
-  /** Time of its last answer, milliseconds. */
+  /** Latency of its last answer, milliseconds. */
   ms: number | null = null
-  restsUntil = 0
+  pausedUntil = 0
   #second = 0
   #sent = 0
 
   isFree(now: number): boolean {
-    return now >= this.restsUntil && (this.#second !== Math.floor(now / 1000) || this.#sent < PER_SECOND)
+    return now >= this.pausedUntil && (this.#second !== Math.floor(now / 1000) || this.#sent < PER_SECOND)
   }
 
   ask(now: number, isQuestion: boolean): void {
@@ -165,18 +165,18 @@ interface Attempt {
   readonly done: Done<Answered>
 }
 
-/** Searches here, or asks other nodes: the least busy one that fits, then the next. */
+/** Searches locally, or asks the least busy eligible peer, with failover to the next. */
 export class Router {
   readonly #parts: RouterParts
-  readonly #workers = new Map<NodeId, Worker>()
+  readonly #peers = new Map<NodeId, Peer>()
   readonly #attempts = new Map<number, Attempt>()
   readonly #lookUps = new SharedWork<LookedUp>()
-  /** Since the start. */
+  /** Counters since the node started. */
   readonly #counts = {
     /** Questions looked up on this node, and on others. */
     here: 0,
     elsewhere: 0,
-    /** Asked again after a failure, after a silence, and of more nodes after a weak answer. */
+    /** Questions that failed over, that timed out, and that were put to additional nodes. */
     failovers: 0,
     hedges: 0,
     widened: 0,
@@ -197,8 +197,8 @@ export class Router {
 
   get view() {
     const nodes = [...this.#views.values()].map(({ id, name }) => {
-      const { asked, failed, hedged, modules, ms, open, restsUntil } = this.#workerOf(id)
-      const breaker = this.#now < restsUntil ? 'open' : 'closed'
+      const { asked, failed, hedged, modules, ms, open, pausedUntil } = this.#peerOf(id)
+      const breaker = this.#now < pausedUntil ? 'open' : 'closed'
       return { id, name, open, asked, failed, hedged, ms, breaker, modules }
     })
     return { ...this.#counts, nodes }
@@ -206,38 +206,39 @@ export class Router {
 
   /** Returns whether another node has the module: any member, or one of `nodes`. */
   knowsModule(module: string, nodes: readonly NodeId[] = [...this.#views.keys()]): boolean {
-    return nodes.some((id) => this.#workerOf(id).modules.includes(module))
+    return nodes.some((id) => this.#peerOf(id).modules.includes(module))
   }
 
-  /** Takes the members as they are, and the table of specialists: the last one, while there is no leader. */
+  /** Updates the members and the table of specialists. Without a leader, the table is the last known one. */
   saw(views: readonly NodeView[], topics: Readonly<Record<string, readonly NodeId[]>>): void {
     this.#views = new Map(views.map((view) => [view.id, view]))
     this.#topics = topics
-    // A frozen process keeps its connections, and a module may need its time.
-    for (const { id, isFit } of views) if (!isFit) this.#askOthers(id, (attempt) => attempt.for !== 'module')
+    // A frozen process keeps its connections, so its searches fail over here. Module calls keep waiting: they can be
+    // slow.
+    for (const { id, isFit } of views) if (!isFit) this.#failOver(id, (attempt) => attempt.for !== 'module')
   }
 
   up(peer: NodeId): void {
     const { draining, modules } = this.#load
-    // Without a report a peer assumes neither.
+    // Without a report a peer assumes that this node is not draining and has no modules.
     if (draining || modules.length > 0) this.#parts.send(peer, this.#load)
   }
 
   down(peer: NodeId): void {
-    Object.assign(this.#workerOf(peer), { isDraining: false, modules: [] })
-    this.#askOthers(peer)
+    Object.assign(this.#peerOf(peer), { isDraining: false, modules: [] })
+    this.#failOver(peer)
   }
 
-  /** Asks the next nodes for what this one was asked. */
-  #askOthers(peer: NodeId, isMeant: (attempt: Attempt) => boolean = () => true): void {
+  /** Retries the peer's in-flight questions on other nodes. */
+  #failOver(peer: NodeId, isAffected: (attempt: Attempt) => boolean = () => true): void {
     for (const [id, attempt] of this.#attempts)
-      if (attempt.node === peer && isMeant(attempt)) {
-        this.#workerOf(peer).failed += 1
+      if (attempt.node === peer && isAffected(attempt)) {
+        this.#peerOf(peer).failed += 1
         this.#end(id, attempt, failed(GONE))
       }
   }
 
-  /** Sets this node's load. Peers hear at once that it is draining, and the rest with each answer. */
+  /** Sets this node's load. A change of `draining` is sent at once; the other figures go with each reply. */
   report({ draining, late, open }: Pick<Load, 'draining' | 'late' | 'open'>): void {
     const isNew = draining !== this.#load.draining
     this.#load = { ...this.#load, draining, late, open }
@@ -246,7 +247,7 @@ export class Router {
 
   /* Questions of this node. */
 
-  /** Looks a question up once, however many ask it at the same time. `search` searches this node. */
+  /** Looks up a question; identical concurrent ones share the work. `search` searches this node's copy. */
   lookUp(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<LookedUp> {
     if (this.#lookUps.isUnderWay(question.key)) this.#counts.shared += 1
     return this.#lookUps.once(question.key, () => this.#lookUpNow(question, search))
@@ -254,23 +255,23 @@ export class Router {
 
   *#lookUpNow(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<LookedUp> {
     const by = yield* this.#searchAll(question, search)
-    return { by, matches: fuse(by.map((part) => (part.node === this.#parts.self ? part : screened(part)))) }
+    return { by, matches: fuse(by.map((part) => (part.node === this.#parts.self ? part : sanitised(part)))) }
   }
 
-  /** A gateway asks another node first, every other node searches itself. After a weak answer more are asked. */
+  /** Searches locally; a gateway asks a peer first. If no known fix is found, asks additional nodes. */
   *#searchAll(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<readonly Part[]> {
     const mayAsk = question.input !== null && this.#parts.questions === 'redacted'
     const isAskedFirst = mayAsk && this.#parts.role === 'gateway'
     const parts: Part[] = isAskedFirst ? yield* this.#askOne(question) : []
     if (parts.some(isSure) && !this.#parts.hasPrivateItems()) return parts
     try {
-      // Also after the answer of another node: private items are here alone.
+      // Runs even after a peer has answered, because only this node has its private items.
       this.#counts.here += 1
       const since = this.#now
       const found = yield* search()
       parts.push({ node: this.#parts.self, ms: Math.max(0, this.#now - since), found })
     } catch (error) {
-      // This node's index fails: another one may know.
+      // The local index failed: falls back to a peer.
       if (parts.length === 0 && mayAsk && !isAskedFirst && errorTable[asSwarmError(error).code].retry)
         parts.push(...(yield* this.#askOne(question)))
       if (parts.length === 0) throw error
@@ -281,7 +282,7 @@ export class Router {
     return [...parts, ...(yield* waitFor<readonly Part[]>((done) => this.askMore(question, asked, done)))]
   }
 
-  /** The answer of the node that suits best; nothing when none answers. */
+  /** Returns the answer of the best peer, or an empty list when none answers. */
   *#askOne(question: LookUp): Steps<Part[]> {
     const answer = yield* waitFor<Answered | null>((done) =>
       this.ask(question, (result) => done(result.ok ? result : ok(null))),
@@ -289,26 +290,26 @@ export class Router {
     return answer ? [answer] : []
   }
 
-  /** Asks a node that has the module. The caller checks its words. */
+  /** Asks a node that has the module. The caller validates the reply. */
   *askModule(module: string, input: SentQuestion, reporter?: NodeId): Steps<object> {
     const question = { about: module, needs: module, reporter, input: () => input }
     const { said } = yield* waitFor<Answered>((done) => this.ask(question, done))
     if (typeof said === 'object' && said !== null) return said
-    throw new SwarmError('SWARM_WIRE', `a node answered something else than ${module} does`)
+    throw new SwarmError('SWARM_WIRE', `a node sent an invalid reply for the module ${module}`)
   }
 
-  /** Asks the least busy node that fits, and the next one when it is gone, refuses or fails. */
+  /** Asks the least busy eligible node, and fails over when it disconnects, refuses or fails. */
   ask(question: Ask, done: Done<Answered>): void {
     const { needs } = question
     const tried = new Set<NodeId>()
     const since = this.#now
     const next = (error?: SwarmError): void => {
-      const able = this.#able(question, tried)
+      const eligible = this.#eligible(question, tried)
       // Nodes with a module may hold different data, so everyone asks them in the same order.
       const node =
         needs === undefined
-          ? this.#leastBusy(able, this.#specialists(question))
-          : able.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]
+          ? this.#leastBusy(eligible, this.#specialists(question))
+          : eligible.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]
       // The caller can search its own copy, unless it needs a module.
       const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
       if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error ?? noNode(needs)))
@@ -322,18 +323,16 @@ export class Router {
     next()
   }
 
-  /** Asks those that may know more after a weak answer: they hold other items, know the topic, or search by meaning. */
+  /** Asks additional nodes that may know more: they hold other items, specialise in the topic, or have embeddings. */
   askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly Answered[]>): void {
     const specialists = this.#specialists(question)
     const hasEmbeddings = this.#parts.modules.includes('embeddings')
-    const more = this.#able(question, new Set(asked))
+    const more = this.#eligible(question, new Set(asked))
       .filter(
         ({ id, isSame }) =>
-          !isSame ||
-          specialists.includes(id) ||
-          (!hasEmbeddings && this.#workerOf(id).modules.includes('embeddings')),
+          !isSame || specialists.includes(id) || (!hasEmbeddings && this.#peerOf(id).modules.includes('embeddings')),
       )
-      .sort((a, b) => this.#workerOf(a.id).open - this.#workerOf(b.id).open)
+      .sort((a, b) => this.#peerOf(a.id).open - this.#peerOf(b.id).open)
       .slice(0, MORE_MAX)
     const answers: Answered[] = []
     let open = more.length
@@ -347,12 +346,12 @@ export class Router {
       })
   }
 
-  /** Ends the wait for nodes that do not answer in time. */
+  /** Times out attempts that got no reply. */
   tick(): void {
     for (const [id, attempt] of this.#attempts) {
       if (this.#now - attempt.since < ANSWER_MS_MAX[attempt.for]) continue
       this.#counts.hedges += 1
-      this.#workerOf(attempt.node).hedged += 1
+      this.#peerOf(attempt.node).hedged += 1
       this.#fail(attempt, 'it does not answer')
       this.#end(id, attempt, failed(SILENT))
     }
@@ -366,10 +365,10 @@ export class Router {
         return this.#answered(from, message)
       case 'load': {
         const { draining: isDraining, modules } = message
-        return void Object.assign(this.#workerOf(from), { isDraining, modules })
+        return void Object.assign(this.#peerOf(from), { isDraining, modules })
       }
       case 'work-off':
-      // It ends the wait of a peer, which ignores an answer that comes all the same.
+      // Needs no handling: a peer that stopped waiting ignores a late reply.
     }
   }
 
@@ -379,7 +378,7 @@ export class Router {
     if (failure?.code === 'SWARM_FORBIDDEN' && attempt.for === 'module')
       return this.#end(id, attempt, failed(new SwarmError(failure.code, failure.why, ASK_MEMBER)))
     if (failure) {
-      if (!WORKING.has(failure.code)) this.#fail(attempt, failure.why)
+      if (!HEALTHY_REFUSALS.has(failure.code)) this.#fail(attempt, failure.why)
       const isDown = failure.code === 'SWARM_MEMORY_DOWN'
       const next = isDown ? `See \`mcp-swarm memory status\` on ${this.#views.get(from)?.name ?? from}.` : AGAIN
       return this.#end(
@@ -389,17 +388,17 @@ export class Router {
       )
     }
     const ms = Math.max(0, this.#now - attempt.since)
-    this.#workerOf(from).ms = ms
+    this.#peerOf(from).ms = ms
     this.#end(id, attempt, ok({ node: from, ms, found: found ?? [], ...(found ? {} : { said }) }))
   }
 
-  /** Nodes that may be asked: fit, not drained, draining or resting, and with the module that the question needs. */
-  #able({ needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
+  /** Returns the nodes that may be asked: healthy, not drained, draining or paused, and with the required module. */
+  #eligible({ needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
     const views = reporter === undefined ? [...this.#views.values()] : [this.#views.get(reporter) ?? []].flat()
     return views.filter(({ id, isDrained, isFit }) => {
-      const worker = this.#workerOf(id)
-      if (not.has(id) || !isFit || isDrained || worker.isDraining || !worker.isFree(this.#now)) return false
-      return needs === undefined || worker.modules.includes(needs)
+      const state = this.#peerOf(id)
+      if (not.has(id) || !isFit || isDrained || state.isDraining || !state.isFree(this.#now)) return false
+      return needs === undefined || state.modules.includes(needs)
     })
   }
 
@@ -408,11 +407,11 @@ export class Router {
     return (Object.hasOwn(this.#topics, topic) && this.#topics[topic]) || []
   }
 
-  /** The least busy and nearest node of the best role, and of the specialists unless these are busy. */
-  #leastBusy(able: readonly NodeView[], specialists: readonly NodeId[]): NodeView | undefined {
-    const openAt = ({ id }: NodeView): number => this.#workerOf(id).open
-    const best = Math.min(...able.map(({ role }) => RANK[role]))
-    const ranked = able.filter(({ role }) => RANK[role] === best)
+  /** Returns the node of the best role with the shortest expected wait. Prefers specialists, unless they are busy. */
+  #leastBusy(eligible: readonly NodeView[], specialists: readonly NodeId[]): NodeView | undefined {
+    const openAt = ({ id }: NodeView): number => this.#peerOf(id).open
+    const best = Math.min(...eligible.map(({ role }) => RANK[role]))
+    const ranked = eligible.filter(({ role }) => RANK[role] === best)
     const known = ranked.filter((one) => specialists.includes(one.id) && openAt(one) < SPECIALIST_OPEN_MAX)
     const waitOf = (one: NodeView): number => (openAt(one) + 1) * ((one.rttMs ?? 0) + SEARCH_MS)
     return (known.length > 0 ? known : ranked).toSorted((a, b) => waitOf(a) - waitOf(b))[0]
@@ -423,7 +422,7 @@ export class Router {
     this.#attempt += 1
     this.#attempts.set(this.#attempt, { node, for: goal, since, done })
     const isQuestion = reporter === undefined
-    this.#workerOf(node).ask(since, isQuestion)
+    this.#peerOf(node).ask(since, isQuestion)
     this.#counts.elsewhere += Number(isQuestion)
     const question = Object.fromEntries<unknown>(Object.entries(input?.() ?? {}))
     const left = ANSWER_MS_MAX[goal]
@@ -432,16 +431,16 @@ export class Router {
 
   #end(id: number, { done, node }: Attempt, result: Result<Answered>): void {
     this.#attempts.delete(id)
-    this.#workerOf(node).open -= 1
+    this.#peerOf(node).open -= 1
     done(result)
   }
 
-  /** Lets a node rest that failed. One whose module fails may still search. */
+  /** Counts a failure, and after a failed search pauses the node. A node whose module fails can still search. */
   #fail({ for: goal, node }: Attempt, why: string): void {
-    const worker = this.#workerOf(node)
-    worker.failed += 1
-    if (goal !== 'search' || this.#now < worker.restsUntil) return
-    worker.restsUntil = this.#now + REST_MS
+    const state = this.#peerOf(node)
+    state.failed += 1
+    if (goal !== 'search' || this.#now < state.pausedUntil) return
+    state.pausedUntil = this.#now + PAUSE_MS
     this.#parts.warn(`${this.#views.get(node)?.name ?? node} gets no questions for a while: ${why}`)
   }
 
@@ -449,15 +448,15 @@ export class Router {
     return this.#parts.clock.now()
   }
 
-  #workerOf(id: NodeId): Worker {
-    const known = this.#workers.get(id) ?? new Worker()
-    this.#workers.set(id, known)
+  #peerOf(id: NodeId): Peer {
+    const known = this.#peers.get(id) ?? new Peer()
+    this.#peers.set(id, known)
     return known
   }
 
   /* Questions of other nodes. */
 
-  /** Searches for another node, or hands its question to a module. */
+  /** Answers a peer's question by a search, or passes it to a module. */
   #answer(from: NodeId, { about, id, input, left }: Extract<RouterMessage, { kind: 'work' }>): void {
     const { modules, search, send, serve } = this.#parts
     const until = this.#now + left
@@ -466,7 +465,8 @@ export class Router {
       send(from, { kind: 'worked', id, ...worked, open: open + this.#served, late })
     }
     const refuse = ({ code, why }: SwarmError): void => reply({ failed: { code, why: why.slice(0, WHY_CHARS_MAX) } })
-    if (this.#served >= SERVED_MAX) return refuse(new SwarmError('SWARM_OVERLOADED', 'too much to look up'))
+    if (this.#served >= SERVED_MAX)
+      return refuse(new SwarmError('SWARM_OVERLOADED', 'the node has too many searches running'))
 
     this.#served += 1
     const end =
@@ -490,17 +490,17 @@ export class Router {
   }
 }
 
-/** Codes with which a node refuses that works as it should. */
-const WORKING: ReadonlySet<string> = new Set(['SWARM_OVERLOADED', 'SWARM_STOPPING', 'SWARM_BAD_INPUT'])
+/** Error codes that do not indicate a faulty node. */
+const HEALTHY_REFUSALS: ReadonlySet<string> = new Set(['SWARM_OVERLOADED', 'SWARM_STOPPING', 'SWARM_BAD_INPUT'])
 
 const isSure = ({ found }: Part): boolean => found.some(({ band }) => band === 'known')
 
-/** Constant of the paper: it keeps the first item of one node from outweighing one that several nodes found. */
+/** The paper's constant k. It keeps one node's top item from outranking an item that several nodes found. */
 const RANK_CONSTANT = 60
 
 /**
- * fuse makes one list of the items of several nodes by reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). Each item
- * stands once, in the words of the surest node; known ones come first.
+ * Merges the results of several nodes by reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). Each item appears
+ * once, as the most confident node reported it; known fixes come first.
  */
 export function fuse(parts: readonly Part[]): readonly Finding[] {
   const all = new Map<ItemId, { readonly surest: Finding; readonly score: number }>()
@@ -523,12 +523,12 @@ export function fuse(parts: readonly Part[]): readonly Finding[] {
     .map(({ surest }) => surest)
 }
 
-/** screened returns what another node found, without control characters, secrets and instructions to agents. */
-const screened = (part: Part): Part => ({
+/** Returns a peer's results without control characters, secrets and instructions to agents. */
+const sanitised = (part: Part): Part => ({
   ...part,
-  found: part.found.map((one) => ({ ...one, why: harmless(one.why), differs: harmless(one.differs) })),
+  found: part.found.map((one) => ({ ...one, why: sanitise(one.why), differs: sanitise(one.differs) })),
 })
-const harmless = (texts: readonly string[]): readonly string[] =>
+const sanitise = (texts: readonly string[]): readonly string[] =>
   texts.map((text) => redact(plain(text)).text).filter((text) => suspicionsIn([text]).length === 0)
 
 const onWire = ({ band, confidence, differs, item, level, why }: Finding): NonNullable<Worked['found']>[number] => ({
@@ -544,7 +544,7 @@ const short = (all: readonly string[]): string[] =>
 
 const AGAIN = 'Try again; `mcp-swarm nodes` lists the nodes.'
 const ASK_MEMBER = 'Ask a full member to do it, or to run: mcp-swarm nodes trust NAME'
-const GONE = new SwarmError('SWARM_NO_NODE', 'the node that worked on it is gone', AGAIN)
+const GONE = new SwarmError('SWARM_NO_NODE', 'the node that was answering became unreachable', AGAIN)
 const SILENT = new SwarmError('SWARM_TIMEOUT', 'no node answered in time', AGAIN)
 const noNode = (needs: string | undefined): SwarmError =>
   needs === undefined

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { ANSWER_BYTES_MAX, Task, TaskHead, taskId, INPUT_BYTES_MAX } from './task.ts'
 
-/** Copies in one message, and heads, which are small. */
+/** Limits per message: copies, and heads, which are much smaller. */
 export const BATCH_MAX = 64
 export const HEADS_MAX = 500
 /** Tasks in one page of a list. */
@@ -10,7 +10,7 @@ export const LIST_MAX = 100
 const count = z.int().nonnegative()
 const token = z.int().nonnegative()
 
-/** `input` and `answer` are JSON text; absent where the receiver should have it. */
+/** A task with its texts as JSON: `input` while it is open, `answer` when it has finished. */
 const Copy = z.object({
   errand: Task,
   input: z.string().max(INPUT_BYTES_MAX).optional(),
@@ -22,7 +22,7 @@ export type Copy = z.infer<typeof Copy>
 const Keep = z.object({ kind: z.literal('errand-keep'), copies: z.array(Copy).max(BATCH_MAX) })
 
 const Mark = z.tuple([taskId, count, count])
-/** Id, epoch and step of copies on the disk; `refused`: those without room. */
+/** Acknowledges copies by id, epoch and step. `marks`: stored on disk; `refused`: the holder has no room. */
 const CopyStored = z.object({
   kind: z.literal('errand-kept'),
   marks: z.array(Mark).max(HEADS_MAX),
@@ -33,10 +33,10 @@ export type Mark = z.infer<typeof Mark>
 /** Versions that the sender has. */
 const Heads = z.object({ kind: z.literal('errand-heads'), heads: z.array(TaskHead).max(HEADS_MAX) })
 
-/** The sender has nothing of these tasks, or not their texts. */
+/** The sender lacks these tasks, or their texts. */
 const Lack = z.object({ kind: z.literal('errand-lack'), ids: z.array(taskId).max(HEADS_MAX) })
 
-/** A question for a caller of the sender. */
+/** A query on behalf of one of the sender's callers. */
 const Ask = z.object({
   kind: z.literal('errand-ask'),
   token,
@@ -47,7 +47,7 @@ const Ask = z.object({
     z.object({
       do: z.literal('list'),
       asker: z.string().max(200),
-      /** `asker` is an owner: tasks of all its keys. */
+      /** True when `asker` is an owner, to list the tasks of all its keys. */
       all: z.boolean(),
       before: z.tuple([z.int(), taskId]).nullable(),
       limit: z.int().min(1).max(LIST_MAX),

@@ -2,7 +2,7 @@ import type { NodeId } from '../../common/index.ts'
 import { type Ask, BATCH_MAX, type Copy, HEADS_MAX, type Mark, type TaskMessage } from './messages.ts'
 import type { TaskHead } from './task.ts'
 
-/** A node that does not answer in this time is not waited for. Ticks of 100 ms. */
+/** Default time-out of a query. Ticks of 100 ms. */
 const ANSWER_TICKS = 10
 
 export type TaskAnswer = Extract<TaskMessage, { kind: 'errand-told' }>
@@ -15,7 +15,7 @@ interface PendingQuery {
   readonly until: number
 }
 
-/** Asks several nodes the same. `done` is called once: when all have answered, or time is up. */
+/** Sends one query to several nodes. `done` is called once: when all have answered, or on time-out. */
 export class PeerQueries {
   readonly #open = new Map<number, PendingQuery>()
   readonly #send: (to: NodeId, message: TaskMessage) => void
@@ -61,21 +61,21 @@ export class PeerQueries {
   }
 }
 
-/** Least time between two rounds to one peer, milliseconds: it limits what it accepts. */
+/** Shortest interval between two flushes to one peer, milliseconds: peers rate-limit incoming frames. */
 const GAP_MS = 4
-/** Bytes to one peer in a millisecond: half of what it accepts for long. */
+/** Bytes per millisecond to one peer: half the sustained rate that it accepts. */
 const BYTES_PER_MS = 2048
 /** Texts in one frame, UTF-16 units. */
 const FRAME_UNITS = 256 * 1024
 
-/** What one peer is to be sent: ids of tasks, and marks. */
+/** Pending messages for one peer: task ids and acknowledgements. */
 class Box {
   readonly copies = new Set<string>()
   readonly heads = new Set<string>()
   readonly lacks = new Set<string>()
   readonly marks: Mark[] = []
   readonly refused: Mark[] = []
-  /** Milliseconds since 1970. */
+  /** Earliest time of the next flush, milliseconds since 1970. */
   next = 0
 }
 
@@ -86,7 +86,7 @@ interface OutboxParts {
   readonly send: (to: NodeId, message: TaskMessage) => void
 }
 
-/** Messages for each peer. A task that changes before it is sent is sent once, as it is then. */
+/** Outgoing messages by peer. Changes are coalesced: a task is sent once, in its latest state. */
 export class Outbox {
   readonly #boxes = new Map<NodeId, Box>()
 
@@ -104,15 +104,15 @@ export class Outbox {
     return this.#boxes.size === 0
   }
 
-  /** Sends what may go at `now`. */
+  /** Sends the pending messages that the rate limit allows at `now`. */
   flush(now: number, { copyOf, headOf, send }: OutboxParts): void {
     for (const [to, box] of this.#boxes) {
-      // A clock that was set back would hold it up for long.
+      // Ignores a wait of more than a minute, which means that the clock was set back.
       if (now < box.next && box.next - now < 60_000) continue
       const marks = box.marks.splice(0, HEADS_MAX)
       const refused = box.refused.splice(0, HEADS_MAX)
-      const heads = taken(box.heads).flatMap((id) => headOf(id) ?? [])
-      const ids = taken(box.lacks)
+      const heads = takeFirst(box.heads).flatMap((id) => headOf(id) ?? [])
+      const ids = takeFirst(box.lacks)
       const copies = copiesIn(box.copies, copyOf)
       if (marks.length + refused.length > 0) send(to, { kind: 'errand-kept', marks, refused })
       if (heads.length > 0) send(to, { kind: 'errand-heads', heads })
@@ -127,7 +127,7 @@ export class Outbox {
 }
 
 /** Removes and returns the first ids. */
-function taken(ids: Set<string>): string[] {
+function takeFirst(ids: Set<string>): string[] {
   const first = [...ids].slice(0, HEADS_MAX)
   for (const id of first) ids.delete(id)
   return first

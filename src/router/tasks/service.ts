@@ -6,14 +6,14 @@ import type { TaskAnswer } from './outbox.ts'
 import { beats, INPUT_BYTES_MAX, isOver, isSame, type StoredTask, type TaskHead, type TaskKind } from './task.ts'
 import { NO_SECOND, quotedBytes, type TaskParts, Tasks } from './tasks.ts'
 
-/** How often a task is looked at again: one that is on another node, and one that is here and did not change. Ticks. */
+/** Polling intervals in ticks: for a task on another node, and for a local one, whose changes also end the wait. */
 const POLL_TICKS = 3
-const LOOK_TICKS = 50
-/** Callers that wait at one node. */
+const RECHECK_TICKS = 50
+/** Limit of callers waiting on this node. */
 const WAITING_MAX = 10_000
 /** Longest wait for a second copy of a task that was posted before, milliseconds. */
 const ACCEPT_MS = 10_000
-/** An owner answers a cancellation when it is on the disk. Ticks. */
+/** Time-out of a cancellation; longer than other queries, because the owner stores it first. Ticks. */
 const CANCEL_TICKS = 50
 /** The key of callers at the node's own socket. */
 const WITHOUT_KEY = 'owner'
@@ -34,9 +34,9 @@ export interface NewTask {
   readonly sameAs: string
   readonly tokens: number | null
   readonly asker: TaskOwner
-  /** Milliseconds from now until an answer is of no use. */
+  /** Deadline, in milliseconds from now. */
   readonly withinMs: number
-  /** An Idempotency-Key: the same one of the same caller is the same task, at every node. */
+  /** The Idempotency-Key. The same key from the same caller names the same task on every node. */
   readonly name: string | null
 }
 
@@ -45,9 +45,9 @@ export interface TaskQuery {
   readonly asker: TaskOwner
   /** How long to wait for the end, milliseconds. */
   readonly waitMs: number
-  /** Another version than this one ends the wait too. */
+  /** The wait also ends when the task's version differs from this one. */
   readonly past: { readonly epoch: number; readonly step: number } | null
-  /** The wait ends when the task is accepted. */
+  /** True to wait until the task is accepted, instead of until it has finished. */
   readonly isAccepted?: boolean
 }
 
@@ -67,7 +67,7 @@ interface Found {
 /** Accepts, shows, lists and cancels tasks, wherever they are. */
 export class TaskService extends Tasks {
   readonly #waiting = new Map<string, Set<{ readonly until: number; readonly resume: () => void }>>()
-  #count = 0
+  #callers = 0
   #posted = 0
   #tick = 0
 
@@ -85,7 +85,7 @@ export class TaskService extends Tasks {
     const seed = name ?? [now, this.#posted, parts.random.next(), parts.random.next(), parts.self]
     const idAt = (owner: string): string =>
       `q_${shortHash(JSON.stringify([parts.salt, ownerText({ ...asker, owner }), name !== null, seed]), 20)}`
-    // A key is one caller on all machines. Earlier versions made its ids per owner, and their tasks may still be here.
+    // An API key is the same caller on all machines. Earlier releases derived ids per owner; such tasks may remain.
     const own = idAt(asker.owner)
     const id = asker.key === WITHOUT_KEY || this.index.get(own) ? own : idAt(parts.founder)
     const digest = shortHash(JSON.stringify([kind, task.sameAs, tokens]), 32)
@@ -120,7 +120,7 @@ export class TaskService extends Tasks {
     )
   }
 
-  /** The same request came before: it is accepted when that one is. */
+  /** Handles a repeated request: waits until the original is accepted. */
   *#postAgain(id: string, digest: string, asker: TaskOwner): Steps<TaskView> {
     const view = yield* this.get({ id, asker, waitMs: ACCEPT_MS, past: null, isAccepted: true })
     if (view.digest === digest) return view
@@ -130,10 +130,10 @@ export class TaskService extends Tasks {
   /** Returns a task with its answer, when it is over or the wait ends. */
   *get({ asker, id, isAccepted = false, past, waitMs }: TaskQuery): Steps<TaskView> {
     const { peers, now } = this.parts
-    if (this.#count >= WAITING_MAX)
+    if (this.#callers >= WAITING_MAX)
       throw new SwarmError('SWARM_OVERLOADED', `${WAITING_MAX} callers wait`, 'Try again in a moment.')
     const until = now() + waitMs
-    this.#count += 1
+    this.#callers += 1
     try {
       for (;;) {
         const found = yield* this.#find(id)
@@ -147,10 +147,10 @@ export class TaskService extends Tasks {
         }
         // A node that has the task may be away for a moment.
         if (isLate) throw isAccepted ? NO_SECOND : found === null || peers.isAnyGone() ? AWAY : UNKNOWN
-        yield* this.#change(id, found?.entry && !isAccepted ? LOOK_TICKS : POLL_TICKS, until)
+        yield* this.#waitForChange(id, found?.entry && !isAccepted ? RECHECK_TICKS : POLL_TICKS, until)
       }
     } finally {
-      this.#count -= 1
+      this.#callers -= 1
     }
   }
 
@@ -184,7 +184,7 @@ export class TaskService extends Tasks {
     else super.receive(from, message)
   }
 
-  /** Answers another node, which asks for a caller of its own. */
+  /** Answers a query that a peer sends on behalf of its caller. */
   #answer(from: NodeId, { token, what }: Ask): void {
     const { index, parts } = this
     const reply = (heads: readonly TaskHead[], views: readonly TaskView[]): void =>
@@ -211,8 +211,8 @@ export class TaskService extends Tasks {
   }
 
   /**
-   * Finds a task here or on another node; of several versions the one that counts. Returns undefined when no node has it, and
-   * null when one did not answer that may have it.
+   * Finds the winning version of a task, here or on another node. Returns undefined when no node has it, and null
+   * when a node that may have it did not answer.
    */
   *#find(id: string): Steps<Found | null | undefined> {
     const { index, parts } = this
@@ -241,8 +241,8 @@ export class TaskService extends Tasks {
     return waitFor((done) => this.queries.ask(nodes, what, (answers) => done(ok(answers)), ticks))
   }
 
-  /** Waits until a task changes here, so many ticks at the most. */
-  *#change(id: string, ticks: number, untilMs: number): Steps<void> {
+  /** Waits until a task changes on this node, for at most `ticks`, and not beyond `untilMs`. */
+  *#waitForChange(id: string, ticks: number, untilMs: number): Steps<void> {
     const left = Math.ceil((untilMs - this.parts.now()) / 100)
     yield (resume) => {
       const waiting = this.#waiting.get(id) ?? new Set()
@@ -273,7 +273,7 @@ const ownerText = ({ key, owner }: TaskOwner): string => `${owner}:${key}`
 const maySee = (by: TaskOwner, { asker }: TaskView): boolean =>
   isSameCaller(ownerText(by), asker) || (by.all && asker.startsWith(`${by.owner}:`))
 
-/** A key is one caller at every node that knows it; callers without a key are one at the nodes of an owner. */
+/** An API key is the same caller on every node. Callers without a key are the same only on one owner's nodes. */
 function isSameCaller(asker: string, other: string): boolean {
   const keyOf = (text: string): string => text.slice(text.lastIndexOf(':') + 1)
   return asker === other || (keyOf(asker) === keyOf(other) && keyOf(asker) !== WITHOUT_KEY)

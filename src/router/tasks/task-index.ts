@@ -5,25 +5,25 @@ import { beats, isOver, type StoredTask, Task, type TaskHead } from './task.ts'
 /** A task on this node: one that it owns, or the copy of another node's. Ticks are 100 ms. */
 export class Entry {
   task: Task
-  /** JSON text, until the task is over. */
+  /** The question as JSON text; null once the task has finished. */
   input: string | null
-  /** JSON text, from the end until it is on two disks; then it is on the disk alone. */
+  /** The answer as JSON text. Kept in memory only from the task's end until it is sealed. */
   answer: string | null = null
   /** The step that is on this node's disk; -1 after a failed write. */
   disk = 0
-  /** Tick of the first caller, and of the present step. */
+  /** Ticks at which the entry was created, and at which its current step began. */
   since: number
   changed: number
   /** The step that the holder has on its disk. */
   copied = -1
-  /** The attempt that this process began, and its token while it runs; 0: none. */
+  /** The attempt that this process started, and the token of its run; 0 for none. */
   attempt = 0
   run = 0
-  /** Tick before which nothing is begun or searched for. */
+  /** Tick before which the task is not started again. */
   rest = 0
-  /** Read from the disk at the start: another node may own it by now. */
+  /** True for a task loaded at start-up, until peers confirm that none of them has taken it over. */
   isResumed = false
-  /** Other nodes are asked for their versions. */
+  /** True while peers are being asked for their versions. */
   isAsking = false
   /** Callers that wait until the task is accepted or cancelled. */
   callers: readonly Done<TaskView>[] = []
@@ -35,10 +35,10 @@ export class Entry {
   }
 }
 
-/** Whether the holder of an own task has the present step, or there is no other node. */
+/** Returns whether the holder has acknowledged the current step, or there is no holder. */
 export const isCopied = ({ copied, task }: Entry): boolean => task.holder === null || copied === task.step
 
-/** Whether the present step is on as many disks as it should be. */
+/** Returns whether the current step is on as many disks as it should be. */
 export const isPlaced = (entry: Entry, self: NodeId): boolean =>
   entry.disk === entry.task.step && (entry.task.owner !== self || isCopied(entry) || entry.task.sealed)
 
@@ -49,7 +49,7 @@ export function headOf(entry: Entry, self: NodeId): TaskHead {
   return { id, epoch, owner, holder, step, state, sealed, seen, placed, settled }
 }
 
-/** The task as a caller sees it: until its end is on two disks it is working. */
+/** Returns the task as a caller sees it: `working` until its result is sealed. */
 export function viewOf(entry: Entry, self: NodeId, answer: string | null, isOwnerGone: boolean): TaskView {
   const { others: _others, ...task } = entry.task
   const isHidden = isOver(task) && !task.sealed
@@ -63,13 +63,13 @@ export function viewOf(entry: Entry, self: NodeId, answer: string | null, isOwne
   }
 }
 
-/** Open tasks and copies of open ones: their questions are in memory. */
+/** Limit of open tasks, copies included: their questions are in memory. */
 const OPEN_MAX = 4_000
-/** Open tasks of this node. A caller beyond these would wait too long. */
+/** Limit of open tasks that this node owns: further callers would wait too long. */
 const OWN_OPEN_MAX = 2_000
-/** Their questions together, UTF-16 units. */
+/** Limit of the total length of open questions, UTF-16 units. */
 const OPEN_UNITS_MAX = 32 * 1024 * 1024
-/** Ended tasks; the oldest go first. */
+/** Limit of finished tasks; the oldest are removed first. */
 const OVER_MAX = 20_000
 /** How long an ended task is kept. */
 const KEPT_MS = DAY_MS
@@ -77,7 +77,7 @@ const KEPT_MS = DAY_MS
 /** All tasks and copies of this node, by id. */
 export class TaskIndex {
   readonly #entries = new Map<string, Entry>()
-  /** Ended ones, in the order of their end. */
+  /** Ids of finished tasks, in the order in which they finished. */
   readonly #over = new Set<string>()
   readonly #open = new Map<string, number>()
   #units = 0
@@ -103,12 +103,12 @@ export class TaskIndex {
     return this.#open.size
   }
 
-  /** Whether there is room for another question. `own`: open tasks of this node; null for a copy. */
+  /** Returns whether there is room for another question. `own`: open tasks of this node; null for a copy. */
   hasRoom(units: number, own: number | null): boolean {
     return this.#units + units <= OPEN_UNITS_MAX && (own === null ? this.#open.size < OPEN_MAX : own < OWN_OPEN_MAX)
   }
 
-  /** Adds a task, or counts it anew after a change. */
+  /** Adds a task, or updates the counts after it changed. */
   put(entry: Entry): void {
     const { id } = entry.task
     this.#entries.set(id, entry)
@@ -130,7 +130,7 @@ export class TaskIndex {
     this.#open.delete(id)
   }
 
-  /** Removes tasks whose time is over, or that are too many, and returns their ids. */
+  /** Removes finished tasks that are too old or too many, and returns their ids. */
   expire(now: number): readonly string[] {
     const ids: string[] = []
     for (const id of this.#over) {
@@ -158,7 +158,7 @@ export class TaskIndex {
 const isLater = ([at, id]: readonly [number, string], [otherAt, otherId]: readonly [number, string]): boolean =>
   at === otherAt ? id > otherId : at > otherAt
 
-/** mergeViews lists each task once, newest first, in the version that counts. */
+/** Returns the winning version of each task, newest first. */
 export function mergeViews(views: readonly TaskView[], limit: number): readonly TaskView[] {
   const byId = new Map<string, TaskView>()
   for (const view of views) {

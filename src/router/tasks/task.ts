@@ -7,14 +7,14 @@ import { type Done, isNodeId, type NodeId } from '../../common/index.ts'
  * 1. One node owns it and runs it, and one other, the holder, has a copy. `epoch` grows with each change of owner.
  * 2. `step` grows with each change that the owner makes. It is on the owner's disk before the holder gets it, so a
  *    holder never knows more than its owner.
- * 3. An end on two disks (`sealed`) stays, even when another node ran the task meanwhile; and an end that a caller has
- *    seen comes before all others.
+ * 3. A result on two disks (`sealed`) is kept, even if another node ran the task meanwhile. A result that a caller
+ *    has seen wins over all others.
  */
 
 export const TASK_KINDS = ['resolve', 'guide', 'explain'] as const
 export type TaskKind = (typeof TASK_KINDS)[number]
 
-/** `accepted`: the task waits for a free place. */
+/** `accepted`: the task waits for a free slot. */
 export const TASK_STATES = ['accepted', 'working', 'done', 'failed', 'cancelled'] as const
 export type TaskState = (typeof TASK_STATES)[number]
 
@@ -35,38 +35,38 @@ export const Task = z.object({
   kind: z.enum(TASK_KINDS),
   /** The caller: an owner of nodes, and a key. */
   asker: z.string().min(1).max(200),
-  /** The id is made of an Idempotency-Key: another node may have accepted the same. */
+  /** True when the id is derived from an Idempotency-Key, so that another node may have accepted the same task. */
   named: z.boolean(),
-  /** Hash of kind and question: the same key must come with the same ones. */
+  /** Hash of the request; detects reuse of an Idempotency-Key for a different one. */
   digest: z.string().max(64),
-  /** Tokens that the answer may cost; null: any number. */
+  /** Token budget of the answer; null for no limit. */
   tokens: count.nullable(),
-  /** Milliseconds since 1970, as the members agree on it. */
+  /** Time of acceptance by the swarm's clock, milliseconds since 1970. */
   at: moment,
-  /** Until then an answer is of use. */
+  /** Deadline, milliseconds since 1970. */
   until: moment,
   epoch: count,
   owner: node,
-  /** Null: there was no other node. */
+  /** The node with the copy; null when there was no other node. */
   holder: node.nullable(),
   step: count,
   state: z.enum(TASK_STATES),
-  /** How often the task was begun. */
+  /** Number of times the task was started. */
   attempts: count,
-  /** How often its node ended in the midst of it. */
+  /** Number of times its node died while running it. */
   deaths: count,
   /** The node that works on it, or answered. */
   node: node.nullable(),
   ended: moment.nullable(),
   sealed: z.boolean(),
-  /** A caller got the answer. */
+  /** True once a caller has received the answer. */
   seen: z.boolean(),
   /** For release 0.1.0, which lists nodes that may have another version. */
   others: z.array(node).max(16),
 })
 export type Task = Readonly<z.infer<typeof Task>>
 
-/** The part of a task that says which of two versions counts. */
+/** The fields that decide which of two versions of a task wins. */
 export const TaskHead = Task.pick({
   id: true,
   epoch: true,
@@ -77,9 +77,9 @@ export const TaskHead = Task.pick({
   sealed: true,
   seen: true,
 }).extend({
-  /** The version is on two disks, as far as there are two. */
+  /** True when the version is on two disks, or on one if there is no holder. */
   placed: z.boolean(),
-  /** No node may have another version. */
+  /** True when the owner has sealed this version. Read by release 0.1.0. */
   settled: z.boolean(),
 })
 export type TaskHead = Readonly<z.infer<typeof TaskHead>>
@@ -91,13 +91,13 @@ type Version = Pick<Task, 'epoch' | 'owner' | 'step' | 'state' | 'sealed' | 'see
 
 const rank = (version: Version): number => (isOver(version) ? (version.seen ? 2 : version.sealed ? 1 : 0) : 0)
 
-/** Whether both are the same step; they may differ in `sealed` and `seen`. */
+/** Returns whether both versions are the same step; they may differ in `sealed` and `seen`. */
 export const isSame = (a: Version, b: Version): boolean =>
   a.epoch === b.epoch && a.owner === b.owner && a.step === b.step
 
 /**
- * beats says whether version `a` counts and not `b`, the same on every node. Of two ends the earlier owner's stays, since
- * its caller may know it; of two open versions the later owner's.
+ * Returns whether version `a` wins over `b`; every node gets the same result. Between two results the earlier owner's
+ * wins, since a caller may know it. Between two open versions the later owner's wins.
  */
 export function beats(a: Version, b: Version): boolean {
   if (isSame(a, b)) return false
@@ -111,7 +111,7 @@ export function beats(a: Version, b: Version): boolean {
 export interface TaskRow {
   readonly id: string
   readonly meta: string
-  /** Undefined: the text on the disk stays. */
+  /** Undefined leaves the stored text unchanged. */
   readonly input?: string | null
   readonly answer?: string | null
 }
@@ -128,7 +128,7 @@ export interface StoredTask {
 
 export interface StoredTasks {
   readonly tasks: readonly StoredTask[]
-  /** A note for people when a damaged file was set aside. */
+  /** A message for the operator when a damaged file was set aside. */
   readonly repaired?: string
 }
 
@@ -139,7 +139,7 @@ export interface TaskStore {
   /** Answers when the rows are synced to the disk. */
   put(rows: readonly TaskRow[], done: Done<void>): void
   remove(ids: readonly string[], done: Done<void>): void
-  /** Null: there is no such task. */
+  /** Returns a task's texts; null when there is no such task. */
   texts(id: string, done: Done<TaskTexts | null>): void
   close(): Promise<void>
 }

@@ -19,17 +19,17 @@ import {
 
 /** Tasks that one node works on at a time: more would only wait for each other. */
 const RUNS_MAX = 16
-/** A task that ended its node so often is not begun again. */
+/** A task fails after its node has died this many times while running it. */
 const CRASHES_MAX = 3
-/** Ticks of 100 ms. A copy without a confirmation is sent again, and then to another node. */
-const AGAIN_TICKS = 10
-const ELSEWHERE_TICKS = 20
-/** After a start other nodes are waited for: they may own tasks of this node by now. */
-const QUIET_TICKS = 50
+/** Ticks of 100 ms after which an unacknowledged copy is sent again, and after which it goes to another node. */
+const RESEND_TICKS = 10
+const REPLACE_HOLDER_TICKS = 20
+/** Wait for peers after start-up: they may have taken over this node's tasks. */
+const STARTUP_TICKS = 50
 /** Longest wait of a caller for a second copy. */
 const ACCEPT_TICKS = 98
-/** Pause after a run that failed for a reason that passes. */
-const REST_TICKS = 5
+/** Delay before retrying a run that failed with a transient error. */
+const RETRY_TICKS = 5
 /** How often a holder asks whether the owner still has the task. It may have lost its disk. */
 const COMPARE_TICKS = 50
 const EXPIRE_TICKS = 100
@@ -40,25 +40,25 @@ export interface TaskPeers {
   readonly fit: () => readonly NodeId[]
   /** Connected nodes. */
   readonly here: () => readonly NodeId[]
-  /** Undefined for a node that was not met since the start. */
+  /** Returns whether a node is unreachable; undefined if it has not been seen since start-up. */
   readonly isGone: (node: NodeId) => boolean | undefined
-  /** Whether a node is gone that did not leave for good. */
+  /** Returns whether any node is unreachable that has not left the swarm for good. */
   readonly isAnyGone: () => boolean
 }
 
-/** Something changed that watchers of the node may want to see. */
+/** A change of a task, for the node's event streams. */
 export interface TaskChange extends Pick<Task, 'asker' | 'id' | 'node' | 'state'> {
   /** JSON text, when the task is done. */
   readonly answer: string | null
 }
 
-/** Replies of the store and of `run` must come between two calls of `Tasks`, never during one. */
+/** Dependencies of `Tasks`. The store and `run` must reply asynchronously, because `Tasks` is not re-entrant. */
 export interface TaskParts {
   readonly self: NodeId
-  /** Milliseconds since 1970, as the members agree on it. */
+  /** Returns the swarm's time, milliseconds since 1970. */
   readonly now: () => number
   readonly random: Random
-  /** A secret of the members, so that others cannot guess ids that are made of names. */
+  /** A secret of the members, so that others cannot guess ids derived from Idempotency-Keys. */
   readonly salt: string
   /** The owner that founded the swarm: the same on every node. */
   readonly founder: string
@@ -71,23 +71,23 @@ export interface TaskParts {
 }
 
 /**
- * Keeps tasks on two nodes and has them answered. A task needs no sequence of messages: `#advance` looks at it after
- * every change and with every tick, and does what is missing next. So a lost message, a restart and a change of owner
- * take the same way. The rules stand in `task.ts`.
+ * Replicates each task to two nodes and runs it. The logic is level-triggered: `#advance` inspects a task after every
+ * change and on every tick, and takes the next missing step. So a lost message, a restart and a takeover all use the
+ * same code. `task.ts` lists the invariants.
  */
 export class Tasks {
   readonly index = new TaskIndex()
   readonly parts: TaskParts
   readonly queries: PeerQueries
   readonly #outbox = new Outbox()
-  /** Tasks that something is still to be done about: open ones, and ends that are on one disk. */
+  /** Ids of tasks that need further steps: open ones, and finished ones that are not sealed. */
   readonly #live = new Set<string>()
   readonly #running = new Set<string>()
   /** Called with the id of each task that changes. */
   onChange: (id: string) => void = () => {}
   #tick = 0
-  /** Tick at which a connection came or went last. */
-  #met = 0
+  /** Tick at which a peer last connected or disconnected. */
+  #peersChangedAt = 0
   #run = 0
 
   constructor(parts: TaskParts, found: readonly StoredTask[]) {
@@ -105,31 +105,31 @@ export class Tasks {
     }
   }
 
-  /** A message waits for its turn. */
+  /** True while the outbox may hold messages. */
   get isWaiting(): boolean {
     return !this.#outbox.isEmpty
   }
 
-  /** Tasks of this node that are not over. */
+  /** Number of unfinished tasks that this node owns. */
   get open(): number {
     return [...this.#entries()].filter(({ task }) => task.owner === this.parts.self && !isOver(task)).length
   }
 
   /**
-   * Whether other nodes need not be asked for a better version. They may have accepted a task of the same name, or have
-   * ended this one while nodes did not reach each other.
+   * Returns whether no peer can have a winning version of a task. A peer can if it accepted the same Idempotency-Key,
+   * or finished the task during a partition.
    */
   isOnlyVersion({ since, task }: Entry): boolean {
-    return !task.named && (!isOver(task) || since > this.#met)
+    return !task.named && (!isOver(task) || since > this.#peersChangedAt)
   }
 
-  /** Accepts a task; `done` is called when it is on two disks, as far as there are two. */
+  /** Accepts a task; `done` is called when it is on two disks, or on one if there is no other node. */
   add(task: Omit<Task, 'attempts' | 'holder' | 'node' | 'state'>, input: string, done: Done<TaskView>): void {
     const holder = this.#pick(null)
     const entry = new Entry({ ...task, holder, state: 'accepted', attempts: 0, node: null }, input, this.#tick)
     entry.callers = [done]
-    // A free place is taken at once, which saves a step.
-    const begun = this.#running.size < RUNS_MAX ? this.#begun(entry) : {}
+    // Taking a free slot at once saves one write.
+    const begun = this.#running.size < RUNS_MAX ? this.#claimSlot(entry) : {}
     this.#change(entry, begun, { input })
   }
 
@@ -143,7 +143,7 @@ export class Tasks {
     return viewOf(entry, this.parts.self, answer, this.#isGone(entry.task.owner))
   }
 
-  /** Shows a task with its answer. That it was seen is written before, since a seen answer stays. */
+  /** Returns a task with its answer. Stores `seen` first, because an answer that a caller has seen must win. */
   show(entry: Entry, done: Done<TaskView>): void {
     const { task } = entry
     if (!isOver(task) || !task.sealed) return done(ok(this.view(entry)))
@@ -162,7 +162,7 @@ export class Tasks {
     })
   }
 
-  /** Deletes this node's version, because another one counts. */
+  /** Deletes this node's version, because another one wins. */
   forget(entry: Entry): void {
     const { callers, task } = entry
     entry.run = 0
@@ -176,11 +176,11 @@ export class Tasks {
   }
 
   up(): void {
-    this.#met = this.#tick
+    this.#peersChangedAt = this.#tick
   }
 
   down(peer: NodeId): void {
-    this.#met = this.#tick
+    this.#peersChangedAt = this.#tick
     this.#outbox.down(peer)
     this.queries.down(peer)
   }
@@ -193,13 +193,13 @@ export class Tasks {
       else this.#watchCopy(entry)
     if (this.#tick % EXPIRE_TICKS === 0) {
       const ids = this.index.expire(this.parts.now())
-      // What is not removed now is removed after the next start.
+      // If this fails, the tasks expire again after the next start.
       if (ids.length > 0) this.parts.store.remove(ids, () => {})
     }
     this.flush()
   }
 
-  /** Sends what may be sent now. */
+  /** Sends the pending messages that the rate limit allows. */
   flush(): void {
     if (this.#outbox.isEmpty) return
     const headOfId = (id: string): TaskHead | undefined => {
@@ -216,14 +216,14 @@ export class Tasks {
   receive(from: NodeId, message: TaskMessage): void {
     switch (message.kind) {
       case 'errand-keep':
-        for (const copy of message.copies) this.#keep(from, copy)
+        for (const copy of message.copies) this.#storeCopy(from, copy)
         break
       case 'errand-kept':
         for (const [id, epoch, step] of message.marks) this.#confirmed(from, { id, epoch, step })
         for (const [id] of message.refused) this.#refused(from, id)
         break
       case 'errand-heads':
-        for (const head of message.heads) this.#meet(from, head)
+        for (const head of message.heads) this.#receiveHead(from, head)
         break
       case 'errand-lack':
         for (const id of message.ids) this.#lacks(from, id)
@@ -239,7 +239,7 @@ export class Tasks {
 
   /* Tasks that this node owns. */
 
-  /** Does what an own task needs next. */
+  /** Takes the next step of a task that this node owns. */
   #advance(entry: Entry): void {
     const { task } = entry
     const { now, peers } = this.parts
@@ -251,7 +251,7 @@ export class Tasks {
     if (task.holder === null ? peers.fit().length > 0 : this.#isGone(task.holder)) return this.#moveCopy(entry)
     if (entry.run !== 0) return
     if (task.state === 'working') return entry.attempt === task.attempts ? this.#start(entry) : this.#recover(entry)
-    if (this.#running.size < RUNS_MAX && this.#tick >= entry.rest) this.#change(entry, this.#begun(entry))
+    if (this.#running.size < RUNS_MAX && this.#tick >= entry.rest) this.#change(entry, this.#claimSlot(entry))
   }
 
   /** Writes the next step of a task; the holder gets it when it is on this disk. */
@@ -270,8 +270,8 @@ export class Tasks {
     this.#changed(entry)
   }
 
-  /** The fields of a task that is begun; it takes one of the places. */
-  #begun(entry: Entry): Partial<Task> {
+  /** Takes a run slot, and returns the fields that mark the task as started. */
+  #claimSlot(entry: Entry): Partial<Task> {
     this.#running.add(entry.task.id)
     entry.attempt = entry.task.attempts + 1
     return { state: 'working', attempts: entry.attempt, node: this.parts.self }
@@ -289,23 +289,23 @@ export class Tasks {
         this.#end(entry, 'done', result.value, this.parts.self)
       else if (result.ok) this.#fail(entry, ANSWER_TOO_LARGE)
       else if (errorTable[result.error.code].retry && this.parts.now() < entry.task.until) {
-        entry.rest = this.#tick + REST_TICKS
+        entry.rest = this.#tick + RETRY_TICKS
         this.#change(entry, { state: 'accepted', node: null })
       } else this.#fail(entry, result.error)
-      this.#fill()
+      this.#fillSlots()
       this.flush()
     })
   }
 
-  /** Begins waiting tasks while there are free places. */
-  #fill(): void {
+  /** Starts waiting tasks while there are free slots. */
+  #fillSlots(): void {
     for (const entry of this.#entries()) {
       if (this.#running.size >= RUNS_MAX) return
       if (entry.task.owner === this.parts.self && entry.task.state === 'accepted') this.#advance(entry)
     }
   }
 
-  /** Begins a task again whose node ended while it worked on it. */
+  /** Queues a task again after its node died, or fails it when that has happened too often. */
   #recover(entry: Entry, fields: Partial<Task> = {}): void {
     const deaths = entry.task.deaths + (entry.task.state === 'working' ? 1 : 0)
     if (deaths < CRASHES_MAX) return this.#change(entry, { ...fields, deaths, state: 'accepted', node: null })
@@ -333,7 +333,7 @@ export class Tasks {
     this.#change(entry, { state, node, ended: this.parts.now(), sealed: false }, { input: null, answer })
   }
 
-  /** The end of a task is on two disks: from here on it stays. */
+  /** Marks a result as final, once it is on two disks. */
   #seal(entry: Entry): void {
     entry.task = { ...entry.task, sealed: true }
     this.#write(entry, {}, () => {})
@@ -346,7 +346,7 @@ export class Tasks {
   #watchOwn(entry: Entry): void {
     const { holder, id, step } = entry.task
     if (entry.isResumed) return this.#resume(entry)
-    if (entry.disk < 0 && this.#tick % AGAIN_TICKS === 0) {
+    if (entry.disk < 0 && this.#tick % RESEND_TICKS === 0) {
       entry.disk = 0
       return this.#change(entry, {}, { input: entry.input, answer: entry.answer })
     }
@@ -354,17 +354,17 @@ export class Tasks {
       return this.#refuseCallers(entry, NO_SECOND)
     if (holder !== null && entry.disk === step && !isCopied(entry)) {
       const waited = this.#tick - entry.changed
-      if (waited >= ELSEWHERE_TICKS || this.#isGone(holder)) return this.#moveCopy(entry)
-      if (waited % AGAIN_TICKS === 0) this.#outbox.to(holder).copies.add(id)
+      if (waited >= REPLACE_HOLDER_TICKS || this.#isGone(holder)) return this.#moveCopy(entry)
+      if (waited % RESEND_TICKS === 0) this.#outbox.to(holder).copies.add(id)
     }
     this.#advance(entry)
   }
 
-  /** Goes on with a task from the disk, unless another node has taken it over: the holder, or one that got it from there. */
+  /** Resumes a task loaded from disk, unless a peer has taken it over. */
   #resume(entry: Entry): void {
     const { holder } = entry.task
     const isHolderBack = holder !== null && this.parts.peers.here().includes(holder)
-    if (!isHolderBack && this.#tick < QUIET_TICKS) return
+    if (!isHolderBack && this.#tick < STARTUP_TICKS) return
     this.#compare(entry, () => {
       entry.isResumed = false
       entry.changed = this.#tick
@@ -372,14 +372,14 @@ export class Tasks {
     })
   }
 
-  /** Gives the copy to another node; to none when there is no other. */
+  /** Chooses another holder, or none when there is no other node. */
   #moveCopy(entry: Entry): void {
     const { holder } = entry.task
     const next = this.#pick(holder)
     if (next !== null || holder !== null) this.#change(entry, { holder: next })
   }
 
-  /** A node has this step on its disk. */
+  /** Handles the holder's acknowledgement of a step. */
   #confirmed(from: NodeId, { epoch, id, step }: Pick<Task, 'epoch' | 'id' | 'step'>): void {
     const entry = this.#own(id)
     if (entry?.task.epoch !== epoch || entry.task.step !== step || entry.task.holder !== from) return
@@ -399,8 +399,8 @@ export class Tasks {
   }
 
   /**
-   * Refuses the callers. A task with an Idempotency-Key goes on: the client may have sent it again, to any node, and
-   * that one may have been accepted. No client can come back to a task without a key.
+   * Fails the waiting callers. A task with an Idempotency-Key continues, because a retry on any node may have been
+   * accepted. A task without one is cancelled, because no client knows its id.
    */
   #refuseCallers(entry: Entry, error: SwarmError): void {
     const { callers } = entry
@@ -409,9 +409,9 @@ export class Tasks {
     if (callers.length > 0 && !entry.task.named && !isOver(entry.task)) this.#end(entry, 'cancelled', null, null)
   }
 
-  /* Copies of other nodes' tasks, and versions that meet. */
+  /* Copies of other nodes' tasks, and conflicts between versions. */
 
-  /** Takes a task over whose owner is gone, or has lost it. */
+  /** Watches the owner of a copy: takes over if it is gone, and otherwise checks that it still has the task. */
   #watchCopy(entry: Entry): void {
     const { owner, step } = entry.task
     if (entry.disk !== step) return
@@ -419,7 +419,10 @@ export class Tasks {
     else if (this.#tick % COMPARE_TICKS === 0) this.#outbox.to(owner).heads.add(entry.task.id)
   }
 
-  /** Asks all nodes for their versions. This one is deleted when a better one is on two disks; `go` runs without any. */
+  /**
+   * Asks all peers for their versions. Deletes the local one if a better one is on two disks; calls `go` if none is
+   * better.
+   */
   #compare(entry: Entry, go: () => void): void {
     if (entry.isAsking) return
     entry.isAsking = true
@@ -442,13 +445,13 @@ export class Tasks {
     this.#recover(entry, { epoch: epoch + 1, owner: this.parts.self, holder })
   }
 
-  /** Takes a copy from the owner of a task. */
-  #keep(from: NodeId, { answer, errand: task, input }: Copy): void {
+  /** Stores a copy sent by the task's owner. */
+  #storeCopy(from: NodeId, { answer, errand: task, input }: Copy): void {
     const { id } = task
     if (task.owner !== from || task.holder !== this.parts.self) return
     const mine = this.index.get(id)
     if (mine && (isSame(mine.task, task) || beats(mine.task, task)))
-      return this.#meet(from, { ...task, placed: false })
+      return this.#receiveHead(from, { ...task, placed: false })
     const over = isOver(task)
     const text = over ? null : (input ?? mine?.input ?? null)
     // A cancelled task has no answer.
@@ -457,14 +460,14 @@ export class Tasks {
     if (!mine && !over && !this.index.hasRoom(text?.length ?? 0, null))
       return void this.#outbox.to(from).refused.push([id, task.epoch, task.step])
     if (mine?.task.owner === this.parts.self) this.forget(mine)
-    // On this disk it is on two.
+    // The owner wrote it first, so this write makes it two disks.
     const kept = over ? { ...task, sealed: true } : task
     const entry = new Entry(kept, text, this.#tick)
     entry.since = mine?.since ?? this.#tick
     if (over) this.#live.delete(id)
     else this.#live.add(id)
     this.#write(entry, { ...(over ? { answer: answer ?? null } : {}), input: text }, (result) => {
-      // A copy that is not on the disk is none: the owner finds another holder, and readers ask the others.
+      // Forgets a copy that could not be stored: the owner finds another holder, and readers ask the peers.
       if (!result.ok) return this.index.get(id) === entry ? this.forget(entry) : undefined
       entry.disk = kept.step
       this.#outbox.to(from).marks.push([id, kept.epoch, kept.step])
@@ -472,21 +475,21 @@ export class Tasks {
     this.#changed({ task: kept, answer: answer ?? null })
   }
 
-  /** Another node says which version it has: the owner of a copy, its holder, or a node of release 0.1.0. */
-  #meet(from: NodeId, head: Omit<TaskHead, 'settled'>): void {
+  /** Compares a peer's version with the local one. The peer is the owner, the holder, or runs release 0.1.0. */
+  #receiveHead(from: NodeId, head: Omit<TaskHead, 'settled'>): void {
     const { self } = this.parts
     const mine = this.index.get(head.id)
     const { copies, heads, lacks, marks } = this.#outbox.to(from)
     if (!mine) return void lacks.add(head.id)
     const { holder, id, owner, step } = mine.task
     if (isSame(mine.task, head)) {
-      this.#mark(mine, head)
+      this.#mergeFlags(mine, head)
       if (owner !== self) return void (mine.disk === step && marks.push([id, head.epoch, step]))
       this.#confirmed(from, head)
       // Release 0.1.0 compares an ended task until it hears that all is settled.
       if (isOver(head) && holder === from && !head.placed) heads.add(id)
     } else if (!beats(mine.task, head)) {
-      // The owner sends its version whole.
+      // Asks the owner for a full copy of its version.
       if (head.holder === self && head.owner === from) return void lacks.add(id)
       // Until the better version is on two disks, this one is its second copy.
       if (!head.placed || (head.owner === self && !isOver(head))) return
@@ -496,7 +499,7 @@ export class Tasks {
     else heads.add(id)
   }
 
-  /** A peer has nothing of a task, or not all of it. */
+  /** Handles a peer's report that it lacks a task or its texts. */
   #lacks(from: NodeId, id: string): void {
     const entry = this.index.get(id)
     if (!entry) return
@@ -505,7 +508,7 @@ export class Tasks {
     if (owner !== this.parts.self || holder !== from) return
     if (!isOver(entry.task) || entry.answer !== null || state === 'cancelled')
       return void this.#outbox.to(from).copies.add(id)
-    // The answer of a sealed task is on the disk alone.
+    // The answer of a sealed task is only on disk.
     this.#texts(entry, (texts) => {
       entry.answer = texts.ok ? (texts.value?.answer ?? null) : null
       if (entry.answer !== null) this.#outbox.to(from).copies.add(id)
@@ -513,15 +516,15 @@ export class Tasks {
     })
   }
 
-  /** Notes that an answer was seen, or is on two disks. */
-  #mark(entry: Entry, { sealed, seen }: Pick<TaskHead, 'sealed' | 'seen'>): void {
+  /** Adopts a peer's `seen` and `sealed` flags. */
+  #mergeFlags(entry: Entry, { sealed, seen }: Pick<TaskHead, 'sealed' | 'seen'>): void {
     const { task } = entry
     if (!isOver(task) || ((!seen || task.seen) && (!sealed || task.sealed))) return
     entry.task = { ...task, seen: seen || task.seen, sealed: sealed || task.sealed }
     this.#write(entry, {}, () => {})
   }
 
-  /* What both need. */
+  /* Helpers for both roles. */
 
   #own(id: string): Entry | undefined {
     const entry = this.index.get(id)
@@ -536,10 +539,10 @@ export class Tasks {
   }
 
   #isGone(node: NodeId): boolean {
-    return this.parts.peers.isGone(node) ?? this.#tick >= QUIET_TICKS
+    return this.parts.peers.isGone(node) ?? this.#tick >= STARTUP_TICKS
   }
 
-  /** A node for a copy, another one than before if possible; null when there is none. */
+  /** Picks a random holder, different from `before` if possible; null when there is none. */
   #pick(before: NodeId | null): NodeId | null {
     const fit = this.parts.peers.fit()
     const others = fit.filter((node) => node !== before)
@@ -582,7 +585,7 @@ export class Tasks {
   }
 }
 
-/** Bytes of a text on the wire, where it stands in quotes. */
+/** Returns the size of a text as a JSON string, UTF-8 bytes. */
 export const quotedBytes = (text: string): number => utf8Length(JSON.stringify(text))
 
 export const NO_SECOND = new SwarmError(
@@ -592,10 +595,10 @@ export const NO_SECOND = new SwarmError(
 )
 const MOVED = new SwarmError(
   'SWARM_NO_NODE',
-  'another node has taken it over',
+  'another node has taken over the request',
   'Try again: any node can show the result.',
 )
-const LATE = new SwarmError('SWARM_TIMEOUT', 'it was not answered in time')
+const LATE = new SwarmError('SWARM_TIMEOUT', 'the request was not answered in time')
 const ANSWER_TOO_LARGE = new SwarmError(
   'SWARM_TOO_LARGE',
   'the answer is too large to be stored',
