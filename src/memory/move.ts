@@ -5,9 +5,9 @@ import type { MemoryStore, StoredVersion, VersionsPage } from './store.ts'
 const PAGE = 200
 /** Size of one write, so that it takes seconds at most. Characters. */
 const TAKEN_CHARS = 1024 * 1024
-/** Repetitions, because other nodes may write to a shared store meanwhile. */
+/** Limit of copy rounds. More than one, because other nodes may write to a shared store meanwhile. */
 const ROUNDS = 3
-/** Differing questions that are named. */
+/** Differing questions that are reported. */
 const NAMED_MAX = 20
 /** Enough to distinguish versions, and small enough for a million of them. Hex digits. */
 const DIGEST = 24
@@ -21,7 +21,7 @@ export interface Moved {
   readonly added: number
   /** Versions that were read back from the target store and compared. */
   readonly verified: number
-  /** Questions whose text differs in the target store under the same number; at most 20. */
+  /** Questions whose text differs in the target store for the same version; at most 20. */
   readonly differ: readonly string[]
 }
 
@@ -85,6 +85,6 @@ function* partsOf(versions: readonly StoredVersion[]): Generator<readonly Stored
   if (part.length > 0) yield part
 }
 
-/** Covers everything in a version, also whether it is pinned. */
+/** Hashes all fields of a version, including `pinned`. */
 const digestOf = (version: StoredVersion): string =>
   sha256(JSON.stringify(Object.entries(version).toSorted(([a], [b]) => (a < b ? -1 : 1)))).slice(0, DIGEST)

@@ -18,7 +18,7 @@ export const GivenMemory = z.strictObject({
   response: z.string().trim().min(1).max(MEMORY_LIMITS.response),
   context: z.string().max(MEMORY_LIMITS.context).optional(),
   tags: z.array(tag).max(MEMORY_LIMITS.tags).optional(),
-  /** Keys of the project, the present one first. */
+  /** Keys of the project, the current one first. */
   projects,
   visibility: z.enum(VISIBILITIES),
   model: z.string().max(MEMORY_LIMITS.model).optional(),
@@ -26,11 +26,11 @@ export const GivenMemory = z.strictObject({
   source: z.enum(['api', 'mcp', 'cli', 'request', 'import']),
   agent: z.string().max(100).optional(),
   /**
-   * Of an import, which replaces nothing newer: milliseconds since 1970. Null, unknown: any stored version stays. Never
-   * sent to another node: released ones refuse unknown fields.
+   * For an import, which replaces nothing newer: the time of the answer, milliseconds since 1970. Null if unknown;
+   * any stored version then stays. Never sent to another node, because released versions refuse unknown fields.
    */
   answered: z.int().min(0).nullable().optional(),
-  /** The caller chose no visibility, so that of an earlier answer holds. Never sent to another node either. */
+  /** True when the caller chose no visibility, so that an earlier answer's applies. Never sent to another node. */
   inherits: z.boolean().optional(),
 })
 export type GivenMemory = z.infer<typeof GivenMemory>

@@ -17,7 +17,7 @@ export interface Memory {
   readonly agent: string | null
   /** The node that stored it. */
   readonly node: string
-  /** Never deleted by age or number. */
+  /** True exempts it from retention limits. */
   readonly pinned: boolean
   /** Milliseconds since 1970. */
   readonly created: number
@@ -26,7 +26,7 @@ export interface Memory {
   readonly forgotten: boolean
 }
 
-/** Normalises letter case, spaces and a closing mark, so that equal questions match. */
+/** Normalises letter case, spaces and final punctuation, so that equal questions match. */
 export const questionKey = (question: string): string =>
   question
     .normalize('NFC')
@@ -39,7 +39,7 @@ export const questionKey = (question: string): string =>
 /** The default id of a question: `q_` and 16 hex digits. */
 export const questionIdOf = (question: string): string => `q_${sha256(questionKey(question)).slice(0, 16)}`
 
-/** Hash that identifies the same response: stored again, it is no new version. Hex. */
+/** Returns the hash (hex) of a memory's content. Storing the same content again adds no version. */
 export const contentOf = ({
   context,
   question,

@@ -1,7 +1,7 @@
 import { asSwarmError, type Clock, errorTable, projectName, reach, SwarmError, wordsOf } from '../common/index.ts'
 import { outbound, plainDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
-import { LETTERS, lettersOf, ranked, type Scored } from './alike.ts'
+import { LETTERS, lettersOf, ranked, type Scored } from './similarity.ts'
 import type {
   GivenMemory,
   MemoryFacts,
@@ -17,26 +17,26 @@ import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retentio
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
 const RETRY_MS_MIN = 1_000
 const RETRY_MS_MAX = 30_000
-/** Waiting memories stored at once when it is back. */
+/** Queued memories stored per batch when the store is back. */
 const FLUSH = 64
 const EMBEDDED_AT_ONCE = 32
 const PRUNE_MS = 60_000
-/** Similar questions named when one is unknown. */
+/** Number and minimum similarity of the suggestions for an unknown question id. */
 const SIMILAR_MAX = 5
 const SIMILAR_MIN = 0.3
-/** Minimum similarity of a search result without a common word; below it letter groups agree by chance. */
+/** Minimum similarity of a search result without a common word; below it n-grams match by chance. */
 const FOUND_MIN = 0.2
 /** Minimum similarity, and greatest number, of past questions shown with an answer. */
 const RECALL_MIN = 0.6
 const RECALL_MAX = 3
 const RECALLED_CHARS = 160
-/** A guest's proposal is named after the memory it would change, and the end of the guest's id. */
+/** A guest's version of another node's memory gets the id `<start of that id>@<end of the guest's node id>`. */
 const PROPOSED_CHARS = 100
 const NODE_CHARS = 8
 /** Recorded names of projects; the keys of all must fit into one SQL statement. */
 const PROJECTS_MAX = 1_000
 
-/** A list on disk. */
+/** A queue on disk. */
 export interface Outbox<Entry> {
   readonly size: number
   /** Resolves when it is on disk. SWARM_OVERLOADED when the queue is full. */
@@ -69,18 +69,18 @@ export interface MemoryParts {
 export interface Asker {
   readonly node: string
   readonly isOwn: boolean
-  /** A guest may change only its own memories; its versions of others' are stored beside them. */
+  /** A guest may change only its own memories; its changes to others' are stored under a separate id. */
   readonly isGuest?: boolean
 }
 
-/** A past question similar to the present one. */
+/** A past question similar to the current one. */
 export interface Recalled extends Pick<Memory, 'node' | 'source'> {
   readonly question_id: string
   /** The beginning of the question. */
   readonly question: string
   /** 0 to 1. */
   readonly score: number
-  /** The whole answer given then. */
+  /** The complete answer that it got. */
   readonly response: string
 }
 
@@ -100,11 +100,11 @@ export class MemoryService {
   #lost = 0
   #space: string | undefined
   /** The space for which the vectors of other models were deleted. */
-  #finished: string | undefined
+  #cleanedFor: string | undefined
   /** Recently stored, without a vector yet. */
   readonly #fresh: Memory[] = []
   /** Error of the last tick. */
-  #trouble: string | null = null
+  #tickError: string | null = null
   #tookMs: { write: number | null; read: number | null } = { write: null, read: null }
 
   constructor(parts: MemoryParts) {
@@ -123,7 +123,7 @@ export class MemoryService {
 
   /** Resolves when the store is open, or cannot be reached for now. */
   start(): Promise<void> {
-    return this.#reach()
+    return this.#connect()
   }
 
   async close(): Promise<void> {
@@ -146,7 +146,7 @@ export class MemoryService {
     }
   }
 
-  /** Reads the status again. */
+  /** Returns the status, with fresh facts from the store. */
   async refreshed(): Promise<MemoryStatus> {
     await this.#timed('read', (store) => store.facts()).then(
       (facts) => (this.#facts = facts),
@@ -161,22 +161,23 @@ export class MemoryService {
     this.#busy = true
     try {
       const now = this.#parts.clock.now()
-      if ((!this.#store || this.#failure !== null) && now >= this.#retryAt) await this.#reach()
+      if ((!this.#store || this.#failure !== null) && now >= this.#retryAt) await this.#connect()
       if (!this.#store || this.#failure !== null) return
       await this.#flush()
       if (now - this.#prunedAt >= PRUNE_MS) {
         this.#prunedAt = now
-        const forgotten = await this.#with((store) => store.prune(this.#parts.retention, now))
-        if (forgotten > 0) this.#parts.note('info', `memory: ${forgotten} deleted because of age or number`)
+        const forgotten = await this.#useStore((store) => store.prune(this.#parts.retention, now))
+        if (forgotten > 0)
+          this.#parts.note('info', `memory: deleted ${forgotten} old memories (memory.keepDays, memory.countMax)`)
       }
       // Last, so that a failing model does not prevent anything else.
       await this.#embedSome()
-      this.#trouble = null
+      this.#tickError = null
     } catch (thrown) {
       const { message } = asSwarmError(thrown)
       // Logged once, not every second.
-      if (message !== this.#trouble) this.#parts.note('warn', `memory: ${message}`)
-      this.#trouble = message
+      if (message !== this.#tickError) this.#parts.note('warn', `memory: ${message}`)
+      this.#tickError = message
     } finally {
       this.#busy = false
     }
@@ -204,7 +205,7 @@ export class MemoryService {
       }))
   }
 
-  /** Stores a question and its answer in the background; lost, and counted, only when it cannot be queued. */
+  /** Stores a question and its answer for a caller that does not wait. A failure is counted and logged, not thrown. */
   async keep(memory: GivenMemory, asker: Asker): Promise<void> {
     try {
       await this.#put(memory, asker)
@@ -220,13 +221,13 @@ export class MemoryService {
       case 'store':
         return this.#put(op.memory, asker)
       case 'get': {
-        const memory = await this.#with((store) => store.get(op.questionId, audience, op.rev))
+        const memory = await this.#useStore((store) => store.get(op.questionId, audience, op.rev))
         if (memory) return { memory: memoryReply(memory), similar: [] }
         const hits = await this.#search(spaced(op.questionId), 'hybrid', SIMILAR_MAX, audience, {})
         return { memory: null, similar: hits.map(similar).filter(isSimilar) }
       }
       case 'history': {
-        const memories = await this.#with((store) => store.history(op.questionId, audience, op.limit))
+        const memories = await this.#useStore((store) => store.history(op.questionId, audience, op.limit))
         return { memories: memories.map(memoryReply) }
       }
       case 'search': {
@@ -236,7 +237,7 @@ export class MemoryService {
       case 'list': {
         const { after, limit } = op
         const forExport = op.forExport && asker.isOwn
-        const page = await this.#with((store) =>
+        const page = await this.#useStore((store) =>
           store.list({ ...audience, ...filterOf(op), limit, after, forExport }),
         )
         const reply = forExport ? (one: Memory) => ({ ...memoryReply(one), project: one.project }) : memoryReply
@@ -244,22 +245,24 @@ export class MemoryService {
       }
       case 'pin':
         await this.#refuseGuest(op.questionId, audience, asker)
-        return { done: await this.#with((store) => store.pin(op.questionId, audience, op.pinned)) }
+        return { done: await this.#useStore((store) => store.pin(op.questionId, audience, op.pinned)) }
       case 'forget':
         await this.#refuseGuest(op.questionId, audience, asker)
-        return { done: await this.#with((store) => store.forget(op.questionId, audience, this.#parts.clock.now())) }
+        return {
+          done: await this.#useStore((store) => store.forget(op.questionId, audience, this.#parts.clock.now())),
+        }
     }
   }
 
   /** True when another node wrote the newest version of a memory that a guest wants to change. */
-  async #isOfOthers(questionId: string, audience: Audience, { isGuest, node }: Asker): Promise<boolean> {
+  async #isForeignToGuest(questionId: string, audience: Audience, { isGuest, node }: Asker): Promise<boolean> {
     if (!isGuest) return false
-    const [known] = await this.#with((store) => store.history(questionId, audience, 1))
+    const [known] = await this.#useStore((store) => store.history(questionId, audience, 1))
     return known !== undefined && !known.forgotten && known.node !== node
   }
 
   async #refuseGuest(questionId: string, audience: Audience, asker: Asker): Promise<void> {
-    if (await this.#isOfOthers(questionId, audience, asker))
+    if (await this.#isForeignToGuest(questionId, audience, asker))
       throw new SwarmError(
         'SWARM_FORBIDDEN',
         `another node wrote ${questionId}, and this node is a guest`,
@@ -288,8 +291,8 @@ export class MemoryService {
     const id = questionId ?? questionIdOf(value.question)
     // A new version also replaces project memories that the asker cannot read.
     const replaced = { ...audienceOf(projects, asker), onlyOwn: false }
-    // While the store cannot be reached, the author is unknown.
-    const isProposal = await this.#isOfOthers(id, replaced, asker).catch(() => true)
+    // While the store is unreachable the author is unknown, so a guest's write is treated as a proposal.
+    const isProposal = await this.#isForeignToGuest(id, replaced, asker).catch(() => true)
     const draft: Draft = Object.assign(value, {
       questionId: isProposal ? `${id.slice(0, PROPOSED_CHARS)}@${node.slice(-NODE_CHARS)}` : id,
       project,
@@ -299,7 +302,7 @@ export class MemoryService {
     })
     const redacted = found.map(({ count, kind }) => ({ kind, count }))
     const { outbox } = this.#parts
-    // It must not overtake an earlier answer, nor be stored while the visibility of that one is unknown.
+    // A write must not overtake a queued one for the same question, nor be stored before it can inherit its visibility.
     const mustWait =
       (draft.inherits && this.#failure !== null) ||
       outbox.oldest(outbox.size).some((one) => one.questionId === draft.questionId)
@@ -327,7 +330,7 @@ export class MemoryService {
     const text = outbound('database', 'private', asked).value
     const key = questionKey(text)
     if (mode === 'exact' && filter.only === undefined && filter.tag === undefined) {
-      const memory = await this.#with((store) => store.get(questionIdOf(text), audience))
+      const memory = await this.#useStore((store) => store.get(questionIdOf(text), audience))
       if (memory && !memory.forgotten) return [{ memory, text: 1, cosine: 1, score: 1 }]
     }
     const vectors = [lettersOf(key), ...(mode === 'exact' ? [] : await this.#vectorsOf(text))]
@@ -354,16 +357,16 @@ export class MemoryService {
       const drafts = outbox.oldest(FLUSH)
       for (const [at, draft] of drafts.entries())
         try {
-          await this.#with(async (store) => store.put(await inherited(store, draft)))
+          await this.#useStore(async (store) => store.put(await inherited(store, draft)))
         } catch (thrown) {
           const error = asSwarmError(thrown)
           if (errorTable[error.code].retry) {
             await outbox.drop(at)
-            // `#with` has logged an unreachable store; `tick` logs the other errors.
+            // `#useStore` has logged an unreachable store; `tick` logs the other errors.
             if (error.code === 'SWARM_MEMORY_DOWN') return
             throw error
           }
-          // It will never be accepted, so it is only counted and logged.
+          // A retry would fail too, so the memory is dropped, counted and logged.
           this.#lost += 1
           note('warn', `memory: the waiting question ${draft.questionId} was refused: ${error.message}`)
         }
@@ -375,8 +378,8 @@ export class MemoryService {
 
   /** Computes missing vectors, some at a time. When a new model has finished, the old one's vectors are deleted. */
   async #embedSome(): Promise<void> {
-    const letters = await this.#with((store) => store.without(LETTERS, EMBEDDED_AT_ONCE * 8))
-    if (letters.length > 0) await this.#with((store) => store.keepVectors(LETTERS, letters.map(letterVector)))
+    const letters = await this.#useStore((store) => store.without(LETTERS, EMBEDDED_AT_ONCE * 8))
+    if (letters.length > 0) await this.#useStore((store) => store.keepVectors(LETTERS, letters.map(letterVector)))
     const { embedder } = this.#parts
     if (!embedder) return
     if (this.#space === undefined) {
@@ -385,8 +388,8 @@ export class MemoryService {
       this.#space = probe.space
     }
     const space = this.#space
-    // Private texts are not sent to an endpoint; letter vectors find them.
-    const waiting = (await this.#with((store) => store.without(space, EMBEDDED_AT_ONCE, false))).flatMap(
+    // Private texts are not sent to an endpoint; n-gram vectors find them.
+    const waiting = (await this.#useStore((store) => store.without(space, EMBEDDED_AT_ONCE, false))).flatMap(
       ({ question, response, visibility, ...one }) =>
         visibility === 'private'
           ? []
@@ -401,38 +404,38 @@ export class MemoryService {
         const one = waiting[at]
         return one ? [{ questionId: one.questionId, rev: one.rev, values }] : []
       })
-      return this.#with((store) => store.keepVectors(this.#space ?? space, kept))
+      return this.#useStore((store) => store.keepVectors(this.#space ?? space, kept))
     }
     // Only once, because another node on the same server may use another model and compute its vectors again.
-    if (this.#finished === space) return
-    const facts = await this.#with((store) => store.facts())
+    if (this.#cleanedFor === space) return
+    const facts = await this.#useStore((store) => store.facts())
     for (const { space: old } of facts.spaces)
-      if (old !== LETTERS && old !== space) await this.#with((store) => store.dropSpace(old))
-    this.#finished = space
+      if (old !== LETTERS && old !== space) await this.#useStore((store) => store.dropSpace(old))
+    this.#cleanedFor = space
   }
 
-  /** Computes letter vectors of memories stored together; `tick` repeats failed ones. */
+  /** Stores the n-gram vectors of new memories in one batch; `tick` makes up for failures. */
   #embedSoon(memory: Memory): void {
     if (this.#fresh.push(memory) > 1) return
     queueMicrotask(() => {
       const vectors = this.#fresh.splice(0).map(letterVector)
-      this.#with((store) => store.keepVectors(LETTERS, vectors)).catch(() => {})
+      this.#useStore((store) => store.keepVectors(LETTERS, vectors)).catch(() => {})
     })
   }
 
   async #timed<Value>(kind: 'write' | 'read', use: (store: MemoryStore) => Promise<Value>): Promise<Value> {
     const { clock } = this.#parts
     const began = clock.now()
-    const value = await this.#with(use)
+    const value = await this.#useStore(use)
     // The machine's clock may be set back.
     this.#tookMs[kind] = Math.max(0, clock.now() - began)
     return value
   }
 
   /** Uses the store if it can be reached, and records its errors. */
-  async #with<Value>(use: (store: MemoryStore) => Promise<Value>): Promise<Value> {
+  async #useStore<Value>(use: (store: MemoryStore) => Promise<Value>): Promise<Value> {
     await this.#opening
-    if (!this.#store) throw down(this.#failure?.why ?? 'it is not open yet')
+    if (!this.#store) throw down(this.#failure?.why ?? 'the store is not open yet')
     try {
       const value = await use(this.#store)
       if (this.#failure !== null) this.#up()
@@ -444,12 +447,12 @@ export class MemoryService {
     }
   }
 
-  #reach(): Promise<void> {
-    this.#opening ??= this.#tryReach().finally(() => (this.#opening = undefined))
+  #connect(): Promise<void> {
+    this.#opening ??= this.#tryConnect().finally(() => (this.#opening = undefined))
     return this.#opening
   }
 
-  async #tryReach(): Promise<void> {
+  async #tryConnect(): Promise<void> {
     try {
       this.#store ??= await this.#parts.open()
       this.#facts = await this.#store.facts()
@@ -483,7 +486,7 @@ const audienceOf = (projects: readonly string[], { isOwn, node }: Asker): Audien
 
 type Filter = Pick<MemoryFilter, 'only' | 'tag'>
 
-/** A project has one key for each swarm that the node was in. `only` names just the present one. */
+/** A project has one key for each swarm that the node was in. `only` names just the current one. */
 const filterOf = ({ only, projects, tag }: Extract<MemoryOp, { op: 'list' | 'search' }>): Filter => ({
   only: only === undefined ? undefined : [only, ...projects],
   tag,

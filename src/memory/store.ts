@@ -9,7 +9,7 @@ export interface MemoryVector {
   readonly values: Float32Array
 }
 
-/** A caller's input, checked for the database. */
+/** A caller's input, redacted for the database. */
 export type GivenTexts = Outbound<'database', Omit<GivenMemory, 'questionId' | 'projects'>>
 
 /** One stored version, with the fields that the service adds. */
@@ -39,13 +39,13 @@ export interface Stored {
   readonly duplicateOf: string | null
 }
 
-/** Selects memories; missing fields do not limit. */
+/** The caller of a read, which determines the memories that it may see. */
 export interface Audience {
   /** Keys of projects; project memories of others are not visible. */
   readonly projects: readonly string[]
   /** False for callers other than this node's owner. */
   readonly seesPrivate: boolean
-  /** True: of the project memories only the versions that `node` wrote are visible. */
+  /** True to show only those versions of project memories that `node` wrote. */
   readonly onlyOwn?: boolean
   /** The asking node: in a shared store `private` belongs to the node that wrote it. */
   readonly node: string
@@ -77,7 +77,7 @@ export interface VersionVector extends Pick<Memory, 'questionId' | 'rev'> {
   readonly values: Float32Array
 }
 
-/** Everything that a store has of one version. */
+/** All stored fields of one version. */
 export type StoredVersion = Memory & { readonly content: string }
 
 /** A matching memory, with the scores that were requested. */
@@ -141,7 +141,7 @@ export interface MemoryStore {
   dropSpace(space: string): Promise<void>
   /** Returns every version in a stable order, for export and moving; `after`: `next` of the previous page. */
   walk(after: string | null, limit: number): Promise<VersionsPage>
-  /** Adds up to 1,000 versions of another store. What exists or was deleted here stays so. Returns how many were new */
+  /** Imports up to 1,000 versions. Existing and deleted versions stay as they are. Returns how many were new. */
   take(versions: readonly StoredVersion[]): Promise<number>
   facts(): Promise<MemoryFacts>
   close(): Promise<void>

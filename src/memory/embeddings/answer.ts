@@ -5,14 +5,15 @@ import { redact } from '../../safety/index.ts'
 const DIMENSIONS_MIN = 8
 const DIMENSIONS_MAX = 8192
 /** Characters of an endpoint's message that are shown. UTF-16 units. */
-const SAID_CHARS_MAX = 200
+const MESSAGE_CHARS_MAX = 200
 
 /** A permanent failure: the same call fails again. */
-export const broken = (why: string, next?: string): SwarmError => new SwarmError('SWARM_EMBEDDINGS', why, next)
+export const permanentError = (why: string, next?: string): SwarmError =>
+  new SwarmError('SWARM_EMBEDDINGS', why, next)
 
 /** A temporary failure: too many calls, a starting server, a hanging network. */
-export class Passing extends SwarmError {
-  /** How long the endpoint asked to be left alone, milliseconds. */
+export class TransientError extends SwarmError {
+  /** The endpoint's `Retry-After`, milliseconds. */
   readonly afterMs: number
   constructor(code: 'SWARM_EMBEDDINGS' | 'SWARM_TIMEOUT', why: string, next?: string, afterMs = 0) {
     super(code, why, next)
@@ -20,7 +21,7 @@ export class Passing extends SwarmError {
   }
 }
 
-/** Longest wait that is respected. Milliseconds. */
+/** Longest `Retry-After` that is honoured. Milliseconds. */
 const RETRY_AFTER_MS_MAX = 3_600_000
 
 /** Parses the header `Retry-After`: seconds, or a date (RFC 9110). */
@@ -33,17 +34,18 @@ export function retryAfter(header: string | null, now: number): number {
 /** Returns the vectors in the answer to `count` texts, one byte per dimension. Throws SWARM_EMBEDDINGS. */
 export function vectorsIn(body: string, count: number, dimensions: number | undefined): readonly Int8Array[] {
   const data = dataOf(body)
-  if (data.length !== count) throw broken(`the embedding endpoint sent ${data.length} vectors for ${count} texts`)
+  if (data.length !== count)
+    throw permanentError(`the embedding endpoint sent ${data.length} vectors for ${count} texts`)
   const vectors: (Int8Array | undefined)[] = data.map(() => undefined)
   for (const [at, entry] of data.entries()) {
     const index = entry.index ?? at
     if (!Number.isInteger(index) || index < 0 || index >= count || vectors[index])
-      throw broken('the embedding endpoint numbered its vectors incorrectly')
+      throw permanentError('the embedding endpoint numbered its vectors incorrectly')
     vectors[index] = vectorOf(entry.embedding)
   }
   const lengths = new Set([...vectors.map((vector) => vector?.length), ...(dimensions ? [dimensions] : [])])
   if (lengths.size > 1)
-    throw broken(
+    throw permanentError(
       `the embedding endpoint sent vectors of ${[...lengths].reverse().join(' and of ')} dimensions`,
       'The model behind this name has changed: give it its own name in embeddings.model, and restart the node.',
     )
@@ -53,10 +55,13 @@ export function vectorsIn(body: string, count: number, dimensions: number | unde
 function vectorOf(embedding: unknown): Int8Array {
   const isList = Array.isArray(embedding) && embedding.every((one) => typeof one === 'number')
   if (!isList)
-    throw broken('the embedding endpoint sent something other than numbers', 'It must support the float format.')
+    throw permanentError(
+      'the embedding endpoint sent something other than numbers',
+      'It must support the float format.',
+    )
   const values = embedding as readonly number[]
   if (values.length < DIMENSIONS_MIN || values.length > DIMENSIONS_MAX)
-    throw broken(
+    throw permanentError(
       `the embedding endpoint sent a vector of ${values.length} dimensions; ${DIMENSIONS_MIN} to ${DIMENSIONS_MAX} are supported`,
       'Choose another embeddings.model.',
     )
@@ -69,7 +74,7 @@ function dataOf(body: string): readonly { readonly index?: number; readonly embe
   const data = typeof value === 'object' && value !== null && 'data' in value ? value.data : undefined
   if (Array.isArray(data) && data.every((entry) => typeof entry === 'object' && entry !== null))
     return data as readonly { index?: number; embedding?: unknown }[]
-  throw broken(
+  throw permanentError(
     'the server at embeddings.url is not an embedding endpoint: its answer has no `data`',
     'embeddings.url must end before /embeddings, often with /v1.',
   )
@@ -78,12 +83,12 @@ function dataOf(body: string): readonly { readonly index?: number; readonly embe
 /** Returns the endpoint's reason for a refusal, without the key or other secrets. */
 export function refusal(status: number, body: string, key: string | undefined, afterMs = 0): SwarmError {
   const message = messageIn(body)
-  const said = oneLine(redact(key ? message.replaceAll(key, '<key>') : message).text)
-    .slice(0, SAID_CHARS_MAX)
+  const shown = oneLine(redact(key ? message.replaceAll(key, '<key>') : message).text)
+    .slice(0, MESSAGE_CHARS_MAX)
     .trim()
-  const why = `the embedding endpoint answered ${status}${said === '' ? '' : `: ${said}`}`
-  if (status === 429 || status >= 500) return new Passing('SWARM_EMBEDDINGS', why, undefined, afterMs)
-  return TEXT_REFUSED.has(status) ? new SwarmError('SWARM_BAD_INPUT', why) : broken(why, NEXT[status])
+  const why = `the embedding endpoint answered ${status}${shown === '' ? '' : `: ${shown}`}`
+  if (status === 429 || status >= 500) return new TransientError('SWARM_EMBEDDINGS', why, undefined, afterMs)
+  return TEXT_REFUSED.has(status) ? new SwarmError('SWARM_BAD_INPUT', why) : permanentError(why, NEXT[status])
 }
 
 /** Statuses that may be caused by the text: too long, or with characters that the model does not accept. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { asSwarmError, connectionHint, failed, ok, type Result, SwarmError } from '../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../resolve/index.ts'
-import { broken, Passing, refusal, retryAfter, vectorsIn } from './answer.ts'
+import { permanentError, TransientError, refusal, retryAfter, vectorsIn } from './answer.ts'
 
 export interface EndpointOptions {
   /** Without `/embeddings` at its end; http or https. */
@@ -19,7 +19,7 @@ const TRIES_MAX = 3
 const RETRY_MS = 250
 /** 32 vectors of 8,192 numbers are 5 MiB of JSON. Bytes. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
-/** Greatest length that is sent, as docs/security.md promises. UTF-16 units. */
+/** Longest text that is sent, as docs/security.md promises. UTF-16 units. */
 const TEXT_CHARS_MAX = 2_000
 
 type Urgency = Parameters<Embedder['embed']>[1]
@@ -30,7 +30,7 @@ type Urgency = Parameters<Embedder['embed']>[1]
  */
 export class EmbeddingEndpoint implements Embedder {
   readonly #options: EndpointOptions
-  readonly #ended = new AbortController()
+  readonly #closed = new AbortController()
   /** Questions give up earlier than background work: an endpoint may be too slow for one and not for the other. */
   readonly #circuits: Readonly<Record<Urgency, Circuit>> = { question: new Circuit(), background: new Circuit() }
   #dimensions: number | undefined
@@ -43,19 +43,19 @@ export class EmbeddingEndpoint implements Embedder {
     void this.#answer(texts, urgency, done)
   }
 
-  /** Open calls fail. */
+  /** Aborts the calls in flight. */
   close(): void {
-    this.#ended.abort()
+    this.#closed.abort()
   }
 
   async #answer(...[texts, urgency, done]: Parameters<Embedder['embed']>): Promise<void> {
     const circuit = this.#circuits[urgency]
     let result: Result<Embedded>
     try {
-      result = ok(await this.#often(texts, urgency, circuit))
+      result = ok(await this.#withRetries(texts, urgency, circuit))
       circuit.worked()
     } catch (thrown) {
-      const isStopping = this.#ended.signal.aborted
+      const isStopping = this.#closed.signal.aborted
       result = failed(
         isStopping ? new SwarmError('SWARM_STOPPING', 'the node is shutting down') : asSwarmError(thrown),
       )
@@ -63,26 +63,26 @@ export class EmbeddingEndpoint implements Embedder {
     done(result)
   }
 
-  async #often(texts: EmbeddedTexts, urgency: Urgency, circuit: Circuit): Promise<Embedded> {
+  async #withRetries(texts: EmbeddedTexts, urgency: Urgency, circuit: Circuit): Promise<Embedded> {
     if (texts.length === 0 || texts.length > EMBEDDED_MAX)
       throw new SwarmError('SWARM_BAD_INPUT', `1 to ${EMBEDDED_MAX} texts are embedded at once, not ${texts.length}`)
     for (let left = urgency === 'question' ? 1 : TRIES_MAX, wait = RETRY_MS; ; wait *= 2) {
       const shut = circuit.shutFor(performance.now())
       if (shut > 0)
-        throw broken(
+        throw permanentError(
           `the embedding endpoint failed too often or asked for a pause; next try in ${Math.ceil(shut / 1000)} s`,
         )
       try {
         return await this.#ask(texts, urgency)
       } catch (thrown) {
-        // Another text may be accepted.
+        // A refused text is not a failure of the endpoint.
         if (thrown instanceof SwarmError && thrown.code === 'SWARM_BAD_INPUT') throw thrown
         circuit.failed(performance.now())
         left -= 1
-        if (thrown instanceof Passing) circuit.shut(performance.now(), thrown.afterMs)
-        if (left === 0 || !(thrown instanceof Passing) || thrown.afterMs > wait) throw thrown
+        if (thrown instanceof TransientError) circuit.shut(performance.now(), thrown.afterMs)
+        if (left === 0 || !(thrown instanceof TransientError) || thrown.afterMs > wait) throw thrown
       }
-      await pause(wait, undefined, { signal: this.#ended.signal })
+      await pause(wait, undefined, { signal: this.#closed.signal })
     }
   }
 
@@ -90,8 +90,8 @@ export class EmbeddingEndpoint implements Embedder {
     const { key, model, timeoutMs, url } = this.#options
     const waitMs = urgency === 'question' ? timeoutMs : BACKGROUND_MS_MAX
     const input = texts.map((text) => text.slice(0, TEXT_CHARS_MAX))
-    const signal = AbortSignal.any([this.#ended.signal, AbortSignal.timeout(waitMs)])
-    const response = await reached(url, waitMs, () =>
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(waitMs)])
+    const response = await explainingErrors(url, waitMs, () =>
       fetch(`${url.replace(/\/+$/, '')}/embeddings`, {
         method: 'POST',
         headers: { 'content-type': 'application/json', ...(key ? { authorization: `Bearer ${key}` } : {}) },
@@ -101,7 +101,7 @@ export class EmbeddingEndpoint implements Embedder {
         signal,
       }),
     )
-    const body = await reached(url, waitMs, () => textOf(response))
+    const body = await explainingErrors(url, waitMs, () => textOf(response))
     if (!response.ok)
       throw refusal(response.status, body, key, retryAfter(response.headers.get('retry-after'), Date.now()))
     const vectors = vectorsIn(body, texts.length, this.#dimensions)
@@ -117,20 +117,20 @@ async function textOf(response: Response): Promise<string> {
   for await (const part of response.body ?? []) {
     bytes += part.byteLength
     if (bytes > ANSWER_BYTES_MAX)
-      throw broken(`the embedding endpoint sent more than ${ANSWER_BYTES_MAX / 1048576} MiB`)
+      throw permanentError(`the embedding endpoint sent more than ${ANSWER_BYTES_MAX / 1048576} MiB`)
     parts.push(part)
   }
   return Buffer.concat(parts).toString('utf8')
 }
 
-async function reached<T>(url: string, waitMs: number, run: () => Promise<T>): Promise<T> {
+async function explainingErrors<T>(url: string, waitMs: number, run: () => Promise<T>): Promise<T> {
   try {
     return await run()
   } catch (thrown) {
     if (thrown instanceof SwarmError) throw thrown
     const { cause, name } = thrown as { readonly cause?: { readonly code?: string }; readonly name?: string }
-    if (name === 'TimeoutError') throw new Passing('SWARM_TIMEOUT', `no answer from ${url} in ${waitMs} ms`)
-    throw new Passing(
+    if (name === 'TimeoutError') throw new TransientError('SWARM_TIMEOUT', `no answer from ${url} in ${waitMs} ms`)
+    throw new TransientError(
       'SWARM_EMBEDDINGS',
       `${url} cannot be reached (${cause?.code ?? (thrown as Error).message})`,
       connectionHint(cause?.code ?? '') ?? 'Start the endpoint, or check embeddings.url.',
@@ -144,7 +144,7 @@ const FAILURES_MAX = 3
 const PAUSE_MS = 1_000
 const PAUSE_MS_MAX = 60_000
 
-/** A circuit breaker: an endpoint that does not answer is not asked for a while. Milliseconds from any start. */
+/** A circuit breaker: an endpoint that does not answer is not asked for a while. Times are monotonic milliseconds. */
 export class Circuit {
   #failures = 0
   #shutUntil = 0
@@ -154,7 +154,7 @@ export class Circuit {
     return Math.max(0, this.#shutUntil - now)
   }
 
-  /** The endpoint asked to be left alone for this long. */
+  /** Blocks calls for at least `ms`. */
   shut(now: number, ms: number): void {
     this.#shutUntil = Math.max(this.#shutUntil, now + ms)
   }

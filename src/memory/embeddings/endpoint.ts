@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { decodeConsole, SwarmError } from '../../common/index.ts'
 import type { EndpointOptions } from './client.ts'
 
-/** The settings of the same names. */
+/** The settings under `embeddings` or `adviser`. */
 export interface EmbeddingSettings {
   readonly url: string
   readonly model?: string | undefined

@@ -1,7 +1,7 @@
 import { cosineOf } from '../common/index.ts'
 import type { MemoryHit, MemoryVector } from './store.ts'
 
-/** Hashed letter groups: work without any installation. The name changes with the method. */
+/** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
 export const LETTERS = 'letters-512'
 /** The constant of reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). */
 const RANK_CONSTANT = 60
@@ -12,7 +12,7 @@ export const lettersOf = (text: string): MemoryVector => ({
 })
 
 export interface Scored extends MemoryHit {
-  /** 0 to 1: similarity of the questions, by letters or by meaning, whichever is greater. */
+  /** 0 to 1: similarity of the questions, by n-grams or by the model, whichever is greater. */
   readonly score: number
 }
 
@@ -37,64 +37,64 @@ export function ranked(question: string, hits: readonly MemoryHit[]): readonly S
   )
 }
 
-/** A text as a direction: signed hashes of its letter groups, one byte per dimension. Needs no model. */
+/** A text as a vector: feature hashing of its character n-grams, one byte per dimension. */
 type GramVector = Int8Array
 
-/** More tell no two texts apart that these do not: 2,048 gave two points on clippy's and rustc's explanations. */
+/** More dimensions gain little: 2,048 scored two points higher on the explanations of clippy and rustc. */
 const DIMENSIONS = 512
 const WORD = /[\p{L}\p{N}]+/gu
 const PLAIN_WORD = /[a-z0-9]+/g
 // oxlint-disable-next-line no-control-regex -- plain ASCII needs no Unicode
 const ASCII = /^[\x00-\x7f]*$/
-/** Stands at both ends of a word. */
+/** Pads both ends of a word. */
 const EDGE = 0x5f
-/** What a long text is about is said at its beginning. UTF-16 units. */
+/** Only the start of a long text is used, since that states its subject. UTF-16 units. */
 const TEXT_CHARS_MAX = 4000
 const WORD_CHARS_MAX = 40
 const SIGN = 0x40000000
 const BYTE_MAX = 127
 
-/** 1 + ln n, of the counts that occur. */
+/** Sublinear term frequency, 1 + ln n, by count. */
 const DAMPED = Float64Array.from({ length: 256 }, (_, count) => (count === 0 ? 0 : 1 + Math.log(count)))
 
 function gramVector(text: string): GramVector {
   const sums = new Float64Array(DIMENSIONS)
-  for (const [hash, count] of groupsOf(text)) {
+  for (const [hash, count] of gramsOf(text)) {
     const at = hash % DIMENSIONS
     const weight = DAMPED[Math.min(count, DAMPED.length - 1)] ?? 0
     sums[at] = (sums[at] ?? 0) + ((hash & SIGN) === 0 ? -weight : weight)
   }
-  let most = 0
-  for (const sum of sums) most = Math.max(most, Math.abs(sum))
+  let largest = 0
+  for (const sum of sums) largest = Math.max(largest, Math.abs(sum))
   const vector = new Int8Array(DIMENSIONS)
-  if (most === 0) return vector
-  for (let at = 0; at < DIMENSIONS; at++) vector[at] = Math.round(((sums[at] ?? 0) / most) * BYTE_MAX)
+  if (largest === 0) return vector
+  for (let at = 0; at < DIMENSIONS; at++) vector[at] = Math.round(((sums[at] ?? 0) / largest) * BYTE_MAX)
   return vector
 }
 
-/** FNV-1a, a unit at a time, and a finish that spreads short groups. */
+/** FNV-1a over UTF-16 units, with a final mix that spreads short n-grams. */
 const BASIS = 0x811c9dc5
-const joined = (hash: number, unit: number): number => Math.imul(hash ^ unit, 0x01000193)
-function finished(hash: number): number {
+const fnv = (hash: number, unit: number): number => Math.imul(hash ^ unit, 0x01000193)
+function avalanche(hash: number): number {
   const mixed = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)
   return (mixed ^ (mixed >>> 12)) >>> 0
 }
 
-/** Groups of three and of four letters, the ends of a word counted as one each; by their hashes. */
-function groupsOf(text: string): ReadonlyMap<number, number> {
+/** Counts the 3-grams and 4-grams of each padded word, by hash. */
+function gramsOf(text: string): ReadonlyMap<number, number> {
   const low = text.slice(0, TEXT_CHARS_MAX).toLowerCase()
   const groups = new Map<number, number>()
   const add = (hash: number): void => {
-    const mixed = finished(hash)
+    const mixed = avalanche(hash)
     groups.set(mixed, (groups.get(mixed) ?? 0) + 1)
   }
   for (const [word] of low.matchAll(ASCII.test(low) ? PLAIN_WORD : WORD)) {
     if (word.length > WORD_CHARS_MAX) continue
     const letter = (at: number): number => (at < 0 || at >= word.length ? EDGE : word.charCodeAt(at))
     for (let at = -1; at + 2 <= word.length; at++) {
-      const three = joined(joined(joined(BASIS, letter(at)), letter(at + 1)), letter(at + 2))
+      const three = fnv(fnv(fnv(BASIS, letter(at)), letter(at + 1)), letter(at + 2))
       add(three)
-      if (at + 3 <= word.length) add(joined(three, letter(at + 3)))
+      if (at + 3 <= word.length) add(fnv(three, letter(at + 3)))
     }
   }
   return groups
