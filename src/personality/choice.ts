@@ -2,19 +2,19 @@ import { z } from 'zod'
 import { PERSONALITY_NAME } from './voice.ts'
 import { NEUTRAL } from './shipped.ts'
 
-/** Choices for projects, and as many for clients: every snapshot contains them all. */
+/** Limit of choices for projects, and again for clients: every Raft snapshot contains them all. */
 export const CHOICES_MAX = 32
 export const CLIENT_CHARS_MAX = 60
 
 const name = z.string().regex(PERSONALITY_NAME)
-const some = (max: number): z.ZodType<Record<string, string>> =>
+const nameTable = (max: number): z.ZodType<Record<string, string>> =>
   z.record(z.string().max(max), name).refine((all) => Object.keys(all).length <= CHOICES_MAX)
 
 const Stored = z.object({
   v: z.literal(1),
   swarm: name.nullable(),
-  projects: some(80),
-  clients: some(CLIENT_CHARS_MAX),
+  projects: nameTable(80),
+  clients: nameTable(CLIENT_CHARS_MAX),
 })
 
 /** The personality chosen for each caller. Projects by the tag of their name, clients in lower case. */
@@ -22,7 +22,7 @@ export type Choices = Readonly<Omit<z.infer<typeof Stored>, 'v'>>
 
 export const NO_CHOICES: Choices = Object.freeze({ swarm: null, projects: {}, clients: {} })
 
-/** An unreadable value was written by a later version: nothing is chosen then. */
+/** Parses the stored choices. Returns no choices for an unreadable value, which a later release may have written. */
 export function readChoices(value: unknown): Choices {
   const stored = Stored.safeParse(value)
   if (!stored.success) return NO_CHOICES
@@ -56,7 +56,7 @@ export const isCrowded = ({ clients, projects }: Choices): boolean =>
 
 export type ChosenFor = 'client' | 'project' | 'swarm' | 'node' | 'default'
 
-/** Names that apply to a caller; the first existing one is used: client, project, swarm, this node, neutral. */
+/** Returns the personalities that apply to a caller, by precedence: client, project, swarm, this node, neutral. */
 export function candidates(
   choices: Choices,
   { client, project }: Asker,

@@ -3,13 +3,13 @@ import type { Spoken } from './voice.ts'
 /** The kind of an answer; a personality has a phrase for each. */
 export type Occasion = keyof Spoken['phrases']
 
-/** Returns how certain the best result is: nothing, possible, known. */
+/** Classifies an answer by its best result: nothing found, a possible match, or a known fix. */
 export const occasionOf = (best: { readonly band: string } | null | undefined): Occasion =>
   !best ? 'miss' : best.band === 'known' ? 'hit' : 'unsure'
 
-/** Tokens for the phrase in an answer with a limit: the same for every personality, so that none costs a fact. */
+/** Tokens reserved for the phrase. Equal for all personalities, so that the choice never changes which facts fit. */
 export const MESSAGE_TOKENS = 48
-/** Answers with fewer tokens get no phrase. */
+/** Answers with a smaller token budget get no phrase. */
 export const MESSAGE_BUDGET_MIN = 200
 
 /** Returns the personality's phrase for an answer; the answer itself is not examined. */

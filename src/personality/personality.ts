@@ -3,7 +3,7 @@ import { tokenBound, utf8Length } from '../common/index.ts'
 import { promptOf, PROMPT_TOKENS_MAX } from './prompt.ts'
 import { Shape, spoken } from './voice.ts'
 
-/** Size as JSON, without earlier versions, which use the rest of the record's 8 KiB. */
+/** Limit of one version as JSON. Earlier versions use the rest of the record's 8 KiB. */
 export const PERSONALITY_BYTES_MAX = 6 * 1024
 
 /** A personality whose prompt is short enough in each language. */

@@ -1,6 +1,6 @@
 import type { Spoken } from './voice.ts'
 
-/** A prompt costs tokens in every conversation. */
+/** Limit of a prompt, which costs tokens in every conversation. */
 export const PROMPT_TOKENS_MAX = 120
 
 /** Fixed rules of every personality. */
@@ -32,7 +32,7 @@ const TONES = [
   ['humor', 'playful', ''],
 ] as const
 
-/** Average values are not mentioned. */
+/** Returns adjectives for the high and low values of a tone; average ones are left out. */
 const tonesOf = (tone: Spoken['tone']): readonly string[] =>
   TONES.flatMap(([of, much, little]) => {
     const word = tone[of] >= HIGH ? much : tone[of] <= LOW ? little : ''

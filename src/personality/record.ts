@@ -3,7 +3,7 @@ import { utf8Length } from '../common/index.ts'
 import { Personality } from './personality.ts'
 import { SHIPPED } from './shipped.ts'
 
-/* A personality as stored in the swarm: the present version, and as many earlier ones as fit, counted from 1. */
+/* A personality as stored in the swarm: the current version, and as many earlier ones as fit, counted from 1. */
 
 /** Size as JSON: the limit of a document in the swarm's settings (`cluster/leadership/commands.ts`). */
 export const RECORD_BYTES_MAX = 8 * 1024
@@ -21,7 +21,7 @@ const Stored = z.object({ v: z.literal(1), now: Version, past: z.array(Version).
 
 export interface PersonalityVersion {
   readonly version: number
-  /** Null: shipped with this program. */
+  /** Null for a built-in version. */
   readonly at: number | null
   readonly by: string | null
   readonly personality: Personality
@@ -48,7 +48,7 @@ export function readRecord(name: string, value: unknown): PersonalityRecord | un
   return { now, past: first ? [...past, first.now] : past }
 }
 
-/** Returns the record with one more version. `before`: the present one; undefined for a new personality. */
+/** Returns the record with one more version. `before`: the current record; undefined for a new personality. */
 export function written(
   before: PersonalityRecord | undefined,
   { at, by, personality }: { readonly at: number; readonly by: string; readonly personality: Personality },

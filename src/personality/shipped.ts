@@ -1,6 +1,6 @@
 import { Personality } from './personality.ts'
 
-/** Every swarm has these; they can be changed, and resetting them restores the shipped text. */
+/** The built-in personalities. They can be changed; resetting one restores this text. */
 const texts: readonly Parameters<typeof Personality.parse>[0][] = [
   {
     name: 'neutral',

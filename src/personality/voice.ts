@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { JOINERS, tokenBound } from '../common/index.ts'
 
 /*
- * A personality: the style of an answer, never its content. Readers must not take its words for a part of the answer,
+ * A personality: the style of an answer, never its content. Its phrases must not be mistaken for part of the answer,
  * so they contain nothing that could be a fact: no number, no address, no code.
  */
 
@@ -16,7 +16,7 @@ export const PHRASE_TOKENS_MAX = 40
 
 /** Control characters, and those that change the reading direction. */
 // oxlint-disable-next-line no-control-regex -- they are what is refused
-const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/
+const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/
 /** Text that looks like a fact. */
 const FACT = /[\d`$<>{}[\]\\|]|:\/\/|\bwww\./
 
@@ -27,7 +27,7 @@ const words = (max: number): z.ZodString =>
     .min(1)
     .max(max)
     .refine(
-      (text) => !UNSEEN.test(text.replaceAll(new RegExp(JOINERS, 'gu'), '')),
+      (text) => !INVISIBLE.test(text.replaceAll(new RegExp(JOINERS, 'gu'), '')),
       'it contains invisible characters or a line break',
     )
 
@@ -56,7 +56,7 @@ const Translation = z.strictObject({
   phrases: Phrases.partial().optional(),
 })
 
-/** Fields that people write. Missing ones have the values of a calm, plain personality. */
+/** The fields of a personality. Omitted ones default to a calm, plain style. */
 export const Shape = z.strictObject({
   name: z
     .string()
@@ -91,7 +91,7 @@ export const Shape = z.strictObject({
 /** The personality in one language, named by `language`. */
 export type Spoken = Omit<z.output<typeof Shape>, 'translations'>
 
-/** Returns the requested language, its main form (`pt` for `pt-BR`), or the personality's own. */
+/** Returns the requested language, its base language (`pt` for `pt-BR`), or the personality's own. */
 export function spoken(personality: z.output<typeof Shape>, lang?: string): Spoken {
   const { translations = {}, ...own } = personality
   const wanted = lang?.toLowerCase()
@@ -101,14 +101,14 @@ export function spoken(personality: z.output<typeof Shape>, lang?: string): Spok
   const found =
     known.find((one) => one.toLowerCase() === wanted) ??
     (own.language.toLowerCase().split('-')[0] === main ? undefined : known.find((one) => one.toLowerCase() === main))
-  const said = found === undefined ? undefined : translations[found]
-  if (found === undefined || said === undefined) return own
-  const { description, on_error: onError, phrases = {}, rules: there } = said
+  const translation = found === undefined ? undefined : translations[found]
+  if (found === undefined || translation === undefined) return own
+  const { description, on_error: onError, phrases = {}, rules: translatedRules } = translation
   return {
     ...own,
     language: found,
     description: description ?? own.description,
-    rules: there ?? own.rules,
+    rules: translatedRules ?? own.rules,
     on_error: onError ?? own.on_error,
     phrases: {
       hit: phrases.hit ?? own.phrases.hit,
