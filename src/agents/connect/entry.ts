@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import {
+  createScanner,
   findNodeAtLocation,
   getNodeValue,
   type Node,
@@ -78,17 +79,26 @@ export function withoutHook(text: string, { file, path }: Target): string {
   return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : without(text, own)
 }
 
-/** Takes out an element or a property with its comma; comments beside it stay. */
+/** Removes an array element or a property, with its comma. Comments next to it stay. */
 function without(text: string, { length, offset, parent }: Node): string {
-  const siblings = parent?.children ?? []
-  const at = siblings.findIndex((one) => one.offset === offset)
-  const next = siblings[at + 1]
-  if (next) return text.slice(0, offset) + text.slice(next.offset)
-  const before = siblings[at - 1]
-  const rest = text.slice(offset + length)
-  if (!before) return text.slice(0, offset) + rest
-  const end = before.offset + before.length
-  return text.slice(0, end) + text.slice(end, offset).replace(',', '').trimEnd() + rest
+  const [head, rest] = [text.slice(0, offset), text.slice(offset + length)]
+  const following = commaIn(rest)
+  if (following !== undefined) return head + (rest.slice(0, following) + rest.slice(following + 1)).trimStart()
+  const previous = parent?.children?.findLast((one) => one.offset < offset)
+  if (!previous) return head + rest
+  const end = previous.offset + previous.length
+  const comma = end + (commaIn(head.slice(end)) ?? 0)
+  const gap = head.slice(comma + 1)
+  // A line comment keeps its line break, or it would swallow the closing bracket.
+  const needsBreak = gap.includes('//') && !/^\r?\n/.test(rest)
+  return head.slice(0, comma) + (needsBreak ? gap.replace(/[ \t]+$/, '') : gap.trimEnd()) + rest
+}
+
+/** Returns the offset of the comma that a text starts with, ignoring white space and comments. */
+function commaIn(text: string): number | undefined {
+  const scanner = createScanner(text, true)
+  scanner.scan()
+  return text[scanner.getTokenOffset()] === ',' ? scanner.getTokenOffset() : undefined
 }
 
 function jsonWith(text: string, { entry, file, path }: EntryTarget): string {

@@ -129,3 +129,14 @@ test('several hooks in one file are added and removed in any order', () => {
       assert.equal(gone.includes(word), text.includes(word), gone)
   }
 })
+
+test("comments and trailing commas next to a removed entry leave valid JSON with the user's comments", () => {
+  const text = '{\n  "mcpServers": {\n    // staging database\n    "db": { "command": "db" }\n  }\n}\n'
+  assert.equal(withoutEntry(withEntry(text, json), json), text)
+  assert.equal(withoutEntry('{ "mcpServers": { "mcp-swarm": {} }, }', json), '{ }')
+  assert.equal(
+    withoutEntry('{ "a": 1 /* x, y */, "mcpServers": { "mcp-swarm": {} } }', json),
+    '{ "a": 1 /* x, y */ }',
+  )
+  assert.equal(withoutEntry('{ "a": 1, // x\n "mcpServers": { "mcp-swarm": {} } }', json), '{ "a": 1 // x\n }')
+})
