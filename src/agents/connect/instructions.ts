@@ -2,7 +2,9 @@
 
 const BEGIN = '<!-- mcp-swarm: begin; `mcp-swarm disconnect` removes this block -->'
 const END = '<!-- mcp-swarm: end -->'
-const BLOCK = /(?:\r?\n)?<!-- mcp-swarm: begin[^\n]*\n[\s\S]*?<!-- mcp-swarm: end -->\r?\n?/
+/** The block and the empty line above it. A start marker without its end marker does not match: the user's text follows it. */
+const BLOCK =
+  /(?:(?<=\n)\r?\n)?<!-- mcp-swarm: begin[^\n]*\n(?:(?!<!-- mcp-swarm: begin)[\s\S])*?<!-- mcp-swarm: end -->\r?\n?/
 
 const WITH_TOOLS = `When a command, build or test fails, first call the tool \`resolve_error\` of the MCP server \`mcp-swarm\` with its output:
 a colleague may have fixed it already. Say with \`report_outcome\` whether the fix worked. When you fixed an error that it

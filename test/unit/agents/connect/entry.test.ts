@@ -140,3 +140,11 @@ test("comments and trailing commas next to a removed entry leave valid JSON with
   )
   assert.equal(withoutEntry('{ "a": 1, // x\n "mcpServers": { "mcp-swarm": {} } }', json), '{ "a": 1 // x\n }')
 })
+
+test("the user's text around the instructions survives a missing marker or empty line", () => {
+  const block = withBlock('', true)
+  assert.equal(withoutBlock(`# Rules\n${block}Be brief.\n`), '# Rules\nBe brief.\n')
+  const damaged = `${block.replace('<!-- mcp-swarm: end -->\n', '')}Be brief.\n`
+  assert.equal(withoutBlock(withBlock(damaged, true)), damaged)
+  assert.match(withBlock(withBlock(damaged, true), true), /Be brief/)
+})
