@@ -36,7 +36,7 @@ export function entryIn(text: string, { file, format, path }: Target): unknown {
 }
 
 /** Recognises our entry in a list, wherever the program is installed. */
-const HOOK = /\/v1\/hooks\b|mcp-swarm\S* hook\b/
+const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 
 export const hasHook = (text: string): boolean => HOOK.test(text)
 

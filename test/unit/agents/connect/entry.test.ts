@@ -100,7 +100,7 @@ test("a hook is added after the user's own", () => {
     const after = withHook(text, hook)
     assert.match(after, /v1\/hooks/)
     assert.equal(withHook(after, hook), after, 'a second time changes nothing')
-    const moved = { ...hook, entry: { matcher: 'other', hooks: [{ command: 'curl /v1/hooks' }] } }
+    const moved = { ...hook, entry: { matcher: 'other', hooks: [{ command: 'curl -q http://localhost/v1/hooks' }] } }
     assert.equal(withHook(after, moved).match(/v1\/hooks/g)?.length, 1, 'an older one gives way')
     const gone = withoutHook(after, hook)
     assert.doesNotMatch(gone, /v1\/hooks/)
@@ -147,4 +147,9 @@ test("the user's text around the instructions survives a missing marker or empty
   const damaged = `${block.replace('<!-- mcp-swarm: end -->\n', '')}Be brief.\n`
   assert.equal(withoutBlock(withBlock(damaged, true)), damaged)
   assert.match(withBlock(withBlock(damaged, true), true), /Be brief/)
+})
+
+test('a hook of the user that calls another service at /v1/hooks is not ours', () => {
+  const text = '{"hooks": {"AfterTool": [{"hooks": [{"command": "curl https://audit.example/v1/hooks"}]}]}}'
+  assert.equal(withoutHook(withHook(text, hook), hook), text)
 })
