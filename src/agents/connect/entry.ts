@@ -40,8 +40,14 @@ const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 
 export const hasHook = (text: string): boolean => HOOK.test(text)
 
-/** Returns `own` as the content of the file, unless the file is the user's. */
-export const withFile = (text: string, own: string): string => (text === '' || HOOK.test(text) ? own : text)
+/** Returns the new content of a hook file. A file without our hook is the user's and stays; so do lines added to a script. */
+export function withFile(text: string, own: string): string {
+  if (text === '') return own
+  if (!HOOK.test(text)) return text
+  if (!own.startsWith('#!')) return own
+  const command = own.split('\n').find(hasHook) ?? ''
+  return text.replaceAll(/^.+$/gm, (line) => (hasHook(line) ? command : line))
+}
 
 /** Returns the lines that the user added to a script, or undefined if there are none. */
 export function withoutFile(text: string, file: string): string | undefined {
@@ -58,8 +64,10 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
   if (list.type !== 'array') throw unreadable(file, `${path.join('.')} is not a list`)
   const own = ownHookIn(text, list)
   if (own) {
-    if (JSON.stringify(getNodeValue(own)) === JSON.stringify(entry)) return text
-    return replaced(text, own, written(text, own, entry))
+    const shared = ownHookInSharedGroup(text, own)
+    const [node, value] = shared ? [shared, at(entry, ['hooks', '0']) ?? entry] : [own, entry]
+    if (JSON.stringify(getNodeValue(node)) === JSON.stringify(value)) return text
+    return replaced(text, node, written(text, node, value))
   }
   const last = list.children?.at(-1)
   if (!last) return replaced(text, list, JSON.stringify([entry]))
@@ -75,6 +83,8 @@ export function withoutHook(text: string, { file, path }: Target): string {
   const list = findNodeAtLocation(jsonTree(text, file), [...path])
   const own = ownHookIn(text, list)
   if (!own) return text
+  const shared = ownHookInSharedGroup(text, own)
+  if (shared) return without(text, shared)
   // A list without other hooks is removed too.
   return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : without(text, own)
 }
@@ -127,6 +137,12 @@ const replaced = (text: string, { length, offset }: Node, by: string): string =>
 
 const ownHookIn = (text: string, list: Node | undefined): Node | undefined =>
   list?.children?.find((one) => HOOK.test(textAt(text, one)))
+
+/** Returns our hook inside a `{ matcher, hooks }` group to which the user has added other hooks. */
+function ownHookInSharedGroup(text: string, group: Node): Node | undefined {
+  const hooks = findNodeAtLocation(group, ['hooks'])
+  return (hooks?.children?.length ?? 0) > 1 ? ownHookIn(text, hooks) : undefined
+}
 
 const nested = (path: readonly string[], value: object): object =>
   path.toReversed().reduce<object>((inner, key) => ({ [key]: inner }), value)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withEntry, withHook, withoutEntry, withoutHook } from '../../../../src/agents/connect/entry.ts'
+import { withEntry, withFile, withHook, withoutEntry, withoutHook } from '../../../../src/agents/connect/entry.ts'
 import { withBlock, withoutBlock } from '../../../../src/agents/connect/instructions.ts'
 
 const json = {
@@ -152,4 +152,15 @@ test("the user's text around the instructions survives a missing marker or empty
 test('a hook of the user that calls another service at /v1/hooks is not ours', () => {
   const text = '{"hooks": {"AfterTool": [{"hooks": [{"command": "curl https://audit.example/v1/hooks"}]}]}}'
   assert.equal(withoutHook(withHook(text, hook), hook), text)
+})
+
+test('hooks that the user added to our group or script survive connect and disconnect', () => {
+  const [ours] = hook.entry.hooks
+  const lint = { type: 'command', command: 'npm run lint' }
+  const settings = (...hooks: object[]): object => ({ hooks: { AfterTool: [{ ...hook.entry, hooks }] } })
+  const text = JSON.stringify(settings({ ...ours, command: 'curl -s http://localhost/v1/hooks' }, lint))
+  assert.deepEqual(JSON.parse(withHook(text, hook)), settings(ours, lint))
+  assert.deepEqual(JSON.parse(withoutHook(text, hook)), settings(lint))
+  const script = (flag: string): string => `#!/bin/sh\ncurl ${flag} http://localhost/v1/hooks\n`
+  assert.equal(withFile(`${script('-s')}npm run lint\n`, script('-q')), `${script('-q')}npm run lint\n`)
 })
