@@ -35,6 +35,10 @@ export function entryIn(text: string, { file, format, path }: Target): unknown {
   return found && getNodeValue(found)
 }
 
+/** Returns whether a file has the format of a target, and so may contain its entry. */
+export const hasFormatOf = ({ format }: Target, file: string): boolean =>
+  format === 'toml' ? file.endsWith('.toml') : /\.jsonc?$/.test(file)
+
 /** Recognises our entry in a list, wherever the program is installed. */
 const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 

@@ -9,11 +9,11 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, extname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
-import { withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
+import { hasFormatOf, withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
 import { withBlock, withoutBlock } from './instructions.ts'
 
 /** A change of an agent's file. */
@@ -170,8 +170,7 @@ function cleaned(text: string, file: string, client: Client, place: Place): stri
   )
   if (hooks.some((hook) => 'text' in hook)) return withoutFile(text, file)
   const left = hooks.reduce((all, hook) => ('path' in hook ? withoutHook(all, { ...hook, file }) : all), text)
-  const isServers = target !== undefined && extname(target.file) === extname(file)
-  return isServers ? withoutEntry(left, { ...target, file }) : left
+  return target && hasFormatOf(target, file) ? withoutEntry(left, { ...target, file }) : left
 }
 
 /** Returns undefined if there is no such file. Throws SWARM_BAD_CONFIG for an unreadable one. */

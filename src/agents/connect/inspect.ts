@@ -1,7 +1,6 @@
-import { extname } from 'node:path'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { type Client, NO_SERVER, type Place } from './clients.ts'
-import { entryIn, hasHook } from './entry.ts'
+import { entryIn, hasFormatOf, hasHook } from './entry.ts'
 import { textOf } from './files.ts'
 
 /* Reads back what `connect` wrote. Agents stay silent when their server or hooks do not work, so `doctor` says it. */
@@ -42,7 +41,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
       written.includes(file) && faults.push({ why, isOfUser: ofUser.includes(file), next })
     try {
       const text = textOf(file) ?? ''
-      const entry = target && extname(target.file) === extname(file) ? entryIn(text, { ...target, file }) : undefined
+      const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
       const command = commandOf(entry)
       hasServer ||= entry !== undefined
       hasHooks ||= hasHook(text)

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { Home } from '../../../support/cli.ts'
+
+test('disconnect removes the entry from an edited opencode.jsonc of a project', async (t) => {
+  const home = new Home(t)
+  const options = { env: { HOME: home.dir } }
+  const file = join(home.dir, 'opencode.jsonc')
+  writeFileSync(file, '{\n  "theme": "dark"\n}\n')
+  await home.cli(['connect', 'opencode', '--scope', 'project', '--no-test'], options)
+  appendFileSync(file, '// mine\n')
+  await home.cli(['disconnect'], options)
+  assert.equal(readFileSync(file, 'utf8'), '{\n  "theme": "dark"\n}\n// mine\n')
+})
