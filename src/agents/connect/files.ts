@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -202,9 +203,11 @@ function replace(file: string, text: string): void {
   try {
     mkdirSync(dirname(file), { recursive: true })
     const real = existsSync(file) ? realpathSync(file) : file
-    const mode = existsSync(real) ? statSync(real).mode & 0o777 : text.startsWith('#!') ? 0o755 : 0o644
+    const mode = statSync(real, { throwIfNoEntry: false })?.mode
     const draft = `${real}.mcp-swarm`
-    writeFileSync(draft, text, { mode })
+    writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644) })
+    // The umask applies to new files only.
+    if (mode !== undefined) chmodSync(draft, mode & 0o777)
     renameSync(draft, real)
   } catch (error) {
     throw new SwarmError(

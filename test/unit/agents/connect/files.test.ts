@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../../../support/cli.ts'
@@ -13,4 +13,13 @@ test('disconnect removes the entry from an edited opencode.jsonc of a project', 
   appendFileSync(file, '// mine\n')
   await home.cli(['disconnect'], options)
   assert.equal(readFileSync(file, 'utf8'), '{\n  "theme": "dark"\n}\n// mine\n')
+})
+
+test('connect keeps the mode of a file, whatever the umask', async (t) => {
+  const home = new Home(t)
+  const file = join(home.dir, 'AGENTS.md')
+  writeFileSync(file, '# Rules\n')
+  chmodSync(file, 0o666)
+  await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
+  assert.equal(statSync(file).mode & 0o777, 0o666)
 })
