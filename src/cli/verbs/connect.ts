@@ -78,8 +78,8 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
     try {
       // A file that several clients read is changed once.
       for (const change of connecting(client, flags.scope, place, server)) {
-        done.push(change)
         if (flags.dryRun !== true) connections.apply(change)
+        done.push(change)
       }
     } catch (error) {
       exit = printError(error, flags.verbose ?? false)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../../../support/cli.ts'
@@ -22,4 +22,13 @@ test('connect keeps the mode of a file, whatever the umask', async (t) => {
   chmodSync(file, 0o666)
   await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
   assert.equal(statSync(file).mode & 0o777, 0o666)
+})
+
+test('a file that cannot be written is not listed as written', async (t) => {
+  const home = new Home(t)
+  // A folder in the place of the temporary file stops root too.
+  mkdirSync(join(home.dir, 'AGENTS.md.mcp-swarm'))
+  const { stderr, stdout } = await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
+  assert.match(stderr, /cannot be written/)
+  assert.equal(stdout, '')
 })
