@@ -161,14 +161,22 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
   const connections = new Connections(stateOf(flags).root)
   const clients = clientsNamed(names.length > 0 ? names : connections.clients)
   const done: Change[] = []
-  for (const client of clients)
-    for (const change of connections.disconnecting(client, place)) {
-      done.push(change)
-      connections.release(change, flags.dryRun === true)
+  let exit = 0
+  for (const client of clients) {
+    try {
+      for (const change of connections.disconnecting(client, place)) {
+        connections.release(change, flags.dryRun === true)
+        done.push(change)
+      }
+    } catch (error) {
+      exit = printError(error, flags.verbose ?? false)
     }
-  return show(flags, { schema: 1, changes: done.map(changeView) }, () => {
+  }
+  if (exit !== 0 && done.length === 0) return exit
+  show(flags, { schema: 1, changes: done.map(changeView) }, () => {
     if (done.length === 0) return 'no agent is connected'
     if (flags.dryRun === true) return joinLines(...done.filter(isChanged).map(diffText))
     return table(done.map((one) => [one.client, isChanged(one) ? 'cleaned' : 'unchanged', one.file]))
   })
+  return exit
 }

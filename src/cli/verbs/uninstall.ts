@@ -34,11 +34,18 @@ export function uninstall(flags: Common & { readonly yes?: boolean }): number {
   if (flags.yes) {
     const [program = '', ...before] = ownCommand()
     const place = ['--state-dir', root]
+    const disconnected = spawnSync(program, [...before, 'disconnect', ...place], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    })
+    // The state directory has the only record of which files to clean.
+    if (disconnected.status !== 0) {
+      say('an agent is still connected, so no node was removed')
+      return 1
+    }
     const service = ['service', 'uninstall', '--user']
     const services = [service, ...nodes.map((name) => [...service, '--name', name])]
     // Each fails where there is nothing to undo, such as a service that was never installed.
-    for (const args of [['disconnect', ...place], ...services, ['stop', '--all', '--leave', ...place]])
-      spawnSync(program, [...before, ...args])
+    for (const args of [...services, ['stop', '--all', '--leave', ...place]]) spawnSync(program, [...before, ...args])
     const running = knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     if (running.length > 0) {
       say(`${running.map(({ name }) => name).join(', ')} did not stop, so nothing was removed`)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../../../support/cli.ts'
@@ -31,4 +31,15 @@ test('a file that cannot be written is not listed as written', async (t) => {
   const { stderr, stdout } = await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
   assert.match(stderr, /cannot be written/)
   assert.equal(stdout, '')
+})
+
+test('a damaged file of one agent stops neither the disconnection of others, nor is it forgotten by uninstall', async (t) => {
+  const home = new Home(t)
+  const options = { env: { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir } }
+  await home.cli(['connect', 'codex', 'gemini', '--no-test'], options)
+  appendFileSync(join(home.dir, '.codex/config.toml'), 'b = = 2\n')
+  const { code, stderr } = await home.cli(['uninstall', '--yes'], options)
+  assert.equal(existsSync(join(home.dir, '.gemini/settings.json')), false)
+  assert.match(stderr, /config\.toml cannot be read/)
+  assert.deepEqual([code, existsSync(join(home.dir, 'connections.json'))], [1, true])
 })
