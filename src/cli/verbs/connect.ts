@@ -37,10 +37,12 @@ function hookHere(launcher: string, flags: Common): HookCommand {
   const hasCurl = process.platform !== 'win32' && which('curl') !== undefined
   // -q: without the user's .curlrc, which may add to the output.
   const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
+  // Like the socket, these flags select the node whatever variables the agent has.
+  const node = ['--state-dir', stateOf(flags).root, ...(flags.name === undefined ? [] : ['--name', flags.name])]
   return (form) =>
     hasCurl
       ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`} || true`
-      : `${shellWord(launcher)} hook${form === undefined ? '' : ` --client ${form}`}`
+      : [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node].map(shellWord).join(' ')
 }
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the state directory. */

@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { which } from '../../../../src/cli/launcher.ts'
 import { Home } from '../../../support/cli.ts'
 
 test('disconnect removes the entry from an edited opencode.jsonc of a project', async (t) => {
@@ -42,4 +52,15 @@ test('a damaged file of one agent stops neither the disconnection of others, nor
   assert.equal(existsSync(join(home.dir, '.gemini/settings.json')), false)
   assert.match(stderr, /config\.toml cannot be read/)
   assert.deepEqual([code, existsSync(join(home.dir, 'connections.json'))], [1, true])
+})
+
+test('without curl, the hook names the node that was connected', async (t) => {
+  const home = new Home(t)
+  const bin = join(home.dir, 'bin')
+  mkdirSync(bin)
+  symlinkSync(process.execPath, join(bin, 'node'))
+  for (const name of ['find', 'uname']) symlinkSync(which(name) ?? '', join(bin, name))
+  await home.cli(['connect', 'cline', '--name', 'atlas', '--no-test'], { env: { HOME: home.dir, PATH: bin } })
+  const script = readFileSync(join(home.dir, '.cline/hooks/PreToolUse'), 'utf8')
+  assert.ok(script.endsWith(` hook --client cline --state-dir ${home.dir} --name atlas\n`), script)
 })
