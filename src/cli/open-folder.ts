@@ -10,12 +10,22 @@ const ROOTS = 'mcp-swarm-roots'
 /** Longest wait for its answer, milliseconds. */
 const ROOTS_MS_MAX = 1_000
 
+/** Returns false in the home folder and in `/`. A process whose folder was deleted moves to `/`. */
+function isInWorkingFolder(): boolean {
+  try {
+    return ![homedir(), dirname(process.cwd())].includes(process.cwd())
+  } catch {
+    process.chdir('/')
+    return false
+  }
+}
+
 /**
  * The folder that an agent works in. Agents in a terminal start their servers there. Editors start them in the home
  * folder or in `/`, and name the open folder as a root of MCP; Cursor also in a variable.
  */
 export class OpenFolder {
-  readonly #isUnknown = [homedir(), dirname(process.cwd())].includes(process.cwd())
+  readonly #isUnknown = !isInWorkingFolder()
   /** A path or a URL that the editor named, until it is entered. */
   #named = this.#isUnknown ? process.env['WORKSPACE_FOLDER_PATHS']?.split(',')[0] : undefined
   #project = projectHere()

@@ -18,10 +18,20 @@ export interface Clone {
 }
 
 /** Returns the project of this folder. Undefined without a remote or Git. */
-export const projectHere = async (cwd = process.cwd()): Promise<string | undefined> => (await cloneHere(cwd))?.project
+export const projectHere = async (cwd?: string): Promise<string | undefined> => (await cloneHere(cwd))?.project
+
+/** Returns undefined if the current folder was deleted. */
+function currentFolder(): string | undefined {
+  try {
+    return process.cwd()
+  } catch {
+    return undefined
+  }
+}
 
 /** Returns undefined outside a repository. */
-export async function cloneHere(cwd = process.cwd()): Promise<Clone | undefined> {
+export async function cloneHere(cwd = currentFolder()): Promise<Clone | undefined> {
+  if (cwd === undefined) return undefined
   // Starting Git takes a tenth of a short command's run time, so calls that cannot find anything are skipped.
   const folder = process.env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
+import { promisify } from 'node:util'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
-import { Home } from '../../support/cli.ts'
+import { Home, LAUNCHER } from '../../support/cli.ts'
 
 /** Returns a home in which a function answers in place of a node. */
 async function homeWith(t: TestContext, answer: RequestListener, lock: object = { pid: process.pid }): Promise<Home> {
@@ -145,3 +146,14 @@ for (const verb of ['run', 'ci'])
     assert.deepEqual(await once(child, 'close'), [3, null])
     assert.equal(child.output(), 'Error: boom\n')
   })
+
+test('resolve and mcp work in a folder that was deleted', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.end('{"fixes":[{}]}'))
+  const inDeleted = async (command: string): Promise<string> => {
+    const line = `mkdir gone && cd gone && rmdir ../gone && ${command} --state-dir "$1/state" --name atlas`
+    return (await promisify(execFile)('sh', ['-c', line, LAUNCHER, home.dir], { cwd: home.dir, env: home.env }))
+      .stdout
+  }
+  assert.equal(await inDeleted('"$0" resolve --json zork'), '{"fixes":[{}]}\n')
+  assert.equal(await inDeleted(`echo '{"id":1,"method":"tools/call"}' | "$0" mcp`), '{"fixes":[{}]}\n')
+})
