@@ -18,9 +18,9 @@ export interface RpcMessage extends Asked {
   readonly result?: { readonly roots?: readonly { readonly uri?: string }[] }
 }
 
-export function parsed(text: string): RpcMessage | undefined {
+export function parsed(text: string): RpcMessage | null | undefined {
   try {
-    return JSON.parse(text) as RpcMessage
+    return JSON.parse(text) as RpcMessage | null
   } catch {
     return undefined
   }

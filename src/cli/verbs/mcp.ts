@@ -21,6 +21,10 @@ export async function mcp(flags: Common): Promise<number> {
       printFailure(null, -32700, 'the line is not JSON: send one JSON-RPC message per line')
       continue
     }
+    if (message === null) {
+      printFailure(null, -32600, 'null is not a JSON-RPC message')
+      continue
+    }
     const { id, method, params } = message
     client.info = params?.clientInfo ?? params?._meta?.['io.modelcontextprotocol/clientInfo'] ?? client.info
     client.hasRoots ||= params?.capabilities?.roots !== undefined

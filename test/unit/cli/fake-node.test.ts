@@ -157,3 +157,8 @@ test('resolve and mcp work in a folder that was deleted', async (t) => {
   assert.equal(await inDeleted('"$0" resolve --json zork'), '{"fixes":[{}]}\n')
   assert.equal(await inDeleted(`echo '{"id":1,"method":"tools/call"}' | "$0" mcp`), '{"fixes":[{}]}\n')
 })
+
+test('mcp refuses a line that is null instead of crashing', async (t) => {
+  const { stdout } = await new Home(t).cli(['mcp'], { input: 'null\n' })
+  assert.match(stdout, /"id":null,"error":\{"code":-32600/)
+})
