@@ -78,7 +78,7 @@ async function writeWhole(
   lines: Readable,
   through: (chunks: AsyncIterable<Buffer>) => AsyncGenerator<Uint8Array>,
 ): Promise<void> {
-  const part = `${target}.part`
+  const part = `${target}.${crypto.randomUUID().slice(0, 8)}.part`
   try {
     await pipeline(lines, through, createWriteStream(part, { mode: 0o600, flush: true }))
     renameSync(part, target)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
@@ -161,4 +161,12 @@ test('resolve and mcp work in a folder that was deleted', async (t) => {
 test('mcp refuses a line that is null instead of crashing', async (t) => {
   const { stdout } = await new Home(t).cli(['mcp'], { input: 'null\n' })
   assert.match(stdout, /"id":null,"error":\{"code":-32600/)
+})
+
+test('export leaves an existing FILE.part alone', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.end('{}\n'))
+  writeFileSync(join(home.dir, 'all.jsonl.part'), 'mine')
+  await home.cli(['export', 'all.jsonl', ...NODE])
+  const texts = ['all.jsonl', 'all.jsonl.part'].map((name) => readFileSync(join(home.dir, name), 'utf8'))
+  assert.deepEqual(texts, ['{}\n', 'mine'])
 })
