@@ -29,6 +29,7 @@ export function postTo(flags: CiFlags): Post | undefined {
     throw wrongUsage(`"${address}" is not a valid address`, 'Use one such as https://192.0.2.10:7743.')
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
+  const name = address ?? 'the node of this machine'
   const key = process.env['SWARM_API_KEY']
   return async <Path extends string>(path: Path, body: object, headers = {}) => {
     const reply = await httpCall({
@@ -48,7 +49,7 @@ export function postTo(flags: CiFlags): Post | undefined {
         )
       throw new SwarmError(
         'SWARM_NO_NODE',
-        `${address ?? 'the node of this machine'} does not answer: ${why}`,
+        `${name} does not answer: ${why}`,
         address && connectionHint(codeOf(error)),
       )
     })
@@ -56,7 +57,7 @@ export function postTo(flags: CiFlags): Post | undefined {
     if (answer === undefined)
       throw new SwarmError(
         'SWARM_NO_NODE',
-        `${address} answered with status ${reply.statusCode}, but not like a node`,
+        `${name} answered with status ${reply.statusCode}, but not like a node`,
         reply.statusCode === 413
           ? 'Let the reverse proxy accept bodies of 20 MiB (nginx: client_max_body_size 20m).'
           : 'Check the address, whose path is not used, and the reverse proxy: see docs/proxies.md.',
@@ -64,7 +65,7 @@ export function postTo(flags: CiFlags): Post | undefined {
     if (reply.statusCode === 401)
       throw new SwarmError(
         'SWARM_UNAUTHORIZED',
-        `${address} does not accept ${key ? 'the key in SWARM_API_KEY' : 'requests without a key'}`,
+        `${name} does not accept ${key ? 'the key in SWARM_API_KEY' : 'requests without a key'}`,
         'Make a key there with `mcp-swarm keys new`, and set SWARM_API_KEY to it.',
       )
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as Problem)

@@ -170,3 +170,9 @@ test('export leaves an existing FILE.part alone', async (t) => {
   const texts = ['all.jsonl', 'all.jsonl.part'].map((name) => readFileSync(join(home.dir, name), 'utf8'))
   assert.deepEqual(texts, ['{}\n', 'mine'])
 })
+
+test('errors of the local node do not call it "undefined"', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.writeHead(401).end('{}'))
+  const { stderr } = await home.cli(['ci', ...NODE, '--', 'sh', '-c', 'echo zork; exit 1'])
+  assert.match(stderr, /the node of this machine does not accept/)
+})
