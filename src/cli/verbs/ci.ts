@@ -102,7 +102,7 @@ const usesStarter = (): Promise<boolean> =>
     .catch(() => true)
 
 /** A report needs a place: the first file of the project that the output names with a line. */
-function issueOf({ id, title }: Fix, text: string, output: string): Issue {
+export function issueOf({ id, title }: Fix, text: string, output: string): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
   const place = [...output.matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relative(root, resolve(file)), line: Number(line) }))
@@ -113,7 +113,8 @@ function issueOf({ id, title }: Fix, text: string, output: string): Issue {
     ...(place ?? { file: '.gitlab-ci.yml', line: 1 }),
   }
 }
-const PLACE = /((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
+/** The lookbehind keeps the search linear: a word is tried from its start only. */
+const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
 
 /** Reports that the fix worked, if the files changed since the failure. */
 async function reportSuccess(note: string, post: Post | undefined): Promise<void> {

@@ -5,6 +5,8 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
 import { postTo } from '../../../src/cli/ci-report.ts'
+import { issueOf } from '../../../src/cli/verbs/ci.ts'
+import type { Fix } from '../../../src/engine/index.ts'
 import { selfSigned } from '../../../src/gateway/tls/self-signed.ts'
 
 test('a certificate that a node made leads to NODE_EXTRA_CA_CERTS', async (t) => {
@@ -30,4 +32,15 @@ test('the body limit of a reverse proxy leads to its setting', async (t) => {
   t.after(() => server.close())
   const post = postTo({ node: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
   await assert.rejects(async () => post?.('/v1/resolve', {}), { next: /client_max_body_size/ })
+})
+
+test('ci is not slowed down by a very long word in the output', () => {
+  const began = performance.now()
+  const { file, line } = issueOf(
+    { id: 'k_1', title: 'Zork' } as Fix,
+    '',
+    `${'a'.repeat(100_000)} at ./package.json:3`,
+  )
+  assert.deepEqual([file, line], ['package.json', 3])
+  assert.ok(performance.now() - began < 2_000)
 })
