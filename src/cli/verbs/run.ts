@@ -111,14 +111,20 @@ export async function runBare(
   process.on('SIGTERM', pass).on('SIGHUP', pass)
   const terminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   const script = terminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
-  const child = script
-    ? spawn(script, ['-qefc', [command, ...rest].map(quote).join(' '), '/dev/null'], {
-        stdio: ['inherit', 'pipe', 'inherit'],
-      })
-    : spawn(command, rest, {
-        stdio: ['inherit', 'pipe', 'pipe'],
-        env: process.stdout.isTTY ? colourful(process.env) : process.env,
-      })
+  let child: ChildProcess
+  try {
+    child = script
+      ? spawn(script, ['-qefc', [command, ...rest].map(quote).join(' '), '/dev/null'], {
+          stdio: ['inherit', 'pipe', 'inherit'],
+        })
+      : spawn(command, rest, {
+          stdio: ['inherit', 'pipe', 'pipe'],
+          env: process.stdout.isTTY ? colourful(process.env) : process.env,
+        })
+  } catch (error) {
+    // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
+    return { code: reportNotStarted(command, error as Error, kept), isStopped }
+  }
   const { promise, resolve } = Promise.withResolvers<number>()
   let first = true
   /** The stream whose last line is not complete. An error from the other one must start on a line of its own. */
@@ -139,15 +145,7 @@ export async function runBare(
     keep('stderr', chunk)
     forward(chunk, process.stderr, child.stderr)
   })
-  child.once('error', (error: NodeJS.ErrnoException) => {
-    const missing = error.code === 'ENOENT' || (error.code === 'EACCES' && isNowhere(command))
-    const why = missing ? 'command not found' : error.code === 'EACCES' ? 'permission denied' : error.message
-    say(`mcp-swarm: ${command}: ${why}`)
-    if (missing && /\s/.test(command)) say(`  next: For a line of the shell: mcp-swarm run -- sh -c '…'`)
-    // Asked about in the words of a shell, in which others have met it.
-    else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
-    resolve(missing ? NOT_FOUND : NOT_EXECUTABLE)
-  })
+  child.once('error', (error) => resolve(reportNotStarted(command, error, kept)))
   child.once('exit', (code, signal) => {
     const timer = setInterval(() => leaveOutputToCat(child), LATE_OUTPUT_MS)
     child.once('close', () => {
@@ -158,6 +156,17 @@ export async function runBare(
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT }
+}
+
+/** Prints why a command could not be started. Returns the exit code that a shell would. */
+function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoException, kept: HeadAndTail): number {
+  const missing = command === '' || code === 'ENOENT' || (code === 'EACCES' && isNowhere(command))
+  const why = missing ? 'command not found' : code === 'EACCES' ? 'permission denied' : message
+  say(`mcp-swarm: ${command}: ${why}`)
+  if (missing && /\s/.test(command)) say(`  next: For a line of the shell: mcp-swarm run -- sh -c '…'`)
+  // The error is looked up in the wording of bash, in which others will have shared it.
+  else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
+  return missing ? NOT_FOUND : NOT_EXECUTABLE
 }
 
 /**

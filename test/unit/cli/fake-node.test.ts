@@ -176,3 +176,10 @@ test('errors of the local node do not call it "undefined"', async (t) => {
   const { stderr } = await home.cli(['ci', ...NODE, '--', 'sh', '-c', 'echo zork; exit 1'])
   assert.match(stderr, /the node of this machine does not accept/)
 })
+
+test('run reports a command that cannot be started with the exit code of a shell', async (t) => {
+  const home = new Home(t)
+  writeFileSync(join(home.dir, 'file'), '')
+  assert.equal((await home.cli(['run', '--', ''])).code, 127)
+  assert.equal((await home.cli(['run', '--', 'file/program'])).code, 126)
+})
