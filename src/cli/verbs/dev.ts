@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { shellWord } from '../../common/index.ts'
 import { type Common, stateOf } from '../client.ts'
 import { ownCommand } from '../launcher.ts'
 import { out, paint, wrongUsage } from '../print.ts'
@@ -22,7 +23,7 @@ export async function dev(flags: DevFlags): Promise<number> {
   out(
     paint(
       'dim',
-      `files are in ${root}; in another terminal: export MCP_SWARM_STATE_DIR=${root}; then mcp-swarm nodes --name ${NAMES[0]}`,
+      `files are in ${root}; in another terminal: export MCP_SWARM_STATE_DIR=${shellWord(root)}; then mcp-swarm nodes --name ${NAMES[0]}`,
     ),
   )
   const children = NAMES.slice(0, nodes).map((name, index) => {

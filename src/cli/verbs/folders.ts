@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, relative, resolve, sep } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { shellWord } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
 import { counted, paint, plain, show, wrongUsage } from '../print.ts'
 
@@ -30,7 +31,7 @@ export async function foldersAdd(
   const name = as ?? (inside === '' || inside.startsWith('..') ? basename(path) : inside.split(sep).join('/'))
   const body = { name, path, key: key === undefined ? undefined : await keyIn(key) }
   const folder = await call(node, 'POST /v1/folders', { body })
-  const named = as === undefined && !inside.startsWith('..') ? '' : ` --as ${name}`
+  const named = as === undefined && !inside.startsWith('..') ? '' : ` --as ${shellWord(name)}`
   const hints = !existsSync(path)
     ? [`${path} does not exist; it is created when another machine has files for it`]
     : folder.machines.length === 0

@@ -13,7 +13,7 @@ import type { Status } from './status.ts'
 import { stopNode } from './stop.ts'
 import { VERSION } from '../version.ts'
 import { holderOf, nodePaths, readText, takeLock } from '../../common/files/index.ts'
-import { SwarmError } from '../../common/index.ts'
+import { shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
   loadConfig,
@@ -179,6 +179,8 @@ async function detach(node: Found, flags: StartFlags): Promise<number> {
   return 0
 }
 
+const commandLine = (args: readonly string[]): string => ['mcp-swarm', ...args].map(shellWord).join(' ')
+
 const runningText = ({ name }: Found, { api, node }: Status, how: string): string =>
   `${paint('green', '●')} ${paint('bold', name)} ${how}  ${api.url} · process ${node.pid} · stop it with: mcp-swarm stop --name ${name}`
 
@@ -202,7 +204,7 @@ export async function startBackground(node: Found, args: readonly string[], { js
   else {
     out(runningText(node, status, 'runs in the background'))
     await sayUpdates(node, status)
-    out(paint('dim', `  after a reboot, start it again: mcp-swarm ${args.join(' ')} --detach`))
+    out(paint('dim', `  after a reboot, start it again: ${commandLine(args)} --detach`))
   }
   return 0
 }
@@ -227,7 +229,7 @@ async function refuseOthers(node: Found, flags: StartFlags, args: readonly strin
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
     `"${node.name}" runs with other settings: ${others.map(({ key }) => key).join(', ')}`,
-    `Restart it with these: mcp-swarm ${args.map((arg, index) => (index === args.indexOf('start') ? 'restart' : arg)).join(' ')}`,
+    `Restart it with these: ${commandLine(args.with(args.indexOf('start'), 'restart'))}`,
   )
 }
 
@@ -275,7 +277,7 @@ export async function restart(flags: StartFlags): Promise<number> {
   } catch (error) {
     if (!(error instanceof SwarmError) || holderOf(node.paths.lock)) throw error
     // Only the stopped node knew its flags.
-    const again = `The node is stopped; start it with: mcp-swarm ${line.join(' ')} --detach`
+    const again = `The node is stopped; start it with: ${commandLine(line)} --detach`
     throw new SwarmError(error.code, error.why, error.next === undefined ? again : `${error.next}\n        ${again}`)
   }
 }

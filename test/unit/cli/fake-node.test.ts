@@ -183,3 +183,9 @@ test('run reports a command that cannot be started with the exit code of a shell
   assert.equal((await home.cli(['run', '--', ''])).code, 127)
   assert.equal((await home.cli(['run', '--', 'file/program'])).code, 126)
 })
+
+test('folders add quotes the name in its hint', async (t) => {
+  const folder = { name: 'my notes', path: '/notes', files: 0, machines: [], secrets: [], problems: [] }
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(folder)))
+  assert.match((await home.cli(['folders', 'add', '.', '--as', 'my notes', ...NODE])).stderr, /--as 'my notes' --key/)
+})
