@@ -177,7 +177,7 @@ export async function approve(names: readonly string[], flags: ApproveFlags): Pr
   const { all = false, guest, role } = flags
   if (all === names.length > 0)
     throw wrongUsage(
-      'no machine is named',
+      all ? 'names and --all cannot be combined' : 'no machine is named',
       'Name the machines to admit, or use --all; see `mcp-swarm nodes pending`.',
     )
   const listed = all ? (await call(flags, 'GET /v1/newcomers')).pending.map(({ node }) => node) : names

@@ -189,3 +189,8 @@ test('folders add quotes the name in its hint', async (t) => {
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(folder)))
   assert.match((await home.cli(['folders', 'add', '.', '--as', 'my notes', ...NODE])).stderr, /--as 'my notes' --key/)
 })
+
+test('nodes approve says that names and --all exclude each other', async (t) => {
+  const { stderr } = await new Home(t).cli(['nodes', 'approve', 'beta', '--all'])
+  assert.match(stderr, /names and --all cannot be combined/)
+})
