@@ -2,21 +2,25 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { temporaryFolder } from '../../common/files/index.ts'
+import { namesIn, temporaryFolder } from '../../common/files/index.ts'
 import { type Common, knownNodes, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
 import { paint, say, show, wrongUsage } from '../print.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
-  /^(?:connections\.json|swarm\.json|swarm\.key|nodes|registry|program|dev|elsewhere|mcp-swarm.*\.log)(?:\..*)?$/
+  /^(?:(?:connections\.json|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere)$/
+
+/** `dev` is a common name: it is ours only if it is the state directory of `mcp-swarm dev`. */
+const isOwn = (root: string, name: string): boolean =>
+  OWN.test(name) || (name === 'dev' && existsSync(join(root, name, 'swarm.json')))
 
 function ownFiles(root: string): readonly string[] {
-  const entries = existsSync(root) ? readdirSync(root).filter((name) => OWN.test(name)) : []
+  const entries = namesIn(root).filter((name) => isOwn(root, name))
   const config = join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm')
   const temporary = temporaryFolder()
   // Nodes with other state directories may have their sockets there.
-  const isShared = existsSync(temporary) && readdirSync(temporary).some((name) => name.endsWith('.sock'))
+  const isShared = namesIn(temporary).some((name) => name.endsWith('.sock'))
   const files = [...entries.map((name) => join(root, name)), config, ...(isShared ? [] : [temporary])]
   return files.filter((file) => existsSync(file))
 }

@@ -115,6 +115,18 @@ test('`mcp-swarm uninstall --state-dir` disconnects the agents that were connect
   assert.equal(existsSync(settings), false)
 })
 
+test('`mcp-swarm uninstall` leaves files whose names only resemble ours', async (t) => {
+  const home = new Home(t)
+  const mine = ['dev/shop/index.js', 'program.py', 'nodes.md', 'registry.json']
+  mkdirSync(join(home.dir, 'dev/shop'), { recursive: true })
+  for (const name of [...mine, 'swarm.key.next']) writeFileSync(join(home.dir, name), '')
+  await home.cli(['uninstall', '--yes'], { env: { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir } })
+  assert.deepEqual(
+    [...mine, 'swarm.key.next'].filter((name) => existsSync(join(home.dir, name))),
+    mine,
+  )
+})
+
 test('install does not replace a unit of another origin', async (t) => {
   const { env, home } = withSystemctl(t)
   const folder = join(home.dir, 'config/systemd/user')
