@@ -115,7 +115,9 @@ function quoted(text: string): string {
 const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
-export function plistText({ args, name, nodeFolder, program }: Service, log: string): string {
+export function plistText({ args, name, nodeFolder, program, tokenFile }: Service, log: string): string {
+  // launchd has no credentials as systemd does, so the node reads the file itself.
+  const token = tokenFile === undefined ? [] : ['--token-file', tokenFile]
   const text = (value: string): string => `<string>${escaped(value)}</string>`
   return `<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
@@ -125,7 +127,7 @@ export function plistText({ args, name, nodeFolder, program }: Service, log: str
   <key>Label</key>${text(name)}
   <key>ProgramArguments</key>
   <array>
-${[program, ...args].map((arg) => `    ${text(arg)}`).join('\n')}
+${[program, ...args, ...token].map((arg) => `    ${text(arg)}`).join('\n')}
   </array>
   <key>EnvironmentVariables</key>
   <dict><key>PATH</key>${text(`${nodeFolder}:/usr/local/bin:/usr/bin:/bin`)}</dict>

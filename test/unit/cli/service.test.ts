@@ -3,7 +3,14 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { agentState, installAgent, removeAgent, type Service, unitText } from '../../../src/cli/verbs/service.ts'
+import {
+  agentState,
+  installAgent,
+  plistText,
+  removeAgent,
+  type Service,
+  unitText,
+} from '../../../src/cli/verbs/service.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
 
 const analyzer = spawnSync('systemd-analyze', ['--version']).status === 0
@@ -157,4 +164,8 @@ test('on macOS it is a launch agent', (t) => {
   assert.equal(existsSync(file), false)
   assert.equal(readFileSync(calls, 'utf8'), 'bootstrap\nprint\nbootout\n')
   assert.throws(() => removeAgent('mcp-swarm'), /no service is installed/)
+})
+
+test('a launch agent is given the token file', () => {
+  assert.match(plistText(service, '/log'), /<string>--token-file<\/string>\s*<string>\/etc\/mcp-swarm\/token</)
 })
