@@ -13,8 +13,11 @@ interface Program {
 type Running = Pick<Reply<'GET /v1/status'>['node'], 'since' | 'version'>
 type Member = Pick<Reply<'GET /v1/nodes'>['nodes'][number], 'health' | 'name' | 'self' | 'standing' | 'version'>
 
-/** Compares releases such as 0.9.0 and 0.10.0. */
-const isNewer = (version: string, than: string): boolean => version.localeCompare(than, 'en', { numeric: true }) > 0
+/** Compares versions such as 0.9.0 and 0.10.0. A pre-release such as 1.0.0-rc.1 is older than its release. */
+function isNewer(version: string, than: string): boolean {
+  if (than.startsWith(`${version}-`)) return true
+  return !version.startsWith(`${than}-`) && version.localeCompare(than, 'en', { numeric: true }) > 0
+}
 
 /** Returns what to update or restart; empty if the node runs the installed program and no member is newer. */
 export function updatesFor(node: Running, members: readonly Member[], installed: Program): readonly string[] {

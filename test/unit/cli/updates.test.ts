@@ -44,3 +44,12 @@ test('the version of a guest or a stopped node does not count', () => {
     [],
   )
 })
+
+test('a release is newer than its release candidates', () => {
+  const notes = (here: string, there: string): number =>
+    updatesFor({ ...node, version: here }, [{ ...beta, version: there }], { ...installed, version: here }).length
+  assert.equal(notes('1.0.0', '1.0.0-rc.1'), 0)
+  assert.equal(notes('1.0.0-rc.1', '1.0.0'), 1)
+  assert.equal(notes('1.0.0-rc.9', '1.0.0-rc.10'), 1)
+  assert.equal(notes('0.9.0', '1.0.0-rc.1'), 1)
+})
