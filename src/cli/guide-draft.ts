@@ -91,7 +91,12 @@ const commitsIn = (log: string): readonly Commit[] =>
         .split('\n')
         .map((line) => line.split('\t'))
         .flatMap(([state, path]) => (path === undefined || state === 'D' ? [] : [{ path, isNew: state === 'A' }]))
-      return { id, subject, body: body.trim(), files: files.filter(({ path }) => !GENERATED.test(path)) }
+      return {
+        id,
+        subject: subject.trim(),
+        body: body.trim(),
+        files: files.filter(({ path }) => !GENERATED.test(path)),
+      }
     })
 
 const FIXUP = /^(?:(?:fixup|squash|amend)! *)+/
@@ -148,6 +153,6 @@ function stepOf({ body, files, subject }: Commit, packages: readonly string[]): 
 
 /** Removes `feat(cart): ` and similar prefixes. */
 const plainSubject = (subject: string): string => {
-  const bare = subject.replace(/^[a-z]+(?:\([^)]*\))?!?: /, '')
+  const bare = subject.replace(/^[a-z]+(?:\([^)]*\))?!?: +/, '')
   return `${bare.charAt(0).toUpperCase()}${bare.slice(1)}`
 }

@@ -87,3 +87,9 @@ test('says so when there are more commits than a guide has steps', async (t) => 
   assert.equal((await draftGuide('main..feature', folder)).guide.steps.length, 30)
   assert.match(String(write.mock.calls[0]?.arguments[0]), /at most 30 steps: the last 2 commits/)
 })
+
+test('spaces at the start of a subject are dropped', async (t) => {
+  const { commit, folder } = repository(t)
+  commit(' feat:  limit requests', { 'src/limit.js': '1' })
+  assert.equal((await draftGuide('main..feature', folder)).title, 'Limit requests')
+})
