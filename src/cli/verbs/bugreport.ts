@@ -15,6 +15,9 @@ const PARTS = ['version', 'doctor', 'status', 'nodes', 'leader', 'config list', 
 /** Time for one command; a node that hangs is a fault to be reported too. Milliseconds. */
 const PART_MS_MAX = 20_000
 
+/** Never matches. */
+const NOTHING = /(?!)/g
+
 /** Removes secrets, the names of the user and the home folder, and numbers the addresses of other machines. */
 export function anonymous(text: string, home: string = homedir(), user: string = userInfo().username): string {
   const hosts = new Map<string, string>()
@@ -24,8 +27,8 @@ export function anonymous(text: string, home: string = homedir(), user: string =
     return hosts.get(address) ?? address
   }
   return redact(text)
-    .text.replaceAll(home, '~')
-    .replaceAll(user === 'root' ? /$^/g : new RegExp(`\\b${RegExp.escape(user)}\\b`, 'g'), 'user')
+    .text.replaceAll(home.length > 1 ? home : NOTHING, '~')
+    .replaceAll(user === 'root' ? NOTHING : new RegExp(`\\b${RegExp.escape(user)}\\b`, 'g'), 'user')
     .replaceAll(/\b(?:\d{1,3}\.){3}\d{1,3}\b/g, numbered)
     .replaceAll(/(?<!\w)[\da-f]*:[\da-f:]*[\da-f]\b/gi, (found) => (isIPv6(found) ? numbered(found) : found))
 }

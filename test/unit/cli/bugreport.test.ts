@@ -16,3 +16,7 @@ test('a report keeps the times of the log, and numbers short IPv6 addresses too'
     '13:46:09 info  at 2026-12-26T13:46:09Z /ip6/address-1/tcp/1, [address-2]:7801, address-3: and /ip6/::1/',
   )
 })
+
+test('a report keeps its paths if the home folder is /, as in many containers', () => {
+  assert.equal(anonymous('/var/lib/mcp-swarm', '/', 'anna'), '/var/lib/mcp-swarm')
+})
