@@ -38,4 +38,6 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   commit('Fix the tests', { 'tsconfig.json': '{\n  "strict": true\n}\n' })
   git('notes', 'add', '-m', 'error TS7006: Parameter implicitly has an any type')
   assert.match((await gitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
+  git('config', 'diff.noprefix', 'true')
+  assert.equal((await gitFixes(folder)).length, 2, "whatever the user's settings for diffs")
 })
