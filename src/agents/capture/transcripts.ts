@@ -170,12 +170,13 @@ export interface Transcript {
 /** Reads all sessions of a user. Unreadable files are skipped. */
 export function* transcripts(home: string, env: NodeJS.ProcessEnv = {}): Generator<Transcript> {
   const homes = agentHomes(home, env)
-  for (const [agent, pattern, reader] of [
-    ['Claude Code', join(homes.claude, 'projects/**/*.jsonl'), claude],
-    ['Codex', join(homes.codex, 'sessions/**/*.jsonl'), codex],
-    ['Gemini CLI', join(homes.gemini, 'tmp/*/chats/*.{json,jsonl}'), gemini],
+  for (const [agent, cwd, pattern, reader] of [
+    ['Claude Code', homes.claude, 'projects/**/*.jsonl', claude],
+    ['Codex', homes.codex, 'sessions/**/*.jsonl', codex],
+    ['Gemini CLI', homes.gemini, 'tmp/*/chats/*.{json,jsonl}', gemini],
   ] as const)
-    for (const file of globSync(pattern)) {
+    for (const name of globSync(pattern, { cwd })) {
+      const file = join(cwd, name)
       const text = readText(file)
       // Older versions of Gemini CLI write one document.
       const lines = file.endsWith('.json')

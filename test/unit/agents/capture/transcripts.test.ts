@@ -296,3 +296,11 @@ test('a runner before a failed command is its fix, unless a file was edited', (t
     ['`uv run pytest`'],
   )
 })
+
+test('sessions are found in a home whose name looks like a glob pattern', (t) => {
+  const home = mkdtempSync(join(tmpdir(), 'ann [work] '))
+  t.after(() => rmSync(home, { recursive: true }))
+  mkdirSync(join(home, '.claude/projects/shop'), { recursive: true })
+  writeFileSync(join(home, '.claude/projects/shop/1.jsonl'), '')
+  assert.equal([...transcripts(home)].length, 1)
+})
