@@ -172,13 +172,18 @@ async function versionFrom(
   }
 }
 
+/** Returns undefined for a large file, and for anything but a regular file: reading a named pipe would block. */
+async function configurationIn(file: string): Promise<string | undefined> {
+  const found = await stat(file).catch(() => undefined)
+  return found?.isFile() && found.size <= FILE_BYTES_MAX ? textOf(file) : undefined
+}
+
 async function hashesOf(root: string, files: readonly string[]): Promise<readonly (readonly [string, string])[]> {
   const those = files.filter((file) => CONFIGURATION.test(basename(file))).slice(0, FILES_MAX)
   const hashes = await Promise.all(
     those.map(async (file): Promise<readonly (readonly [string, string])[]> => {
-      const found = await stat(file).catch(() => undefined)
-      if (!found?.isFile() || found.size > FILE_BYTES_MAX) return []
-      return [[relative(root, file).replaceAll('\\', '/'), shortHash(await textOf(file), 8)]]
+      const text = await configurationIn(file)
+      return text === undefined ? [] : [[relative(root, file).replaceAll('\\', '/'), shortHash(text, 8)]]
     }),
   )
   return hashes.flat()
@@ -187,9 +192,11 @@ async function hashesOf(root: string, files: readonly string[]): Promise<readonl
 /** Returns the names of the variables in `.env` files. */
 async function variablesIn(files: readonly string[]): Promise<readonly string[]> {
   const texts = await Promise.all(
-    files.filter((file) => ENV_FILE.test(basename(file)) && !/\.(?:example|sample|template)$/.test(file)).map(textOf),
+    files
+      .filter((file) => ENV_FILE.test(basename(file)) && !/\.(?:example|sample|template)$/.test(file))
+      .map(configurationIn),
   )
-  return texts.flatMap((text) =>
+  return texts.flatMap((text = '') =>
     [...text.matchAll(/^\s*(?:export\s+)?([A-Za-z]\w*)\s*=/gm)].map(([, name = '']) => name),
   )
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -77,4 +78,12 @@ test('agents and people run the same command in different words', () => {
   assert.equal(plain('git pull && make'), '/srv/shop git pull && make')
   for (const command of ['ls -la', 'cat a.txt | sort', 'cd web && git status', 'grep -r x . | wc -l'])
     assert.equal(plain(command), undefined, command)
+})
+
+test('a .env that is a named pipe, as password managers create, is not opened', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'facts-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  execFileSync('mkfifo', [join(folder, '.env')])
+  const facts = await factsOf({ command: 'zork', cwd: folder, path: '', variables: ['CI'] })
+  assert.equal(facts['variable CI'], 'set')
 })
