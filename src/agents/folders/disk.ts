@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import {
+  closeSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -42,6 +44,18 @@ const statOf = (file: string): Stats | undefined => {
   }
 }
 
+const UNREADABLE = 'it cannot be read'
+
+/** Returns whether a file can be read. An unreadable one must not look deleted. */
+function canOpen(file: string): boolean {
+  try {
+    closeSync(openSync(file, 'r'))
+    return true
+  } catch {
+    return false
+  }
+}
+
 export interface Listing {
   /** Size and time of each file, by its path. Undefined: the folder does not exist. */
   readonly files: ReadonlyMap<string, string> | undefined
@@ -59,10 +73,17 @@ export function listFiles(root: string): Listing {
     if (!stat.isFile()) skipped.set(path, stat.isSymbolicLink() ? 'it is a link' : 'it is no regular file')
     else if (stat.size > FILE_BYTES_MAX) skipped.set(path, `larger than ${FILE_BYTES_MAX / 1024} KiB`)
     else if (files.size >= FILES_MAX) skipped.set(path, `the folder has more than ${FILES_MAX} files`)
+    else if (!canOpen(placeOf(root, path))) skipped.set(path, UNREADABLE)
     else files.set(path, `${stat.size} ${stat.mtimeMs} ${stat.ino}`)
   }
   const walk = (folder: string, depth: number): void => {
-    for (const name of readdirSync(placeOf(root, folder)).toSorted()) {
+    let names: readonly string[] = []
+    try {
+      names = readdirSync(placeOf(root, folder)).toSorted()
+    } catch {
+      skipped.set(folder, UNREADABLE)
+    }
+    for (const name of names) {
       const path = folder === ITSELF ? name : `${folder}/${name}`
       const stat = SKIPPED.test(name) ? undefined : statOf(placeOf(root, path))
       if (!stat) continue

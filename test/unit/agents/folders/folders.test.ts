@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -227,4 +228,26 @@ test('sealed text passes the redaction of messages unchanged, and only the key o
     assert.match(String(unseal(key, box)), /^password: x/)
     assert.equal(unseal(newKey(), box), undefined)
   }
+})
+
+test('an unreadable file or subfolder is skipped, and is not deleted on other machines', async (t) => {
+  // Root can read everything.
+  if (process.geteuid?.() === 0) process.seteuid?.(65534)
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  t.after(() => process.seteuid?.(process.getuid?.() ?? 0))
+  for (const name of ['notes.md', 'deep/er.md']) ana.write(name, 'text')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  ana.write('notes.md', 'saved by another user')
+  for (const name of ['notes.md', 'deep']) {
+    chmodSync(ana.file(name), 0)
+    ana.write('news.md', name)
+    for (const one of [ana, ben]) await one.look()
+    chmodSync(ana.file('deep'), 0o700)
+    assert.deepEqual(
+      ['notes.md', 'deep/er.md', 'news.md'].map((one) => ben.read(one)),
+      ['text', 'text', name],
+    )
+  }
+  assert.match(ana.folders.list()[0]?.problems.join() ?? '', /notes\.md is not shared: it cannot be read/)
 })
