@@ -54,6 +54,8 @@ const BESIDE = new RegExp(
   ].join('|'),
   'i',
 )
+/** Readiness checks use the network but change nothing. They often follow the command that starts a service. */
+const READINESS = /^pg_isready\b/
 /** One command of a line. */
 const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 /** Commands that edit files. Their effect is visible in the diff. */
@@ -143,7 +145,7 @@ function useOfPart(command: string): Use | 'aside' {
     return 'aside'
   const isChange = command.startsWith('export ')
     ? variablesOf(command).some(([, name = '']) => !FOR_OUTPUT.test(name))
-    : riskWithoutSudo(command) !== 'none'
+    : riskWithoutSudo(command) !== 'none' && !READINESS.test(command)
   if (!isChange) return 'none'
   return isSafeToRepeat(command) ? 'repeatable' : 'unrepeatable'
 }

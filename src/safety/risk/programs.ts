@@ -225,6 +225,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   go: [
     [/\sclean\s.*-modcache/, D],
+    [/^\smod (?:graph|why)\s/, O],
     [/\s(?:get|install|mod|build|run|test|generate|work|vet)\s/, N],
     [first('env(?! (?:.* )?-[wu] )|version|list(?! .*-toolexec)|doc|help'), O],
   ],
@@ -314,6 +315,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [CODE_LOSS, D],
     [/\s-m pip (?:install|download)\s|\s-m (?:ensurepip|venv)\s/, N],
     [/\smanage\.py (?:flush|reset_db|sqlflush|zero)|\smigrate \S+ zero\s/, D],
+    [/^\s-m pip (?:list|show|freeze|check|--version)\s/, O],
     ...READS,
   ],
   node: [[CODE_LOSS, D], ...READS],
@@ -436,6 +438,11 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   tee: [[/\s\/(?:dev\/(?:sd|nvme|vd|hd|disk|mem)|etc|proc|sys|boot)\S*/, D]],
   sysctl: [
     [/\s(?:-w|-p|--system|\S+=\S+)(?=\s)/, W],
+    [/./, O],
+  ],
+  ldconfig: [[/^\s(?:-p|--print-cache)\s$/, O]],
+  'pkg-config': [
+    [/\s--log-file/, W],
     [/./, O],
   ],
   hdparm: [[/--(?:security|dco|trim|make-bad|write)\S*/, D]],
