@@ -28,11 +28,10 @@ export const HISTORY_MAX = 2_000
 /** Failures and fixes on this machine, kept in a journal. */
 export class History {
   readonly #journal: Journal
-  #past: Past[]
+  #past: Past[] = []
 
   constructor(journal: Journal) {
     this.#journal = journal
-    this.#past = []
     for (const line of journal.lines) this.#take(line)
   }
 

@@ -27,9 +27,8 @@ const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: Th
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
 
 /** Returns the event with the fields of Claude Code. */
-export function hookEvent(payload: unknown): unknown {
-  if (!isObject(payload)) return payload
-  const given = payload
+export function hookEvent(given: unknown): unknown {
+  if (!isObject(given)) return given
   if ('preToolUse' in given || 'postToolUse' in given) return ofCline(given)
   const name = given['hook_event_name'] ?? given['hookEventName']
   const input = parsed(given['tool_input'])

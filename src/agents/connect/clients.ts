@@ -72,7 +72,7 @@ export interface Client {
 }
 
 /** The key of the entry, and its name in every client. */
-export const SERVER_NAME = 'mcp-swarm'
+const SERVER_NAME = 'mcp-swarm'
 
 const withEnv = (server: Server, key = 'env'): object =>
   Object.keys(server.env).length > 0 ? { [key]: server.env } : {}

@@ -217,7 +217,7 @@ function tomlWith(text: string, target: EntryTarget): string {
   const after = { ...(before as object | undefined), ...entry }
   if (JSON.stringify(before) === JSON.stringify(after)) return text
   const rest = before === undefined ? text : tomlWithout(text, target)
-  const eol = text.includes('\r\n') ? '\r\n' : '\n'
+  const { eol } = styleOf(text)
   const table = stringifyToml({ [path[0] ?? '']: { [path[1] ?? '']: after } }).trim()
   const gap = rest === '' ? '' : rest.endsWith('\n') ? eol : eol + eol
   const result = `${rest}${gap}${table.replaceAll('\n', eol)}${eol}`

@@ -41,7 +41,6 @@ interface Record {
   readonly written: readonly Written[]
 }
 
-const NO_FILES: readonly string[] = []
 /** The record's name in messages. */
 const WHAT = 'the list of changed settings'
 
@@ -109,7 +108,7 @@ export class Connections {
     const isOurs = known !== undefined && bytes !== undefined && known.sha256 === sha256(bytes)
     const before = isOurs ? known.before : (bytes?.toString('base64') ?? null)
     replace(file, after)
-    const clients = [...new Set([...(known?.clients ?? NO_FILES), client])]
+    const clients = [...new Set([...(known?.clients ?? []), client])]
     const others = this.#written.filter((one) => one !== known)
     // A file that was edited since the first change is cleaned entry by entry: its copy has our entries.
     const isEdited = known !== undefined && bytes !== undefined && !isOurs

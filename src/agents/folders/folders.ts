@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, sep } from 'node:path'
 import { z } from 'zod'
-import { asSwarmError, type Clock, SwarmError } from '../../common/index.ts'
+import { asSwarmError, type Clock, DAY_MS, SwarmError } from '../../common/index.ts'
 import { readSecret, replaceSecret } from '../../common/files/index.ts'
 import { holdsSecret, redact } from '../../safety/index.ts'
 import {
@@ -30,7 +30,7 @@ const LOOK_MS = 2_000
 const AGAIN_MS = 30_000
 const STRANGER_MS = 300_000
 /** A machine that was away for longer brings deleted files back. Milliseconds. */
-const DELETED_MS = 180 * 86_400_000
+const DELETED_MS = 180 * DAY_MS
 const FOLDERS_MAX = 20
 const STATE_BYTES_MAX = 32 * 1024 * 1024
 /** Contents of one answer, as text; the rest is asked for next. */

@@ -8,7 +8,7 @@
  */
 
 /** Kinds of facts about an environment. The part before the first space of a fact's name. */
-export const KINDS = ['system', 'runtime', 'package', 'file', 'variable'] as const
+const KINDS = ['system', 'runtime', 'package', 'file', 'variable'] as const
 export type FactKind = (typeof KINDS)[number]
 
 /** Facts by name, such as `runtime node`: `24.3.0`, or `variable CI`: `set`. */

@@ -53,7 +53,7 @@ export async function importItems(
   return showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
 }
 
-const memories = (count: number): string => (count === 1 ? '1 memory' : `${count} memories`)
+const memories = (count: number): string => counted(count, 'memory', 'memories')
 
 export async function memoryExport(
   named: string | undefined,

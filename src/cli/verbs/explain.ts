@@ -48,7 +48,7 @@ function explanationText({ candidates, environment, floors, occurrences, recogni
           ['CONFIDENCE', 'BAND', 'BELIEVED', 'BY', 'ITEM', 'TITLE'],
           ...candidates.slice(0, CANDIDATES_MAX).map(candidateRow),
         ])}${moreOf(candidates.length, CANDIDATES_MAX)}`,
-    ...candidates.slice(0, CANDIDATES_MAX).map((one) => weightsText(one)),
+    ...candidates.slice(0, CANDIDATES_MAX).map(weightsText),
     dim(`a known fix needs ${floors.known}; all details: --json`),
   )
 }

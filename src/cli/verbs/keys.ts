@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { lockNode } from '../../common/files/index.ts'
-import { type AuditAction, SwarmError } from '../../common/index.ts'
+import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
   type Keyring,
@@ -41,7 +41,6 @@ interface NewFlags extends Common {
   readonly same?: boolean
 }
 
-const DAY_MS = 86_400_000
 const TTL_MS = 90 * DAY_MS
 
 export async function keysNew({ label, same, scope = ['read'], ttl = TTL_MS, ...flags }: NewFlags): Promise<number> {

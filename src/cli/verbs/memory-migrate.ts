@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { decodeConsole, SwarmError } from '../../common/index.ts'
-import { loadConfig, readSources } from '../../node/config/index.ts'
 import { readReason } from '../../common/files/index.ts'
 import { type Common, pickNode } from '../client.ts'
 import { counted, paint, plain, say, show, wrongUsage } from '../print.ts'
+import { configHere } from './config.ts'
 
 /** Interval of progress messages on a terminal. Versions. */
 const TELL_EVERY = 10_000
@@ -16,7 +16,7 @@ export async function memoryMigrate(
   flags: Common & { readonly to?: string; readonly toFile?: string },
 ): Promise<number> {
   const to = addressIn(flags)
-  const { config } = loadConfig(await readSources({ name: flags.name }, process.env, process.cwd()))
+  const { config } = await configHere({ name: flags.name })
   const { name, paths } = pickNode(flags)
   const { moveMemory } = await import('../../node/index.ts')
   let said = 0

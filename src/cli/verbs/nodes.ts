@@ -66,25 +66,23 @@ const LOOPBACK = /^\/ip4\/127\.|^\/ip6\/::1\//
 export function nodesTable({ nodes: listed, view }: Nodes): string {
   const slow = view.health_score > 1 ? `, which is itself slow (health score ${view.health_score} of 8)` : ''
   const names = 'NAME,ROLE,STANDING,STAGE,HEALTH,RTT,LAST CONTACT,ITEMS,LAG,UP,VERSION,ID'.split(',')
-  const rows = listed.map((node) => {
-    return [
-      `${plain(node.name)}${node.self ? ' (this)' : ''}`,
-      node.role,
-      // Missing from a node of 0.1.0 that runs on after an update.
-      node.standing ?? '-',
-      isGone(node) ? '-' : (node.stage ?? '-'),
-      paint(COLOURS[node.health], node.health),
-      isGone(node) || node.rtt_ms === null
-        ? '-'
-        : `${node.rtt_ms} ms${node.through ? ` through ${plain(node.through)}` : ''}`,
-      node.heard === null ? '-' : `${since(node.heard)} ago`,
-      String(node.items),
-      lagText(node),
-      isGone(node) ? '-' : since(node.since),
-      plain(node.version),
-      shortId(node.id),
-    ]
-  })
+  const rows = listed.map((node) => [
+    `${plain(node.name)}${node.self ? ' (this)' : ''}`,
+    node.role,
+    // Missing from a node of 0.1.0 that runs on after an update.
+    node.standing ?? '-',
+    isGone(node) ? '-' : (node.stage ?? '-'),
+    paint(COLOURS[node.health], node.health),
+    isGone(node) || node.rtt_ms === null
+      ? '-'
+      : `${node.rtt_ms} ms${node.through ? ` through ${plain(node.through)}` : ''}`,
+    node.heard === null ? '-' : `${since(node.heard)} ago`,
+    String(node.items),
+    lagText(node),
+    isGone(node) ? '-' : since(node.since),
+    plain(node.version),
+    shortId(node.id),
+  ])
   return `${columns(names, rows)}\n${paint('dim', `as seen by ${plain(view.name)}${slow}`)}`
 }
 

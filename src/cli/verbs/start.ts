@@ -8,7 +8,7 @@ import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { counted, out, outJson, paint, plain, printError, say, wrongUsage } from '../print.ts'
 import { updates } from '../updates.ts'
-import { runningSettings } from './config.ts'
+import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { stopNode } from './stop.ts'
 import { VERSION } from '../version.ts'
@@ -18,7 +18,6 @@ import {
   COMMAND_LINE,
   loadConfig,
   misspelt,
-  readSources,
   type Settings,
   type Shown,
   shownSettings,
@@ -40,7 +39,6 @@ export interface StartFlags extends Common {
   readonly beacon?: boolean
   readonly logLevel?: string
   readonly detach?: boolean
-  readonly verbose?: boolean
   /** Passed by `--detach` to the background process, which no supervisor watches. */
   readonly restartAfterFault?: boolean
 }
@@ -49,7 +47,7 @@ export interface StartFlags extends Common {
 const ASKED_MS_MAX = 3_000
 
 export async function start(flags: StartFlags): Promise<number> {
-  const loaded = loadConfig(await readSources(settingsOf(flags), process.env, process.cwd()))
+  const loaded = await configHere(settingsOf(flags))
   const { config } = loaded
   for (const text of misspelt(process.env)) say(`${paint('yellow', '!', process.stderr)} ${text}`)
   const name = config.name ?? defaultName()
@@ -266,7 +264,7 @@ export async function restart(flags: StartFlags): Promise<number> {
   const args = startArgs([...kept, ...given])
   keepVariables(running)
   // A typo in a settings file or a token must not leave the machine without a node either.
-  const { config } = loadConfig(await readSources(settingsOf(flags), process.env, process.cwd()))
+  const { config } = await configHere(settingsOf(flags))
   const { tokenOf } = await import('../../node/index.ts')
   tokenOf(config)
   await stopNode(node)
