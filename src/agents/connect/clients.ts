@@ -13,12 +13,12 @@ export interface Server {
   readonly hook: HookCommand | undefined
 }
 
-/** Stands for a server where only the place of its entry matters. */
+/** Placeholder for callers that only need the location of the entry. */
 export const NO_SERVER: Server = { command: '', args: [], env: {}, hook: undefined }
 
 /**
- * Returns the command line that hands an event from standard input to the node. `form`: the form of the answer, see
- * `POST /v1/hooks`; left out for agents that read Claude Code's.
+ * Returns the shell command that posts an event from standard input to the node. `form` selects the format of the answer (see
+ * `POST /v1/hooks`); the default is Claude Code's.
  */
 export type HookCommand = (form?: 'cline' | 'copilot' | 'cursor') => string
 
@@ -65,7 +65,7 @@ export interface Client {
   entry(scope: Scope, place: Place, server: Server): EntryTarget | undefined
   /** Returns the hooks for commands and for the start of a session. */
   hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
-  /** What the user must do before the client runs new hooks. */
+  /** Message about a step that the user must take before the client runs new hooks. */
   readonly afterHooks?: string
   /** Returns the instructions file that the client reads at the start of a session. */
   instructions(scope: Scope, place: Place): string | undefined
@@ -100,15 +100,15 @@ const hooksAt = (file: string, events: readonly string[], matcher: string, hook:
 type Agent = keyof ReturnType<typeof agentHomes>
 const homeOf = (agent: Agent, { env, home }: Place): string => agentHomes(home, env)[agent]
 
-/** Returns a file in the folder of an agent: that of the user, or that of the project. */
+/** Returns a path in the agent's folder, such as `~/.claude` for the user or `.claude` in the project. */
 const fileOf = (agent: Agent, scope: Scope, place: Place, ...path: readonly string[]): string =>
   join(scope === 'user' ? homeOf(agent, place) : join(place.project, `.${agent}`), ...path)
 
-/** Returns a file that stands in the folder of an agent for a user, and at the top of a project. */
+/** Returns a path in the agent's folder for the user scope, and in the project root for the project scope. */
 const topFileOf = (agent: Agent, scope: Scope, place: Place, name: string): string =>
   join(scope === 'user' ? homeOf(agent, place) : place.project, name)
 
-/** Gemini CLI and its fork Qwen Code. */
+/** Describes Gemini CLI or its fork Qwen Code. */
 const geminiLike = (id: Agent, title: string, notes: string, events: readonly string[]): Client => ({
   id,
   title,
@@ -126,7 +126,7 @@ const geminiLike = (id: Agent, title: string, notes: string, events: readonly st
   instructions: (scope, place) => topFileOf(id, scope, place, notes),
 })
 
-/** Copilot CLI and VS Code read the same folders of hooks. */
+/** Copilot CLI and VS Code read the same hook folders. */
 function copilotHooks(scope: Scope, place: Place, hook: HookCommand): readonly FileTarget[] {
   const folder = scope === 'user' ? homeOf('copilot', place) : join(place.project, '.github')
   const entry = (command: string): readonly object[] => [{ type: 'command', command, timeout: 1 }]
@@ -170,13 +170,13 @@ export const McpSwarm = async ({ directory }) => ({
 })
 `
 
-/** Returns the instructions file of a client that has none for a user. */
+/** Returns AGENTS.md, for clients without a user-level instructions file. */
 const inProjectOnly: Client['instructions'] = (scope, { project }) =>
   scope === 'user' ? undefined : join(project, 'AGENTS.md')
 
 const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
 
-/** Returns the user's folder of VS Code: of the desktop, or of its server on a remote machine or in WSL. */
+/** Returns VS Code's user folder: the desktop application's, or else VS Code Server's on a remote machine or in WSL. */
 function codeHome({ env, home, platform }: Place): string {
   const settings =
     platform === 'darwin'
@@ -244,7 +244,7 @@ export const CLIENTS: readonly Client[] = [
         entry: { command: hook('cursor'), ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }), timeout: 1 },
         start: '{\n  "version": 1\n}\n',
       })),
-    // Cursor keeps the rules of a user in its settings, not in a file.
+    // Cursor keeps user-level rules in its settings, not in a file.
     instructions: inProjectOnly,
   },
   {

@@ -13,17 +13,17 @@ import { SwarmError } from '../../common/index.ts'
 import type { EntryTarget } from './clients.ts'
 
 /*
- * Puts one entry into a settings file, and takes it out again. Comments, order, indentation and every other key stay as
+ * Adds one entry to a settings file, or removes it. Comments, order, indentation and every other key stay as
  * they are. Each function takes the text of the file and returns the new one.
  */
 
 type Target = Pick<EntryTarget, 'file' | 'format' | 'path'>
 
-/** Throws SWARM_BAD_CONFIG for a file that its client could not read either. */
+/** Adds or updates the entry. Throws SWARM_BAD_CONFIG for a malformed file. */
 export const withEntry = (text: string, target: EntryTarget): string =>
   target.format === 'json' ? jsonWith(text, target) : tomlWith(text, target)
 
-/** Returns the text unchanged if it has no such entry. */
+/** Removes the entry, if there is one. */
 export const withoutEntry = (text: string, target: Target): string =>
   target.format === 'json' ? jsonWithout(text, target) : tomlWithout(text, target)
 
@@ -39,7 +39,7 @@ export function entryIn(text: string, { file, format, path }: Target): unknown {
 export const hasFormatOf = ({ format }: Target, file: string): boolean =>
   format === 'toml' ? file.endsWith('.toml') : /\.jsonc?$/.test(file)
 
-/** Recognises our entry in a list, wherever the program is installed. */
+/** Matches our hook command, wherever the program is installed. */
 const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 
 export const hasHook = (text: string): boolean => HOOK.test(text)
@@ -60,7 +60,7 @@ export function withoutFile(text: string, file: string): string | undefined {
   return left.every((line) => /^(?:#!.*)?\s*$/.test(line)) ? undefined : left.join('')
 }
 
-/** Puts a hook at the end of a list of hooks, or in the place of an older one of ours. */
+/** Appends our hook to a list of hooks, or replaces an older version of it. */
 export function withHook(text: string, { entry, file, path }: EntryTarget): string {
   const tree = text.trim() === '' ? undefined : jsonTree(text, file)
   const list = tree && findNodeAtLocation(tree, [...path])
@@ -71,7 +71,7 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
     const shared = ownHookInSharedGroup(text, own)
     const [node, value] = shared ? [shared, at(entry, ['hooks', '0']) ?? entry] : [own, entry]
     if (JSON.stringify(getNodeValue(node)) === JSON.stringify(value)) return text
-    return replaced(text, node, written(text, node, value))
+    return replaced(text, node, formattedLike(text, node, value))
   }
   const last = list.children?.at(-1)
   if (!last) return replaced(text, list, JSON.stringify([entry]))
@@ -79,7 +79,7 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
   const { eol, indent } = styleOf(text)
   const line = `${eol}${indentAt(text, last.offset)}`
   const isOnOwnLine = text.slice(list.offset, last.offset).includes('\n')
-  return `${text.slice(0, end)},${isOnOwnLine ? line + shown(entry, indent, line) : ` ${JSON.stringify(entry)}`}${text.slice(end)}`
+  return `${text.slice(0, end)},${isOnOwnLine ? line + indentedJson(entry, indent, line) : ` ${JSON.stringify(entry)}`}${text.slice(end)}`
 }
 
 export function withoutHook(text: string, { file, path }: Target): string {
@@ -88,13 +88,13 @@ export function withoutHook(text: string, { file, path }: Target): string {
   const own = ownHookIn(text, list)
   if (!own) return text
   const shared = ownHookInSharedGroup(text, own)
-  if (shared) return without(text, shared)
+  if (shared) return withoutNode(text, shared)
   // A list without other hooks is removed too.
-  return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : without(text, own)
+  return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : withoutNode(text, own)
 }
 
 /** Removes an array element or a property, with its comma. Comments next to it stay. */
-function without(text: string, { length, offset, parent }: Node): string {
+function withoutNode(text: string, { length, offset, parent }: Node): string {
   const [head, rest] = [text.slice(0, offset), text.slice(offset + length)]
   const following = commaIn(rest)
   if (following !== undefined) return head + (rest.slice(0, following) + rest.slice(following + 1)).trimStart()
@@ -124,7 +124,7 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
   const after =
     typeof before === 'object' && before !== null && !Array.isArray(entry) ? { ...before, ...entry } : entry
   if (JSON.stringify(before) === JSON.stringify(after)) return text
-  if (found) return replaced(text, found, written(text, found, after))
+  if (found) return replaced(text, found, formattedLike(text, found, after))
   // The entry becomes the first property of the innermost existing object, so no other line moves.
   let depth = path.length - 1
   while (depth > 0 && findNodeAtLocation(tree, path.slice(0, depth))?.type !== 'object') depth -= 1
@@ -134,13 +134,13 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
   return inserted(text, parent, path[depth] ?? '', nested(path.slice(depth + 1), entry))
 }
 
-const textAt = (text: string, { length, offset }: Node): string => text.slice(offset, offset + length)
+const sourceOf = (text: string, { length, offset }: Node): string => text.slice(offset, offset + length)
 
 const replaced = (text: string, { length, offset }: Node, by: string): string =>
   text.slice(0, offset) + by + text.slice(offset + length)
 
 const ownHookIn = (text: string, list: Node | undefined): Node | undefined =>
-  list?.children?.find((one) => HOOK.test(textAt(text, one)))
+  list?.children?.find((one) => HOOK.test(sourceOf(text, one)))
 
 /** Returns our hook inside a `{ matcher, hooks }` group to which the user has added other hooks. */
 function ownHookInSharedGroup(text: string, group: Node): Node | undefined {
@@ -159,20 +159,20 @@ function inserted(text: string, parent: Node, key: string, value: object): strin
   if (first === undefined) {
     const outer = indentAt(text, parent.offset)
     const line = `${eol}${outer}${indent}`
-    return `${text.slice(0, open)}${line}${JSON.stringify(key)}: ${shown(value, indent, line)}${eol}${outer}${rest.trimStart()}`
+    return `${text.slice(0, open)}${line}${JSON.stringify(key)}: ${indentedJson(value, indent, line)}${eol}${outer}${rest.trimStart()}`
   }
   const isOnOwnLine = text.slice(open, first.offset).includes('\n')
   if (!isOnOwnLine) return `${text.slice(0, open)}${JSON.stringify(key)}: ${JSON.stringify(value)}, ${rest}`
   const line = `${eol}${indentAt(text, first.offset)}`
-  return `${text.slice(0, open)}${line}${JSON.stringify(key)}: ${shown(value, indent, line)},${rest}`
+  return `${text.slice(0, open)}${line}${JSON.stringify(key)}: ${indentedJson(value, indent, line)},${rest}`
 }
 
-const written = (text: string, at: Node, value: unknown): string =>
-  textAt(text, at).includes('\n')
-    ? shown(value, styleOf(text).indent, `${styleOf(text).eol}${indentAt(text, at.offset)}`)
+const formattedLike = (text: string, at: Node, value: unknown): string =>
+  sourceOf(text, at).includes('\n')
+    ? indentedJson(value, styleOf(text).indent, `${styleOf(text).eol}${indentAt(text, at.offset)}`)
     : JSON.stringify(value)
 
-const shown = (value: unknown, indent: string, line: string): string =>
+const indentedJson = (value: unknown, indent: string, line: string): string =>
   JSON.stringify(value, null, indent).replaceAll('\n', line)
 
 const indentAt = (text: string, offset: number): string =>
@@ -188,7 +188,7 @@ function jsonWithout(text: string, { file, path }: Target): string {
     tree,
     parent?.children?.length === 1 && path.length > 1 ? path.slice(0, -1) : [...path],
   )
-  return gone?.parent ? without(text, gone.parent) : text
+  return gone?.parent ? withoutNode(text, gone.parent) : text
 }
 
 function jsonTree(text: string, file: string): Node {
@@ -233,7 +233,7 @@ function tomlWith(text: string, target: EntryTarget): string {
   return result
 }
 
-/** Takes out the table and those below it, with the empty line before. Comments after its last value stay. */
+/** Removes the table, its subtables and the empty line above it. Comments after its last value stay. */
 function tomlWithout(text: string, { file, path }: Target): string {
   if (at(tomlOf(text, file), path) === undefined) return text
   const name = path.map((part) => `["']?${part}["']?`).join(String.raw`\s*\.\s*`)

@@ -17,7 +17,7 @@ import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } 
 import { hasFormatOf, withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
 import { withBlock, withoutBlock } from './instructions.ts'
 
-/** A change of an agent's file. */
+/** A planned change to one of an agent's files. */
 export interface Change {
   readonly client: string
   readonly file: string
@@ -27,30 +27,30 @@ export interface Change {
   readonly after: string | undefined
 }
 
-/** Record of every written file, so that `disconnect` can undo it. */
-interface Written {
+/** The record of one written file, kept so that `disconnect` can undo it. */
+interface WrittenFile {
   readonly file: string
   readonly clients: readonly string[]
-  /** The bytes of the file before, in base64; null when there was none. */
+  /** Previous content of the file in base64; null if the file did not exist. */
   readonly before: string | null
   /** Hash of the file as written; empty if `before` must not be restored. */
   readonly sha256: string
 }
-interface Record {
+interface ConnectionsFile {
   readonly v: 1
-  readonly written: readonly Written[]
+  readonly written: readonly WrittenFile[]
 }
 
-/** The record's name in messages. */
-const WHAT = 'the list of changed settings'
+/** Name of `connections.json` in error messages. */
+const DESCRIPTION = 'the list of changed settings'
 
-function recordedIn(file: string): readonly Written[] {
-  const bytes = readSecret(file, WHAT, Infinity)
+function recordedIn(file: string): readonly WrittenFile[] {
+  const bytes = readSecret(file, DESCRIPTION, Infinity)
   if (bytes === undefined) return []
   try {
-    return (JSON.parse(Buffer.from(bytes).toString('utf8')) as Record).written
+    return (JSON.parse(Buffer.from(bytes).toString('utf8')) as ConnectionsFile).written
   } catch {
-    throw new SwarmError('SWARM_STATE_DIR', `${WHAT} ${file} is damaged`, restore(file))
+    throw new SwarmError('SWARM_STATE_DIR', `${DESCRIPTION} ${file} is damaged`, restore(file))
   }
 }
 
@@ -84,7 +84,7 @@ export const isChanged = ({ after, before }: Change): boolean => after !== befor
 /** The files written by `connect`, recorded in the state directory. */
 export class Connections {
   readonly #file: string
-  #written: readonly Written[]
+  #written: readonly WrittenFile[]
 
   constructor(stateDir: string) {
     this.#file = join(stateDir, 'connections.json')
@@ -99,7 +99,7 @@ export class Connections {
     return this.#written.filter(({ clients }) => clients.includes(id)).map(({ file }) => file)
   }
 
-  /** Writes a change, and keeps what the file was before its first one. */
+  /** Writes a change, and saves the content that the file had before our first change. */
   apply(change: Change): void {
     const { after = '', client, file } = change
     if (!isChanged(change)) return this.#share(change)
@@ -110,7 +110,7 @@ export class Connections {
     replace(file, after)
     const clients = [...new Set([...(known?.clients ?? []), client])]
     const others = this.#written.filter((one) => one !== known)
-    // A file that was edited since the first change is cleaned entry by entry: its copy has our entries.
+    // If the user edited the file after our first change, the saved copy contains our entries and must not be restored.
     const isEdited = known !== undefined && bytes !== undefined && !isOurs
     this.#keep([...others, { file, clients, before, sha256: isEdited ? '' : sha256(after) }])
   }
@@ -146,7 +146,7 @@ export class Connections {
     else this.#keep(left)
   }
 
-  /** Another client reads a file that is written already: it stays until both are disconnected. */
+  /** Records one more client for a file that is already written. Our entries stay until all its clients are disconnected. */
   #share({ client, file }: Change): void {
     const known = this.#written.find((one) => one.file === file)
     if (!known || known.clients.includes(client)) return
@@ -154,10 +154,10 @@ export class Connections {
     this.#keep(this.#written.map((one) => (one === known ? shared : one)))
   }
 
-  #keep(written: readonly Written[]): void {
+  #keep(written: readonly WrittenFile[]): void {
     this.#written = written
-    // Settings of agents may hold keys.
-    replaceSecret(this.#file, Buffer.from(JSON.stringify({ v: 1, written } satisfies Record)), WHAT)
+    // The saved settings may contain API keys.
+    replaceSecret(this.#file, Buffer.from(JSON.stringify({ v: 1, written } satisfies ConnectionsFile)), DESCRIPTION)
   }
 }
 
@@ -217,10 +217,10 @@ function replace(file: string, text: string): void {
   }
 }
 
-/** Throws SWARM_USAGE for a name that no client has. */
+/** Returns the clients with these names. Throws SWARM_USAGE for an unknown name. */
 export function clientsNamed(names: readonly string[]): readonly Client[] {
   return names.map((name) => {
-    // Also "Claude Code", "vs-code" and "gemini-cli".
+    // Accepts "Claude Code", "vs-code" and "gemini-cli".
     const plain = plainName(name)
     const found = CLIENTS.find(({ id }) => plain.startsWith(plainName(id)))
     if (found) return found

@@ -10,4 +10,4 @@ export {
 } from './clients.ts'
 export { type Change, clientsNamed, connecting, Connections, isChanged } from './files.ts'
 export { inspect } from './inspect.ts'
-export { type Tried, tryServer } from './self-test.ts'
+export { type SelfTestResult, tryServer } from './self-test.ts'

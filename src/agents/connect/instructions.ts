@@ -1,4 +1,4 @@
-/* A block of Markdown between two marks, in a file that an agent reads at the start of a session. */
+/* A block of Markdown between two markers, in a file that an agent reads at the start of a session. */
 
 const BEGIN = '<!-- mcp-swarm: begin; `mcp-swarm disconnect` removes this block -->'
 const END = '<!-- mcp-swarm: end -->'

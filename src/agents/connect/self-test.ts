@@ -2,13 +2,13 @@ import { execFileSync, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Server } from './clients.ts'
 
-export interface Tried {
+export interface SelfTestResult {
   /** Time to the first answer of the server. Milliseconds. */
   readonly startMs: number
   readonly tools: readonly string[]
-  /** Text that an agent gets for an error that it asks about. */
+  /** The answer of `resolve_error` to a sample error. */
   readonly answer: string
-  /** Text that its hook adds after the failure; empty without a hook or a known fix. */
+  /** Text that the hook adds to the sample failure; empty without a hook or a known fix. */
   readonly hook: string
 }
 
@@ -24,8 +24,8 @@ function tryHook(command: string, project: string): string {
     encoding: 'utf8',
   })
   if (output.trim() === '') return ''
-  const said = JSON.parse(output) as { readonly hookSpecificOutput?: { readonly additionalContext: string } }
-  return said.hookSpecificOutput?.additionalContext ?? ''
+  const answer = JSON.parse(output) as { readonly hookSpecificOutput?: { readonly additionalContext: string } }
+  return answer.hookSpecificOutput?.additionalContext ?? ''
 }
 
 interface Reply {
@@ -38,19 +38,19 @@ interface Reply {
 }
 
 /** Starts the server as a client does, without the user's other variables, and calls it. */
-export async function tryServer({ args, command, env, hook }: Server, project: string): Promise<Tried> {
+export async function tryServer({ args, command, env, hook }: Server, project: string): Promise<SelfTestResult> {
   const { HOME, PATH, USERPROFILE, APPDATA, SystemRoot } = process.env
   const bare = Object.fromEntries(
     Object.entries({ HOME, PATH, USERPROFILE, APPDATA, SystemRoot }).filter(([, value]) => value !== undefined),
   )
   const child = spawn(command, args, { cwd: project, env: { ...bare, ...env }, stdio: ['pipe', 'pipe', 'pipe'] })
   const timer = setTimeout(() => child.kill(), WAIT_MS)
-  let said = ''
-  child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()))
+  let stderr = ''
+  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()))
   child.stdin.on('error', () => {})
   const ended = new Promise<never>((_, reject) => {
     child.on('error', reject)
-    child.on('close', () => reject(new Error(said.trim().split('\n')[0] || `${command} ended without an answer`)))
+    child.on('close', () => reject(new Error(stderr.trim().split('\n')[0] || `${command} ended without an answer`)))
   })
   ended.catch(() => {})
   const replies = createInterface({ input: child.stdout })[Symbol.asyncIterator]()

@@ -15,7 +15,7 @@ import {
   placeHere,
   type Scope,
   type Server,
-  type Tried,
+  type SelfTestResult,
   tryServer,
 } from '../../agents/connect/index.ts'
 import { type Common, pickNode, stateOf } from '../client.ts'
@@ -99,7 +99,7 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
   return exit
 }
 
-const tryIt = (server: Server, place: Place): Promise<Tried | Error> =>
+const tryIt = (server: Server, place: Place): Promise<SelfTestResult | Error> =>
   tryServer(server, place.project).catch((error: unknown) =>
     error instanceof Error ? error : new Error(String(error)),
   )
@@ -124,7 +124,11 @@ const changeView = (change: Change): object => ({
   changed: isChanged(change),
 })
 
-function report(changes: readonly Change[], tried: Tried | Error | undefined, { dryRun, hooks }: ConnectFlags): void {
+function report(
+  changes: readonly Change[],
+  tried: SelfTestResult | Error | undefined,
+  { dryRun, hooks }: ConnectFlags,
+): void {
   if (dryRun === true) {
     // Several agents may read one file.
     for (const change of new Map(changes.filter(isChanged).map((one) => [one.file, one])).values())

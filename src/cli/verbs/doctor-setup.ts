@@ -16,7 +16,7 @@ const SSH_MS_MAX = 2_000
 export function agentChecks(node: Found, flags: Common): readonly Check[] {
   const state = stateOf(flags)
   const place = placeHere()
-  const working = {
+  const available = {
     sockets: [node, ...knownNodes(state).filter(({ holder }) => holder)].map(({ paths }) => paths.socket),
     isProgram: (command: string) => (isAbsolute(command) ? existsSync(command) : which(command) !== undefined),
   }
@@ -31,9 +31,11 @@ export function agentChecks(node: Found, flags: Common): readonly Check[] {
   const others: string[] = []
   for (const client of CLIENTS.filter(({ programs }) => programs.length > 0)) {
     const { id, title } = client
-    const { faults, hasHooks, hasServer } = inspect(client, place, connections.filesOf(client), working)
-    for (const { isOfUser, next, why } of faults) {
-      const again = isOfUser ? `mcp-swarm connect ${id}` : `in that project: mcp-swarm connect ${id} --scope project`
+    const { faults, hasHooks, hasServer } = inspect(client, place, connections.filesOf(client), available)
+    for (const { isUserScope, next, why } of faults) {
+      const again = isUserScope
+        ? `mcp-swarm connect ${id}`
+        : `in that project: mcp-swarm connect ${id} --scope project`
       checks.push(warning(title, why, next ?? again))
     }
     if (faults.length > 0) continue
