@@ -22,18 +22,18 @@ export const FILES_MAX = 500
 const DEPTH_MAX = 8
 const SKIPPED = /^(?:\.git|node_modules|\.DS_Store|.*\.mcp-swarm-new)$/
 
-/** The path of a shared single file, inside it. */
+/** Relative path of the shared root itself, which is the only path when a single file is shared. */
 export const ITSELF = '.'
 
-/** Paths come from other machines: none may lead out of the folder. */
+/** Returns whether a path stays inside the folder. Paths from other machines must be checked. */
 export const isInside = (path: string): boolean =>
   path === ITSELF ||
   (path.length <= 300 &&
-    // oxlint-disable-next-line no-control-regex -- what no file name has
+    // oxlint-disable-next-line no-control-regex -- control characters are refused in names
     !/[\\:\u0000-\u001f]/.test(path) &&
     path.split('/').every((part) => part !== '' && part !== '.' && part !== '..' && !SKIPPED.test(part)))
 
-export const placeOf = (root: string, path: string): string =>
+export const absolutePath = (root: string, path: string): string =>
   path === ITSELF ? root : join(root, ...path.split('/'))
 
 const statOf = (file: string): Stats | undefined => {
@@ -57,7 +57,7 @@ function canOpen(file: string): boolean {
 }
 
 export interface Listing {
-  /** Size and time of each file, by its path. Undefined: the folder does not exist. */
+  /** Size, modification time and inode of each file, by path. Undefined if the folder does not exist. */
   readonly files: ReadonlyMap<string, string> | undefined
   /** Files that are not shared, with the reason. */
   readonly skipped: ReadonlyMap<string, string>
@@ -70,22 +70,22 @@ export function listFiles(root: string): Listing {
   const files = new Map<string, string>()
   const skipped = new Map<string, string>()
   const take = (path: string, stat: Stats): void => {
-    if (!stat.isFile()) skipped.set(path, stat.isSymbolicLink() ? 'it is a link' : 'it is no regular file')
+    if (!stat.isFile()) skipped.set(path, stat.isSymbolicLink() ? 'it is a link' : 'it is not a regular file')
     else if (stat.size > FILE_BYTES_MAX) skipped.set(path, `larger than ${FILE_BYTES_MAX / 1024} KiB`)
     else if (files.size >= FILES_MAX) skipped.set(path, `the folder has more than ${FILES_MAX} files`)
-    else if (!canOpen(placeOf(root, path))) skipped.set(path, UNREADABLE)
+    else if (!canOpen(absolutePath(root, path))) skipped.set(path, UNREADABLE)
     else files.set(path, `${stat.size} ${stat.mtimeMs} ${stat.ino}`)
   }
   const walk = (folder: string, depth: number): void => {
     let names: readonly string[] = []
     try {
-      names = readdirSync(placeOf(root, folder)).toSorted()
+      names = readdirSync(absolutePath(root, folder)).toSorted()
     } catch {
       skipped.set(folder, UNREADABLE)
     }
     for (const name of names) {
       const path = folder === ITSELF ? name : `${folder}/${name}`
-      const stat = SKIPPED.test(name) ? undefined : statOf(placeOf(root, path))
+      const stat = SKIPPED.test(name) ? undefined : statOf(absolutePath(root, path))
       if (!stat) continue
       if (!isInside(path)) skipped.set(path, 'its name is too long, or has a character such as ":" or "\\"')
       else if (!stat.isDirectory()) take(path, stat)
@@ -105,7 +105,7 @@ export const isSkipped = ({ skipped }: Listing, path: string): boolean =>
 export const hashOf = (content: Uint8Array): string => sha256(content).slice(0, 32)
 
 export const readContent = (root: string, path: string): Buffer | undefined => {
-  const file = placeOf(root, path)
+  const file = absolutePath(root, path)
   try {
     return statOf(file)?.isFile() ? readFileSync(file) : undefined
   } catch {
@@ -113,15 +113,15 @@ export const readContent = (root: string, path: string): Buffer | undefined => {
   }
 }
 
-/** Replaces a file completely or not at all. Refuses to write through links. */
+/** Replaces a file atomically. Refuses to write through links. */
 export function writeContent(root: string, path: string, content: Uint8Array): void {
-  const file = placeOf(root, path)
+  const file = absolutePath(root, path)
   const folders = path.split('/').slice(0, -1)
   for (const [at] of folders.entries())
-    if (statOf(placeOf(root, folders.slice(0, at + 1).join('/')))?.isSymbolicLink())
+    if (statOf(absolutePath(root, folders.slice(0, at + 1).join('/')))?.isSymbolicLink())
       throw new Error(`${folders.slice(0, at + 1).join(sep)} is a link`)
   const before = statOf(file)
-  if (before && !before.isFile()) throw new Error(`${file} is no regular file`)
+  if (before && !before.isFile()) throw new Error(`${file} is not a regular file`)
   mkdirSync(dirname(file), { recursive: true })
   const draft = join(dirname(file), `${basename(file)}.${randomBytes(4).toString('hex')}.mcp-swarm-new`)
   try {
@@ -133,12 +133,12 @@ export function writeContent(root: string, path: string, content: Uint8Array): v
   }
 }
 
-export const removeFile = (root: string, path: string): void => rmSync(placeOf(root, path), { force: true })
+export const removeFile = (root: string, path: string): void => rmSync(absolutePath(root, path), { force: true })
 
-/** Texts that other machines replaced or deleted, the newest of all folders. */
+/** Number of replaced or deleted files that are saved, across all folders; the oldest go first. */
 const REPLACED_MAX = 200
 
-/** Keeps a text before it is replaced or deleted from another machine. */
+/** Saves a file's content before a change from another machine replaces or deletes it. */
 export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const stamp = new Date(at).toISOString().replaceAll(':', '-')

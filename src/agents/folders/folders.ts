@@ -15,25 +15,26 @@ import {
   keepReplaced,
   type Listing,
   listFiles,
-  placeOf,
+  absolutePath,
   readContent,
   removeFile,
   writeContent,
 } from './disk.ts'
-import { type Answer, Answers, Question } from './messages.ts'
+import { Answer, Question } from './messages.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
 import { copyName, digestOf, mergeVersions, nextVersion, type Version } from './versions.ts'
 
-/** Interval for looking at the files. Milliseconds. */
-const LOOK_MS = 2_000
-/** A machine with the key is asked again after this, even if it reported no change; others after the second time. Milliseconds. */
-const AGAIN_MS = 30_000
-const STRANGER_MS = 300_000
-/** A machine that was away for longer brings deleted files back. Milliseconds. */
-const DELETED_MS = 180 * DAY_MS
+/** Interval between scans of the files. Milliseconds. */
+const SCAN_MS = 2_000
+/** Interval between pulls from a peer with the key, even if it reported no change. Milliseconds. */
+const PULL_MS = 30_000
+/** Interval between retries of a peer without the key. Milliseconds. */
+const NO_KEY_RETRY_MS = 300_000
+/** Lifetime of a tombstone. A machine that was offline for longer brings deleted files back. Milliseconds. */
+const TOMBSTONE_MS = 180 * DAY_MS
 const FOLDERS_MAX = 20
 const STATE_BYTES_MAX = 32 * 1024 * 1024
-/** Contents of one answer, as text; the rest is asked for next. */
+/** Size limit of the base64 contents in one reply; the peer requests the rest next. */
 const ANSWER_CHARS_MAX = 400_000
 
 interface SharedFolder {
@@ -50,15 +51,15 @@ export interface FolderPeers {
 }
 
 interface FoldersParts {
-  /** Names, keys and versions. */
+  /** State file with the key, the folders and their versions. */
   readonly file: string
-  /** Folder for texts that other machines replaced. */
+  /** Folder for files that other machines replaced or deleted. */
   readonly replaced: string
   readonly self: string
   readonly clock: Clock
   readonly peers: FolderPeers
   readonly remark: (level: 'info' | 'warn', text: string) => void
-  /** False: nothing is sent or received. */
+  /** If false, nothing is sent or received. */
   readonly isSharing: boolean
 }
 
@@ -72,26 +73,26 @@ export const FolderView = z.object({
 })
 type FolderView = z.infer<typeof FolderView>
 
-interface Seen {
+interface FolderState {
   listing: Listing
   readonly secrets: Set<string>
   readonly machines: Map<string, string>
-  /** Copies of texts that lost to another machine, with what to tell the user. */
+  /** Messages for the user about conflict copies, by the copy's path. */
   readonly copies: Map<string, string>
-  /** The folder had files, and does not exist. */
+  /** True if the folder had files and has disappeared. */
   isMissing: boolean
   /** Messages about files of other machines that cannot be written, by path. */
   readonly unwritten: Map<string, string>
 }
 
-/** Keeps folders equal on all machines that have the same key. */
+/** Keeps folders in sync on all machines that have the same key. */
 export class Folders {
   readonly #parts: FoldersParts
   readonly #folders = new Map<string, SharedFolder>()
-  readonly #seen = new Map<string, Seen>()
+  readonly #seen = new Map<string, FolderState>()
   /** When each peer was asked, and whether it may have the key. */
   readonly #peers = new Map<string, { readonly at: number; readonly hasKey: boolean }>()
-  /** Folders with changes of this machine that the others have not been notified of. */
+  /** Folders with local changes that the peers have not been notified of. */
   readonly #changed = new WeakSet<SharedFolder>()
   #key: string | undefined
   #timer: NodeJS.Timeout | undefined
@@ -123,7 +124,7 @@ export class Folders {
     if (this.#timer || this.#folders.size === 0 || !this.#parts.isSharing) return
     this.#timer = setInterval(() => {
       if (!this.#isLooking) void this.look()
-    }, LOOK_MS)
+    }, SCAN_MS)
     void this.look()
   }
 
@@ -147,14 +148,14 @@ export class Folders {
             ? [`${path} does not exist; nothing is deleted elsewhere. To get its files back, create the folder`]
             : []),
           ...unwritten.values(),
-          ...[...copies].filter(([copy]) => existsSync(copy)).map(([, said]) => said),
+          ...[...copies].filter(([copy]) => existsSync(copy)).map(([, message]) => message),
           ...[...listing.skipped].map(([file, why]) => `${file === ITSELF ? path : file} is not shared: ${why}`),
         ],
       }
     })
   }
 
-  /** Shares a folder or a file. `key`: that of another machine. */
+  /** Shares a folder or a file. `key` is the key of the user's other machines. */
   async add(given: {
     readonly name: string
     readonly path: string
@@ -202,7 +203,7 @@ export class Folders {
     const others = await Promise.all(this.#parts.peers.list().map(({ id }) => this.#ask(id, { ask: 'list', name })))
     const isShared = others.some((reply) => reply && !reply.isUnknown)
     const folder: SharedFolder = { name, path, files: new Map() }
-    // The oldest time: the texts of machines that share it already win, and those found here stay as copies.
+    // Time 0 makes the files of machines that already share it win; differing local files become conflict copies.
     this.#scan(folder, isShared ? 0 : undefined)
     this.#folders.set(name, folder)
     this.#peers.clear()
@@ -223,17 +224,17 @@ export class Folders {
     if (this.#folders.size === 0) await this.stop()
   }
 
-  /** Answers another machine; null if it has another key. */
+  /** Answer another machine; null if it has another key. */
   answer(from: string, box: string): string | null {
     const key = this.#key
     const question = key === undefined ? undefined : Question.safeParse(unseal(key, box)).data
     if (key === undefined || !question) return null
-    // It got the key after it was asked last.
+    // The peer has got the key since our last request, so the next scan pulls from it.
     if (!this.#peers.get(from)?.hasKey) this.#peers.delete(from)
     const folder = this.#folders.get(question.name)
     const reply = (value: object): string => seal(key, { re: question.id, ...value })
     if (!folder) return reply({ isUnknown: true })
-    // It added the folder after it was asked last.
+    // Likewise if it has added the folder since.
     if (!this.#stateOf(folder.name).machines.has(from)) this.#peers.delete(from)
     switch (question.ask) {
       case 'changed':
@@ -247,7 +248,7 @@ export class Folders {
     }
   }
 
-  /** Looks for changes here and on the other machines. */
+  /** Scans for local changes, notifies the peers, and pulls their changes. Calls run one at a time. */
   look(): Promise<void> {
     const look = async (): Promise<void> => {
       this.#isLooking = true
@@ -259,10 +260,10 @@ export class Folders {
         const known = this.#peers.get(peer.id)
         if (known?.hasKey !== false)
           for (const { name } of changed) await this.#ask(peer.id, { ask: 'changed', name })
-        if (known && now - known.at < (known.hasKey ? AGAIN_MS : STRANGER_MS)) continue
+        if (known && now - known.at < (known.hasKey ? PULL_MS : NO_KEY_RETRY_MS)) continue
         const reached = new Set<boolean | undefined>()
         for (const folder of this.#folders.values()) reached.add(await this.#pull(peer, folder))
-        // One that does not answer is asked again soon.
+        // A peer that does not answer may have the key, so it is retried at the short interval.
         this.#peers.set(peer.id, { at: now, hasKey: !reached.has(false) })
       }
     }
@@ -274,7 +275,7 @@ export class Folders {
     return (this.#turn = this.#turn.then(look).catch(failed).finally(ended))
   }
 
-  /** Records changes of the files here, as made at `at`. */
+  /** Records local changes with the timestamp `at`. */
   #scan(folder: SharedFolder, at = this.#parts.clock.now()): void {
     const state = this.#stateOf(folder.name)
     const listing = listFiles(folder.path)
@@ -291,7 +292,7 @@ export class Folders {
       this.#peers.clear()
     }
     for (const [path, { at: deleted, hash }] of folder.files)
-      if (hash === null && this.#parts.clock.now() - deleted > DELETED_MS) folder.files.delete(path)
+      if (hash === null && this.#parts.clock.now() - deleted > TOMBSTONE_MS) folder.files.delete(path)
     const here = listing.files ?? new Map<string, string>()
     for (const [path, mark] of here) if (before?.get(path) !== mark) this.#scanFile(folder, path, at)
     for (const [path, { hash }] of folder.files) {
@@ -305,7 +306,7 @@ export class Folders {
     const hash = content ? hashOf(content) : null
     const known = folder.files.get(path)
     const { secrets } = this.#stateOf(folder.name)
-    const file = placeOf(folder.path, path)
+    const file = absolutePath(folder.path, path)
     if (content && holdsSecret(redact(content.toString('utf8')).found)) {
       if (!secrets.has(path)) remark('warn', `${file} seems to contain a secret; it is copied to your other machines`)
       secrets.add(path)
@@ -326,7 +327,7 @@ export class Folders {
     else machines.set(id, peer)
     const theirs = (reply?.files ?? []).filter(
       ([path, { at, hash }]) =>
-        isInside(path) && (hash !== null || folder.files.has(path) || this.#parts.clock.now() - at < DELETED_MS),
+        isInside(path) && (hash !== null || folder.files.has(path) || this.#parts.clock.now() - at < TOMBSTONE_MS),
     )
     const wanted = theirs.filter(([path, version]) => {
       const mine = folder.files.get(path)
@@ -359,18 +360,18 @@ export class Folders {
     const { isCopied, isTaken } = mergeVersions(mine, theirs)
     if (!isTaken) return
     const isNew = theirs.hash !== (mine?.hash ?? null)
-    // It was changed there while it was fetched: the next look has it.
+    // The file changed on the peer during the fetch; the next pull gets it.
     if (isNew && theirs.hash !== null && (!content || hashOf(content) !== theirs.hash)) return
     try {
       const old = isNew ? readContent(folder.path, path) : undefined
       if (old && isCopied && mine) {
         const copy = copyName(path === ITSELF ? basename(folder.path) : path, mine)
-        // A shared file has its copy beside it, on this machine only.
+        // The conflict copy of a single shared file goes next to it, and is not synchronised.
         const place = path === ITSELF ? dirname(folder.path) : folder.path
         writeContent(place, copy, old)
-        const said = `${placeOf(folder.path, path)} differed on another machine; the text of this one is in "${copy}"`
-        this.#stateOf(folder.name).copies.set(placeOf(place, copy), said)
-        remark('warn', said)
+        const message = `${absolutePath(folder.path, path)} differed on another machine; the text of this one is in "${copy}"`
+        this.#stateOf(folder.name).copies.set(absolutePath(place, copy), message)
+        remark('warn', message)
       } else if (old) keepReplaced(replaced, path, old, clock.now())
       if (isNew && content && theirs.hash !== null) writeContent(folder.path, path, content)
       else if (isNew) removeFile(folder.path, path)
@@ -403,15 +404,15 @@ export class Folders {
     const asked = { id: randomUUID(), ...question }
     const box = await this.#parts.peers.ask(id, seal(key, asked)).catch(() => undefined)
     if (box === null) return null
-    const answer = typeof box === 'string' ? Answers.safeParse(unseal(key, box)).data : undefined
-    // An old answer, repeated by another member.
+    const answer = typeof box === 'string' ? Answer.safeParse(unseal(key, box)).data : undefined
+    // The id guards against an old reply that another member replays.
     return answer?.re === asked.id ? answer : undefined
   }
 
-  #stateOf(name: string): Seen {
+  #stateOf(name: string): FolderState {
     const known = this.#seen.get(name)
     if (known) return known
-    const seen: Seen = {
+    const seen: FolderState = {
       listing: { files: undefined, skipped: new Map() },
       secrets: new Set(),
       machines: new Map(),
@@ -433,14 +434,14 @@ export class Folders {
   }
 }
 
-/** Returns the path without links. Throws SWARM_BAD_INPUT for a home directory or what is above it. */
+/** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
 function checkedPath(given: string): string {
   if (!isAbsolute(given)) throw new SwarmError('SWARM_BAD_INPUT', `${given} is not an absolute path`)
   let path: string
   try {
     path = realpathSync(given)
   } catch {
-    // It will be created with the files of another machine.
+    // The folder may not exist yet: it is created when another machine's files arrive.
     try {
       path = join(realpathSync(dirname(given)), basename(given))
     } catch {

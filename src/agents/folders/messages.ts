@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { FILES_MAX } from './disk.ts'
 import { Version } from './versions.ts'
 
-/* What machines of one owner ask each other, encrypted. */
+/* Requests and replies between one user's machines. They are sent encrypted. */
 
 const id = z.string().max(60)
 const path = z.string().max(300)
@@ -19,16 +19,16 @@ export const Question = z.object({
 })
 export type Question = z.input<typeof Question>
 
-export const Answers = z.object({
+export const Answer = z.object({
   /** Id of the question. */
   re: id,
   /** The machine does not share this folder. */
   isUnknown: z.boolean().optional(),
-  /** Missing if both have the same. */
+  /** Omitted if the digests are equal. */
   files: z
     .array(z.tuple([path, Version]))
     .max(ENTRIES_MAX)
     .optional(),
   contents: z.array(z.tuple([path, z.string()])).optional(),
 })
-export type Answer = z.output<typeof Answers>
+export type Answer = z.output<typeof Answer>

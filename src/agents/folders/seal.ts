@@ -1,8 +1,8 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto'
 
 /*
- * Encrypts what machines of one owner say to each other about their folders. Other members cannot read it, and a machine
- * that cannot read a question has no key.
+ * Encrypts the messages that one user's machines exchange about their folders, so that other members cannot read them.
+ * Decrypting a request is also the proof that a machine has the key.
  */
 
 const KEY = /^folders-[A-Za-z0-9_-]{43}$/
@@ -21,7 +21,7 @@ export function seal(key: string, value: unknown): string {
   return Buffer.concat([nonce, cipher.getAuthTag(), text]).toString('base64')
 }
 
-/** Returns undefined for text that was sealed with another key, or changed. */
+/** Returns undefined for text that was sealed with another key, or tampered with. */
 export function unseal(key: string, sealed: string): unknown {
   try {
     const bytes = Buffer.from(sealed, 'base64')

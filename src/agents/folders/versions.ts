@@ -5,11 +5,11 @@ import { NODE_NAME, shortHash } from '../../common/index.ts'
  * Versions of files on several machines. Pure.
  *
  * 1. A version replaces those that its writer had seen (`seen`), and no others.
- * 2. Of two versions that were written at the same time all machines choose the same one; the other text becomes a copy.
- * 3. A text wins over a deletion.
+ * 2. All machines choose the same one of two concurrent versions; the other becomes a conflict copy.
+ * 3. An edit wins over a concurrent deletion.
  */
 
-/** A machine that missed more changes of one file gets a copy of its own text. */
+/** Ancestors that a version lists. A machine that missed more changes to one file makes a needless conflict copy. */
 const SEEN_MAX = 50
 
 const id = z.string().max(60)
@@ -34,14 +34,14 @@ export function nextVersion(before: Version | undefined, change: Pick<Version, '
 }
 
 export interface Merged {
-  /** The version of the other machine replaces the one here. */
+  /** True if the peer's version replaces the local one. */
   readonly isTaken: boolean
-  /** The text here would be lost: keep it as a copy. */
+  /** True if the local content would be lost, and must be kept as a conflict copy. */
   readonly isCopied: boolean
 }
 
 /**
- * Compares a version with that of another machine. The machine whose text loses makes the copy, so the winner must not name
+ * Compares the local version with a peer's. The losing machine makes the conflict copy, so the winner must not name
  * the loser in `seen`.
  */
 export function mergeVersions(mine: Version | undefined, theirs: Version): Merged {
@@ -59,7 +59,7 @@ function isPreferred(a: Version, b: Version): boolean {
 export const digestOf = (files: ReadonlyMap<string, Version>): string =>
   shortHash(JSON.stringify([...files].map(([path, { id }]) => `${path}\n${id}`).toSorted()), 20)
 
-/** Returns the name of a copy: the same for the same text, wherever the copy is made. */
+/** Returns the name of a conflict copy, which depends only on the losing version. */
 export function copyName(path: string, { hash, node }: Version): string {
   const [, name = path, extension = ''] = /^(.+?)(\.[^./]+)?$/.exec(path) ?? []
   return `${name} (copy of ${node}, ${(hash ?? '').slice(0, 6)})${extension}`
