@@ -4,10 +4,10 @@
  * Each difference splits the runs into two sides. Its likelihood assumes that nearly all runs of one side fail and nearly
  * all of the other pass; the alternative is that outcomes do not depend on the environment. A difference is returned only
  * if it is clearly the more probable of the two, given how many other differences there are. A machine whose outcome
- * changed together with one of its facts tells more than two machines, which differ in much else.
+ * changed together with one of its facts is stronger evidence than two machines, which differ in much else.
  */
 
-/** Kinds of facts about an environment. The part before the first space of a fact's name. */
+/** Kinds of facts about an environment. A fact's name starts with its kind and a space. */
 const KINDS = ['system', 'runtime', 'package', 'file', 'variable'] as const
 export type FactKind = (typeof KINDS)[number]
 
@@ -23,9 +23,9 @@ export interface Observed {
 
 /** One side of a difference. */
 export interface Side {
-  /** Values on this side, the most frequent first. Null: the environment lacks it. */
+  /** Values on this side, the most frequent first. Null stands for an environment without this fact. */
   readonly values: readonly (string | null)[]
-  /** Runs with this outcome, of all runs on this side. */
+  /** Runs with this side's outcome; `of` counts all runs on the side. */
   readonly count: number
   readonly of: number
 }
@@ -40,24 +40,24 @@ export interface Difference {
 }
 
 /**
- * How probable it is that a kind of difference is the cause, before any run is seen. All differences of a kind share its
- * part, so that hundreds of packages do not outweigh one runtime.
+ * Prior weight of each kind of difference as the cause. All differences of a kind share its
+ * weight, so that hundreds of packages do not outweigh one runtime.
  */
-const SHARES: Readonly<Record<FactKind, number>> = { system: 3, runtime: 8, package: 6, file: 3, variable: 4 }
-/** Weights of a new major and minor version beside a patch, which breaks less often. */
+const PRIORS: Readonly<Record<FactKind, number>> = { system: 3, runtime: 8, package: 6, file: 3, variable: 4 }
+/** Weights of a major and a minor version change relative to a patch, which breaks less often. */
 const [MAJOR, MINOR] = [9, 3]
 /**
- * How much more often outcomes do not depend on the environment than on any of the differences. With 3.5, a cause is named in
+ * Prior odds that the outcomes do not depend on the environment at all. With 3.5, a cause is named in
  * fewer than 5 of 100 teams whose outcomes are random.
  */
 const UNRELATED = 3.5
-/** Factor by which an outcome changes more often with the fact that causes it than by chance. */
+/** Likelihood ratio for each machine whose outcome changed together with the fact. */
 const CHANGED_TOGETHER = 8
-/** A side that explains fails as if 20 of 21 earlier runs had failed. */
+/** Beta prior of the failing side: as if 20 of 21 earlier runs had failed. The passing side has the reverse. */
 const [OFTEN, SELDOM] = [20, 1]
 const SHOWN_MAX = 3
-/** A difference this much less probable than the first is not worth a look. */
-const WORTH = 0.1
+/** A difference is shown only if its odds are at least this fraction of the best one's. */
+const RELATIVE_ODDS_MIN = 0.1
 const ALSO_MAX = 5
 
 /** Returns the differences that explain the outcomes better than chance, the most probable first. */
@@ -73,7 +73,7 @@ export function explainOutcomes(runs: readonly Observed[]): readonly Difference[
     .toSorted((a, b) => b.odds - a.odds)
   const best = groups[0]?.odds ?? 0
   return groups
-    .filter(({ odds }) => odds > 1 && odds >= WORTH * best)
+    .filter(({ odds }) => odds > 1 && odds >= RELATIVE_ODDS_MIN * best)
     .slice(0, SHOWN_MAX)
     .flatMap(({ splits }) => differenceOf(runs, splits))
 }
@@ -90,7 +90,7 @@ function splitsOf(runs: readonly Observed[]): readonly Split[] {
   const names = new Set(runs.flatMap(({ facts }) => Object.keys(facts)))
   const varying = [...names].filter((name) => runs.some(({ facts }) => facts[name] !== runs[0]?.facts[name]))
   const byKind = Map.groupBy(varying, kindOf)
-  const total = [...byKind.keys()].reduce((sum, kind) => sum + SHARES[kind], 0)
+  const total = [...byKind.keys()].reduce((sum, kind) => sum + PRIORS[kind], 0)
   return [...byKind].flatMap(([kind, facts]) => {
     const splits = facts.flatMap((fact) => {
       const values = runs.map((run) => run.facts[fact])
@@ -103,7 +103,7 @@ function splitsOf(runs: readonly Observed[]): readonly Split[] {
     const sum = heaviest.reduce((all, weight) => all + weight, 0)
     return groups.flatMap((group, at) => {
       const part = group.reduce((all, { weight }) => all + weight, 0)
-      const share = (SHARES[kind] / total) * ((heaviest[at] ?? 0) / sum)
+      const share = (PRIORS[kind] / total) * ((heaviest[at] ?? 0) / sum)
       return group.map(({ fact, sides, weight }) => ({ fact, sides, prior: (share * weight) / part }))
     })
   })
@@ -137,7 +137,7 @@ const kindOf = (fact: string): FactKind => {
   return KINDS.find((one) => one === kind) ?? 'variable'
 }
 
-/** Probability of the outcomes if one of the sides is the cause, whichever it is, in proportion to that of chance. */
+/** Returns the likelihood of the outcomes if this split is the cause, averaged over which side fails. */
 function likelihoodOf(runs: readonly Observed[], sides: string): number {
   const [first, second] = ['1', '0'].map((side) => {
     const those = runs.filter((_, at) => sides[at] === side)
@@ -145,8 +145,8 @@ function likelihoodOf(runs: readonly Observed[], sides: string): number {
     return { failed, passed: those.length - failed }
   }) as [Counts, Counts]
   const either =
-    given(first, OFTEN, SELDOM) * given(second, SELDOM, OFTEN) +
-    given(first, SELDOM, OFTEN) * given(second, OFTEN, SELDOM)
+    sequenceProbability(first, OFTEN, SELDOM) * sequenceProbability(second, SELDOM, OFTEN) +
+    sequenceProbability(first, SELDOM, OFTEN) * sequenceProbability(second, OFTEN, SELDOM)
   return (either / 2) * CHANGED_TOGETHER ** changedTogether(runs, sides)
 }
 
@@ -163,8 +163,8 @@ interface Counts {
   readonly passed: number
 }
 
-/** Probability of a sequence of outcomes, if `fails` and `passes` were seen before. */
-const given = ({ failed, passed }: Counts, fails: number, passes: number): number =>
+/** Returns the probability of a sequence of outcomes under the prior Beta(`fails`, `passes`). */
+const sequenceProbability = ({ failed, passed }: Counts, fails: number, passes: number): number =>
   Math.exp(logBeta(fails + failed, passes + passed) - logBeta(fails, passes))
 
 const logBeta = (a: number, b: number): number => logFactorial(a - 1) + logFactorial(b - 1) - logFactorial(a + b - 1)
@@ -174,7 +174,7 @@ function logFactorial(n: number): number {
   return sum
 }
 
-/** Describes facts that divide the runs in the same way by the most probable of them. */
+/** Describes a group of facts that split the runs in the same way, led by the most probable one. */
 function differenceOf(runs: readonly Observed[], splits: readonly Split[]): readonly Difference[] {
   const [main, ...others] = splits
   if (!main) return []

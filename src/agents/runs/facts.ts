@@ -20,17 +20,17 @@ export interface CommandPlace {
   readonly variables: readonly string[]
 }
 
-/** Versions are asked for in the background, but some programs download what they lack first. Milliseconds. */
+/** Time limit of `--version`; some version managers download the runtime first. Milliseconds. */
 const VERSION_MS_MAX = 3_000
-/** Age of versions that are used again: a failed command is looked at twice. Milliseconds. */
-const VERSIONS_MS_MAX = 10_000
+/** Lifetime of cached versions, which a failed command needs twice in a row. Milliseconds. */
+const VERSION_CACHE_MS = 10_000
 const PACKAGES_MAX = 1_500
 const VARIABLES_MAX = 200
 const FILES_MAX = 40
-/** Larger files are no configuration. */
+/** Larger files are unlikely to be configuration. */
 const FILE_BYTES_MAX = 256 * 1024
 
-/** Programs with the files of projects that need them, and the argument that prints their version. */
+/** Runtimes and tools, each with the project files that imply it and the argument that prints its version. */
 const RUNTIMES: readonly (readonly [program: string, files: RegExp | undefined, argument?: string])[] = [
   ['node', /^package\.json$/],
   ['python3', /^(?:pyproject\.toml|requirements.*\.txt|setup\.py|Pipfile)$/],
@@ -53,7 +53,7 @@ const ENV_FILE = /^\.env(?:\.[\w-]+)?$/
 const SESSION =
   /^(?:_|PWD|OLDPWD|SHLVL|TERM|COLUMNS|LINES|LS_COLORS|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MAIL|NAME|DISPLAY|WINDOWID|WAYLAND_DISPLAY|XAUTHORITY|PATH|MANPATH|INFOPATH|TMPDIR|EDITOR|VISUAL|PAGER|COLORTERM|COLORFGBG|SUDO_.*|SSH_.*|XDG_.*|DBUS_.*|GNOME_.*|KDE_.*|GTK_.*|QT_.*|GPG_.*|TERM_.*|LESS.*|P?S[1-4]|PROMPT.*|WT_.*|WSL.*|TMUX.*|STY|VTE_.*|ITERM_.*|KITTY_.*|ALACRITTY_.*|VSCODE_.*|CURSOR_.*|CLAUDE.*|CODEX_.*|NO_COLOR|FORCE_COLOR|CLICOLOR.*|GIT_(?:EDITOR|PAGER|TERMINAL_PROMPT)|GEMINI_.*|OPENCODE.*|npm_.*|INIT_CWD|INVOCATION_ID|JOURNAL_STREAM|MEMORY_PRESSURE_.*|(?:MCP_)?SWARM_.*|__.*)$/
 
-/** Returns a command as a person would type it; undefined for one whose end says nothing about an environment. */
+/** Returns a command as a person would type it; undefined for one whose result says nothing about an environment. */
 export function plainCommand(place: CommandPlace): CommandPlace | undefined {
   const { command, cwd } = bareCommand(place)
   return isTrivial(command) ? undefined : { ...place, command: command.replaceAll(/\s+/g, ' '), cwd }
@@ -74,14 +74,14 @@ export async function runKeyOf({ command, cwd }: Pick<CommandPlace, 'command' | 
   return { project: shortHash(project, KEY_CHARS), command: shortHash(place, KEY_CHARS) }
 }
 
-/** Returns the facts of an environment by kind and name. `versionsMsMax`: greatest age of the versions of runtimes. */
+/** Returns the facts of an environment by kind and name. `versionsMsMax` is the maximum age of cached runtime versions. */
 export const factsOf = (place: CommandPlace, versionsMsMax?: number): Promise<Facts> =>
   readFacts(place, versionsMsMax).facts
 
-/** Like `factsOf`. `files` resolves when the project's files were read, which the next command may change. */
+/** Like `factsOf`. `files` resolves as soon as the project's files have been read, after which the next command may change them. */
 export function readFacts(
   place: CommandPlace,
-  versionsMsMax = VERSIONS_MS_MAX,
+  versionsMsMax = VERSION_CACHE_MS,
 ): { readonly files: Promise<unknown>; readonly facts: Promise<Facts> } {
   const root = repositoryOf(place.cwd)
   const folders = [...new Set([root, place.cwd])]
@@ -179,9 +179,9 @@ async function configurationIn(file: string): Promise<string | undefined> {
 }
 
 async function hashesOf(root: string, files: readonly string[]): Promise<readonly (readonly [string, string])[]> {
-  const those = files.filter((file) => CONFIGURATION.test(basename(file))).slice(0, FILES_MAX)
+  const matching = files.filter((file) => CONFIGURATION.test(basename(file))).slice(0, FILES_MAX)
   const hashes = await Promise.all(
-    those.map(async (file): Promise<readonly (readonly [string, string])[]> => {
+    matching.map(async (file): Promise<readonly (readonly [string, string])[]> => {
       const text = await configurationIn(file)
       return text === undefined ? [] : [[relative(root, file).replaceAll('\\', '/'), shortHash(text, 8)]]
     }),
@@ -210,5 +210,5 @@ export const versionsIn = (facts: Facts): Versions =>
   Object.fromEntries(
     Object.entries(packagesIn(facts)).map(([fact, version]) => [fact.slice('package '.length), version]),
   )
-/** Returns a hash by which machines recognise equal packages, which are then not sent. */
+/** Returns a hash of the package versions, so that machines with equal ones need not send them. */
 export const packagesHash = (facts: Facts): string => shortHash(JSON.stringify(packagesIn(facts)), KEY_CHARS)

@@ -2,7 +2,7 @@ import { type Clock, DAY_MS, readJson, RecentMap } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import type { Facts } from './differences.ts'
 
-/** The end of a command, with the environment that it ran in. */
+/** The result of a command, with the environment that it ran in. */
 export interface Run {
   /** Milliseconds since 1970. */
   readonly at: number
@@ -13,9 +13,9 @@ export interface Run {
 
 /** Commands that are remembered; the least recently used one is forgotten first. */
 const COMMANDS_MAX = 200
-/** Lines of the journal. One may have 50 kB, most have a tenth of it. */
+/** Lines kept in the journal. A line can reach 50 kB; most are about 5 kB. */
 export const RUN_LINES_MAX = 400
-/** Older runs were of another state of the project. */
+/** Older runs are ignored: the project has changed too much since. */
 const AGE_MS_MAX = 30 * DAY_MS
 
 /** Remembers the newest failure and the newest success of each command on this machine. */

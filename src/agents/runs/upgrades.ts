@@ -7,7 +7,7 @@ import { byVersion } from './differences.ts'
 export type Change = readonly [from: string, to: string]
 export type Changes = Readonly<Record<string, Change>>
 
-/** The first end of a command after packages of a project changed. */
+/** The first result of a command after a project's packages changed. */
 export interface Upgrade {
   /** Hash of the project. */
   readonly project: string
@@ -21,13 +21,13 @@ export interface Upgrade {
 }
 
 export const UPGRADE_LINES_MAX = 1_000
-/** Changed packages that are remembered of one upgrade, the largest steps first. */
+/** Changed packages remembered per upgrade, the largest version changes first. */
 const PACKAGES_MAX = 100
-/** If more packages changed as much, none of them can be blamed without being named. */
+/** Most packages that are blamed for a failure whose output names none of them. */
 const BLAMED_MAX = 3
 const AGE_MS_MAX = 365 * DAY_MS
 
-/** Remembers what changes of packages did to the commands of this machine's projects. */
+/** Remembers how package upgrades affected commands in this machine's projects. */
 export class Upgrades {
   readonly #clock: Clock
   readonly #journal: Journal
@@ -66,31 +66,31 @@ export class Upgrades {
   }
 }
 
-/** Returns the packages that have another version afterwards, the largest steps first. */
+/** Returns the packages whose version changed, the largest changes first. */
 export function changesBetween(before: Versions, after: Versions, max = PACKAGES_MAX): Changes {
   const changed = Object.entries(after).flatMap(([name, to]) => {
     const from = before[name]
     return from === undefined || from === to ? [] : [[name, [from, to]] as const]
   })
-  return Object.fromEntries(changed.toSorted(([, a], [, b]) => stepOf(a) - stepOf(b)).slice(0, max))
+  return Object.fromEntries(changed.toSorted(([, a], [, b]) => levelOf(a) - levelOf(b)).slice(0, max))
 }
 
-/** Returns the changed packages that a failure names, else those with the largest step, if they are few. */
+/** Returns the changed packages that a failure names, else those with the largest version change, if they are few. */
 export function blamedFor(output: string, changes: Changes): Changes {
   const all = Object.entries(changes)
-  // The log of a build names a Maven package by either half of its name.
+  // A build log names a Maven package by either half of its name.
   const named = all.filter(([name]) => name.split(':').some((part) => part.length > 2 && isNamed(part, output)))
-  const step = Math.min(...all.map(([, change]) => stepOf(change)))
-  const largest = all.filter(([, change]) => stepOf(change) === step)
+  const step = Math.min(...all.map(([, change]) => levelOf(change)))
+  const largest = all.filter(([, change]) => levelOf(change) === step)
   return Object.fromEntries(named.length > 0 ? named : largest.length <= BLAMED_MAX ? largest : [])
 }
 
-/** A jar or wheel has the version after the name. */
+/** Returns whether the output names a package. A version may follow the name, as in the file name of a jar or wheel. */
 const isNamed = (name: string, output: string): boolean =>
   new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?!\\w|-\\D)`, 'i').test(output)
 
-/** Returns 0 for another major version, before 1.0 another minor one; 1 for a minor version, 2 for a patch. */
-function stepOf([from, to]: Change): number {
+/** Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next larger kind. */
+function levelOf([from, to]: Change): number {
   const [a, b] = [from, to].map((version) => version.split('.')) as [string[], string[]]
   const at = [0, 1].find((part) => a[part] !== b[part]) ?? 2
   return at > 0 && a[0] === '0' ? at - 1 : at
@@ -100,14 +100,14 @@ export interface Forecast {
   readonly name: string
   readonly from: string
   readonly to: string
-  /** Projects in which a command failed after the upgrade, of all that made it. */
+  /** Projects in which a command failed after the upgrade; `of` counts all projects that upgraded. */
   readonly broke: number
   readonly of: number
   /** Fixes that helped. */
   readonly items: readonly string[]
 }
 
-/** Returns what upgrades like these did to projects. Packages that broke none are left out. */
+/** Returns how similar upgrades affected projects. Packages that broke none are left out. */
 export function forecastOf(changes: Changes, upgrades: readonly Upgrade[]): readonly Forecast[] {
   return Object.entries(changes)
     .flatMap(([name, change]): readonly Forecast[] => {
@@ -124,10 +124,10 @@ export function forecastOf(changes: Changes, upgrades: readonly Upgrade[]): read
 }
 
 /**
- * Returns whether a past upgrade says something about a planned one: a failure, if both pass a common version; a success, if it
- * went as far, or into the same major version.
+ * Returns whether a past upgrade is evidence about a planned one. Their version ranges must overlap. A successful one must also
+ * have reached the planned version or, for a major upgrade, the same major version.
  */
 function isLike(past: Change | undefined, [from, to]: Change, hasPassed: boolean): boolean {
   if (!past || byVersion(past[0], to) >= 0 || byVersion(from, past[1]) >= 0) return false
-  return !hasPassed || byVersion(past[1], to) >= 0 || (stepOf([from, to]) === 0 && stepOf([past[1], to]) > 0)
+  return !hasPassed || byVersion(past[1], to) >= 0 || (levelOf([from, to]) === 0 && levelOf([past[1], to]) > 0)
 }
