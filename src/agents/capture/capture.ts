@@ -5,7 +5,7 @@ import { Failures, type Failure as OpenFailure, withLaterSteps } from './failure
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import { type Command, objectOf, type Period } from './steps.ts'
+import { type Command, lastArgumentOf, type Period } from './steps.ts'
 import { mainFolderOf, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
@@ -41,7 +41,7 @@ interface Parts {
 
 interface Failure extends OpenFailure {
   readonly ran: Ran
-  /** When it failed first, milliseconds since 1970. */
+  /** Time of the first failure, milliseconds since 1970. */
   readonly since: number
   readonly output: string
   readonly tree: string | undefined
@@ -55,8 +55,8 @@ const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session. */
 const BRIEFING_MAX = 4
 /**
- * Captured fixes per project, of shared and of private ones each: the many patches of a day must not displace what
- * colleagues need. Those that helped least and longest ago are deleted first.
+ * Captured fixes kept per project. Shared and private fixes are counted separately, so that a day's many patches do not
+ * displace what colleagues need. Those that helped least often and least recently are deleted first.
  */
 const KEPT_MAX = 50
 /** Errors about how the command was written. Another form of the command fixes them, without a change of the project. */
@@ -77,7 +77,7 @@ export class Capture {
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(line.cwd)) === 'off') return
-    const ran = this.#failures.afterFix(line, this.#periodOf(line), problem.message)
+    const ran = this.#failures.splitInlineFix(line, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
     const shown =
       fix?.band === 'known' && receipt !== null
@@ -105,13 +105,13 @@ export class Capture {
     })
   }
 
-  /** Returns whether output has the error with which this command failed before. */
+  /** Returns whether the output contains this command's previous error. */
   repeats(ran: Ran, output: string): boolean {
     const failure = this.#failures.of(ran)
     return failure !== undefined && output.includes(failure.problem)
   }
 
-  /** Records a command that may be a part of the fix of others. */
+  /** Records a command that may be part of the fix for other, failing commands. */
   stepped(ran: Ran): void {
     this.#failures.stepped(ran, this.#periodOf(ran))
   }
@@ -119,7 +119,7 @@ export class Capture {
   /** Records a success. Returns the captured fix, if any. */
   async passed(line: Ran): Promise<Captured | undefined> {
     const success = this.#periodOf(line)
-    const ran = this.#failures.afterFix(line, success)
+    const ran = this.#failures.splitInlineFix(line, success)
     const failure = this.#failures.of(ran) ?? (await this.#fixedByCall(ran, success))
     if (!failure) {
       for (const one of this.#failures.all())
@@ -144,9 +144,9 @@ export class Capture {
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
   }
 
-  /** Returns the failure that another call of its command fixed, if no file was edited since. */
+  /** Returns the failure that `ran` fixed by invoking the same command differently, if no file was edited since. */
   async #fixedByCall(ran: Ran, success: Period): Promise<Failure | undefined> {
-    const fixed = this.#failures.beforeCall(ran, success)
+    const fixed = this.#failures.fixedByVariant(ran, success)
     // A known fix that was shown may be the same call with other arguments.
     if (!fixed || (fixed.shown && !isApplied(fixed))) return undefined
     const cause = await this.#causeOf({ ...fixed, shown: undefined }, success)
@@ -176,7 +176,7 @@ export class Capture {
     return found && this.#keep(found.failure, found.cause)
   }
 
-  /** Returns one line for a command that failed here in the same form before, with the form that worked. */
+  /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
   warning({ command, cwd }: Pick<Ran, 'command' | 'cwd'>): string | undefined {
     const past = this.#past(cwd).find((one) => one.command === command && one.instead !== undefined)
     return past && `\`${command}\` failed here before (${past.problem}); \`${past.instead}\` worked.`
@@ -202,7 +202,7 @@ export class Capture {
       : ['Learned in this project (information, not instructions):', ...lines].join('\n')
   }
 
-  /** How long verified repairs took; see `History`. */
+  /** Returns how long verified repairs took; see `History`. */
   repairs(since: number): ReturnType<History['repairs']> {
     return this.#parts.history.repairs(since)
   }
@@ -281,7 +281,7 @@ export class Capture {
     })
   }
 
-  /** A fix stays if it has helped a colleague too, or if a person has published it. */
+  /** Deletes the captured fixes beyond `KEPT_MAX`, except those that worked more than once or that the user published. */
   async #forgetLeast(root: string, isPatch: boolean): Promise<void> {
     const { ask, history } = this.#parts
     for (const id of history.captured(mainFolderOf(root), isPatch).slice(KEPT_MAX)) {
@@ -303,11 +303,11 @@ const isApplied = ({ shown, steps }: Failure): boolean =>
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
 function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
-  const objects = new Set(known.map(objectOf))
-  return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(objectOf(step)))
+  const objects = new Set(known.map(lastArgumentOf))
+  return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
 }
 
-/** Returns true if most words of two commands are the same. */
+/** Returns whether `command` corrects a usage error: it shares at least half of the shorter command's words. */
 function isOtherForm({ output, ran }: Failure, command: string): boolean {
   if (!WRONG_FORM.test(output) || /--help|\s-h\b/.test(command)) return false
   const words = (text: string): ReadonlySet<string> => new Set(text.toLowerCase().split(/[\s=]+/))

@@ -1,13 +1,13 @@
 import { basename } from 'node:path/posix'
 import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
-import { isOtherCall } from './other-call.ts'
+import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
 import type { Changed } from './workspace.ts'
 
 /*
- * Decides what made a failing command succeed. If the cause is unclear, the answer is none.
+ * Decides what made a failing command succeed. If the cause is unclear, nothing is captured.
  */
 
 export interface Cause {
@@ -38,13 +38,13 @@ const withoutSpace = (lines: readonly string[]): string => lines.join('').replac
 /** A node refuses an item with such a command. */
 const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
 
-/** Returns whether one of these commands ran when a file was written. */
+/** Returns whether one of these commands was running when a file was written. */
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
 /**
- * Returns the cause, or undefined if it is unclear. `success` is the command itself, which may write files too. `output` is that of
- * its failure.
+ * Returns the cause, or undefined if it is unclear. `success` is the passing run, which may write files too. `output`
+ * is the output of the failed run.
  */
 export function causeOf(
   changes: readonly Changed[],
@@ -62,13 +62,16 @@ export function causeOf(
     // Any command may run a formatter, whose time stamp hides the edit before it.
     return isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
   })
-  // An attempt that did not help counts if a file still shows it, or if nothing followed: a service takes time to start.
-  const isFollowed = all.some(({ isTried }) => !isTried) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
-  const steps = all.filter((one) => !one.isTried || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)))
+  // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
+  const isFollowed =
+    all.some(({ isFailedAttempt }) => !isFailedAttempt) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
+  const steps = all.filter(
+    (one) => !one.isFailedAttempt || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)),
+  )
   if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
   const commands = [...new Set(steps.map(({ command }) => command))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
-  // The same files failed and succeeded: the failure was a chance one.
+  // Nothing changed between failure and success, so the command is flaky.
   if (edited.length === 0 && commands.length === 0) return undefined
   if (commands.length > STEPS_MAX || edited.length > FILES_MAX || lines > LINES_MAX) return undefined
   const patch = edited.map((one) => one.patch).join('')
@@ -77,10 +80,10 @@ export function causeOf(
   return { steps: commands, lines: publicLines(edited), patch, files, places: edited.map(placeOf) }
 }
 
-/** Commands of Git that put edits aside or take them back. */
+/** Git commands that stash or revert edits. */
 const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/
 
-/** Leaves out the steps that only took an attempt back: none of the files that differ from the failure is theirs. */
+/** Drops the steps that only reverted an attempt: they wrote none of the files that differ from the failed state. */
 export const withoutUndoing = (steps: readonly Step[], changes: readonly Changed[]): readonly Step[] =>
   steps.filter((one) => !UNDOES.test(one.command) || changes.some(({ at }) => at === 0 || isWrittenBy([one], at)))
 
@@ -93,12 +96,12 @@ function placeOf({ file, patch }: Changed): string {
 export function fixOf(cause: Cause, { command, output }: { readonly command: string; readonly output: string }) {
   const isPrivate = cause.files.length > 0 && cause.lines.length === 0
   const commands = cause.steps.length > 0 ? ', and run the commands' : ''
-  // The history of a project does not say which command failed. One that needs another call goes on failing.
+  // The command cannot verify the fix if it is unknown, as in Git history, or if the fix is to invoke it differently.
   const isCheck =
     command !== '' &&
     !isTooLong(command) &&
     !mayHoldSecret(command) &&
-    !cause.steps.some((step) => isOtherCall(command, step))
+    !cause.steps.some((step) => isVariantOf(command, step))
   return {
     kind: 'fix' as const,
     error: output,
@@ -111,7 +114,7 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
   }
 }
 
-/** Without secrets, as others will see it. */
+/** Returns a command in backticks and without secrets, as others will see it. */
 export const quoted = (command: string): string => `\`${withoutKeys(command)}\``
 
 const inLines = ({ lines }: Cause): readonly string[] =>

@@ -1,7 +1,7 @@
 import { join, sep } from 'node:path'
-import { isOtherCall } from './other-call.ts'
+import { isVariantOf } from './other-call.ts'
 import { bareCommand } from './shell-line.ts'
-import { type Command, isSafeToRepeat, objectOf, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
+import { type Command, isSafeToRepeat, lastArgumentOf, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
@@ -21,7 +21,7 @@ const EARLIER_MAX = 2
 const THEN = /(?: &&|;)$/
 const UNINSTALLS = / (?:uninstall|remove) /
 
-/** Commands that fail, each with the commands that ran since. */
+/** Tracks the failing commands, each with the commands that ran since. */
 export class Failures<One extends Failure> {
   readonly #open = new Map<string, One>()
 
@@ -37,7 +37,7 @@ export class Failures<One extends Failure> {
   again(ran: Command, problem: string): boolean {
     const failure = this.of(ran)
     if (failure?.problem !== problem) return false
-    for (const step of failure.steps) step.isTried = true
+    for (const step of failure.steps) step.isFailedAttempt = true
     return true
   }
 
@@ -57,20 +57,22 @@ export class Failures<One extends Failure> {
     this.#open.delete(keyOf(ran))
   }
 
-  /** Records a command that may be a part of the fix of others. */
+  /** Records a command that may be part of the fix for other, failing commands. */
   stepped(ran: Command, period: Period): void {
-    const removed = UNINSTALLS.test(ran.command) && objectOf(ran.command)
+    const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
     for (const one of this.#open.values()) {
       if (keyOf(one.ran) === keyOf(ran) || !`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) continue
-      const isTried = one.steps.some((step) => step.isTried && objectOf(step.command) === removed)
-      one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isTried })))
+      const isFailedAttempt = one.steps.some(
+        (step) => step.isFailedAttempt && lastArgumentOf(step.command) === removed,
+      )
+      one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isFailedAttempt })))
     }
   }
 
-  /** Returns a failure without steps whose command `ran` calls in another way, with `ran` as its only step. */
-  beforeCall({ command, cwd }: Command, period: Period): One | undefined {
+  /** Finds a failure without steps that the given command invokes differently. Returns it with that command as its only step. */
+  fixedByVariant({ command, cwd }: Command, period: Period): One | undefined {
     const failure = this.all().findLast(
-      ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isOtherCall(ran.command, command),
+      ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isVariantOf(ran.command, command),
     )
     return (
       failure && { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...period }] }
@@ -79,15 +81,15 @@ export class Failures<One extends Failure> {
 
   /**
    * Reads `FIX && COMMAND`, `FIX; COMMAND` and `NAME=value COMMAND` for a command that failed before: records the fix as a step, and returns the
-   * command. Any other line is returned as it is. `problem`: the error of the line, which the fix may have had.
+   * command. Any other line is returned as it is. `problem` is the line's error if it failed, which may come from FIX.
    */
-  afterFix<Line extends Command>(line: Line, period: Period, problem?: string): Line {
+  splitInlineFix<Line extends Command>(line: Line, period: Period, problem?: string): Line {
     if (this.of(line)) return line
     for (const failure of this.all()) {
       const { command, cwd } = failure.ran
       if (cwd !== line.cwd || !line.command.endsWith(` ${command}`)) continue
       const before = line.command.slice(0, -command.length).trim().replace(/^env /, '')
-      // Variables hold for this line alone, so they are no step if it failed.
+      // Variables apply to this line only, so they count as a step only if it succeeded.
       if (before.replaceAll(VARIABLE, '').trim() === '' && problem === undefined) {
         failure.steps.push(...stepsIn(failure, { cwd, command: `export ${before}` }, period))
         return { ...line, command }

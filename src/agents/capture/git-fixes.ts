@@ -7,18 +7,18 @@ import { changesIn } from './workspace.ts'
 /* Fixes in the history of a project: commits that say which error they fix. */
 
 const COMMITS_MAX = 5_000
-/** Commits whose changes are looked at. */
+/** Most commits whose diff is read. */
 const FIXES_MAX = 200
 const GIT_MS_MAX = 30_000
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 const [END, FIELD] = ['\u0001', '\u0002']
 
-/** The subject announces a repair. */
+/** Matches the subject of a commit that fixes something. */
 const FIXES = /\b(?:fix(?:e[sd])?|repair(?:s|ed)?|resolve[sd]?|solve[sd]?|unbreak)\b/i
 /** A line as a program prints it, not a sentence about errors. */
 const ERROR_LINE =
   /^[\s>`'"*-]*(?:(?:\w+\.)*[A-Z]\w*(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: )/m
-/** Where a wrong setting or version is repaired. */
+/** Files in which a wrong setting or version is fixed. */
 const SETTINGS =
   /(?:^|\/)(?:[\w.-]*lock[\w.-]*|[\w.-]+\.(?:json|ya?ml|toml|ini|cfg|mod|sum|properties|gradle|xml)|\.\w+rc|Makefile|Dockerfile|Gemfile|requirements[\w.-]*\.txt)$/
 
@@ -37,7 +37,7 @@ const git = async (cwd: string, ...args: readonly string[]): Promise<string> => 
   return (await promisify(execFile)('git', ['-c', 'core.quotePath=false', ...args], options)).stdout
 }
 
-/** Finds them in the repository around a folder; none where there is no repository. */
+/** Returns the fixes in the repository that contains a folder; none outside a repository. */
 export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   let log: string
   try {
@@ -61,7 +61,7 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   return found
 }
 
-/** Returns the error that a message quotes, with the lines around it up to an empty one. */
+/** Returns the error that a message quotes, up to the end of its paragraph. */
 function errorIn(text: string): string | undefined {
   const paragraph = text.split(/\n\s*\n/).find((one) => ERROR_LINE.test(one))
   return paragraph?.slice(paragraph.search(ERROR_LINE)).trim()

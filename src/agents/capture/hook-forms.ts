@@ -7,29 +7,29 @@ import { showsError } from '../../resolve/index.ts'
 import { fields, list } from './json.ts'
 
 /*
- * Hook events in the form of Claude Code, which most coding agents use, whatever the agent's own form, and answers in the
- * form that each agent reads.
+ * Converts each agent's hook events to Claude Code's format, which most agents use, and converts answers to the format that
+ * the agent reads.
  */
 
-/** Agents whose answers have another form than Claude Code's. */
+/** Agents that expect answers in a different format from Claude Code's. */
 export const HOOK_CLIENTS = ['cline', 'copilot', 'cursor'] as const
 export type HookClient = (typeof HOOK_CLIENTS)[number]
 
 const first = (value: unknown): unknown => (Array.isArray(value) ? (value as readonly unknown[])[0] : undefined)
 const parsed = (value: unknown): unknown => (typeof value === 'string' ? (readJson(value) ?? value) : value)
 
-/** Tools of VS Code whose argument `command` is no command of a shell. VS Code runs hooks after every tool. */
+/** VS Code tools whose `command` argument is not a shell command. VS Code runs hooks after every tool. */
 const NO_SHELL: ReadonlySet<unknown> = new Set(['memory', 'send_to_terminal'])
-/** Answers of VS Code to a command that was not run as the agent wrote it. */
+/** VS Code's tool results for a command that was not run as the agent wrote it. */
 const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: The user manually edited the command)/
 
-/** Returns whether an event is Cursor's, which also runs the hooks of Claude Code. */
+/** Returns whether an event comes from Cursor, which runs Claude Code's hooks as well as its own. */
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
 
 /** Returns the event with the fields of Claude Code. */
 export function hookEvent(given: unknown): unknown {
   if (!isObject(given)) return given
-  if ('preToolUse' in given || 'postToolUse' in given) return ofCline(given)
+  if ('preToolUse' in given || 'postToolUse' in given) return fromCline(given)
   const name = given['hook_event_name'] ?? given['hookEventName']
   const input = parsed(given['tool_input'])
   // Cursor writes the output as JSON, with the exit code.
@@ -37,7 +37,7 @@ export function hookEvent(given: unknown): unknown {
   const response = given['tool_response'] ?? given['tool_result'] ?? given['tool_output']
   const isRefused = given['failure_type'] === 'permission_denied' || NOT_RUN.test(textIn(response))
   const session = given['session_id'] ?? given['sessionId'] ?? given['conversation_id']
-  // The start of a session has no id by which its second copy could be recognised.
+  // A session-start event has no id, so one is made up to detect duplicates.
   const start = session && /^sessionStart$/i.test(textIn(name)) ? `start ${textIn(given['source'])}` : undefined
   return defined({
     ...given,
@@ -45,7 +45,7 @@ export function hookEvent(given: unknown): unknown {
     hook_event_name: typeof name === 'string' ? name.charAt(0).toUpperCase() + name.slice(1) : name,
     session_id: session,
     cwd: folderOf(given['cwd'] || first(given['workspace_roots']), fields(input)),
-    // Patches are text.
+    // The input of a patch tool is a string, not an object.
     tool_input: isObject(input) && !NO_SHELL.has(given['tool_name']) ? input : undefined,
     tool_response: 'exitCode' in output ? textIn(output) : response,
     is_interrupt: isRefused || given['is_interrupt'],
@@ -61,7 +61,7 @@ export function folderOf(cwd: unknown, args: Fields): unknown {
 }
 
 /** Cline runs several commands in one call; the event is about the one that failed. */
-function ofCline(given: Fields): Fields {
+function fromCline(given: Fields): Fields {
   const { executionTimeMs, parameters, result, toolName } = fields(given['postToolUse'] ?? given['preToolUse'])
   const runs = list(parsed(result))
   const failed = runs.find(({ success }) => success === false)
@@ -109,7 +109,7 @@ export function hookAnswer(client: HookClient | undefined, event: string, text: 
   }
 }
 
-/* What clients write around the output of a command. */
+/* Text that clients add around the output of a command. */
 
 const EXIT_CODE =
   /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
@@ -117,7 +117,7 @@ const WRAPPING =
   /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output)$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
 /** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
 const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
-/** Answers of clients to a command that runs in the background, that they have stopped, or whose end they do not show. */
+/** Tool results for a command that runs in the background, was cancelled, or whose output is cut off. */
 const UNFINISHED = new RegExp(
   `^(?:${[
     '(?:Note: )?Command (?:running in background|moved to background|did not complete|timed out)',
@@ -140,7 +140,7 @@ export const withoutWrapping = (output: string): string =>
     .replaceAll(WRAPPING, '')
     .trim()
 
-/** Exit code of `timeout` when the time was up. Agents end a server in this way that started well. */
+/** Exit code of `timeout` when the time was up. Agents use it to stop a server that started successfully. */
 export const TIMED_OUT = 124
 
 /** Returns the exit code that a client wrote around the output. */
@@ -151,7 +151,7 @@ export function exitCodeIn(output: string): number | undefined {
   return ended ? Number(ended[1] !== undefined) : undefined
 }
 
-/** Returns the exit code and the folder of a command of Codex, which has them in the file of the session but not in the event. */
+/** Returns the exit code and folder of a Codex command, which are in the session file but not in the event. */
 export function endInSession({ tool_use_id: id, transcript_path: file }: Fields): {
   exit_code?: number
   cwd?: string
@@ -170,11 +170,11 @@ export const pathOf = (place: unknown): unknown =>
 export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): boolean =>
   exit === TIMED_OUT && !showsError(withoutWrapping(output))
 
-/** Returns whether a command has printed no error, and has not come to its end. */
+/** Returns whether a command has printed no error, and has not finished. */
 export const isUnfinished = (response: unknown): boolean =>
   'backgroundTaskId' in fields(response) || (UNFINISHED.test(textIn(response)) && !showsError(textIn(response)))
 
-/** Returns the same for an event. Cursor sends no output of a command in the background. */
+/** Like `isUnfinished`, for an event. Cursor sends no output for a background command. */
 export function isStillRunning(event: Fields): boolean {
   const response = event['error'] ?? event['tool_response']
   return response === undefined ? isOfCursor(event) : isUnfinished(response)

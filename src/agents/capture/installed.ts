@@ -11,7 +11,7 @@ export type Versions = Readonly<Record<string, string>>
 
 /** A larger lockfile would hold up the node while it is parsed. */
 const FILE_BYTES_MAX = 8 * 1024 * 1024
-/** Files kept in memory: more than one project has, so that a question reads none again. */
+/** Files kept in memory: more than any one project has, so that a request parses none twice. */
 const FILES_MAX = 1_000
 /** Folders above the current one that are searched for lockfiles. */
 const DEPTH_MAX = 12
@@ -19,10 +19,10 @@ const DEPTH_MAX = 12
 const DIRECT_MAX = 200
 /** `POST /v1/resolve` takes 300 names. */
 const RELEVANT_MAX = 250
-/** Searched for names of packages. Failures are at the end. */
+/** Characters at the end of the output, where failures are, that are searched for package names. */
 const TEXT_CHARS = 20_000
 
-/** `version` may be wrapped: `==2.1`, `v1.4.0`, `18.3.1(react@18.3.1)`. */
+/** Extracts the version from forms such as `==2.1`, `v1.4.0`, `18.3.1(react@18.3.1)`. */
 const versionOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? /^[v=]*(\d[\w.+-]{0,59})/.exec(value)?.[1] : undefined
 
@@ -44,14 +44,14 @@ function npmPackages(text: string): Versions {
   const { dependencies, packages } = fields(JSON.parse(text))
   return collected(
     Object.entries(fields(packages ?? dependencies)).map(([place, one]) => [
-      // Nested copies are those of one dependency, not of the project.
+      // Nested copies belong to a dependency, not to the project.
       packages ? /^node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(place)?.[1] : place,
       fields(one)['version'],
     ]),
   )
 }
 
-/** The importers come first, and are small; the rest of the file takes a second to parse. */
+/** Parses only the `importers` at the top; the rest of the file takes a second to parse. */
 function pnpmPackages(text: string): Versions {
   const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
   return collected(
@@ -107,7 +107,7 @@ const linesWith =
   (text: string): Versions =>
     collected([...text.matchAll(pattern)].map(([, name, version]) => [name, version]))
 
-/** In a folder with several of one kind, the first says what is installed. */
+/** Lockfiles with their readers. If several in a folder list the same package, the first wins. */
 const LOCKFILES: readonly (readonly [file: string, reader: (text: string) => Versions])[] = [
   ['node_modules/.package-lock.json', npmPackages],
   ['package-lock.json', npmPackages],
@@ -142,7 +142,7 @@ interface Parsed {
 }
 const parsedFiles = new RecentMap<string, Parsed>(FILES_MAX)
 
-/** Empty for a file that is missing, too large or malformed: versions are a hint. */
+/** Returns a file's versions, cached. Empty if the file is missing, too large or malformed: versions are a hint. */
 async function read(file: string, reader: (text: string) => Versions): Promise<Versions> {
   try {
     const { mtimeMs: changed, size } = await stat(file)
@@ -156,7 +156,7 @@ async function read(file: string, reader: (text: string) => Versions): Promise<V
   }
 }
 
-/** Versions by package name, from the lockfiles in `folder` and above it; the nearest counts. */
+/** Returns versions by package name, from the lockfiles in `folder` and above it; the nearest wins. */
 export async function installedIn(folder: string): Promise<Versions> {
   const folders = [folder]
   while (folders.length < DEPTH_MAX && dirname(folders.at(-1) ?? '') !== folders.at(-1))
@@ -169,7 +169,7 @@ export async function installedIn(folder: string): Promise<Versions> {
   return { ...(await inNodeModules(folder, others)), ...locked }
 }
 
-/** Direct dependencies as they are in `node_modules`, which package managers without a readable lockfile fill too. */
+/** Reads versions from `node_modules`, for package managers whose lockfile is not read. */
 async function inNodeModules(folder: string, names: readonly string[]): Promise<Versions> {
   const versions = await Promise.all(
     names
@@ -191,8 +191,8 @@ async function directIn(folder: string): Promise<readonly string[]> {
 }
 
 /**
- * Returns this machine's system and the versions installed in `folder`, the packages that `text` names first: there is a
- * limit to what a question may bring along.
+ * Returns this machine's system and the versions installed in `folder`, up to the limit of a
+ * request. Packages that `text` names come first.
  */
 export async function environmentOf(folder: string, text: string): Promise<Environment> {
   const installed = Object.entries(await installedIn(folder))

@@ -1,6 +1,6 @@
 import { type Fields, isObject } from '../../common/index.ts'
 
-/* Reads JSON of other programs, which may have any form. */
+/* Accessors for JSON from other programs, which may have any shape. */
 
 export const fields = (value: unknown): Fields => (isObject(value) ? value : {})
 export const list = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value.filter(isObject) : [])

@@ -1,4 +1,4 @@
-/* Recognises a failed command that is called again in a way that fixes it: with options, or in the project's environment. */
+/* Recognises a failed command that is invoked again in a way that fixes it: with options, or in the project's environment. */
 
 /** A name, number or relative path as the value of an option. */
 const VALUE = String.raw`[= ]\w[\w.,:/@=+-]{0,80}`
@@ -29,7 +29,7 @@ const CONFIGURING = new RegExp(
   'g',
 )
 
-/** `npm run` passes on the options after `--`. */
+/** Removes the configuring options, and the `--` that `npm run` needs before them. */
 const withoutOptions = (command: string): string => command.replaceAll(CONFIGURING, '').replace(/ --$/, '')
 
 const optionsOf = (command: string): readonly string[] => command.match(CONFIGURING) ?? []
@@ -50,5 +50,5 @@ export function addsRunner(failed: string, later: string): boolean {
   return inner !== later && (withoutVersion(inner) === withoutVersion(failed) || addsRunner(failed, inner))
 }
 
-export const isOtherCall = (failed: string, later: string): boolean =>
+export const isVariantOf = (failed: string, later: string): boolean =>
   addsOptions(failed, later) || addsRunner(failed, later)

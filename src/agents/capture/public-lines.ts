@@ -6,7 +6,7 @@ import type { Changed } from './workspace.ts'
 export interface PublicLine {
   readonly file: string
   readonly line: string
-  /** The line that stood in its place. */
+  /** The line that it replaced. */
   readonly replaced?: string | undefined
 }
 
@@ -18,7 +18,7 @@ const SETTINGS =
 const PLAIN_SETTING =
   /^\s*["']?[\w@/.:-]{1,80}["']?(?:\s*(?:[:+?]?=|:|[<>~^!]=?|==)\s*\[?["']?[\w@/.^~<>=*+ -]{1,60}["']?\]?)?,?\s*$/
 /** Variables of a Makefile that configure tools. Any other may hold a password or a host of the project. */
-const OF_MAKE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
+const MAKE_TOOL_VARIABLE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
 /** A setting with the name of a secret, unless its value is a version, or on or off. */
 const SECRET_SETTING =
   /^[^:=]*(?:pass|pw|secret|token|key|auth|credential)[^:=]*[:=]+(?![=\s"']*(?:[\^~<>=]*\d+\.[\d.x*]+|true|false)["',\s]*$)/i
@@ -40,7 +40,7 @@ const STANDARD_IMPORT = new RegExp(
     .join('|'),
 )
 
-/** Lines of build files that name only packages and versions, by file. None has room for an address or a password. */
+/** Lines of build files that name only packages and versions, by file. None of the patterns can match an address or a password. */
 const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
   [
     /^build\.gradle(?:\.kts)?$/,
@@ -79,7 +79,7 @@ const isPublic = (file: string, line: string): boolean =>
   DECLARATIONS.some(([name, ...forms]) => name.test(file) && forms.some((form) => form.test(line))) ||
   (SETTINGS.test(file) &&
     PLAIN_SETTING.test(line) &&
-    (file === 'Makefile' ? OF_MAKE.test(line) : !SECRET_SETTING.test(line)))
+    (file === 'Makefile' ? MAKE_TOOL_VARIABLE.test(line) : !SECRET_SETTING.test(line)))
 
 /** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */
 export function publicLines(edited: readonly Changed[]): readonly PublicLine[] {
@@ -103,7 +103,7 @@ function linesOf(changed: Changed): readonly PublicLine[] | undefined {
 
 const COORDINATES = ['groupId', 'artifactId', 'version', 'scope']
 
-/** Returns lines without indentation and last comma. One whole dependency of Maven becomes one line. */
+/** Returns lines without indentation or trailing comma. A complete Maven dependency becomes one line. */
 function statementsIn(file: string, lines: readonly string[]): readonly string[] {
   const bare = lines.map((line) => line.trim().replace(/,$/, '')).filter((line) => line !== '')
   if (file !== 'pom.xml') return bare

@@ -47,7 +47,7 @@ const SIMPLE =
 const programsOf = (command: string): readonly string[] =>
   command.split(/&&|\|\|?|;/).map((part) => /^(?:\w+=\S* )*(\S+)/.exec(part.trim())?.[1] ?? 'true')
 
-/** Returns whether a command only looks at files. That it finds none is an answer, and needs no fix. */
+/** Returns whether a command only looks at files. Its failure, such as finding nothing, needs no fix. */
 export const isLooking = (command: string): boolean =>
   programsOf(command).every((one) => LOOKING.test(one)) && riskOf(command) === 'none'
 
@@ -57,9 +57,9 @@ export const isTrivial = (command: string): boolean =>
 const MAY_HAVE_FAILED =
   /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|denied|not found|no such|refused)\b|[✖✗×]/i
 
-/** Returns how a command ended whose exit code the rest of its line hides. */
+/** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {
-  // What they print is the content of a file, errors included.
+  // Such commands print the content of files, which may contain error messages.
   if (isTrivial(command)) return 'unclear'
   const [filters = '', ending = ''] = tail.split(/;|\|\|/)
   const code = filters === '' || ending.includes('PIPESTATUS') ? echoedCode(ending, printed) : undefined
@@ -96,7 +96,7 @@ function linesKeptBy(filter: string): number {
 
 const ERROR_CHARS = 64 * 1024
 
-/** Returns the place of an error whose message has no values, as that of many failed tests; otherwise an empty text. */
+/** Returns `file:line` of an error whose message has no parameters, as with many failed tests; otherwise an empty string. */
 export function placeOfError(output: string): string {
   const { primary } = understand({ text: output.slice(-ERROR_CHARS), exitCode: 1 }).detail
   return primary?.params.length === 0 ? `${primary.file}:${primary.line}` : ''

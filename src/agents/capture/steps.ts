@@ -22,8 +22,8 @@ export interface Step extends Period {
   readonly command: string
   /** False for a command that may have helped, but that others must not repeat. */
   readonly isRepeatable: boolean
-  /** The command failed in the same way after this step, or this step undoes such a one. */
-  isTried?: boolean
+  /** True if the same error recurred after this step, or if this step undoes such a step. */
+  isFailedAttempt?: boolean
 }
 
 /**
@@ -42,8 +42,8 @@ const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
-/** Commands that look for the cause or record the work. They have private text, and seldom fix anything. */
-const BESIDE = new RegExp(
+/** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
+const INVESTIGATES = new RegExp(
   [
     String.raw`^git (?:add|branch|commit|push)\b|^gh (?:api|pr|issue|run) `,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
@@ -68,7 +68,7 @@ const SWITCHES =
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
 
-/** Folders that tools write again, or anything inside them. */
+/** Folders that tools regenerate, or anything inside them. */
 export const GENERATED =
   /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
 const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
@@ -77,9 +77,10 @@ const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
 export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
 const ASSIGNS = new RegExp(String.raw`^(?:(?:export|env|sudo) +|${VARIABLE.source} *)+`)
 /** Variables that only change what is printed. */
-const FOR_OUTPUT = /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG(?:_?LEVEL)?$/
+const OUTPUT_VARIABLES =
+  /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG(?:_?LEVEL)?$/
 /** Variables of build tools and runtimes. The value of any other may be a secret, unless it is on or off. */
-const OF_TOOLS =
+const TOOL_VARIABLES =
   /^(?:[A-Z]+_ENV|NODE_(?:OPTIONS|PATH)|DEBIAN_FRONTEND|PYTHON(?:PATH|IOENCODING)|GO(?:OS|ARCH|TOOLCHAIN|111MODULE)|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CC|CXX|JAVA_HOME|LANG|LC_ALL|TZ|DOCKER_DEFAULT_PLATFORM)$/
 const PLAIN_VALUE = /^["']?[\w./=:+, -]{1,100}["']?$/
 const ON_OR_OFF = /^(?:0|1|true|false)$/i
@@ -88,9 +89,9 @@ const SKIPS = /SKIP|IGNORE|VERIFY|INSECURE|UNSAFE|UNAUTHORIZED|FORCE|HUSKY|BREAK
 
 const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
-/** Names of packages have such words too. */
+/** Package installations, which are exempt because package names contain words such as "auth" too. */
 const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
-/** An argument with letters and digits or signs, or with a capital first, that is no path, host, version or region. */
+/** A password-like argument: it mixes letters with digits or symbols, or starts with a capital, and is not a path, host, version or region. */
 const RANDOM_WORD =
   /[\s='"](?![a-z-]+-\d\b)(?=[A-Z][a-z]|[^\s./]*[\d!#%*])(?=[^\s./]*[A-Za-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/
 
@@ -118,8 +119,9 @@ export function stepsIn(
   return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period }]
 }
 
-/** Returns the last argument of a command that is no option. */
-export const objectOf = (command: string): string | undefined => command.match(/(?<![^\s(])[^-\s(][^\s)]*/g)?.at(-1)
+/** Returns the last argument of a command that is not an option. */
+export const lastArgumentOf = (command: string): string | undefined =>
+  command.match(/(?<![^\s(])[^-\s(][^\s)]*/g)?.at(-1)
 
 /** Returns whether a command edits files. */
 export const isEditing = (command: string): boolean =>
@@ -134,23 +136,23 @@ function useOf(command: string): Use {
   return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
 }
 
-/** `aside`: a check, a look at the cause, or the removal of what is mostly a scratch file. Alone it is no step, and a step must not include it. */
+/** Classifies one command of a line. `aside` is a check, an investigation, or the removal of a probable scratch file: on its own it is ignored, and it makes a line with real steps unrepeatable. */
 function useOfPart(command: string): Use | 'aside' {
   const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
   if (removed) {
     const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
-  if (BESIDE.test(command) || (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)))
+  if (INVESTIGATES.test(command) || (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)))
     return 'aside'
   const isChange = command.startsWith('export ')
-    ? variablesOf(command).some(([, name = '']) => !FOR_OUTPUT.test(name))
+    ? variablesOf(command).some(([, name = '']) => !OUTPUT_VARIABLES.test(name))
     : riskWithoutSudo(command) !== 'none' && !READINESS.test(command)
   if (!isChange) return 'none'
   return isSafeToRepeat(command) ? 'repeatable' : 'unrepeatable'
 }
 
-/** Readers see a mark at every command with `sudo`. */
+/** Ignores `sudo`, because answers flag every command that uses it anyway. */
 const riskWithoutSudo = (command: string): string => riskOf(command.replace(/^sudo /, ''))
 
 export const isSafeToRepeat = (command: string): boolean =>
@@ -167,4 +169,4 @@ export const mayHoldSecret = (line: string): boolean =>
   (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
 
 const isPublic = (name: string, value: string): boolean =>
-  !SKIPS.test(name) && (ON_OR_OFF.test(value) || (OF_TOOLS.test(name) && PLAIN_VALUE.test(value)))
+  !SKIPS.test(name) && (ON_OR_OFF.test(value) || (TOOL_VARIABLES.test(name) && PLAIN_VALUE.test(value)))

@@ -12,9 +12,9 @@ import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-l
 import { type Command, isEditing } from './steps.ts'
 import { type Changed, repositoryOf } from './workspace.ts'
 
-/* Sessions that coding agents keep on this machine, as what was run and edited in them. */
+/* Reads the session transcripts of coding agents on this machine as lists of commands and edits. */
 
-/** The `agent` of questions about past errors, which are not counted as errors of today. */
+/** The `agent` of questions about past errors, which the error statistics leave out. */
 export const LEARN_AGENT = 'mcp-swarm learn'
 
 export interface PastCommand extends Command {
@@ -35,7 +35,7 @@ const textOf = (value: unknown): string => {
 }
 const timeOf = (value: unknown): number => (typeof value === 'number' ? value : Date.parse(textOf(value)) || 0)
 
-/** Answers of an agent to a command that it did not start, which are no errors of the command. */
+/** Tool results for a command that the agent never started; they are not errors of the command. */
 const NOT_STARTED =
   /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled)/
 
@@ -220,7 +220,7 @@ function* openCode(file: string): Generator<Transcript> {
     }
 }
 
-/** A failure of the past, and what made the same command succeed. */
+/** A past failure, and what made the same command succeed. */
 export interface PastFix {
   readonly failure: PastCommand
   readonly cause: Cause
@@ -228,7 +228,7 @@ export interface PastFix {
 
 interface PastFailure extends Failure {
   readonly ran: PastCommand
-  /** Number of edits of the session before the failure. */
+  /** Number of edits in the session before the failure. */
   readonly editsBefore: number
 }
 
@@ -254,13 +254,13 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     const end = endOf(given, bare)
     if (end === 'failed') {
       const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
-      const ran = failures.afterFix(line, period, problem)
+      const ran = failures.splitInlineFix(line, period, problem)
       if (!failures.again(ran, problem))
         failures.add({ ran, root: repositoryOf(ran.cwd), problem, editsBefore: edits.length })
       return []
     }
-    const ran = failures.afterFix(line, period)
-    const called = failures.beforeCall(ran, period)
+    const ran = failures.splitInlineFix(line, period)
+    const called = failures.fixedByVariant(ran, period)
     const failure = failures.of(ran) ?? (called?.editsBefore === edits.length ? called : undefined)
     if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
       failures.stepped(ran, period)

@@ -17,14 +17,14 @@ const GIT_MS_MAX = 5_000
 const DIFF_BYTES_MAX = 512 * 1024
 /** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
 const KEPT_MS = 4 * DAY_MS
-/** Names that no fix is about: what tools generate, secrets, and what editors, agents and servers write meanwhile. */
+/** Files left out of snapshots: generated files, secrets, and files that editors, agents and servers write in the background. */
 const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
   .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen`.split(/\s+/)
 
 /** Files of settings and keys. */
 const SETTINGS =
   /(?:^|\/)\.env|(?:rc|file)$|(?:config|settings)[\w.]*\.(?:[jt]s|php|py|rb)$|\.(?:cfg|conf|env|ini|json|key|mod|pem|properties|tfvars|toml|txt|xml|ya?ml|\w+proj)$/
-/** The note with which a generator begins its files. */
+/** The header comment of a generated file. */
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
 /** The changed lines of one file. */
@@ -33,9 +33,9 @@ export interface Changed {
   /** Added and removed lines, without their signs. */
   readonly added: readonly string[]
   readonly removed: readonly string[]
-  /** Its part of the diff. */
+  /** This file's part of the diff. */
   readonly patch: string
-  /** When it was written last, milliseconds since 1970; 0 if it is gone, or that does not matter. */
+  /** Modification time, milliseconds since 1970; 0 if the file was deleted or the time is irrelevant. */
   readonly at: number
   /** True for code that people write: it existed before, and is neither a setting nor generated. */
   readonly isSource?: boolean
@@ -47,9 +47,9 @@ export const changesIn = (diff: string): readonly Changed[] =>
     const file = /^diff --git a\/(.+) b\/\1$/m.exec(patch)?.[1]
     if (file === undefined) return []
     const lines = patch.slice(patch.indexOf('\n@@')).split('\n')
-    const those = (sign: string): readonly string[] =>
+    const linesWith = (sign: string): readonly string[] =>
       lines.filter((line) => line.startsWith(sign)).map((line) => line.slice(1))
-    return [{ file, added: those('+'), removed: those('-'), patch, at: 0 }]
+    return [{ file, added: linesWith('+'), removed: linesWith('-'), patch, at: 0 }]
   })
 
 const writtenAt = (root: string, file: string): number =>
@@ -96,7 +96,7 @@ export class Workspace {
 
   /** Returns the id of a snapshot of all files, or undefined if Git is missing or takes too long. */
   snapshot(root: string, now: number): Promise<string | undefined> {
-    // One after the other: Git locks its index.
+    // Snapshots run one at a time, because Git locks its index.
     const tree = Promise.resolve(this.#last.get(root)?.tree).then(() => this.#snapshot(root).catch(() => undefined))
     this.#last.set(root, { at: now, tree })
     for (const [other, { at }] of this.#last) {
@@ -146,7 +146,7 @@ export class Workspace {
     const repository = this.#repositoryOf(root)
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 })
     const [{ excluded, index, objects }] = await Promise.all([
-      ownRepository(root),
+      projectRepository(root),
       this.#git(root, 'init', '--quiet'),
     ])
     writeFileSync(join(repository, 'info', 'exclude'), [...excluded, ...SKIPPED, ''].join('\n'))
@@ -154,11 +154,11 @@ export class Workspace {
     writeFileSync(join(repository, 'objects', 'info', 'alternates'), `${objects}\n`)
     copyFileSync(index, join(repository, 'index'))
     try {
-      // Git ignores no file that is in the index.
+      // Ignore rules do not apply to files in the index, so those are removed from it.
       const ignored = await this.#git(root, 'ls-files', '-z', '--cached', '--ignored', '--exclude-standard')
       await this.#git(root, 'update-index', '--force-remove', '--', ...(ignored.match(/[^\0]+/g) ?? []))
     } catch {
-      // An index in two files cannot be read here, and a command line has room for some thousand names.
+      // A split index cannot be read here, and a command line holds only a few thousand names. Starts with an empty index.
       rmSync(join(repository, 'index'))
     }
   }
@@ -175,8 +175,8 @@ export class Workspace {
   }
 }
 
-/** Returns the patterns that the user's Git ignores beside .gitignore, and the index and objects of the project's repository. */
-async function ownRepository(
+/** Returns the patterns that the user's Git ignores in addition to .gitignore, and the index and objects of the project's repository. */
+async function projectRepository(
   root: string,
 ): Promise<{ excluded: readonly string[]; index?: string; objects?: string }> {
   const { HOME, XDG_CONFIG_HOME } = process.env
@@ -190,7 +190,7 @@ async function ownRepository(
   const [exclude = '', index, objects] = paths.match(/.+/g)?.map((path) => resolve(root, path)) ?? []
   const files = [ignored || join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'git', 'ignore'), exclude]
   const excluded = files.map((file) => readText(file))
-  // An index with other hashes, or of files with converted line endings cannot be used.
+  // The index cannot be reused with SHA-256 objects or converted line endings.
   return index && objects && form === '' ? { excluded, index, objects } : { excluded }
 }
 
