@@ -13,7 +13,7 @@ import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 interface Answers {
   readonly resolve: Reply<'POST /v1/resolve'>
-  /** Null for the output of a program, which is no goal. */
+  /** Null if the text is a program's output rather than a goal. */
   readonly guide: Reply<'POST /v1/guide'> | null
   readonly memories: readonly Memory[]
 }
@@ -23,7 +23,7 @@ const QUESTION_CHARS_MAX = 500
 const QUESTION_LINES_MAX = 3
 const MEMORIES_MAX = 2
 const MEMORY_CHARS = 300
-/** Minimum similarity of a remembered question; from `MEMORY_SAME` on it is the same question in other words. */
+/** Minimum similarity of a remembered question. At `MEMORY_SAME` or above it counts as the same question. */
 const MEMORY_LIKE = 0.6
 const MEMORY_SAME = 0.85
 
@@ -70,14 +70,14 @@ async function answersTo(node: Found, text: string): Promise<Answers> {
       : null,
     isQuestion ? recall(node, text, project) : [],
   ])
-  // A stored answer names its item: skips it when that item is shown already.
+  // A remembered answer names its item, and is skipped if that item is already shown.
   const shown = [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].map(({ id }) => `(${id})`)
   const others = memories.filter(({ response }) => !shown.some((id) => response.includes(id)))
   const { recalled: _recalled, ...answer } = resolve
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
 
-/** Returns nothing when no node has a memory, or the question may not go to the one that has. */
+/** Returns nothing when no node has a memory, or the question must not leave this node. */
 async function recall(node: Found, text: string, project: string | undefined): Promise<readonly Memory[]> {
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []

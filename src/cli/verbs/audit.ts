@@ -39,7 +39,7 @@ export async function audit(flags: AuditFlags): Promise<number> {
       : await readAudit(node.paths.audit, filter)
   ) as AuditPage
   show(flags, { schema: 1, entries, chain }, () =>
-    flags.verify ? (chain.ok ? wholeText(chain) : '') : tableOf(entries),
+    flags.verify ? (chain.ok ? intactText(chain) : '') : tableOf(entries),
   )
   if (chain.ok) return 0
   say(`${paint('red', '!', process.stderr)} the audit log was changed: ${plain(chain.why)}`)
@@ -74,5 +74,5 @@ const tableOf = (entries: AuditPage['entries']): string =>
         ]),
       )
 
-const wholeText = ({ entries, head }: Extract<AuditPage['chain'], { readonly ok: true }>): string =>
+const intactText = ({ entries, head }: Extract<AuditPage['chain'], { readonly ok: true }>): string =>
   `${paint('green', '●')} ${counted(entries, 'entry', 'entries')}, unchanged${head ? `; hash of the last: ${head}` : ''}`

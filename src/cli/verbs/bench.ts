@@ -6,7 +6,7 @@ interface BenchFlags extends Common {
   readonly seconds?: number
 }
 
-/** Half of the time each: answers one at a time, and from several callers. */
+/** The time is split between two phases: one caller, then `CALLERS` concurrent ones. */
 const PHASES = 2
 const CALLERS = 8
 const FIXES_MAX = 100
@@ -17,10 +17,10 @@ const WRITES = 20
 export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<number> {
   const node = runningNode(flags)
   const { items } = await call(node, 'GET /v1/items', { query: { kind: 'fix', limit: FIXES_MAX } })
-  // A busy node passes questions on, so the error of a private item must not be one.
+  // A busy node forwards questions to others, so the errors of private items must not be used.
   const known = items.flatMap((item) => ('error' in item && !item.scope ? (item.error?.sample ?? []) : []))
   const errors = known.length > 0 ? known : ['Error: nothing like this is known']
-  // First, so that a swarm without a leader is reported at once.
+  // Writes are measured first, so that a swarm without a leader is reported at once.
   const writes: number[] = []
   try {
     for (let value = 0; value < WRITES; value++) {
@@ -52,10 +52,10 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
   const report = {
     schema: 1,
     known_errors: known.length,
-    answer_ms: spread(alone),
+    answer_ms: percentiles(alone),
     answers_per_second: Math.round((together.length * 1000) / phaseMs),
-    busy_answer_ms: spread(together),
-    setting_ms: writes.length > 0 ? spread(writes) : null,
+    busy_answer_ms: percentiles(together),
+    setting_ms: writes.length > 0 ? percentiles(writes) : null,
     nodes: nodes.filter(({ self }) => !self).map(({ name, rtt_ms: rtt }) => ({ name, rtt_ms: rtt })),
   }
   const { answer_ms: one, busy_answer_ms: busy } = report
@@ -75,7 +75,7 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
 
 const round = (ms: number): number => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms))
 
-function spread(times: readonly number[]): { readonly median: number; readonly p99: number } {
+function percentiles(times: readonly number[]): { readonly median: number; readonly p99: number } {
   const sorted = times.toSorted((a, b) => a - b)
   const at = (share: number): number => round(sorted[Math.floor(sorted.length * share)] ?? 0)
   return { median: at(0.5), p99: at(0.99) }

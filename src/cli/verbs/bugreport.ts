@@ -12,13 +12,13 @@ import { show } from '../print.ts'
 
 /** Commands whose output helps to find a fault. None of them shows knowledge. */
 const PARTS = ['version', 'doctor', 'status', 'nodes', 'leader', 'config list', 'logs --level info -n 500'] as const
-/** Time for one command; a node that hangs is a fault to be reported too. Milliseconds. */
+/** Time limit per command, so that a hanging node can be reported too. Milliseconds. */
 const PART_MS_MAX = 20_000
 
 /** Never matches. */
 const NOTHING = /(?!)/g
 
-/** Removes secrets, the names of the user and the home folder, and numbers the addresses of other machines. */
+/** Removes secrets, the user name and the home folder, and replaces IP addresses with numbered placeholders. */
 export function anonymous(text: string, home: string = homedir(), user: string = userInfo().username): string {
   const hosts = new Map<string, string>()
   const numbered = (address: string): string => {

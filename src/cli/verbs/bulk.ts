@@ -16,10 +16,10 @@ import {
 import { countLines, itemsIn, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
 
-type Taken = Reply<'POST /v1/knowledge'>
+type ImportResult = Reply<'POST /v1/knowledge'>
 
-/** Invalid lines printed. */
-const SHOWN = 20
+/** Most invalid lines that are printed. */
+const ERRORS_SHOWN_MAX = 20
 
 interface ExportFlags extends Common {
   readonly kind?: string
@@ -29,7 +29,7 @@ interface ExportFlags extends Common {
 }
 
 /**
- * Exports everything that the node holds as JSON lines: to a file, which gets its name when it is complete, or to
+ * Exports everything that the node holds as JSON lines: to a file, which is replaced atomically, or to
  * standard output.
  */
 export async function exportItems(named: string | undefined, flags: ExportFlags): Promise<number> {
@@ -72,7 +72,7 @@ export async function memoryExport(
   return show(flags, { schema: 1, file, memories: lines }, () => `wrote ${memories(lines)} to ${plain(file)}`)
 }
 
-/** Exit code 2 when some lines could not be imported; the others were. */
+/** Imports what `memory export` wrote. Exit code 2 when some lines could not be imported; the others were. */
 export async function memoryImport(
   file: string | undefined,
   flags: Common & { readonly restore?: boolean },
@@ -87,7 +87,7 @@ export async function memoryImport(
   )
 }
 
-function showImported(taken: Taken, flags: Common, nameOf: (count: number) => string, verb: string): number {
+function showImported(taken: ImportResult, flags: Common, nameOf: (count: number) => string, verb: string): number {
   const { added, failed, kept, known, lines, updated = 0 } = taken
   const versions = updated === 0 ? '' : ` and ${counted(updated, 'newer version')}`
   const text = [
@@ -106,7 +106,7 @@ async function sendLines(
   query: Asked['query'] & object,
   lines: Readable,
   flags: Common,
-): Promise<Taken> {
+): Promise<ImportResult> {
   const shown = progress((count) => `${counted(count, 'line')} sent`)
   const sent = countLines(lines, (more) => shown.add(more))
   try {
@@ -128,13 +128,13 @@ async function sendLines(
 }
 
 const refusedText = (errors: readonly LineError[]): readonly string[] => [
-  ...errors.slice(0, SHOWN).map(({ detail, line }) => `  line ${line}: ${plain(detail)}`),
+  ...errors.slice(0, ERRORS_SHOWN_MAX).map(({ detail, line }) => `  line ${line}: ${plain(detail)}`),
   ...(errors.some(({ detail }) => detail.includes('no project is given'))
     ? ['  these need a project: import them with --project in its clone, or choose another --visibility']
     : []),
 ]
 
-/** Time-out without data: copying and checking a large store takes minutes, restoring takes longer. Milliseconds. */
+/** Idle timeout: copying and checking a large store takes minutes, restoring takes longer. Milliseconds. */
 const BACKUP_MS_MAX = 6 * 3_600_000
 
 export async function backup(

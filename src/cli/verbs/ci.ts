@@ -17,7 +17,7 @@ import { HEAD_BYTES, runBare, TAIL_BYTES } from './run.ts'
 const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
 
 /** The fix shown for a failure, kept until the command succeeds with changed files. */
-interface Shown {
+interface ShownFix {
   readonly receipt: string
   readonly item: string
   readonly files: string
@@ -55,7 +55,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       if (fix && answer.receipt !== null)
         writeFileSync(
           note,
-          JSON.stringify({ receipt: answer.receipt, item: fix.id, files: filesHere() } satisfies Shown),
+          JSON.stringify({ receipt: answer.receipt, item: fix.id, files: workingTreeHash() } satisfies ShownFix),
           { mode: 0o600 },
         )
     }
@@ -63,7 +63,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
     warn(error)
   } finally {
     try {
-      // Also without issues: the report of an earlier build may still be there.
+      // Written even without issues, because the report of an earlier build may still be there.
       reportIssues(flags, 'mcp-swarm', issues)
     } catch (error) {
       warn(error)
@@ -72,7 +72,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
   return code
 }
 
-/** Only prints the error, since the exit code is the command's. */
+/** Prints an error without failing: the exit code must remain the command's. */
 function warn(error: unknown): void {
   const { message, next } = asSwarmError(error)
   say(`mcp-swarm ci: ${message}${next === undefined ? '' : `\n  next: ${next}`}`)
@@ -101,7 +101,7 @@ const usesStarter = (): Promise<boolean> =>
     .then((sources) => loadConfig(sources).config.starter)
     .catch(() => true)
 
-/** A report needs a place: the first file of the project that the output names with a line. */
+/** Returns the issue for GitLab, located at the first project file that the output names with a line number. */
 export function issueOf({ id, title }: Fix, text: string, output: string): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
   const place = [...output.matchAll(PLACE)]
@@ -119,15 +119,15 @@ const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\
 /** Reports that the fix worked, if the files changed since the failure. */
 async function reportSuccess(note: string, post: Post | undefined): Promise<void> {
   if (!post || !existsSync(note)) return
-  const { files, item, receipt } = JSON.parse(readFileSync(note, 'utf8')) as Shown
+  const { files, item, receipt } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
   rmSync(note)
-  if (files === filesHere()) return
+  if (files === workingTreeHash()) return
   await post('/v1/outcomes', { receipt, item, result: 'worked', verified: true, agent: 'mcp-swarm ci' })
   say(`mcp-swarm ci: reported that ${item} worked`)
 }
 
 /** Returns a hash of the working tree, or an empty text without Git. */
-function filesHere(): string {
+function workingTreeHash(): string {
   const git = (...args: string[]): string =>
     execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
   try {

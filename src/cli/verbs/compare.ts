@@ -4,7 +4,7 @@ import { counted, missingText, paint, plain, show } from '../print.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 export async function compare(words: readonly string[], flags: Common): Promise<number> {
-  // A single word is a whole line in quotes.
+  // A single argument is a whole command line that the user quoted.
   const command = words.length === 1 ? words.join('') : words.map(shellWord).join(' ')
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { differences, fails, missing, passes, recorded } = reply

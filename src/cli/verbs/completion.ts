@@ -36,7 +36,7 @@ export function completion(shell: Shell, _flags: object, { parent }: Command): n
 function placesOf(command: Command, path: string): readonly Place[] {
   const help = command.createHelp()
   const commands = help.visibleCommands(command)
-  // Agents are no choices of their argument, which accepts other spellings too.
+  // The agent argument declares no choices, because it accepts other spellings too.
   const values = command.registeredArguments.flatMap((one) =>
     one.name() === 'agent' ? CLIENTS.map(({ id }) => id) : (one.argChoices ?? []),
   )
@@ -54,11 +54,11 @@ function placesOf(command: Command, path: string): readonly Place[] {
 const flagOf = ({ argChoices, description, long, optional, required, short }: Option): readonly Flag[] =>
   long ? [{ long, short, about: description, takesValue: required || optional, choices: argChoices ?? [] }] : []
 
-/** Quoted for bash and zsh. */
+/** Quotes a text for bash and zsh. */
 const shellText = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`
 const fishText = (text: string): string => `'${text.replaceAll(/['\\]/g, String.raw`\$&`)}'`
 
-/** Every command, as the pattern of a `case`. */
+/** Returns all command paths as the pattern of a `case`. */
 const paths = (places: readonly Place[], separator: string): string =>
   places
     .map(({ path }) => path)

@@ -24,7 +24,7 @@ export interface ConfigFlags extends Common {
   readonly ifVersion?: string
 }
 
-/** Returns the settings of a start in this folder. */
+/** Returns the settings that a node started in this folder would have. */
 export const configHere = async (given: Settings = {}): Promise<Loaded> =>
   loadConfig(await readSources(given, process.env, process.cwd()))
 
@@ -55,14 +55,14 @@ export async function configList(flags: ConfigFlags): Promise<number> {
   )
 }
 
-/** From the running node, which may have been started with flags; without one, those of the next start. */
+/** Returns the running node's settings, which may come from flags; if none runs, those of the next start. */
 async function ownSettings(flags: ConfigFlags): Promise<readonly Shown[]> {
   const loaded = await configHere({ name: flags.name })
   const node = pickNode(flags)
   return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
 }
 
-/** The settings in use; undefined from a node of an earlier version, which cannot list them. */
+/** Returns the settings in use; undefined for a node of an earlier version, which cannot list them. */
 export async function runningSettings(node: Found): Promise<readonly Shown[] | undefined> {
   try {
     return (await call(node, 'GET /v1/config')).settings as readonly Shown[]
@@ -75,7 +75,7 @@ export async function runningSettings(node: Found): Promise<readonly Shown[] | u
 export async function configGet(key: string, flags: ConfigFlags): Promise<number> {
   if (!flags.swarm) {
     const own = (await ownSettings(flags)).find((one) => one.key === key)
-    if (!own) throw needsSwarm(key)
+    if (!own) throw notANodeSetting(key)
     return show(
       flags,
       { schema: 1, ...own },
@@ -93,7 +93,7 @@ const settingText = ({ key, value, version }: Reply<'PUT /v1/settings/:key'>): s
     ? `${plain(key)} has its default again`
     : `${plain(key)} = ${plain(JSON.stringify(value))}  (version ${version})`
 
-/** The value is JSON, or else a word. */
+/** Sets a setting. With `--swarm` the value is parsed as JSON, or else taken as a string. */
 export async function configSet(key: string, text: string, flags: ConfigFlags): Promise<number> {
   if (!flags.swarm) return setOwn(key, text, flags)
   const json = readJson(text)
@@ -109,9 +109,9 @@ export async function configUnset(key: string, flags: ConfigFlags): Promise<numb
 
 const userFile = (): SettingsFile => new SettingsFile(userSettingsFile(process.env))
 
-/** Writes a setting of this node to the user's file. `text`: undefined removes it. */
+/** Writes a setting of this node to the user's file. An undefined `text` removes the setting. */
 async function setOwn(key: string, text: string | undefined, flags: ConfigFlags): Promise<number> {
-  if (!leafKeys().includes(key)) throw needsSwarm(key)
+  if (!leafKeys().includes(key)) throw notANodeSetting(key)
   const file = userFile()
   await file.set(key, text)
   const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as Shown
@@ -123,11 +123,11 @@ async function setOwn(key: string, text: string | undefined, flags: ConfigFlags)
     () => `${key} = ${plain(JSON.stringify(value))}  (${plain(from)})`,
     isHidden ? [hidden] : [],
   )
-  return written(flags)
+  return remindOfRestart(flags)
 }
 
-/** Nodes read their settings when they start. Returns the exit code. */
-function written(flags: ConfigFlags): number {
+/** Reminds the user to restart a running node, which reads its settings only at start. Returns the exit code. */
+function remindOfRestart(flags: ConfigFlags): number {
   if (pickNode(flags).holder) say('restart the node to apply it: mcp-swarm restart')
   return 0
 }
@@ -140,7 +140,7 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
   const { config } = loadConfig(sources)
   if (config.token !== undefined) await checkToken(config)
   // A named file may be meant for another machine, which has the token file and the keys.
-  const lacking = file === undefined ? await lackingForStart(config, flags) : undefined
+  const lacking = file === undefined ? await startObstacle(config, flags) : undefined
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
     lacking && `A start would fail: ${lacking.why}${lacking.next === undefined ? '' : `\n  next: ${lacking.next}`}`,
@@ -149,10 +149,10 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
 }
 
 /**
- * Returns why this user could not start a node with valid settings: the token, or a key for `api.listen`. A service may
- * have both.
+ * Returns why this user could not start a node although the settings are valid: a bad token, or no API key for `api.listen`.
+ * Callers only warn, because a service running as another user may have both.
  */
-export async function lackingForStart(config: Config, flags: Common): Promise<SwarmError | undefined> {
+export async function startObstacle(config: Config, flags: Common): Promise<SwarmError | undefined> {
   const bad =
     (config.token ?? config.tokenFile) === undefined ? undefined : await checkToken(config).catch(asSwarmError)
   if (bad) return bad
@@ -190,7 +190,7 @@ export async function configEdit(flags: ConfigFlags): Promise<number> {
   const text = file.text || '# Settings of mcp-swarm: see docs/config.md\n'
   await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited) })
   out(`saved ${file.path}`)
-  return written(flags)
+  return remindOfRestart(flags)
 }
 
 export function configHistory(flags: ConfigFlags): number {
@@ -202,7 +202,7 @@ export function configHistory(flags: ConfigFlags): number {
   )
 }
 
-/** Restores an earlier version; 1 is the one before the present. */
+/** Restores an earlier version; 1 is the one before the current version. */
 export async function configRollback(number: number | undefined, flags: ConfigFlags): Promise<number> {
   const file = userFile()
   const version = file.versions[(number ?? 1) - 1]
@@ -211,10 +211,10 @@ export async function configRollback(number: number | undefined, flags: ConfigFl
   await file.write(readFileSync(version.file, 'utf8'))
   const restored = { schema: 1, file: file.path, restored: version.at }
   show(flags, restored, () => `restored ${file.path} as it was before ${version.at}`)
-  return written(flags)
+  return remindOfRestart(flags)
 }
 
-const needsSwarm = (key: string): SwarmError => {
+const notANodeSetting = (key: string): SwarmError => {
   const close = nearest(key, leafKeys())
   return wrongUsage(
     `${plain(key)} is not a setting of a node${close ? `; did you mean ${close}?` : ''}`,

@@ -49,10 +49,10 @@ function hookHere(launcher: string, flags: Common): HookCommand {
 function serverHere(flags: ConnectFlags): Server {
   const main = resolve(process.argv[1] ?? '')
   const launcher = launcherHere()
-  const isUsual = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
+  const isDefaultStateDir = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
   const env = {
-    ...(isUsual ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
-    ...(process.env['XDG_STATE_HOME'] && isUsual ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
+    ...(isDefaultStateDir ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
+    ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
   }
   const name = flags.name === undefined ? [] : ['--name', flags.name]
   return launcher !== undefined
@@ -68,7 +68,7 @@ function serverHere(flags: ConnectFlags): Server {
 export async function connect(names: readonly string[], flags: ConnectFlags): Promise<number> {
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
-  if (names.length === 0 && flags.all !== true) return offer(found, flags)
+  if (names.length === 0 && flags.all !== true) return listFound(found, flags)
   const clients = flags.all === true ? found : clientsNamed(names)
   if (clients.length === 0)
     throw new SwarmError('SWARM_NOT_FOUND', 'no agent was found on this machine', 'Name one: mcp-swarm connect codex')
@@ -87,7 +87,7 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
       exit = printError(error, flags.verbose ?? false)
     }
   }
-  const tried = flags.dryRun === true || !flags.test || done.length === 0 ? undefined : await tryIt(server, place)
+  const tried = flags.dryRun === true || !flags.test || done.length === 0 ? undefined : await selfTest(server, place)
   if (tried instanceof Error) exit = asSwarmError(tried).exit
   if (flags.json === true)
     outJson({
@@ -99,12 +99,12 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
   return exit
 }
 
-const tryIt = (server: Server, place: Place): Promise<SelfTestResult | Error> =>
+const selfTest = (server: Server, place: Place): Promise<SelfTestResult | Error> =>
   tryServer(server, place.project).catch((error: unknown) =>
     error instanceof Error ? error : new Error(String(error)),
   )
 
-const offer = (found: readonly Client[], flags: ConnectFlags): number =>
+const listFound = (found: readonly Client[], flags: ConnectFlags): number =>
   show(flags, { schema: 1, found: found.map(({ id }) => id) }, () =>
     found.length === 0
       ? joinLines(

@@ -13,7 +13,7 @@ export interface DevFlags extends Common {
 const NAMES = 'atlas boreas ceres dione europa fauna gaia helios iris juno kore luna maia nyx orion pan'.split(' ')
 const COLOURS = ['cyan', 'magenta', 'yellow', 'green', 'blue', 'red'] as const
 
-/** Runs several nodes on this machine with one log: a separate swarm, apart from the user's. */
+/** Runs several nodes on this machine with a combined log. They form a swarm separate from the user's. */
 export async function dev(flags: DevFlags): Promise<number> {
   const { nodes } = flags
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > NAMES.length)
@@ -58,7 +58,7 @@ export async function dev(flags: DevFlags): Promise<number> {
 
 function ended(child: ChildProcess): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<number>()
-  // A node that is stopped while it starts ends by the signal itself.
+  // A node that is stopped while it starts is killed by the signal, as it has no handler yet.
   child.once('close', (code, signal) => resolve(code ?? (signal === 'SIGINT' || signal === 'SIGTERM' ? 0 : 1)))
   return promise
 }

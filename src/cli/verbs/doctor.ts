@@ -8,16 +8,16 @@ import { outbound } from '../../safety/index.ts'
 import { type Check, ok, problem, warning } from '../check.ts'
 import { call, type Common, type Found, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
-import { configHere, lackingForStart } from './config.ts'
+import { configHere, startObstacle } from './config.ts'
 import { agentChecks, projectChecks } from './doctor-setup.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
-import { CLOCK_TELL_MS, clockText, type Status, vectorsText } from './status.ts'
+import { CLOCK_SKEW_MS_MAX, clockText, type Status, vectorsText } from './status.ts'
 
 type Members = Reply<'GET /v1/nodes'>['nodes']
 
 const EXIT_PROBLEMS = 10
-/** Time for a model that must be loaded first. Milliseconds. */
+/** Timeout of the test embedding; the model may have to be loaded first. Milliseconds. */
 const DOCTOR_EMBEDS_MS = 5_000
 /** Below this a store will soon refuse writes. Bytes. */
 const FREE_BYTES_MIN = 200 * 1024 * 1024
@@ -25,7 +25,7 @@ const FREE_BYTES_MIN = 200 * 1024 * 1024
 export async function doctor(flags: Common): Promise<number> {
   const node = pickNode(flags)
   const checks = [
-    // With an older version no command starts.
+    // Always passes: with an older version no command would start.
     ok('Node.js', process.versions.node),
     ...(await modules()),
     await config(flags),
@@ -52,7 +52,7 @@ export async function doctor(flags: Common): Promise<number> {
   return problems > 0 ? EXIT_PROBLEMS : 0
 }
 
-/** Opens a database in memory, because the package alone does not load its native module. */
+/** Loaders of the native modules. better-sqlite3 loads its module only when a database is opened. */
 const NATIVE = {
   'better-sqlite3': async () => new (await import('better-sqlite3')).default(':memory:').close(),
   'classic-level': () => import('classic-level'),
@@ -75,7 +75,7 @@ async function config(flags: Common): Promise<Check> {
   const name = 'configuration'
   try {
     const { config: settings, origins } = await configHere()
-    const lacking = await lackingForStart(settings, flags)
+    const lacking = await startObstacle(settings, flags)
     if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
     const wrong = misspelt(process.env)
     if (wrong.length > 0) return warning(name, wrong.join(', '))
@@ -86,7 +86,7 @@ async function config(flags: Common): Promise<Check> {
   }
 }
 
-/** Requests one vector, as a node with this configuration would. `configuration` reports unreadable settings. */
+/** Requests one vector, as a node with this configuration would. Invalid settings are left to the configuration check. */
 async function embeddings(): Promise<readonly Check[]> {
   const name = 'embeddings'
   try {
@@ -181,7 +181,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
 /** Above this, people notice the wait for past questions. Milliseconds. */
 const MEMORY_SLOW_MS = 500
 
-/** Empty without the module. */
+/** Checks the memory module; returns nothing if it is not enabled. */
 export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
   if (memory === null) return []
   const { code, embeddings: by, facts, latency_ms: latency, lost, queued, reason, state } = memory
@@ -225,14 +225,16 @@ function clocks({ clock_offset_ms: offset, knowledge: { parked } }: Status, memb
   const peers = members.filter(({ health, self }) => !self && health === 'healthy')
   const others = peers.flatMap(({ clock_offset_ms: its, name }) => {
     const byMs = (its ?? offset) - offset
-    if (Math.abs(byMs) <= CLOCK_TELL_MS) return []
+    if (Math.abs(byMs) <= CLOCK_SKEW_MS_MAX) return []
     const how = `${ago(Math.abs(byMs))} ${byMs > 0 ? 'ahead' : 'behind'}`
     return [problem('clock', `the clock of ${name} is ${how}`, setTime(name))]
   })
-  const agreeing = peers.filter(({ clock_offset_ms: its }) => Math.abs((its ?? Infinity) - offset) <= CLOCK_TELL_MS)
+  const agreeing = peers.filter(
+    ({ clock_offset_ms: its }) => Math.abs((its ?? Infinity) - offset) <= CLOCK_SKEW_MS_MAX,
+  )
   const [next] = parked.next
   return [
-    Math.abs(offset) > CLOCK_TELL_MS
+    Math.abs(offset) > CLOCK_SKEW_MS_MAX
       ? problem('clock', clockText(offset), setTime(agreeing.length > 1 ? 'this machine' : 'both machines'))
       : ok('clock', `within ${Math.abs(offset)} ms of the peers`),
     ...others,
@@ -274,7 +276,7 @@ function membership({ swarm: { certificate, waiting } }: Status): Check {
   return ok(name, `valid until ${until}, as ${certificate.roles.join(', ')}`)
 }
 
-/** The swarm's key gives the right to admit for a year at a time: without it all memberships end. */
+/** Checks the swarm key. It delegates the right to admit nodes for a year at a time, so all memberships expire if it is lost. */
 function swarmKey({ swarm: { certificate, key } }: Status): readonly Check[] {
   const { admits_until: until } = certificate
   const old = key?.too_old ?? []
@@ -296,7 +298,7 @@ function swarmKey({ swarm: { certificate, key } }: Status): readonly Check[] {
   ]
 }
 
-/** Only coordination needs a leader, so this is no problem of the node. */
+/** A missing leader is only a warning, because only coordination needs one. */
 function leader({ coordination, copies = [], node, refusals = [], swarm }: Status): Check {
   const { leader: named, reason, recover_on: last, seat } = coordination
   if (named) return ok('leader', `${named.id === node.id ? 'this node' : called(named)} leads; this node is: ${seat}`)
@@ -310,8 +312,8 @@ const newIdentity = (name: string): string =>
   `on one of the two: mcp-swarm stop, then mcp-swarm nodes new-identity --name ${plain(name)}`
 
 /** A certificate that is expired or not yet valid by one of the two clocks. */
-const DATED = /certificate (?:expired on|.* in the future)/
-const COMPARE =
+const INVALID_DATE = /certificate (?:expired on|.* in the future)/
+const COMPARE_CLOCKS =
   'compare the clocks of both machines (date), and set the wrong one (timedatectl set-ntp true); if both are right: mcp-swarm nodes pending'
 
 /** Reports nodes that run twice with one key, and nodes that refuse each other. */
@@ -333,7 +335,7 @@ export function connections({
     // A copied node is refused for that reason.
     ...(isCopied ? [] : refusals).map(({ name, why }) => {
       const detail = `${plain(name)} is not connected: ${plain(why)}`
-      if (DATED.test(why)) return problem('connections', detail, COMPARE)
+      if (INVALID_DATE.test(why)) return problem('connections', detail, COMPARE_CLOCKS)
       const look = !why.includes('was revoked') && 'check mcp-swarm logs on both, and update the older node'
       return warning('connections', detail, why.includes('same node key') ? newIdentity(node.name) : look)
     }),

@@ -31,7 +31,7 @@ export async function knowledgeEdit(id: string, flags: EditFlags): Promise<numbe
   if (given !== undefined) return send(await patchOf(flags))
   if (from !== undefined) {
     const json = await readObject(from, EXAMPLE)
-    // A whole item replaces the present one; anything else is a set of changes.
+    // A complete item replaces the current one; anything else is a set of changes.
     if (!isWhole(json)) return send(authored(json))
     const { version } = json
     const patch = patchBetween(authored({ ...(await getItem(id, flags)) }), authored(json))
@@ -53,30 +53,30 @@ export async function knowledgeEdit(id: string, flags: EditFlags): Promise<numbe
   })
 }
 
-/** An empty text removes the field. */
+/** Returns the patch that the flags describe. An empty value removes the field. */
 async function patchOf(flags: EditFlags): Promise<Fields> {
   const { action, avoid, cause, doneWhen, errorFile, goal, question, response, run, step, tag, text, title, verify } =
     flags
   const error = errorFile === undefined ? flags.error : (await readInput(errorFile)).text
   return (
-    filled({
+    withoutUndefined({
       title: cleared(title),
       text: cleared(text),
       error: cleared(error),
       tags: list(tag, (one) => one),
-      solution: filled({
+      solution: withoutUndefined({
         action: cleared(action),
         cause: cleared(cause),
         verify: cleared(verify),
         commands: list(run, (one) => ({ run: one })),
         avoid: list(avoid, (tried) => ({ tried })),
       }),
-      guide: filled({
+      guide: withoutUndefined({
         goal: cleared(goal),
         done_when: list(doneWhen, (one) => one),
         steps: list(step, (one) => ({ do: one })),
       }),
-      qa: filled({ question: cleared(question), response: cleared(response) }),
+      qa: withoutUndefined({ question: cleared(question), response: cleared(response) }),
     }) ?? {}
   )
 }
@@ -89,7 +89,7 @@ const list = <One>(
   make: (entry: string) => One,
 ): readonly One[] | null | undefined => (entries?.every((entry) => entry === '') ? null : entries?.map(make))
 
-function filled(fields: Fields): Fields | undefined {
+function withoutUndefined(fields: Fields): Fields | undefined {
   const given = Object.entries(fields).filter(([, value]) => value !== undefined)
   return given.length === 0 ? undefined : Object.fromEntries(given)
 }
@@ -98,7 +98,7 @@ export async function knowledgeDelete(
   id: string,
   flags: Common & { readonly yes?: boolean; readonly expected?: string },
 ): Promise<number> {
-  if (!flags.yes && !(await isSure(id, flags))) {
+  if (!flags.yes && !(await confirmDeletion(id, flags))) {
     show(flags, { schema: 1, id, changed: false }, () => 'nothing was deleted')
     return 1
   }
@@ -113,7 +113,7 @@ export async function knowledgeDelete(
   ])
 }
 
-async function isSure(id: string, flags: Common): Promise<boolean> {
+async function confirmDeletion(id: string, flags: Common): Promise<boolean> {
   const { scope, title } = await getItem(id, flags)
   const what = `delete "${plain(title).slice(0, 100)}"${scope?.visibility === 'private' ? '' : ' on every node'}`
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')

@@ -12,7 +12,7 @@ import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from 
 type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
 type Upgrade = Forecast['packages'][number]
 
-/** A lockfile before and after the change; `after` is the text in which lines are found. */
+/** A lockfile before and after the change; line numbers refer to `after`. */
 interface Changed {
   readonly file: string
   /** The old lockfile has another name if the project changed its package manager. */

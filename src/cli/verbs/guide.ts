@@ -17,7 +17,7 @@ interface GuideFlags extends Common {
   readonly fromCommits?: string
 }
 
-/** A step is not done yet, or its check failed. */
+/** Exit code when a step is not done yet, or its check failed. */
 const EXIT_NOT_DONE = 1
 
 export async function guide(words: readonly string[], flags: GuideFlags): Promise<number> {

@@ -3,7 +3,7 @@ import { type Common, environmentHeader, httpCall, pickNode, textOf } from '../c
 import { out } from '../print.ts'
 
 /** Time limit, because the agent waits. Milliseconds. */
-const PATIENCE_MS = 300
+const TIMEOUT_MS = 300
 
 /**
  * Answers a hook event of a coding agent from standard input. Errors are ignored, so that the agent can continue.
@@ -16,8 +16,8 @@ export async function hook({ client, ...flags }: Common & { readonly client?: st
       path: `/v1/hooks${client === undefined ? '' : `?client=${encodeURIComponent(client)}`}`,
       headers: { 'content-type': 'application/json', ...environmentHeader() },
       body: await text(process.stdin),
-      silenceMsMax: PATIENCE_MS,
-      signal: AbortSignal.timeout(PATIENCE_MS),
+      silenceMsMax: TIMEOUT_MS,
+      signal: AbortSignal.timeout(TIMEOUT_MS),
     })
     const answer = await textOf(reply)
     if (reply.statusCode === 200 && answer !== '{}') out(answer)

@@ -17,7 +17,7 @@ import { readInput } from '../input.ts'
 import { ago, columns, paint, plain, say, show, since, wrongUsage } from '../print.ts'
 
 const COLOURS = { valid: 'green', expired: 'yellow', revoked: 'dim' } as const
-const left = (time: string): string => ago(Date.parse(time) - Date.now())
+const timeUntil = (time: string): string => ago(Date.parse(time) - Date.now())
 
 export async function keysList(flags: Common): Promise<number> {
   const { keys } = await ask(flags, 'GET /v1/keys', {}, (ring) => ({ reply: { keys: ring.list() } }))
@@ -25,8 +25,12 @@ export async function keysList(flags: Common): Promise<number> {
     key.id,
     key.local ? 'local (api.key)' : plain(key.name),
     key.scopes.join(', '),
-    `${paint(COLOURS[key.state], key.state)}${key.old_until === null ? '' : `, old secret valid for ${left(key.old_until)}`}`,
-    key.expires === null ? 'never' : key.state === 'valid' ? `in ${left(key.expires)}` : key.expires.slice(0, 10),
+    `${paint(COLOURS[key.state], key.state)}${key.old_until === null ? '' : `, old secret valid for ${timeUntil(key.old_until)}`}`,
+    key.expires === null
+      ? 'never'
+      : key.state === 'valid'
+        ? `in ${timeUntil(key.expires)}`
+        : key.expires.slice(0, 10),
     key.last_used === null ? 'never' : `${since(key.last_used)} ago`,
   ])
   return show(flags, { schema: 1, keys }, () =>
@@ -51,16 +55,16 @@ export async function keysNew({ label, same, scope = ['read'], ttl = TTL_MS, ...
   const scopes = scope as readonly Scope[]
   const other = same ? await otherKey() : undefined
   const body = { name: label, scopes, ttl_ms: ttl, same_as: other && { id: other.id, sha256: other.hash } }
-  const wish = { name: label, scopes, ttlMs: ttl }
+  const request = { name: label, scopes, ttlMs: ttl }
   const made = await ask(flags, 'POST /v1/keys', { body }, (ring) =>
-    changed('key-made', other ? { key: null, view: ring.take(wish, other) } : ring.make(wish)),
+    changed('key-made', other ? { key: null, view: ring.take(request, other) } : ring.make(request)),
   )
   return showKey(made, flags)
 }
 
 /**
- * Read from standard input, because every user of the machine can read command arguments. The node gets only its
- * hash.
+ * Reads another node's key from standard input, because every user of the machine can see command arguments. The node gets
+ * only its hash.
  */
 async function otherKey(): Promise<{ readonly id: string; readonly hash: string }> {
   const other = sameOf((await readInput(undefined)).text.trim())
@@ -90,13 +94,13 @@ export async function keysRevoke(id: string, flags: Common): Promise<number> {
   return show(flags, key, () => `${key.id} (${plain(key.name)}) is revoked`)
 }
 
-/** Prints only the key on standard output, so that it can be piped into a secret store. `key`: null of another node. */
+/** Prints only the key on standard output, so that it can be piped into a secret store. `key` is null if it came from another node. */
 function showKey(made: KeyView & { readonly key: string | null }, flags: Common): number {
   const { expires, id, key, local, old_until: oldUntil, scopes } = made
   const end = expires === null ? 'without an end' : `until ${expires.slice(0, 16).replace('T', ' ')} UTC`
   return show(flags, made, () => key ?? '', [
     `Id ${id}, ${scopes.join(', ')}, ${end}. ${key === null ? 'This node accepts it too.' : 'It is not shown again.'}`,
-    oldUntil !== null && `The old secret stays valid for ${left(oldUntil)}.`,
+    oldUntil !== null && `The old secret stays valid for ${timeUntil(oldUntil)}.`,
     local && 'It was also written to api.key; programs that read that file need no change.',
   ])
 }
@@ -114,7 +118,7 @@ const changed = <Key extends object>(
   auditEvent: { action, ...keyAuditEvent(view) },
 })
 
-/** Asks the node; when none runs, does the same to its files, under its lock. */
+/** Sends the request to the node. If the node is not running, applies `offline` to its key file under its lock. */
 async function ask<Answer>(
   flags: Common,
   route: string,

@@ -20,7 +20,7 @@ import {
   wrongUsage,
 } from '../print.ts'
 
-/** The other flags are filters, named as in the API. */
+/** Flags that are not listed here are filters, passed to the API under the same name. */
 interface KnowledgeFlags extends Common {
   readonly project?: boolean
   readonly limit?: number
@@ -62,7 +62,7 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
   return 0
 }
 
-/** Pages may be short when the node had to search much: requests more until there are enough items. */
+/** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */
 async function* pagesOf(flags: Common, query: Query, most = Infinity, from?: string): AsyncGenerator<Page> {
   const node = runningNode(flags)
   let left = most
@@ -191,7 +191,7 @@ export const reviewReject = async (id: string, flags: Common): Promise<number> =
   show(flags, await decide(id, false, flags), (reply) => `rejected: ${reply.id} (${reply.trust.state})`)
 
 /** Concurrent requests: the node writes them to disk together. */
-const AT_ONCE = 16
+const CONCURRENCY = 16
 
 export async function reviewAccept(
   id: string | undefined,
@@ -206,8 +206,8 @@ export async function reviewAccept(
   if (id !== undefined)
     return show(flags, await decide(id, true, flags), (reply) => `accepted: ${reply.id} (${reply.trust.state})`)
   const held = (await allItems(flags, { status: 'review', author })).map((item) => item.id)
-  for (let from = 0; from < held.length; from += AT_ONCE)
-    await Promise.all(held.slice(from, from + AT_ONCE).map((item) => decide(item, true, flags)))
+  for (let from = 0; from < held.length; from += CONCURRENCY)
+    await Promise.all(held.slice(from, from + CONCURRENCY).map((item) => decide(item, true, flags)))
   return show(flags, { schema: 1, accepted: held }, () =>
     held.length === 0 ? 'nothing waits for review' : `accepted: ${counted(held.length, 'item')}`,
   )
@@ -222,7 +222,7 @@ export async function knowledgeAlike(flags: Common & { readonly tool?: string })
   )
 }
 
-/** Only items of the whole swarm can be merged. */
+/** Renders a group of similar items. Merging is suggested only for items visible to the whole swarm. */
 export function groupText({ items, template, tool }: SimilarGroup, all: readonly ItemView[]): string {
   const alike = all.filter((item) => items.some(({ id }) => id === item.id))
   const [first, second] = alike.filter(({ scope }) => (scope?.visibility ?? 'swarm') === 'swarm')
@@ -234,7 +234,7 @@ export function groupText({ items, template, tool }: SimilarGroup, all: readonly
   )
 }
 
-/** Merges two items: the error of the first becomes one of the second, and the first is deleted. */
+/** Merges two items: adds the error of `id` to the item `--into`, and deletes `id`. */
 export async function knowledgeFold(id: string, flags: Common & { readonly into: string }): Promise<number> {
   const { into: stays } = flags
   if (id === stays) throw wrongUsage('both ids name the same item', 'Name another item with --into.')
@@ -262,7 +262,7 @@ export async function knowledgeFold(id: string, flags: Common & { readonly into:
   )
 }
 
-/** The error in the file needs another fix: it gets an item of its own, and is removed from the first one. */
+/** Creates a separate item for the error in the file, and marks the item `id` as inapplicable to that error. */
 export async function knowledgeSplit(
   id: string,
   flags: Common & { readonly errorFile: string; readonly action: string; readonly title?: string },

@@ -11,9 +11,9 @@ export const called = ({ id, name }: Named): string => plain(name ?? shortId(id)
 export const leader = async (flags: Common): Promise<number> =>
   show(flags, await call(flags, 'GET /v1/leader'), leaderText)
 
-/** A requested election takes some ten milliseconds. Milliseconds. */
+/** Time to wait for a leadership transfer, which normally takes tens of milliseconds. Milliseconds. */
 const HAND_OVER_MS_MAX = 3_000
-const LOOK_MS = 50
+const POLL_MS = 50
 
 export async function stepDown(flags: Common & { readonly to?: string }): Promise<number> {
   const node = runningNode(flags)
@@ -21,7 +21,7 @@ export async function stepDown(flags: Common & { readonly to?: string }): Promis
   let reply = await call(node, 'POST /v1/leader/step-down', { body: { to: flags.to } })
   const until = performance.now() + HAND_OVER_MS_MAX
   while ((!reply.leader || reply.leader.id === before.leader?.id) && performance.now() < until) {
-    await sleep(LOOK_MS)
+    await sleep(POLL_MS)
     reply = await call(node, 'GET /v1/leader')
   }
   return show(flags, reply, ({ leader: next, term }) =>
@@ -31,17 +31,17 @@ export async function stepDown(flags: Common & { readonly to?: string }): Promis
   )
 }
 
-/** What to do when most voters are gone. */
+/** Returns the advice for when a majority of the voters is gone. */
 export const recoverText = (node: Named): string =>
   `start the missing voters; if they are lost for good, on ${called(node)}: mcp-swarm recover`
 
-/** `voter, follower, heard the leader 130 ms ago`. */
+/** Returns a text such as `voter, follower, last heard from the leader 130 ms ago`. */
 export function groupText({ last_heartbeat_ms: ms, seat, state }: Leader): string {
   if (seat === 'none') return 'no vote'
   const heard = ms === null || state === 'leader' ? '' : `, last heard from the leader ${ms} ms ago`
   return `${seat}${state === 'none' ? '' : `, ${state}`}${heard}`
 }
-/** Elections since this process started. */
+/** Summarises the elections since this process started. */
 export const electionsText = ({ elections: { seen, started, won } }: Leader): string =>
   `${started} started, ${won} won, ${counted(seen, 'leader')} followed`
 
@@ -77,7 +77,7 @@ function leaderText(reply: Leader): string {
   )
 }
 
-/** Continues without the lost voters. Says first what may be lost, and does nothing without --yes. */
+/** Continues without the lost voters. Without --yes it only shows what may be lost. */
 export async function recover(flags: Common & { readonly yes?: boolean }): Promise<number> {
   const node = runningNode(flags)
   const now = await call(node, 'GET /v1/leader')
@@ -97,7 +97,7 @@ export async function recover(flags: Common & { readonly yes?: boolean }): Promi
         `${paint('green', '●')} continues from entry ${applied} with ${counted(settings, 'setting')}, without ${without}; see \`mcp-swarm leader\``,
     )
   }
-  // Fails here already when a recovery is not possible.
+  // This request fails if recovery is impossible, before the user is asked to confirm.
   const { applied, gone, settings } = await call(node, 'GET /v1/recover')
   const away = now.voters.filter(({ connected }) => !connected).map(called)
   show(flags, { schema: 1, done: false, applied, gone, settings }, () =>

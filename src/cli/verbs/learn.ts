@@ -29,7 +29,7 @@ interface Found {
   readonly words: string
 }
 
-/** Fixes in past sessions of agents, and in the history of this project. */
+/** Yields the fixes in past agent sessions and in this project's Git history. */
 async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> {
   for (const { agent, events } of transcripts(process.env['HOME'] || homedir(), process.env))
     for (const one of pastFixes(events)) yield { ...one, agent }
@@ -56,7 +56,7 @@ export async function learn(flags: LearnFlags): Promise<number> {
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { problem, verdict } = await call(node, 'POST /v1/resolve', { body })
     const words = causeInWords(cause)
-    // The same failure in several sessions is one.
+    // A failure that occurs in several sessions is listed once.
     const key = `${problem?.message}\n${words}`
     if (problem === null || seen.has(key)) continue
     seen.add(key)

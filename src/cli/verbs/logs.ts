@@ -17,7 +17,7 @@ interface LogFlags extends Common {
 
 /** Default number of old lines. */
 const LINES = 50
-/** Lines of all nodes that one request returns. */
+/** Most lines that one request for the logs of all nodes returns. */
 const ALL_LINES_MAX = 2_000
 /** Part of the log file that is searched; a longer text may not fit in memory. Bytes. */
 const READ_BYTES_MAX = 256 * 1024 * 1024
@@ -34,7 +34,7 @@ async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<nu
   return 0
 }
 
-/** Prints the log file and the previous one, also while the node is down. */
+/** Prints the log file and the previous one, even if the node is not running. */
 export async function logs(flags: LogFlags): Promise<number> {
   if (flags.all) return allLogs(flags)
   const { name, paths } = pickNode(flags)

@@ -6,8 +6,8 @@ import { VERSION } from '../version.ts'
 
 /**
  * Serves MCP over standard input and output. Clients give up on a server that is slow at first, so requests whose
- * answer is the same on every node are answered before the code that finds or starts a node is loaded. Lists depend
- * on the node's modules.
+ * answer is the same on every node are answered before the code that finds or starts a node is loaded. List requests
+ * go to the node, because its modules decide what it offers.
  */
 export async function mcp(flags: Common): Promise<number> {
   let bridge: Promise<Bridge> | undefined

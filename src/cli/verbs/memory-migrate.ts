@@ -6,9 +6,9 @@ import { type Common, pickNode } from '../client.ts'
 import { counted, paint, plain, say, show, wrongUsage } from '../print.ts'
 import { configHere } from './config.ts'
 
-/** Interval of progress messages on a terminal. Versions. */
-const TELL_EVERY = 10_000
-/** The store without an address. */
+/** Number of versions between progress messages. */
+const PROGRESS_EVERY = 10_000
+/** Value of `--to` for the node's own SQLite file. */
 const FILE = 'file'
 
 /** Copies everything from the configured store to another. The configuration itself stays unchanged. */
@@ -19,10 +19,10 @@ export async function memoryMigrate(
   const { config } = await configHere({ name: flags.name })
   const { name, paths } = pickNode(flags)
   const { moveMemory } = await import('../../node/index.ts')
-  let said = 0
+  let reported = 0
   const onProgress = (versions: number): void => {
-    if (flags.json || versions - said < TELL_EVERY) return
-    said = versions
+    if (flags.json || versions - reported < PROGRESS_EVERY) return
+    reported = versions
     say(`  ${versions} read`)
   }
   const moved = await moveMemory({ name, paths, config, to, onProgress })
@@ -37,7 +37,7 @@ export async function memoryMigrate(
   )
 }
 
-/** Does not print a password. */
+/** Returns the setting to suggest, without the address, which may contain a password. */
 const printedSetting = ({ toFile }: { readonly toFile?: string }): { key: string; value: string } =>
   toFile === undefined
     ? { key: 'memory.url', value: 'the address given with --to' }
@@ -46,7 +46,7 @@ const printedSetting = ({ toFile }: { readonly toFile?: string }): { key: string
 function addressIn({ to, toFile }: { readonly to?: string; readonly toFile?: string }): string {
   if ((to === undefined) === (toFile === undefined))
     throw wrongUsage(
-      to === undefined ? 'the new place is missing' : '--to and --to-file cannot be combined',
+      to === undefined ? 'no destination is given' : '--to and --to-file cannot be combined',
       'Try: mcp-swarm memory migrate --to postgres://user@host/database, or --to-file FILE with such an address.',
     )
   const url = toFile === undefined ? (to ?? '') : textOf(toFile)

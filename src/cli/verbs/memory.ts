@@ -41,7 +41,7 @@ export async function memoryShow(
   )
 }
 
-/** An agent's response is long; its beginning says what it is about. */
+/** Renders a memory. The response is cut after `charsMax`, because agents' responses are long. */
 export function renderMemory(memory: Memory, charsMax = Infinity): string {
   const { agent, context, model, pinned, question, response, score } = memory
   const facts = [
@@ -77,7 +77,7 @@ interface StoreFlags extends Common {
   readonly visibility?: string
 }
 
-/** The question is a flag; the response a flag or standard input. */
+/** Stores a question given by a flag, with a response from a flag or standard input. */
 export async function memoryStore(flags: StoreFlags): Promise<number> {
   const { agent, context, id, model, question, tag, tokens } = flags
   if (question === undefined)
@@ -113,7 +113,7 @@ async function piped(): Promise<string> {
   )
 }
 
-/** One after the other; stops at the first unknown one, and reports what was deleted before it. */
+/** Deletes memories in order. Stops at the first error, and reports those deleted before it. */
 export async function memoryForget(ids: readonly string[], flags: Common): Promise<number> {
   const node = runningNode(flags)
   const query = { project: await projectHere() }
@@ -139,11 +139,11 @@ export async function memoryPin(id: string, flags: Common & { readonly off?: boo
 
 export type MemoryStatus = NonNullable<Reply<'GET /v1/memory'>['memory']>
 
-/** Also used by `doctor`. An unreachable store is reported after some seconds. Milliseconds. */
-const ASKED_MS_MAX = 10_000
+/** Timeout of the status request; the node needs several seconds to report an unreachable store. Milliseconds. */
+const STATUS_MS_MAX = 10_000
 
 export const memoryOf = (node: Found): Promise<Reply<'GET /v1/memory'>> =>
-  call(node, 'GET /v1/memory', { timeoutMs: ASKED_MS_MAX })
+  call(node, 'GET /v1/memory', { timeoutMs: STATUS_MS_MAX })
 
 /** Prints the state of this node's memory. Exit code 10 when it cannot be reached. */
 export async function memoryStatus(flags: Common): Promise<number> {

@@ -39,7 +39,7 @@ const formerLines = ({ nodes: listed }: Nodes): readonly string[] =>
     )
 
 /**
- * Returns a line for each place where a known node does not answer. A machine that was set up again has several ids, and
+ * Returns a line for each address at which a known node does not answer. A machine that was set up again has several ids, and
  * its old ones are not worth a line when it is connected.
  */
 export function unreachedLines({
@@ -62,7 +62,7 @@ export function unreachedLines({
 }
 const LOOPBACK = /^\/ip4\/127\.|^\/ip6\/::1\//
 
-/** Returns a row for each node, and whose view it is. */
+/** Returns the table of nodes, with a footer naming the node whose view it shows. */
 export function nodesTable({ nodes: listed, view }: Nodes): string {
   const slow = view.health_score > 1 ? `, which is itself slow (health score ${view.health_score} of 8)` : ''
   const names = 'NAME,ROLE,STANDING,STAGE,HEALTH,RTT,LAST CONTACT,ITEMS,LAG,UP,VERSION,ID'.split(',')
@@ -102,7 +102,7 @@ const setGuest = async (node: string, guest: boolean, flags: Common): Promise<nu
           ),
   )
 
-/** Items that `nodes trust` names. */
+/** Most items that `nodes trust` lists. */
 const APPLIED_MAX = 20
 
 function appliedLines(applied: readonly { readonly id: string; readonly deleted: boolean }[]): readonly string[] {
@@ -158,7 +158,7 @@ export async function pending(flags: Common): Promise<number> {
   ])
 }
 
-/** Undefined when no machine waits at this node. */
+/** Returns a note about pending join requests; undefined if there are none. */
 export async function pendingText(node: Found): Promise<string | undefined> {
   const { pending: asking } = await call(node, 'GET /v1/newcomers')
   if (asking.length === 0) return undefined

@@ -6,9 +6,9 @@ import { readInput } from '../input.ts'
 import { columns, out, paint, plain, show, since, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
-type Whole = Reply<'GET /v1/personalities/:name'>
+type PersonalityReply = Reply<'GET /v1/personalities/:name'>
 
-const SILENT = '  this node adds no sentence to its answers; enable it: mcp-swarm restart --with personality'
+const MODULE_OFF = '  this node adds no sentence to its answers; enable it: mcp-swarm restart --with personality'
 
 const WHY: Readonly<Record<string, string>> = {
   name: 'requested by name',
@@ -48,7 +48,7 @@ export async function personalityList(flags: Common): Promise<number> {
       ([tag, name]) => `  project ${tag === voices.project ? 'of this folder' : tag}: ${marked(name)}`,
     ),
     ...Object.entries(agents).map(([agent, name]) => `  agent ${plain(agent)}: ${marked(name)}`),
-    !speaks && SILENT,
+    !speaks && MODULE_OFF,
   ])
 }
 
@@ -58,9 +58,9 @@ export async function personalityShow(
 ): Promise<number> {
   const node = runningNode(flags)
   const query = { name, lang: flags.lang, project: await projectHere() }
-  const said = await call(node, 'GET /get_personality', { query })
+  const chosen = await call(node, 'GET /get_personality', { query })
   if (flags.versions) {
-    const history = await call(node, 'GET /v1/personalities/:name/versions', { params: { name: said.name } })
+    const history = await call(node, 'GET /v1/personalities/:name/versions', { params: { name: chosen.name } })
     return show(flags, history, ({ versions }) =>
       columns(
         ['VERSION', 'WRITTEN', 'BY'],
@@ -68,7 +68,7 @@ export async function personalityShow(
       ),
     )
   }
-  if (flags.prompt) return show(flags, said, ({ prompt }) => plain(prompt))
+  if (flags.prompt) return show(flags, chosen, ({ prompt }) => plain(prompt))
   const {
     boundaries: _fixed,
     chosen_by: by,
@@ -76,11 +76,11 @@ export async function personalityShow(
     schema: _schema,
     version,
     ...spoken
-  } = said as typeof said & Fields
-  // With all its languages, so that the output can be changed and given to `edit --from`.
-  const params = { name: said.name }
+  } = chosen as typeof chosen & Fields
+  // Prints all languages, so that the output can be edited and passed to `edit --from`.
+  const params = { name: chosen.name }
   const fields = flags.lang ? spoken : (await call(node, 'GET /v1/personalities/:name', { params })).personality
-  return show(flags, said, () => stringify(fields).trimEnd().split('\n').map(plain).join('\n'), [
+  return show(flags, chosen, () => stringify(fields).trimEnd().split('\n').map(plain).join('\n'), [
     `version ${version}; ${WHY[by] ?? by}`,
     `prompt: ${plain(prompt)}`,
   ])
@@ -111,7 +111,7 @@ export async function personalityUse(
     flags,
     reply,
     () => (name === undefined ? `${whose} has no personality of its own any more` : `${whose} uses ${name}`),
-    [name !== undefined && (speaks ? `  seen ${where}` : SILENT)],
+    [name !== undefined && (speaks ? `  seen ${where}` : MODULE_OFF)],
   )
 }
 
@@ -131,12 +131,12 @@ export async function personalityEdit(name: string, flags: WriteFlags): Promise<
   )
 }
 
-/** Starts with a copy of the plainest one. */
+/** Creates a personality, starting from a copy of `neutral`. */
 export async function personalityNew(name: string, flags: WriteFlags): Promise<number> {
   const node = runningNode(flags)
   const { personality } = await call(node, 'GET /v1/personalities/:name', { params: { name: 'neutral' } })
-  const { translations: _translations, ...plainest } = personality
-  return write('new', name, flags, { ...plainest, name }, (text) => {
+  const { translations: _translations, ...template } = personality
+  return write('new', name, flags, { ...template, name }, (text) => {
     const fields = fieldsIn(text)
     if ((fields['name'] ?? name) !== name)
       throw new SwarmError(
@@ -153,7 +153,7 @@ async function write(
   name: string,
   flags: WriteFlags,
   before: Fields,
-  put: (text: string) => Promise<Whole>,
+  put: (text: string) => Promise<PersonalityReply>,
 ): Promise<number> {
   const send = async (text: string): Promise<number> =>
     show(flags, await put(text), (saved) => `saved ${saved.name}, version ${saved.version}, on every node`)

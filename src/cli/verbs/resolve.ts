@@ -13,7 +13,7 @@ interface ResolveFlags extends Common {
   readonly maxTokens?: number
 }
 
-/** Nothing known: neither failure nor success, so that scripts can tell. */
+/** Exit code when nothing is known, so that scripts can tell this from both success and failure. */
 export const EXIT_NOTHING_KNOWN = 4
 
 export async function resolve(words: readonly string[], flags: ResolveFlags): Promise<number> {
@@ -36,7 +36,7 @@ export async function resolve(words: readonly string[], flags: ResolveFlags): Pr
   return answer.fixes.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }
 
-/** Tells which nodes searched, and what they still have to learn. */
+/** Returns notes on which nodes answered, and how many changes have not been replicated yet. */
 export const searchText = ({ behind, nodes }: Pick<Answer | GuideAnswer, 'behind' | 'nodes'>): readonly string[] => [
   ...(nodes ? [`answered with ${nodes.map(({ ms, name }) => `${name} (${ms} ms)`).join(', ')}`] : []),
   ...(behind === undefined

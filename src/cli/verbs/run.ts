@@ -11,7 +11,7 @@ import { answerTo } from '../text-editor.ts'
 import { projectHere } from '../../common/files/index.ts'
 
 interface RunFlags extends Common {
-  /** False: never give the command a terminal of its own. */
+  /** If false, never gives the command a terminal of its own. */
   readonly pty?: boolean
 }
 
@@ -22,9 +22,9 @@ const ASK_MS_MAX = 5_000
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
-/** Time for output that follows the end of a command. Milliseconds. */
+/** Time to wait for remaining output after the command has exited. Milliseconds. */
 const LATE_OUTPUT_MS = 500
-/** Messages of a shell for a program that a signal ended, by exit code. */
+/** Messages that a shell prints when a signal kills a program, by exit code. */
 const CRASHES: Readonly<Record<number, string>> = {
   132: 'Illegal instruction',
   134: 'Aborted',
@@ -58,7 +58,7 @@ interface Ended {
   /** Milliseconds since 1970. */
   readonly started: number
   readonly code: number
-  /** Empty of a success. */
+  /** Empty if the command succeeded. */
   readonly output: string
 }
 
@@ -69,7 +69,7 @@ async function learn({ code, command, output, started }: Ended, flags: RunFlags)
     const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
     const report = (body: object): Promise<Reply<'POST /v1/hooks'>> =>
       call(node, 'POST /v1/hooks', { ...asked, body })
-    const { draft, hookSpecificOutput: said } = await report({
+    const { draft, hookSpecificOutput: captured } = await report({
       hook_event_name: 'Run',
       cwd: process.cwd(),
       exit_code: code,
@@ -78,9 +78,10 @@ async function learn({ code, command, output, started }: Ended, flags: RunFlags)
       project: await projectHere(),
       error: output.trim() === '' ? undefined : output,
     })
-    if (!said || code !== 0) return
-    if (draft === undefined) return say(`\n${paint('green', '✓', process.stderr)} ${plain(said.additionalContext)}`)
-    if (!process.stdin.isTTY || !(await isWanted(plain(said.additionalContext)))) return
+    if (!captured || code !== 0) return
+    if (draft === undefined)
+      return say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
+    if (!process.stdin.isTTY || !(await isWanted(plain(captured.additionalContext)))) return
     const { hookSpecificOutput: kept } = await report({ hook_event_name: 'Keep', draft })
     if (kept) say(plain(kept.additionalContext))
   } catch {}
@@ -93,7 +94,7 @@ async function isWanted(question: string): Promise<boolean> {
 
 /**
  * Runs the command. On a terminal it gets a terminal of its own (`script` of util-linux), so that colours and prompts work.
- * A signal after its end ends this process at once, with the command's exit code.
+ * After the command has exited, a signal ends this process at once with the command's exit code.
  */
 export async function runBare(
   command: string,
@@ -163,7 +164,7 @@ function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoExcept
   const missing = command === '' || code === 'ENOENT' || (code === 'EACCES' && isNowhere(command))
   const why = missing ? 'command not found' : code === 'EACCES' ? 'permission denied' : message
   say(`mcp-swarm: ${command}: ${why}`)
-  if (missing && /\s/.test(command)) say(`  next: For a line of the shell: mcp-swarm run -- sh -c '…'`)
+  if (missing && /\s/.test(command)) say(`  next: To run a shell command line: mcp-swarm run -- sh -c '…'`)
   // The error is looked up in the wording of bash, in which others will have shared it.
   else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
   return missing ? NOT_FOUND : NOT_EXECUTABLE
@@ -171,7 +172,7 @@ function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoExcept
 
 /**
  * Stops waiting for a process that the command left in the background, which keeps the pipes open. `cat` passes its
- * output on: without a reader, the process would be ended by its next line.
+ * output on: without a reader, the process would get SIGPIPE on its next write.
  */
 function leaveOutputToCat({ stderr, stdout }: ChildProcess): void {
   const cat = which('cat')

@@ -10,7 +10,7 @@ import { SwarmError } from '../../common/index.ts'
 
 /* Text of a systemd unit. */
 
-/** `user`: of one user, starts at login. `system`: of the machine, starts at boot with a user of its own. */
+/** A `user` service starts at login. A `system` service starts at boot, under a dynamic user. */
 export type ServiceScope = 'user' | 'system'
 
 export interface Service {
@@ -29,10 +29,10 @@ export interface Service {
 /** First words of a unit that `service install` wrote and may replace. */
 export const WRITTEN = '# Written by `mcp-swarm service install`.'
 
-/** Exit codes that a restart does not change: a wrong flag, token or setting. */
+/** Exit codes for errors that a restart cannot fix: a wrong flag, token or setting. */
 const FINAL_EXITS = '2 5 78'
 
-/** A node whose event loop stands still for this long is restarted. Seconds. */
+/** A node whose event loop is blocked for this long is restarted. Seconds. */
 const WATCHDOG_S = 60
 
 /**
@@ -79,7 +79,7 @@ export function unitText({ args, name, nodeFolder, program, scope, tokenFile }: 
     '',
     '[Service]',
     'Type=notify',
-    // `systemd-notify` is a process of its own.
+    // The notifications come from `systemd-notify`, a child process.
     'NotifyAccess=all',
     `WatchdogSec=${WATCHDOG_S}`,
     `ExecStart=${command}`,
@@ -104,21 +104,21 @@ export function unitText({ args, name, nodeFolder, program, scope, tokenFile }: 
 /** ProtectHome=yes would hide programs in these folders. */
 const isInHome = (path: string): boolean => /^\/(?:home|root|run\/user)\//.test(path)
 
-/** systemd reads the escapes of JSON, and replaces specifiers such as %h. */
+/** Quotes a word for a unit file. systemd understands JSON's escapes, and expands specifiers such as %h. */
 function quoted(text: string): string {
   const escaped = text.replaceAll('%', '%%')
   return /^[\w@%+=:,./$-]+$/.test(text) ? escaped : JSON.stringify(escaped)
 }
 
-/* Services of macOS, which belong to a user. */
+/* macOS launch agents, which belong to a user. */
 
-const escaped = (text: string): string =>
+const xmlEscaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
 export function plistText({ args, name, nodeFolder, program, tokenFile }: Service, log: string): string {
   // launchd has no credentials as systemd does, so the node reads the file itself.
   const token = tokenFile === undefined ? [] : ['--token-file', tokenFile]
-  const text = (value: string): string => `<string>${escaped(value)}</string>`
+  const text = (value: string): string => `<string>${xmlEscaped(value)}</string>`
   return `<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
 <!-- Written by \`mcp-swarm service install\`. -->
@@ -144,10 +144,10 @@ ${[program, ...args, ...token].map((arg) => `    ${text(arg)}`).join('\n')}
 
 const plistFile = (name: string): string => join(homedir(), 'Library/LaunchAgents', `${name}.plist`)
 
-/** The domain of the services of the user who is logged in. */
+/** Returns the launchd domain of the logged-in user. */
 const userDomain = (): string => `gui/${process.getuid?.() ?? 0}`
 
-/** Runs a program of the system and returns its output. Throws when it fails. */
+/** Runs systemctl or launchctl and returns its output. Throws when it fails. */
 function control(program: string, ...args: readonly string[]): string {
   const { error, status, stderr, stdout } = spawnSync(program, args, { encoding: 'utf8' })
   if (status === 0) return stdout
@@ -231,7 +231,7 @@ const manager = (scope: ServiceScope): readonly string[] => (scope === 'user' ? 
 const systemctl = ({ scope }: Unit, ...args: readonly string[]): string =>
   control('systemctl', ...manager(scope), ...args)
 
-/** Words of `systemctl is-system-running` without systemd, or without a session of this user. */
+/** Output of `systemctl is-system-running` when there is no systemd, or no session for this user. */
 const ABSENT = new Set(['', 'offline', 'unknown'])
 
 function requireSystemd({ scope }: Unit): void {
@@ -266,7 +266,7 @@ export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print
   requireRoot(unit, 'install')
   refuseForeign(unit)
   if (unit.scope === 'user') refuseRunning(unit, flags)
-  else for (const program of [launcherHere(), process.execPath]) refuseHidden(program ?? '/')
+  else for (const program of [launcherHere(), process.execPath]) refuseUnreadable(program ?? '/')
   mkdirSync(dirname(unit.file), { recursive: true })
   writeFileSync(unit.file, text)
   systemctl(unit, 'daemon-reload')
@@ -275,7 +275,7 @@ export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print
   systemctl(unit, 'restart', unit.name)
   const isUser = unit.scope === 'user'
   const name = flags.name === undefined ? '' : ` --name ${flags.name}`
-  // The PATH of sudo seldom has mcp-swarm.
+  // sudo's PATH rarely includes mcp-swarm.
   const program = isUser ? 'mcp-swarm' : `sudo ${launcherHere()}`
   return show(flags, { schema: 1, unit: unit.name, scope: unit.scope, file: unit.file }, ({ file }) =>
     [
@@ -324,7 +324,7 @@ function serviceOf({ name, scope }: Unit, flags: StartFlags): Service {
       `a system service keeps its files in /var/lib/${name}`,
       'Leave out --state-dir, or install a user service.',
     )
-  // systemd hands the token over, so that the service needs no right to read the file.
+  // systemd passes the token as a credential, so the service needs no permission to read the file.
   const { tokenFile: file, ...settings } = flags
   const tokenFile = file === undefined ? undefined : resolve(file)
   if (tokenFile !== undefined && !existsSync(tokenFile))
@@ -348,7 +348,7 @@ function refuseForeign({ file, name, scope }: Unit): void {
   )
 }
 
-/** The service could not start beside a node of the same name. */
+/** Throws if a node of the same name runs outside the service, which could then not start. */
 function refuseRunning(unit: Unit, flags: Common): void {
   const { holder, name } = pickNode({ ...flags, name: flags.name ?? defaultName() })
   if (!holder || unitOf(holder.pid)?.unit === `${unit.name}.service`) return
@@ -359,8 +359,8 @@ function refuseRunning(unit: Unit, flags: Common): void {
   )
 }
 
-/** The service has a user of its own, who must be able to read the program. */
-function refuseHidden(program: string): void {
+/** Throws if the service's dynamic user could not run the program. */
+function refuseUnreadable(program: string): void {
   for (let path = program; path !== '/'; path = dirname(path)) {
     if ((statSync(path).mode & 0o001) !== 0) continue
     throw new SwarmError(

@@ -14,8 +14,8 @@ interface ShareFlags extends Common, ItemFlags {
   readonly visibility?: string
 }
 
-/** Flags that are enough content by themselves. */
-const SAYING = ['action', 'text', 'step', 'question'] as const
+/** Flags that each supply enough content for an item. */
+const CONTENT_FLAGS = ['action', 'text', 'step', 'question'] as const
 
 /**
  * Reads the item from flags (the error by --error, --error-file or standard input), from a JSON file, or from JSON on
@@ -25,24 +25,24 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
   if (named !== undefined && flags.from !== undefined && named !== flags.from)
     throw wrongUsage('two files are named', 'Use one of them.')
   const file = named ?? flags.from
-  const said = SAYING.some((flag) => flags[flag] !== undefined)
-  if (file !== undefined && said)
+  const hasContent = CONTENT_FLAGS.some((flag) => flags[flag] !== undefined)
+  if (file !== undefined && hasContent)
     throw wrongUsage('a JSON file cannot be combined with --action, --text, --step or --question', 'Use one of them.')
-  const aside = firstGiven(flags)
-  if (!said && aside !== undefined)
+  const otherFlag = firstGiven(flags)
+  if (!hasContent && otherFlag !== undefined)
     throw wrongUsage(
-      `${aside} needs --action, --text, --step or --question`,
+      `${otherFlag} needs --action, --text, --step or --question`,
       'Add --action "what helped", or put everything into a JSON file.',
     )
   const visibility = visibilityIn(flags)
-  const body = said ? await fromFlags(flags) : await fromJson(file)
+  const body = hasContent ? await fromFlags(flags) : await fromJson(file)
   const shared = await call(flags, 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
   const { duplicate, id, near = [], shortened = [], updated } = shared
   const done = duplicate ? 'known already:' : updated ? 'updated' : 'kept'
   sayMessage(flags, shared)
-  return show(flags, shared, () => `${done} ${id}${WHO[shared.visibility]}`, [
+  return show(flags, shared, () => `${done} ${id}${VISIBILITY_NOTES[shared.visibility]}`, [
     ...redactedText(shared),
     ...shortened.map(
       ({ field, kept, of }) => `  shortened ${field}: kept ${kept} of ${of} characters, around the error`,
@@ -54,7 +54,7 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
   ])
 }
 
-const WHO = { private: '  on this machine only', project: '  for this project only', swarm: '' } as const
+const VISIBILITY_NOTES = { private: '  on this machine only', project: '  for this project only', swarm: '' } as const
 
 async function fromFlags(flags: ShareFlags): Promise<object> {
   const { action, cause, errorFile, kind, question, response, slug, step, text, title, verify } = flags
@@ -85,7 +85,7 @@ async function fromFlags(flags: ShareFlags): Promise<object> {
   }
 }
 
-/** With flags the error is optional, so empty standard input is no mistake. */
+/** With flags the error is optional, so empty standard input is not an error. */
 async function pipedError(file: string | undefined): Promise<string | undefined> {
   try {
     return (await readInput(file)).text

@@ -10,13 +10,13 @@ export interface SimulateFlags {
   readonly json?: boolean
 }
 
-interface Lived {
+interface SimulationResult {
   readonly verdict: { readonly transcript: readonly string[] }
   /** The result in one line. */
   readonly summary: string
 }
 
-const lives: Readonly<Record<SimulateFlags['life'], (seed: number, nodes: number) => Lived>> = {
+const SCENARIOS: Readonly<Record<SimulateFlags['life'], (seed: number, nodes: number) => SimulationResult>> = {
   knowledge: (seed, nodes) => {
     const verdict = story({ seed, nodes })
     const { acknowledged, digest, ticksToAgree } = verdict
@@ -37,7 +37,7 @@ export function simulate({ json, life, nodes, runs, seed }: SimulateFlags): numb
   if (runs < 1) throw wrongUsage('--runs takes 1 or more', 'Try 10.')
   for (let next = seed; next < seed + runs; next++) {
     try {
-      const { summary, verdict } = lives[life](next, nodes)
+      const { summary, verdict } = SCENARIOS[life](next, nodes)
       if (json) outJson({ schema: 1, seed: next, nodes, ...verdict })
       else if (runs === 1) out(verdict.transcript.join('\n'))
       else out(`seed ${next}: ${summary}`)

@@ -43,8 +43,8 @@ export interface StartFlags extends Common {
   readonly restartAfterFault?: boolean
 }
 
-/** Time for the node to ask other swarms, which takes a second unless one does not answer. Milliseconds. */
-const ASKED_MS_MAX = 3_000
+/** Time to wait for the node's search for other swarms, which takes a second unless one does not answer. Milliseconds. */
+const SEARCH_MS_MAX = 3_000
 
 export async function start(flags: StartFlags): Promise<number> {
   const loaded = await configHere(settingsOf(flags))
@@ -55,7 +55,7 @@ export async function start(flags: StartFlags): Promise<number> {
   if (flags.detach) return detach({ name, paths: nodePaths(state, name), holder: undefined }, flags)
   keepHeapSmall()
   process.once('exit', abandonLookups)
-  // The main process of a container ignores a signal without a handler, such as one during the start.
+  // PID 1 in a container ignores signals that have no handler, so one is needed during the start too.
   const endAtOnce = (): never => process.exit(0)
   if (process.pid === 1) process.once('SIGTERM', endAtOnce)
   const { startNode } = await import('../../node/index.ts')
@@ -90,8 +90,8 @@ export async function start(flags: StartFlags): Promise<number> {
 }
 
 /**
- * Node.js waits at its exit for every name lookup, and cannot cancel one: 10 s when the name server is silent, as for
- * containers that have just stopped. Replacing the process ends them, and keeps the exit code.
+ * On exit Node.js waits for pending DNS lookups, which it cannot cancel. They take 10 s if the server does not answer, as for
+ * the names of containers that have just stopped. Replacing the process ends them, and keeps the exit code.
  */
 function abandonLookups(code: number): void {
   if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap') && existsSync('/bin/sh'))
@@ -115,7 +115,7 @@ const SETTINGS = {
 } as const satisfies Partial<Record<keyof StartFlags, string>>
 const FLAGS = Object.entries(SETTINGS) as readonly (readonly [flag: keyof typeof SETTINGS, key: string])[]
 
-/** Negated flags are true unless given. */
+/** Returns the settings that the flags set. A `--no-…` flag is true when it is not given, so true means unset. */
 const settingsOf = (flags: StartFlags): Settings => ({
   name: flags.name,
   admission: flags.open ? 'open' : undefined,
@@ -168,7 +168,7 @@ async function detach(node: Found, flags: StartFlags): Promise<number> {
     startLog(node),
     () => true,
   )
-  await refuseOthers(node, flags, args)
+  await refuseOtherSettings(node, flags, args)
   if (flags.json) outJson({ ...status, already_running: true })
   else {
     out(runningText(node, status, 'is running already'))
@@ -186,12 +186,12 @@ async function sayUpdates(asked: Found, { node }: Status): Promise<void> {
   for (const text of await updates(asked, node)) say(`${paint('yellow', '!', process.stderr)} ${text}`)
 }
 
-/** `args`: `start` with its flags. Returns when the node answers and has asked the swarms on this network once. */
+/** Runs `args` (`start` and its flags) in the background. Returns when the node answers and has searched once for other swarms. */
 export async function startBackground(node: Found, args: readonly string[], { json }: Common): Promise<number> {
   const log = startLog(node)
   const ended = spawnDetached(log, args)
   let status = await ready(() => node, log, ended)
-  const until = performance.now() + ASKED_MS_MAX
+  const until = performance.now() + SEARCH_MS_MAX
   while (status.swarm.searching && performance.now() < until) {
     await sleep(50)
     status = await ready(() => node, log, ended)
@@ -207,7 +207,7 @@ export async function startBackground(node: Found, args: readonly string[], { js
   return 0
 }
 
-/** The settings that these flags set. */
+/** Returns the validated settings that these flags set. */
 export function givenSettings(flags: StartFlags): readonly Shown[] {
   const settings = { ...settingsOf(flags), name: undefined }
   return shownSettings(loadConfig([{ origin: 'flag', name: COMMAND_LINE, settings }])).filter(
@@ -215,8 +215,8 @@ export function givenSettings(flags: StartFlags): readonly Shown[] {
   )
 }
 
-/** A running node does not take new settings, so ignoring them silently would be wrong. */
-async function refuseOthers(node: Found, flags: StartFlags, args: readonly string[]): Promise<void> {
+/** Throws if the flags differ from the running node's settings, which would otherwise be ignored silently. */
+async function refuseOtherSettings(node: Found, flags: StartFlags, args: readonly string[]): Promise<void> {
   const wanted = givenSettings(flags)
   const running = wanted.length > 0 ? await runningSettings(node) : undefined
   const others = wanted.filter(({ key, value }) => {
@@ -300,7 +300,7 @@ export function unitOf(pid: number): { readonly unit: string; readonly isUser: b
   return unit === undefined ? undefined : { unit, isUser: group.includes('/user@') }
 }
 
-/** systemd restarts its services itself, and would start a second node. A container ends with its first process. */
+/** Throws for a node that `restart` must not stop: systemd would start a second one, and a container ends with its main process. */
 export function refuseSupervised({ name }: Pick<Found, 'name'>, pid: number): void {
   if (pid === 1)
     throw new SwarmError(
@@ -347,7 +347,7 @@ export async function untilStopped(
     const began = performance.now()
     const failed = node.failed.then((error) => ({ error }))
     const end = await Promise.race([signal.promise, node.entered, failed])
-    // The folder was removed and another node started in it: stopping in order would remove that one's socket.
+    // The folder was removed and another node started in it: a graceful stop would remove that one's socket.
     if (holderOf(node.paths.lock)) {
       say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
       process.exit(1)
@@ -374,7 +374,7 @@ export async function untilStopped(
 
 /**
  * Reports to systemd that the node is ready, and then regularly that its event loop runs; otherwise systemd restarts
- * it. Does nothing without systemd. Node.js cannot write to the socket itself, which takes datagrams. Returns the timer.
+ * it. Does nothing without systemd. It runs `systemd-notify`, because Node.js has no Unix datagram sockets. Returns the timer.
  */
 export function reportToSupervisor(env: NodeJS.ProcessEnv = process.env): NodeJS.Timeout | undefined {
   if (!env['NOTIFY_SOCKET']) return undefined

@@ -19,7 +19,7 @@ function memberText({ certificate }: Status['swarm']): string {
     : `until ${until}, as ${may}`
 }
 
-/** Until all members are new enough to replace a lost key, only a copy of it helps. */
+/** Advises a backup of the swarm key while some members are too old to accept a replacement. */
 function keyText({ state_dir: dir, swarm }: Status): string | false {
   const old = swarm.key?.too_old ?? []
   const text = `keep a copy of ${dir}/swarm.key: ${plain(old.join(', '))} cannot accept a new key if it is lost`
@@ -40,11 +40,11 @@ export function knowledgeText({
   return `${held}, in sync with ${late > 0 ? `${lag.length - late} of ` : ''}${counted(lag.length, 'node')}`
 }
 
-/** Shows only unusual values. */
+/** Returns rows about replication, only for values that need attention. */
 function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): Rows {
   const late = lag.filter(({ ahead }) => ahead > 0)
   const [next] = parked.next
-  const liars = [...new Set(contradictions.map(({ by }) => plain(by)))].join(', ')
+  const equivocators = [...new Set(contradictions.map(({ by }) => plain(by)))].join(', ')
   return [
     [
       'lag',
@@ -66,16 +66,16 @@ function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflict
     ],
     [
       'lies',
-      liars !== '' &&
-        paint('red', `${liars} signed two texts under one number: a copied state directory, or manipulation`),
+      equivocators !== '' &&
+        paint('red', `${equivocators} signed two texts under one number: a copied state directory, or manipulation`),
     ],
   ]
 }
 
 /** Clock differences above this are reported. Milliseconds. */
-export const CLOCK_TELL_MS = 2_000
+export const CLOCK_SKEW_MS_MAX = 2_000
 
-/** The offset is the peers' clock minus this one. */
+/** Describes a clock offset, which is the peers' clock minus this node's. */
 export const clockText = (offsetMs: number): string =>
   `${ago(Math.abs(offsetMs))} ${offsetMs > 0 ? 'behind' : 'ahead of'} the peers`
 
@@ -95,12 +95,12 @@ export function vectorsText({ items, space, trouble, waiting }: Status['vectors'
 
 function memoryText({ backend, memories, queued, reason, state, vectors }: NonNullable<Status['memory']>): string {
   const wait = queued > 0 ? `, ${queued} waiting to be stored` : ''
-  if (state === 'down') return paint('red', `their memory cannot be reached: ${plain(reason ?? '')}${wait}`)
-  if (backend === null) return `their memory is ${state}${wait}`
+  if (state === 'down') return paint('red', `the memory cannot be reached: ${plain(reason ?? '')}${wait}`)
+  if (backend === null) return `the memory is ${state}${wait}`
   return `${memories ?? 0} remembered in ${backend}, vectors ${vectors}${wait}`
 }
 
-/** Says whom fixes of this node's owner helped this week; undefined without any. The title costs a second request. */
+/** Says how many people the owner's fixes helped this week; undefined if none. The title costs a second request. */
 async function thanksText(node: Found, helped: Status['helped']): Promise<string | undefined> {
   if (!helped) return undefined
   const { item: id, people } = helped
@@ -166,7 +166,7 @@ export async function status(flags: Common): Promise<number> {
     [
       'clock',
       offset !== null &&
-        Math.abs(offset) > CLOCK_TELL_MS &&
+        Math.abs(offset) > CLOCK_SKEW_MS_MAX &&
         paint('yellow', `${clockText(offset)}: set the time on both machines (timedatectl set-ntp true)`),
     ],
     ...notes.map((text) => ['update', paint('yellow', text)] as const),
@@ -204,12 +204,12 @@ export async function jobs(flags: Common): Promise<number> {
   )
 }
 
-/** Interval of the updates of `top`. Milliseconds. */
+/** Refresh interval of `top`. Milliseconds. */
 const TOP_MS = 1_000
 /** Requests shown by `top`. */
 const RECENT = 10
 
-/** Shows the nodes and the newest requests until Ctrl-C; once when the output is no terminal. */
+/** Shows the nodes and the newest requests until Ctrl-C; only once if the output is not a terminal. */
 export async function top(flags: Common): Promise<number> {
   const node = runningNode(flags)
   for (;;) {
@@ -225,7 +225,7 @@ export async function top(flags: Common): Promise<number> {
     ])
     const text = `${nodesTable(nodes)}\n\n${columns(['LAST REQUESTS', 'KIND', 'RESULT', 'TIME', 'ABOUT', 'ANSWERED BY'], rows)}`
     if (flags.json || !process.stdout.isTTY) return show(flags, { schema: 1, nodes: nodes.nodes, recent }, () => text)
-    // Moves to the top, and clears what is left of the frame before.
+    // Moves to the top, and clears what is left of the previous frame.
     process.stdout.write(`\u001b[H${text.replaceAll('\n', '\u001b[K\n')}\u001b[K\n\u001b[J`)
     await sleep(TOP_MS)
   }

@@ -13,11 +13,11 @@ export async function stop(flags: Common & { readonly all?: boolean; readonly le
   const targets: readonly Found[] = flags.all
     ? knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     : [runningNode(flags)]
-  // One after the other: each hands over to the remaining ones.
+  // Nodes leave one at a time, so that each can hand over to the remaining ones.
   const left: string[] = []
   for (const target of flags.leave ? targets : []) if (await leave(target)) left.push(target.name)
   for (const target of targets) signal(target)
-  for (const target of targets) await gone(target)
+  for (const target of targets) await untilStopped(target)
   const stopped = targets.map(({ name }) => name)
   return show(flags, { schema: 1, stopped, ...(flags.leave ? { left } : {}) }, () =>
     stopped.length === 0 ? 'no node is running' : stopped.map((name) => `stopped ${name}`).join('\n'),
@@ -28,14 +28,14 @@ export async function stop(flags: Common & { readonly all?: boolean; readonly le
 async function leave(node: Found): Promise<boolean> {
   const { name } = node
   const remedy = `remove it on another node: mcp-swarm nodes remove ${name}`
-  const tell = (why: string): void =>
+  const warn = (why: string): void =>
     say(`${paint('yellow', '!', process.stderr)} ${name} stops but stays a member: ${plain(why)}; ${remedy}`)
   try {
     const { left, reason } = await call(node, 'POST /v1/leave', { timeoutMs: LEAVE_MS_MAX })
-    if (!left) tell(reason ?? 'no reason was given')
+    if (!left) warn(reason ?? 'no reason was given')
     return left
   } catch (error) {
-    tell(asSwarmError(error).message)
+    warn(asSwarmError(error).message)
     return false
   }
 }
@@ -43,12 +43,12 @@ async function leave(node: Found): Promise<boolean> {
 /** Stops a node like `mcp-swarm stop`: a leader hands over first. */
 export async function stopNode(node: Found): Promise<void> {
   signal(node)
-  await gone(node)
+  await untilStopped(node)
 }
 
 const signal = ({ holder }: Found): void => void (holder && process.kill(holder.pid, 'SIGTERM'))
 
-async function gone({ name, paths }: Found): Promise<void> {
+async function untilStopped({ name, paths }: Found): Promise<void> {
   const until = performance.now() + STOP_MS_MAX
   while (performance.now() < until) {
     if (!holderOf(paths.lock)) return

@@ -64,7 +64,7 @@ export async function purge(flags: PurgeFlags): Promise<number> {
   )
 }
 
-/** `inactive`: the words for a purge that does not count. */
+/** Renders a purge. `inactive` is the label for one that is not in effect. */
 function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not apply here'): string {
   const { author, by, counts, derived, id, more, reason, shown, written } = purged
   const what = counts
@@ -99,7 +99,7 @@ function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not app
 const called = ({ author, name }: Reply<'GET /v1/blocks'>['blocked'][number]): string =>
   name === null ? plain(author) : `${plain(name)} (${shortId(author)})`
 
-/** Blocks an author on this node and others of its owner; without one, lists those that are blocked. */
+/** Blocks an author on all of this user's nodes. Without an author, lists the blocked ones. */
 export const block = (author: string | undefined, flags: Common): Promise<number> =>
   author === undefined ? blockList(flags) : setBlocked(author, true, flags)
 export const unblock = (author: string, flags: Common): Promise<number> => setBlocked(author, false, flags)

@@ -25,7 +25,7 @@ function ownFiles(root: string): readonly string[] {
   return files.filter((file) => existsSync(file))
 }
 
-/** Removes everything except the program itself. Only shows it without `--yes`, and then returns 1. */
+/** Removes everything except the program itself. Without `--yes` it only lists what would be removed, and returns 1. */
 export function uninstall(flags: Common & { readonly yes?: boolean }): number {
   if (flags.name !== undefined)
     throw wrongUsage(

@@ -17,16 +17,16 @@ import { editText, requireTerminal } from '../text-editor.ts'
 type History = Reply<'GET /v1/items/:id/versions'>
 type Version = History['versions'][number]
 /** A version with its text. */
-type Whole = Reply<'GET /v1/items/:id/versions/:version'>
+type FullVersion = Reply<'GET /v1/items/:id/versions/:version'>
 type Conflict = Reply<'GET /v1/conflicts'>['conflicts'][number]
 
 const getHistory = (id: string, flags: Common): Promise<History> =>
   call(flags, 'GET /v1/items/:id/versions', { params: { id } })
 
-const getVersion = (id: string, version: string, flags: Common): Promise<Whole> =>
+const getVersion = (id: string, version: string, flags: Common): Promise<FullVersion> =>
   call(flags, 'GET /v1/items/:id/versions/:version', { params: { id, version } })
 
-/** Finds a version by its id or the beginning of it. Throws SWARM_NOT_FOUND and SWARM_USAGE. */
+/** Finds a version by its id or a prefix of it. Throws SWARM_NOT_FOUND and SWARM_USAGE. */
 function versionCalled({ id, versions }: History, name: string): string {
   const found = /^[0-9a-f]{4,16}$/.test(name) ? versions.filter(({ version }) => version.startsWith(name)) : []
   const [one, another] = found
@@ -44,7 +44,7 @@ function versionCalled({ id, versions }: History, name: string): string {
 const standingText = (standing: Version['by']['standing']): string =>
   standing === 'local' ? 'this node' : standing === 'new' ? 'guest' : standing
 
-/** `edited by alpha (member), 2 min ago`. */
+/** Returns a text such as `edited by alpha (member), 2 min ago`. */
 const aboutText = ({ at, by, change: what }: Version): string =>
   `${what} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${since(at)} ago`
 
@@ -126,14 +126,14 @@ function withContext(lines: readonly DiffLine[]): readonly string[] {
   })
 }
 
-/** Writes the text of an earlier version again, replacing all present ones; also after a deletion. */
+/** Writes the text of an earlier version again, replacing all current ones. It also undoes a deletion. */
 export async function knowledgeRestore(id: string, name: string, flags: Common): Promise<number> {
   const version = versionCalled(await getHistory(id, flags), name)
   const reply = await change(flags, 'POST /v1/items/:id/restore', id, { body: { version } })
   return showChanged(`restored ${version.slice(0, 8)} of`, reply, flags)
 }
 
-/** Keeps the present text, and removes the other version from the conflict. */
+/** Keeps the current text, and removes the other version from the conflict. */
 export async function knowledgeDismiss(id: string, name: string, flags: Common): Promise<number> {
   const version = versionCalled(await getHistory(id, flags), name)
   const reply = await change(flags, 'POST /v1/items/:id/dismiss', id, { body: { version } })
@@ -143,7 +143,7 @@ export async function knowledgeDismiss(id: string, name: string, flags: Common):
 /** Items requested at once. */
 const PAGE = 50
 
-/** Items with versions that stand beside each other, proposals of guests included. */
+/** Returns the items with conflicting versions, including guests' proposals. */
 export async function allConflicts(where: Parameters<typeof call>[0]): Promise<readonly Conflict[]> {
   const conflicts: Conflict[] = []
   for (let cursor: string | null | undefined; cursor !== null;) {
@@ -173,17 +173,17 @@ export async function knowledgeConflicts(id: string | undefined, flags: Common):
   )
 }
 
-/** The present version first. */
-async function standing(id: string, flags: Common): Promise<readonly Whole[]> {
+/** Returns the current version, followed by those that conflict with it. */
+async function liveVersions(id: string, flags: Common): Promise<readonly FullVersion[]> {
   const { versions } = await getHistory(id, flags)
-  const stand = versions
+  const live = versions
     .filter(({ state }) => state !== 'past')
     .toSorted((a, b) => Number(b.state === 'present') - Number(a.state === 'present'))
-  return Promise.all(stand.map(({ version }) => getVersion(id, version, flags)))
+  return Promise.all(live.map(({ version }) => getVersion(id, version, flags)))
 }
 
 async function sideBySide(id: string, flags: Common): Promise<number> {
-  const versions = await standing(id, flags)
+  const versions = await liveVersions(id, flags)
   const other = versions[1]?.version
   const leaves = versions.map(({ item }) => leavesOf(contentIn(item)))
   const fields = [...new Set(leaves.flatMap((one) => [...one.keys()]))]
@@ -212,8 +212,8 @@ const valueText = (name: string, value: string | undefined): string =>
 
 /** Greatest number of versions that a version can replace directly. */
 const SETTLED_MAX = 16
-/** The other versions, shown beside the present text in the editor; never part of the item. */
-const ASIDE = '_other_versions'
+/** Key under which the editor shows the other versions; never part of the item. */
+const OTHERS_KEY = '_other_versions'
 const EXAMPLE = 'Use the format that `mcp-swarm knowledge get` prints.'
 
 /** Replaces several versions by one: one of them, a file, or the user's edit. */
@@ -227,7 +227,7 @@ export async function knowledgeMerge(
   const merge = async (body: Fields): Promise<number> =>
     showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body }), flags)
   if (take !== undefined) return merge({ take: versionCalled(await getHistory(id, flags), take) })
-  const versions = await standing(id, flags)
+  const versions = await liveVersions(id, flags)
   if (versions.length < 2)
     throw new SwarmError('SWARM_CONFLICT', 'there is no other version to merge', 'See `mcp-swarm knowledge history`.')
   const base = versions.find(({ item }) => item !== null)
@@ -235,8 +235,8 @@ export async function knowledgeMerge(
   const before = contentIn(base.item)
   const settled = versions.map(({ version }) => version).slice(0, SETTLED_MAX)
   const send = (json: Fields): Promise<number> => {
-    const { [ASIDE]: _aside, ...said } = authored(json)
-    const patch = isWhole(json) ? patchBetween(before, said) : said
+    const { [OTHERS_KEY]: _aside, ...edited } = authored(json)
+    const patch = isWhole(json) ? patchBetween(before, edited) : edited
     return merge({ take: base.version, patch, versions: settled })
   }
   if (from !== undefined) return send(await readObject(from, EXAMPLE))
@@ -249,7 +249,7 @@ export async function knowledgeMerge(
     `${one.version} (${aboutText(one)})`,
     isObject(one.item) ? patchBetween(before, authored(one.item)) : 'deleted',
   ])
-  const text = `${JSON.stringify({ ...before, [ASIDE]: Object.fromEntries(aside) }, null, 2)}\n`
+  const text = `${JSON.stringify({ ...before, [OTHERS_KEY]: Object.fromEntries(aside) }, null, 2)}\n`
   return editText({
     name: `${id}.json`,
     text,
