@@ -27,9 +27,9 @@ import { linesOf, parsed, printFailure, printMessage, type RpcMessage } from './
  * processes and one node. Logs to standard error.
  */
 
-/** Time-out of a tool call; agents give up long before. Milliseconds. */
+/** Timeout of a tool call; agents give up long before. Milliseconds. */
 const CALL_MS_MAX = 120_000
-/** Wait before a subscription that ended, usually with its node, is started again. Milliseconds. */
+/** Delay before resubscribing after a subscription ended, usually because the node stopped. Milliseconds. */
 const LISTEN_AGAIN_MS = 5_000
 /** Time for a running node to report its modules. Milliseconds. */
 const LIST_MS_MAX = 2_000
@@ -44,7 +44,7 @@ interface Call {
   readonly done: Promise<void>
 }
 
-/** What the agent has said about itself so far. */
+/** The client's name and capabilities, as far as it has sent them. */
 export interface Client {
   info: unknown
   hasRoots: boolean
@@ -74,7 +74,7 @@ export class Bridge {
     this.#connection.catch((error: unknown) => (this.#exit = printError(error, this.#flags.verbose ?? false)))
   }
 
-  /** Forwards a message. `fallback`: printed when the node takes too long. */
+  /** Forwards a message. `fallback` is printed instead of the answer if the node takes too long. */
   take(line: string, message: RpcMessage, fallback?: string): void {
     const { id, method, params } = message
     if (this.#folder.take(message)) return
@@ -86,10 +86,12 @@ export class Bridge {
     const cancel = new AbortController()
     const key = id ?? Symbol('notification')
     const isGuide = method === 'tools/call' && params?.name === 'guide_feature'
-    const way = isGuide ? { post: this.#postGoal, shown: this.#withProject } : { post: this.#post, shown: String }
+    const route = isGuide
+      ? { post: this.#postGoal, transform: this.#withProject }
+      : { post: this.#post, transform: String }
     const done =
       fallback === undefined
-        ? forward(line, message, way, cancel.signal)
+        ? forward(line, message, route, cancel.signal)
         : forwardList(line, message, fallback, this.#post, this.#starting)
     const isSubscription = method === 'subscriptions/listen'
     this.#open.set(key, { cancel, isSubscription, done: done.finally(() => this.#open.delete(key)) })
@@ -116,7 +118,7 @@ export class Bridge {
   readonly #withProject = async (answer: string): Promise<string> => {
     const { withProject } = await import('./guide-check.ts')
     const { node } = await this.#connection
-    // Without it the answer is still useful.
+    // The answer is still useful without that state.
     return withProject(answer, node).catch(() => answer)
   }
 
@@ -157,15 +159,15 @@ async function connect(flags: Common, onStart: () => void): Promise<Connection> 
 }
 
 /**
- * Returns the user's running node, also one whose state directory was set by a variable that agents do not pass on;
+ * Returns the user's running node, even one whose state directory was set by a variable that agents do not pass on;
  * starts one when there is none, because agents expect an answer at once.
  */
 async function nodeFor(flags: Common, onStart: () => void): Promise<Found> {
   const here = pickNode(flags)
   if (here.holder) return here
   if (isOfOtherContainer(here.paths.lock) && (await call(here, 'GET /v1/status').catch(() => undefined))) return here
-  const isUsual = stateOf(flags).root === statePaths({}).root
-  for (const stateDir of isUsual ? stateDirsElsewhere() : []) {
+  const isDefaultStateDir = stateOf(flags).root === statePaths({}).root
+  for (const stateDir of isDefaultStateDir ? stateDirsElsewhere() : []) {
     const running = knownNodes(stateOf({ stateDir })).find(
       ({ holder, name }) => holder && (flags.name === undefined || flags.name === name),
     )
@@ -203,14 +205,14 @@ const TOOLS_CHANGED = 'notifications/tools/list_changed'
 
 /** Forwards changes of the tool list until `signal`. A node that restarted may have other tools. */
 async function watchTools(post: Post, signal: AbortSignal): Promise<void> {
-  const tell = (): void => printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
+  const notify = (): void => printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     try {
       const response = await post(JSON.stringify(LISTEN), headersOf(LISTEN), signal)
-      // An answer that is no stream is a refusal, and a retry would get the same.
+      // An answer that is not a stream is a refusal, and a retry would get the same.
       if (!isStream(response)) return void response.destroy()
-      if (!isFirst) tell()
-      for await (const line of linesOf(response)) if (line.includes(`"${TOOLS_CHANGED}"`)) tell()
+      if (!isFirst) notify()
+      for await (const line of linesOf(response)) if (line.includes(`"${TOOLS_CHANGED}"`)) notify()
     } catch {
       // The node or the client is gone.
     }
@@ -221,8 +223,8 @@ async function watchTools(post: Post, signal: AbortSignal): Promise<void> {
 type Post = (body: string, headers: Record<string, string>, signal: AbortSignal) => Promise<IncomingMessage>
 
 /**
- * Prints the node's own answer to the handshake, since its modules decide what it offers. For a slow node `fallback`
- * is printed, and a notification when its tools differ.
+ * Prints the node's answer to a list request, since its modules decide what it offers. If the node is slow, prints `fallback`,
+ * and later a change notification if the node's tools differ from it.
  */
 async function forwardList(
   line: string,
@@ -246,7 +248,7 @@ async function forwardList(
     printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
 }
 
-/** Names of the tools in a list, for comparison. */
+/** Returns the names of the tools in a list, for comparison. */
 const namesIn = (json: string): string => {
   const { result } = parsed(json) as { result?: { tools?: readonly { readonly name: string }[] } }
   return String(result?.tools?.map(({ name }) => name))
@@ -255,13 +257,13 @@ const namesIn = (json: string): string => {
 async function forward(
   line: string,
   message: RpcMessage,
-  { post, shown }: { readonly post: Post; readonly shown: (answer: string) => Promise<string> | string },
+  { post, transform }: { readonly post: Post; readonly transform: (answer: string) => Promise<string> | string },
   signal: AbortSignal,
 ): Promise<void> {
   const { id } = message
   try {
     for await (const answer of messagesIn(await post(line, headersOf(message), signal)))
-      printMessage(await shown(answer))
+      printMessage(await transform(answer))
   } catch (error) {
     // A client that cancelled expects no answer.
     if (signal.aborted) return
@@ -297,7 +299,7 @@ const headerValue = (text: string): string =>
 const isStream = (response: IncomingMessage): boolean =>
   String(response.headers['content-type']).startsWith('text/event-stream')
 
-/** Yields the events of a stream, or the only message. Throws a refusal, with the code of JSON-RPC if it has one. */
+/** Yields the events of a stream, or the only message. Throws for an HTTP error, with its JSON-RPC code if it has one. */
 async function* messagesIn(response: IncomingMessage): AsyncGenerator<string> {
   if (isStream(response)) {
     for await (const line of linesOf(response))

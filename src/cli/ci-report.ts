@@ -4,7 +4,7 @@ import { codeOf, connectionHint, messageOf, readJson, shortHash, SwarmError } fr
 import { type Common, fromProblem, httpCall, pickNode, type Problem, type Reply, textOf } from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
-/* What commands for build servers share: calls to a node on another machine, and annotations. */
+/* Shared by `ci` and `forecast`: requests to a local or remote node, and annotations for GitHub and GitLab. */
 
 const ASK_MS_MAX = 5_000
 const ANNOTATION_CHARS = 500
@@ -12,7 +12,7 @@ const ANNOTATION_CHARS = 500
 export interface CiFlags extends Common {
   /** Address of a node. Default: the one on this machine. */
   readonly node?: string
-  /** File for GitLab's report of code quality. */
+  /** File for GitLab's Code Quality report. */
   readonly codeQuality?: string
 }
 
@@ -92,10 +92,10 @@ export function annotate({ file, level, line, text, title }: Annotation): void {
   process.stdout.write(`::${level} ${place}title=${name}::${escaped(text.slice(0, ANNOTATION_CHARS))}\n`)
 }
 
-/** An entry of GitLab's report of code quality, which a merge request shows beside the change. */
+/** An entry of GitLab's Code Quality report, which a merge request shows beside the change. */
 export interface Issue {
   readonly text: string
-  /** Equal for the same issue in another report. */
+  /** Identifies the same issue across reports. */
   readonly key: string
   readonly file: string
   readonly line: number

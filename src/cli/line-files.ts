@@ -17,10 +17,10 @@ import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError } from '../common/index.ts'
 import { itemsOfPage } from './markdown-items.ts'
 
-/* JSON lines between a node and a file or pipe. */
+/* Streams JSON lines between a node and a file or pipe. */
 
 const NEWLINE = 0x0a
-/** Time-out without data: a busy node needs minutes for the thousands of lines that a socket buffers. Milliseconds. */
+/** Idle timeout: a busy node needs minutes for the thousands of lines that a socket buffers. Milliseconds. */
 export const SILENCE_MS = 600_000
 
 interface Written {
@@ -51,7 +51,7 @@ export async function writeLines(
     })
   try {
     if (target === undefined) await pipeline(stream, counting, process.stdout, { end: false })
-    else await writeWhole(target, stream, counting)
+    else await writeAtomically(target, stream, counting)
   } catch (error) {
     throw interrupted(error, node.name, target ?? 'standard output')
   } finally {
@@ -73,7 +73,7 @@ export async function* countLines(
   }
 }
 
-async function writeWhole(
+async function writeAtomically(
   target: string,
   lines: Readable,
   through: (chunks: AsyncIterable<Buffer>) => AsyncGenerator<Uint8Array>,
@@ -97,7 +97,7 @@ function interrupted(error: unknown, name: string, file: string): unknown {
 }
 
 /**
- * Returns the JSON lines of a file or of standard input. `verbs`: the commands that write and read it, for messages.
+ * Returns the JSON lines of a file or of standard input. `verbs` names the commands that write and read it, for error messages.
  */
 export function linesIn(file: string | undefined, verbs: { readonly from: string; readonly to: string }): Readable {
   if (file !== undefined && file !== '-') {
@@ -218,20 +218,20 @@ const pageLines = (file: string): readonly string[] =>
     JSON.stringify(item),
   )
 
-/** An entity of the reference memory server. */
+/** Converts an entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({
   kind: 'note',
   title: text(name).slice(0, TITLE_CHARS),
   text: [text(entityType), ...texts(observations)].filter(Boolean).join('\n'),
 })
 
-/** A relation of the reference memory server, as a sentence. */
+/** Converts a relation of the reference memory server to a sentence. */
 function relation({ from, relationType, to }: Fields): object {
   const sentence = texts([from, text(relationType).replaceAll('_', ' '), to]).join(' ')
   return { kind: 'note', title: sentence.slice(0, TITLE_CHARS), text: sentence }
 }
 
-/** A unit of cq. */
+/** Converts a knowledge unit of cq. */
 function unit({ domains, insight }: Fields): object {
   const { action, detail, summary } = (insight ?? {}) as Fields
   const title = text(summary).slice(0, TITLE_CHARS)
@@ -297,7 +297,7 @@ function converted(line: string): string {
 const EVERY_MS = 500
 
 interface Progress {
-  /** More lines were processed. */
+  /** Counts more processed lines. */
   add(lines: number): void
   /** Removes the line from the screen. */
   end(): void

@@ -22,7 +22,7 @@ function isInWorkingFolder(): boolean {
 
 /**
  * The folder that an agent works in. Agents in a terminal start their servers there. Editors start them in the home
- * folder or in `/`, and name the open folder as a root of MCP; Cursor also in a variable.
+ * folder or in `/`, and report the open folder as an MCP root. Cursor also sets WORKSPACE_FOLDER_PATHS.
  */
 export class OpenFolder {
   readonly #isUnknown = !isInWorkingFolder()
@@ -32,7 +32,7 @@ export class OpenFolder {
   #answered: Promise<unknown> | undefined
   #answer: (() => void) | undefined
 
-  /** Asks a client that has roots for them. */
+  /** Requests the client's roots, if the working folder is unknown. */
   ask(): void {
     if (!this.#isUnknown) return
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -41,7 +41,7 @@ export class OpenFolder {
     printMessage(JSON.stringify({ jsonrpc: '2.0', id: ROOTS, method: 'roots/list' }))
   }
 
-  /** Returns true for the client's answer, which the node must not get. */
+  /** Consumes the client's answer to that request. Returns true for it, so that it is not forwarded to the node. */
   take({ id, method, result }: RpcMessage): boolean {
     if (id !== ROOTS || method !== undefined) return false
     this.#named = result?.roots?.[0]?.uri ?? this.#named
@@ -49,7 +49,7 @@ export class OpenFolder {
     return true
   }
 
-  /** Makes it the folder of this process, and returns its project. */
+  /** Changes into the agent's folder, and returns its project. */
   async enter(): Promise<string | undefined> {
     await this.#answered
     const named = this.#named

@@ -28,17 +28,17 @@ export function parsed(text: string): RpcMessage | null | undefined {
 
 /** Splits only at line feeds: a message may contain U+2028, at which `readline` would cut it. */
 export async function* linesOf(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
-  let begun: Buffer[] = []
+  let partial: Buffer[] = []
   for await (const chunk of stream) {
     let from = 0
     for (let at = chunk.indexOf(NEWLINE); at >= 0; at = chunk.indexOf(NEWLINE, from)) {
-      yield Buffer.concat([...begun, chunk.subarray(from, at)]).toString('utf8')
-      begun = []
+      yield Buffer.concat([...partial, chunk.subarray(from, at)]).toString('utf8')
+      partial = []
       from = at + 1
     }
-    if (from < chunk.length) begun.push(chunk.subarray(from))
+    if (from < chunk.length) partial.push(chunk.subarray(from))
   }
-  if (begun.length > 0) yield Buffer.concat(begun).toString('utf8')
+  if (partial.length > 0) yield Buffer.concat(partial).toString('utf8')
 }
 const NEWLINE = 0x0a
 

@@ -6,7 +6,7 @@ import { VERSION } from './version.ts'
 
 interface Program {
   readonly version: string
-  /** Milliseconds since 1970; undefined when it runs from its sources. */
+  /** Milliseconds since 1970; undefined when the program runs from source. */
   readonly builtAt: number | undefined
 }
 
@@ -44,7 +44,7 @@ export function updatesFor(node: Running, members: readonly Member[], installed:
 export async function updates(asked: Found, node: Running): Promise<readonly string[]> {
   // A hint must not fail the command.
   const { nodes } = await call(asked, 'GET /v1/nodes').catch(() => ({ nodes: [] }))
-  // The single file is its own main file.
+  // In the single-executable build, the executable is the main file.
   const main = process.argv[1] ?? ''
   const isBundle = basename(main) === 'main.js' || main === process.execPath
   return updatesFor(node, nodes, { version: VERSION, builtAt: isBundle ? statSync(main).mtimeMs : undefined })
