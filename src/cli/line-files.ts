@@ -125,7 +125,10 @@ const FIRST_LINE_BYTES_MAX = 1024 * 1024
 /** First bytes of gzip and zip. */
 const COMPRESSED = /^(?:1f8b|504b0304)/
 
-/** Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE, SWARM_BAD_INPUT. */
+/**
+ * Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE,
+ * SWARM_BAD_INPUT.
+ */
 export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const stream = asUtf8(chunks)
   const head: Uint8Array[] = []

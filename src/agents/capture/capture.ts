@@ -153,7 +153,10 @@ export class Capture {
     return cause?.files.length === 0 ? fixed : undefined
   }
 
-  /** Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome instead. */
+  /**
+   * Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome
+   * instead.
+   */
   async #causeOf(failure: Failure, success: Period): Promise<Cause | undefined> {
     const { root, shown, steps, tree: before } = failure
     if (isApplied(failure)) await this.#report(failure, 'worked')

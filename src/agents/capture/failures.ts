@@ -69,7 +69,10 @@ export class Failures<One extends Failure> {
     }
   }
 
-  /** Finds a failure without steps that the given command invokes differently. Returns it with that command as its only step. */
+  /**
+   * Finds a failure without steps that the given command invokes differently. Returns it with that command as its
+   * only step.
+   */
   fixedByVariant({ command, cwd }: Command, period: Period): One | undefined {
     const failure = this.all().findLast(
       ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isVariantOf(ran.command, command),

@@ -35,7 +35,10 @@ export class History {
     for (const line of journal.lines) this.#take(line)
   }
 
-  /** Returns the newest entry of each command of a project, newest first. Patches are left out: once applied, they teach nothing. */
+  /**
+   * Returns the newest entry of each command of a project, newest first. Patches are left out: once applied, they
+   * teach nothing.
+   */
   of(root: string): readonly Past[] {
     const here = this.#past.filter((one) => one.root === root && one.isPatch !== true)
     const newest = new Map(here.map((one) => [one.command, one]))
@@ -50,7 +53,10 @@ export class History {
     return { known: those(false), own: those(true) }
   }
 
-  /** Returns the patches, or the other items, captured in a project; those that helped most often and most recently come first. */
+  /**
+   * Returns the patches, or the other items, captured in a project; those that helped most often and most recently
+   * come first.
+   */
   captured(root: string, arePatches: boolean): readonly ItemId[] {
     const here = this.#past.filter((one) => one.root === root && (one.isPatch ?? false) === arePatches)
     const helped = (id: ItemId): readonly Past[] => this.#past.filter(({ item }) => item === id)

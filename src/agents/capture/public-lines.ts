@@ -40,7 +40,10 @@ const STANDARD_IMPORT = new RegExp(
     .join('|'),
 )
 
-/** Lines of build files that name only packages and versions, by file. None of the patterns can match an address or a password. */
+/**
+ * Lines of build files that name only packages and versions, by file. None of the patterns can match an address or
+ * a password.
+ */
 const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
   [
     /^build\.gradle(?:\.kts)?$/,

@@ -91,7 +91,10 @@ const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
 /** Package installations, which are exempt because package names contain words such as "auth" too. */
 const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
-/** A password-like argument: it mixes letters with digits or symbols, or starts with a capital, and is not a path, host, version or region. */
+/**
+ * A password-like argument: it mixes letters with digits or symbols, or starts with a capital, and is not a path,
+ * host, version or region.
+ */
 const RANDOM_WORD =
   /[\s='"](?![a-z-]+-\d\b)(?=[A-Z][a-z]|[^\s./]*[\d!#%*])(?=[^\s./]*[A-Za-z])[^\s./='"-][^\s./='"]{7,}(?![^\s'"])/
 
@@ -136,7 +139,10 @@ function useOf(command: string): Use {
   return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
 }
 
-/** Classifies one command of a line. `aside` is a check, an investigation, or the removal of a probable scratch file: on its own it is ignored, and it makes a line with real steps unrepeatable. */
+/**
+ * Classifies one command of a line. `aside` is a check, an investigation, or the removal of a probable scratch
+ * file: on its own it is ignored, and it makes a line with real steps unrepeatable.
+ */
 function useOfPart(command: string): Use | 'aside' {
   const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
   if (removed) {

@@ -17,7 +17,10 @@ const GIT_MS_MAX = 5_000
 const DIFF_BYTES_MAX = 512 * 1024
 /** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
 const KEPT_MS = 4 * DAY_MS
-/** Files left out of snapshots: generated files, secrets, and files that editors, agents and servers write in the background. */
+/**
+ * Files left out of snapshots: generated files, secrets, and files that editors, agents and servers write in the
+ * background.
+ */
 const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
   .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen`.split(/\s+/)
 
@@ -118,7 +121,10 @@ export class Workspace {
     }
   }
 
-  /** Returns when ignored settings such as `.env` were written. Snapshots leave them out, but an edit of one may be the fix. */
+  /**
+   * Returns when ignored settings such as `.env` were written. Snapshots leave them out, but an edit of one may be
+   * the fix.
+   */
   async ignoredWrittenAt(root: string): Promise<readonly number[]> {
     const names = await this.#git(
       root,
@@ -175,7 +181,10 @@ export class Workspace {
   }
 }
 
-/** Returns the patterns that the user's Git ignores in addition to .gitignore, and the index and objects of the project's repository. */
+/**
+ * Returns the patterns that the user's Git ignores in addition to .gitignore, and the index and objects of the
+ * project's repository.
+ */
 async function projectRepository(
   root: string,
 ): Promise<{ excluded: readonly string[]; index?: string; objects?: string }> {

@@ -44,7 +44,10 @@ const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 
 export const hasHook = (text: string): boolean => HOOK.test(text)
 
-/** Returns the new content of a hook file. A file without our hook is the user's and stays; so do lines added to a script. */
+/**
+ * Returns the new content of a hook file. A file without our hook is the user's and stays; so do lines added to a
+ * script.
+ */
 export function withFile(text: string, own: string): string {
   if (text === '') return own
   if (!HOOK.test(text)) return text

@@ -2,7 +2,10 @@
 
 const BEGIN = '<!-- mcp-swarm: begin; `mcp-swarm disconnect` removes this block -->'
 const END = '<!-- mcp-swarm: end -->'
-/** The block and the empty line above it. A start marker without its end marker does not match: the user's text follows it. */
+/**
+ * The block and the empty line above it. A start marker without its end marker does not match: the user's text
+ * follows it.
+ */
 const BLOCK =
   /(?:(?<=\n)\r?\n)?<!-- mcp-swarm: begin[^\n]*\n(?:(?!<!-- mcp-swarm: begin)[\s\S])*?<!-- mcp-swarm: end -->\r?\n?/
 

@@ -224,7 +224,7 @@ export class Folders {
     if (this.#folders.size === 0) await this.stop()
   }
 
-  /** Answer another machine; null if it has another key. */
+  /** Answers another machine; null if it has another key. */
   answer(from: string, box: string): string | null {
     const key = this.#key
     const question = key === undefined ? undefined : Question.safeParse(unseal(key, box)).data

@@ -78,7 +78,10 @@ export async function runKeyOf({ command, cwd }: Pick<CommandPlace, 'command' | 
 export const factsOf = (place: CommandPlace, versionsMsMax?: number): Promise<Facts> =>
   readFacts(place, versionsMsMax).facts
 
-/** Like `factsOf`. `files` resolves as soon as the project's files have been read, after which the next command may change them. */
+/**
+ * Like `factsOf`. `files` resolves as soon as the project's files have been read, after which the next command may
+ * change them.
+ */
 export function readFacts(
   place: CommandPlace,
   versionsMsMax = VERSION_CACHE_MS,

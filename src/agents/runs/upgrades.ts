@@ -89,7 +89,10 @@ export function blamedFor(output: string, changes: Changes): Changes {
 const isNamed = (name: string, output: string): boolean =>
   new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?!\\w|-\\D)`, 'i').test(output)
 
-/** Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next larger kind. */
+/**
+ * Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next
+ * larger kind.
+ */
 function levelOf([from, to]: Change): number {
   const [a, b] = [from, to].map((version) => version.split('.')) as [string[], string[]]
   const at = [0, 1].find((part) => a[part] !== b[part]) ?? 2

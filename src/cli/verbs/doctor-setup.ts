@@ -50,7 +50,10 @@ export function agentChecks(node: Found, flags: Common): readonly Check[] {
   ]
 }
 
-/** Warns if colleagues' clones are likely to count as another project. The text omits the project's name, because `bugreport` includes it. */
+/**
+ * Warns if colleagues' clones are likely to count as another project. The text omits the project's name, because
+ * `bugreport` includes it.
+ */
 export async function projectChecks(folder?: string): Promise<readonly Check[]> {
   const clone = await cloneHere(folder)
   if (clone === undefined) return []

@@ -276,7 +276,10 @@ function membership({ swarm: { certificate, waiting } }: Status): Check {
   return ok(name, `valid until ${until}, as ${certificate.roles.join(', ')}`)
 }
 
-/** Checks the swarm key. It delegates the right to admit nodes for a year at a time, so all memberships expire if it is lost. */
+/**
+ * Checks the swarm key. It delegates the right to admit nodes for a year at a time, so all memberships expire if
+ * it is lost.
+ */
 function swarmKey({ swarm: { certificate, key } }: Status): readonly Check[] {
   const { admits_until: until } = certificate
   const old = key?.too_old ?? []

@@ -94,7 +94,10 @@ export async function keysRevoke(id: string, flags: Common): Promise<number> {
   return show(flags, key, () => `${key.id} (${plain(key.name)}) is revoked`)
 }
 
-/** Prints only the key on standard output, so that it can be piped into a secret store. `key` is null if it came from another node. */
+/**
+ * Prints only the key on standard output, so that it can be piped into a secret store. `key` is null if it came
+ * from another node.
+ */
 function showKey(made: KeyView & { readonly key: string | null }, flags: Common): number {
   const { expires, id, key, local, old_until: oldUntil, scopes } = made
   const end = expires === null ? 'without an end' : `until ${expires.slice(0, 16).replace('T', ' ')} UTC`

@@ -186,7 +186,10 @@ async function sayUpdates(asked: Found, { node }: Status): Promise<void> {
   for (const text of await updates(asked, node)) say(`${paint('yellow', '!', process.stderr)} ${text}`)
 }
 
-/** Runs `args` (`start` and its flags) in the background. Returns when the node answers and has searched once for other swarms. */
+/**
+ * Runs `args` (`start` and its flags) in the background. Returns when the node answers and has searched once for
+ * other swarms.
+ */
 export async function startBackground(node: Found, args: readonly string[], { json }: Common): Promise<number> {
   const log = startLog(node)
   const ended = spawnDetached(log, args)
@@ -300,7 +303,10 @@ export function unitOf(pid: number): { readonly unit: string; readonly isUser: b
   return unit === undefined ? undefined : { unit, isUser: group.includes('/user@') }
 }
 
-/** Throws for a node that `restart` must not stop: systemd would start a second one, and a container ends with its main process. */
+/**
+ * Throws for a node that `restart` must not stop: systemd would start a second one, and a container ends with its
+ * main process.
+ */
 export function refuseSupervised({ name }: Pick<Found, 'name'>, pid: number): void {
   if (pid === 1)
     throw new SwarmError(
