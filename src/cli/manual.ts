@@ -263,7 +263,7 @@ $ mcp-swarm config set --swarm voters.max 3`,
   bugreport: `$ mcp-swarm bugreport
 wrote /home/you/mcp-swarm-report-2026-12-22.txt
   without secrets, addresses and your name. It has names of nodes: read it before you send it`,
-  uninstall: `Knowledge that no other node has is lost. Only files that mcp-swarm created are removed. The program itself stays, and a system service: mcp-swarm service uninstall --system.
+  uninstall: `Knowledge that no other node has is lost. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. The program itself stays, and so does a system service: mcp-swarm service uninstall --system.
 $ mcp-swarm uninstall
 $ mcp-swarm uninstall --yes`,
   recover: `Shows what may be lost; --yes does it. Refused while there is a leader or enough voters.`,
