@@ -252,6 +252,12 @@ export async function knowledgeFold(id: string, flags: Common & { readonly into:
       `${id} is not visible to the whole swarm, but the merged item would be`,
       'Publish it first: mcp-swarm knowledge publish',
     )
+  if ((into.scope?.visibility ?? 'swarm') !== 'swarm')
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      `${stays} is not visible to the whole swarm, so others would lose the fix of ${id}`,
+      `Publish it first: mcp-swarm knowledge publish ${stays}`,
+    )
   await call(flags, 'POST /v1/outcomes', { body: { item: stays, result: 'worked', error: sample } })
   const { version } = await change(flags, 'DELETE /v1/items/:id', id)
   return show(

@@ -194,3 +194,15 @@ test('nodes approve says that names and --all exclude each other', async (t) => 
   const { stderr } = await new Home(t).cli(['nodes', 'approve', 'beta', '--all'])
   assert.match(stderr, /names and --all cannot be combined/)
 })
+
+test('an item of the swarm is not folded into a private one', async (t) => {
+  const [shared, own] = ['k_aaaaaaaaaaaaaaaa', 'k_bbbbbbbbbbbbbbbb']
+  const methods = new Set<string | undefined>()
+  const home = await homeWith(t, ({ method, url }, reply) => {
+    methods.add(method)
+    const visibility = url?.includes(own) ? 'private' : 'swarm'
+    reply.end(JSON.stringify({ title: 'Zork', error: { sample: 'zork' }, scope: { visibility } }))
+  })
+  const { code } = await home.cli(['knowledge', 'fold', shared, '--into', own, ...NODE])
+  assert.deepEqual([code, [...methods]], [2, ['GET']])
+})
