@@ -18,8 +18,17 @@ const PART_MS_MAX = 20_000
 /** Never matches. */
 const NOTHING = /(?!)/g
 
+/** Returns `root`, which is not masked, for a user without an entry in /etc/passwd. */
+function userName(): string {
+  try {
+    return userInfo().username
+  } catch {
+    return 'root'
+  }
+}
+
 /** Removes secrets, the user name and the home folder, and replaces IP addresses with numbered placeholders. */
-export function anonymous(text: string, home: string = homedir(), user: string = userInfo().username): string {
+export function anonymous(text: string, home: string = homedir(), user: string = userName()): string {
   const hosts = new Map<string, string>()
   const numbered = (address: string): string => {
     if (/^(?:127\.|0\.0\.0\.0$|::1?$)/.test(address)) return address

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs'
-import { userInfo } from 'node:os'
 import { lockNode } from '../../common/files/index.ts'
 import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
@@ -151,7 +150,7 @@ async function withFiles<Answer>({ name, paths }: Found, work: (ring: Keyring) =
         clock,
         onTrouble: (why) => why !== null && say(`! the audit log cannot be written: ${why}`),
       })
-      await audit.record({ ...auditEvent, actor: `user ${userInfo().uid}` })
+      await audit.record({ ...auditEvent, actor: `user ${process.getuid?.() ?? -1}` })
       await audit.close()
     }
     return reply

@@ -206,3 +206,12 @@ test('an item of the swarm is not folded into a private one', async (t) => {
   const { code } = await home.cli(['knowledge', 'fold', shared, '--into', own, ...NODE])
   assert.deepEqual([code, [...methods]], [2, ['GET']])
 })
+
+test('keys new prints the key for a user without an entry in /etc/passwd, as in containers', async (t) => {
+  const home = new Home(t)
+  makeDirectory(join(home.dir, 'nodes/atlas'))
+  const preload = join(home.dir, 'no-passwd.cjs')
+  writeFileSync(preload, "require('os').userInfo = () => { throw new Error('ENOENT') }")
+  const options = { env: { NODE_OPTIONS: `--require ${preload}` } }
+  assert.match((await home.cli(['keys', 'new', '--label', 'ci', '--name', 'atlas'], options)).stdout, /^mcps_/)
+})
