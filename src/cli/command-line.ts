@@ -1,5 +1,5 @@
 import { errorTable, SwarmError } from '../common/index.ts'
-import { errorJson, outJson, printError } from './print.ts'
+import { errorJson, outJson, printError, wrongUsage } from './print.ts'
 
 const NODE_MAJOR_MIN = 24
 const args = process.argv.slice(2)
@@ -64,7 +64,9 @@ async function runVerb(): Promise<void> {
   }
 }
 
-function fail(error: unknown): void {
+function fail(thrown: unknown): void {
+  const isFolderGone = (thrown as NodeJS.ErrnoException | null)?.syscall === 'uv_cwd'
+  const error = isFolderGone ? wrongUsage('the current folder was deleted', 'Change to another folder: cd') : thrown
   if (own.includes('--json')) outJson(errorJson(error))
   leave(printError(error, verbose))
 }

@@ -147,7 +147,7 @@ for (const verb of ['run', 'ci'])
     assert.equal(child.output(), 'Error: boom\n')
   })
 
-test('resolve and mcp work in a folder that was deleted', async (t) => {
+test('resolve and mcp work in a folder that was deleted, and other commands name it', async (t) => {
   const home = await homeWith(t, (_request, reply) => reply.end('{"fixes":[{}]}'))
   const inDeleted = async (command: string): Promise<string> => {
     const line = `mkdir gone && cd gone && rmdir ../gone && ${command} --state-dir "$1/state" --name atlas`
@@ -156,6 +156,7 @@ test('resolve and mcp work in a folder that was deleted', async (t) => {
   }
   assert.equal(await inDeleted('"$0" resolve --json zork'), '{"fixes":[{}]}\n')
   assert.equal(await inDeleted(`echo '{"id":1,"method":"tools/call"}' | "$0" mcp`), '{"fixes":[{}]}\n')
+  await assert.rejects(inDeleted('"$0" guide zork'), /error: the current folder was deleted/)
 })
 
 test('mcp refuses a line that is null instead of crashing', async (t) => {
