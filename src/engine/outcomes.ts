@@ -244,7 +244,10 @@ export function reportPurges(node: RequestContext, stored: readonly Revision[]):
     const record = readRecord(item, body)
     if (record?.kind !== 'withdrawal') continue
     const id = record.undoes ?? item
-    const { counts, derived, more, shown, written } = purgeView(node, purgeOf(node, id))
+    const withdrawal = findPurge(node, id)
+    // An undo may arrive before the purge that it undoes.
+    if (!withdrawal) continue
+    const { counts, derived, more, shown, written } = purgeView(node, withdrawal)
     const count = written.length + derived.length + more.items
     const nameOf = (author: string): string => authorView(node, author).name ?? author
     const what = record.undoes ? 'undid the withdrawal of' : 'withdrew'
@@ -304,8 +307,11 @@ function headOf(node: RequestContext, { author, by, hlc, id, reason }: Purge) {
   }
 }
 
-function purgeOf({ trust }: RequestContext, id: RecordId): Withdrawal {
-  const found = [...trust.ledger.withdrawals].find((one) => one.id === id && one.undoes === undefined)
+const findPurge = ({ trust }: RequestContext, id: RecordId): Withdrawal | undefined =>
+  [...trust.ledger.withdrawals].find((one) => one.id === id && one.undoes === undefined)
+
+function purgeOf(node: RequestContext, id: RecordId): Withdrawal {
+  const found = findPurge(node, id)
   if (found) return found
   throw new SwarmError('SWARM_NOT_FOUND', 'there is no such purge', 'List them with `mcp-swarm purge`.')
 }
