@@ -23,7 +23,7 @@ import type { GuestDecision } from '../cluster/admission/index.ts'
 import { authorsCalled, inReview, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'
 import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
-import { type ItemView, judgedView } from './item-view.ts'
+import { type ItemView, judgedView, readItem, visibilityOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { noItem } from './versions.ts'
 
@@ -53,7 +53,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { trust } = node
   const { item, met } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
-  const error = readMet(met)
+  const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readMet(met) : undefined
   // The record goes to the whole swarm.
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input
@@ -74,6 +74,12 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     ...(error ? { met: error } : {}),
   })
   return { id, item, result, trust: trustOf(trust.verdict(item)) }
+}
+
+/** An outcome goes to all nodes, so it may name an error only if they may see the item. Receipts follow the same rule. */
+function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
+  const [head] = yield* node.heads([item])
+  return visibilityOf(readItem(head?.revision.body ?? '') ?? {}) === 'swarm'
 }
 
 /** triedItem returns the item that was tried and the error it was tried against. */

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { nodeId, originId } from '../../../src/common/index.ts'
 import { reportPurges } from '../../../src/engine/outcomes.ts'
 import { newRecordId, type Revision } from '../../../src/knowledge/index.ts'
+import { simulate } from '../../../src/simulation/index.ts'
 import { nodeContext } from '../../support/node-context.ts'
 
 test('a record that undoes a purge may arrive before that purge', () => {
@@ -21,4 +22,18 @@ test('a record that undoes a purge may arrive before that purge', () => {
   node.trust.learn([undo])
   assert.equal([...node.trust.ledger.withdrawals].length, 1)
   assert.doesNotThrow(() => reportPurges(node, [undo]))
+})
+
+test('the error sent with an outcome is recorded only for items that everyone may see', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(200)
+  const error = 'TypeError: fetchUser is not a function'
+  const other = 'Error: the payroll ledger is locked by the merger export'
+  const found = (['private', 'project', 'swarm'] as const).map((visibility) => {
+    const project = 'https://example.com/team/app.git'
+    const { id } = world.wait('a', 'share', { source: 'cli', error, action: visibility, visibility, project })
+    world.wait('a', 'outcome', { of: id, result: 'worked', verified: true, error: other })
+    const { fixes } = world.run(20).wait('a', 'resolve', { text: other, project })
+    return fixes.some((fix) => fix.id === id)
+  })
+  assert.deepEqual(found, [false, false, true])
 })
