@@ -160,7 +160,10 @@ export class Indexer {
       for (const item of items) this.#stale.delete(item)
       if (items.length === 0) {
         const arrived = yield* waitFor<readonly StoredRevision[]>((done) => store.after(last, BATCH, done))
-        if (arrived.length === 0) return
+        if (arrived.length === 0) {
+          this.#trouble = null
+          return
+        }
         for (const { revision, row } of arrived.toReversed()) since.set(revision.item, row)
         items = [...new Set(arrived.flatMap(({ revision }) => subjectOf(revision) ?? []))]
         last = arrived.at(-1)?.row ?? last

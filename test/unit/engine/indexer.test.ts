@@ -40,3 +40,25 @@ test('a store that closes because the node stops is no reason for a warning', ()
   indexer.kick()
   assert.deepEqual(warnings, [])
 })
+
+const idle: IndexerParts = {
+  store: { after: (_row, _max, done) => done({ ok: true, value: [] }) },
+  search: {} as IndexerParts['search'],
+  heads: () => steps([]),
+  row: 0,
+  onError: () => {},
+  isHeld: () => false,
+  tried: () => ({ helped: [], failed: [] }),
+  onIndexed: () => {},
+}
+const FAILURE = failed(new SwarmError('SWARM_DISK_FULL', 'the disk is full'))
+
+test('a failure is over when the index works again, even if there is nothing to index', () => {
+  let state: Result<number> = FAILURE
+  const search = { mayVanish: true, standing: (done) => done(state) } as IndexerParts['search']
+  const indexer = new Indexer({ ...idle, search })
+  while (indexer.trouble === null) indexer.tick()
+  state = { ok: true, value: 0 }
+  for (let tick = 0; tick < 100; tick++) indexer.tick()
+  assert.equal(indexer.trouble, null)
+})
