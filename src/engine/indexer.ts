@@ -67,6 +67,8 @@ export class Indexer {
   #again = false
   /** Items whose documents are to be made again. */
   readonly #stale = new Set<ItemId>()
+  /** Stale items in the current batch; they are queued again if it fails. */
+  #renewing: readonly ItemId[] = []
   #trouble: string | null = null
   #tick = 0
   #failedAt = 0
@@ -142,6 +144,7 @@ export class Indexer {
       const { code, message } = result.error
       // A node that stops continues at its next start.
       if (this.#trouble === null && code !== 'SWARM_STOPPING') this.#parts.onError(message)
+      for (const item of this.#renewing) this.#stale.add(item)
       this.#trouble = message
       this.#failedAt = this.#tick
       this.#release()
@@ -158,6 +161,7 @@ export class Indexer {
       let last = this.#row
       let items = [...this.#stale].slice(0, BATCH)
       for (const item of items) this.#stale.delete(item)
+      this.#renewing = items
       if (items.length === 0) {
         const arrived = yield* waitFor<readonly StoredRevision[]>((done) => store.after(last, BATCH, done))
         if (arrived.length === 0) {
@@ -180,6 +184,7 @@ export class Indexer {
         indexed.push(...documents.map(({ item }) => item))
       }
       if (written) yield* written()
+      this.#renewing = []
       this.#row = last
       this.#trouble = null
       this.#release()

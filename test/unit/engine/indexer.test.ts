@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { failed, type Result, SwarmError } from '../../../src/common/index.ts'
+import { failed, itemId, type Result, SwarmError } from '../../../src/common/index.ts'
 import { Indexer, type IndexerParts } from '../../../src/engine/indexer.ts'
 import { steps } from '../../support/node-context.ts'
 
@@ -61,4 +61,18 @@ test('a failure is over when the index works again, even if there is nothing to 
   state = { ok: true, value: 0 }
   for (let tick = 0; tick < 100; tick++) indexer.tick()
   assert.equal(indexer.trouble, null)
+})
+
+test('items to index again are retried after a failed pass', () => {
+  const item = itemId('k_aaaaaaaaaaaaaaaa')
+  const read: string[] = []
+  const results: Result<void>[] = [FAILURE]
+  const search = {
+    standing: (done) => done({ ok: true, value: 0 }),
+    index: (_documents, _gone, _row, done) => done(results.shift() ?? { ok: true, value: undefined }),
+  } as IndexerParts['search']
+  const indexer = new Indexer({ ...idle, search, heads: (items) => (read.push(...items), steps([])) })
+  indexer.renew([item])
+  for (let tick = 0; tick < 100; tick++) indexer.tick()
+  assert.deepEqual(read, [item, item])
 })
