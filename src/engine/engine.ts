@@ -855,7 +855,20 @@ export class Engine {
 }
 
 /** Requests that write something of this node's own. */
-const WRITING: ReadonlySet<string> = new Set(['share', 'widen', 'outcome', 'purge', 'undo-purge', 'block', 'decide'])
+const WRITING: ReadonlySet<string> = new Set<Request['kind']>([
+  'share',
+  'widen',
+  'edit',
+  'delete',
+  'restore-version',
+  'merge',
+  'dismiss',
+  'outcome',
+  'purge',
+  'undo-purge',
+  'block',
+  'decide',
+])
 
 /** Returns the refusal of a writing request while the node is overloaded. */
 function overloadFor({ overloaded }: EngineParts, kind: string): Result<never> | undefined {
