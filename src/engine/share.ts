@@ -5,7 +5,7 @@ import { type Problem, rank, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { Exported, NewItem, Shared, SimilarItem, Widen } from './exchange.ts'
-import { hasSameScope, isOffered, isWider, readItem, visibilityOf } from './item-view.ts'
+import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type Written } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
 import { noItem } from './versions.ts'
@@ -124,12 +124,14 @@ function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: It
       .filter((match) => node.trust.verdict(match.item).state === 'offered')
     const heads = yield* node.heads(matches.map((match) => match.item))
     for (const { confidence, item: other } of matches) {
-      const known = readItem(heads.find(({ revision }) => revision.item === other)?.revision.body ?? '')
+      const head = heads.find(({ revision }) => revision.item === other)
+      const known = head && readItem(head.revision.body)
       if (!known) continue
       if (isSameFix(known, item)) return { same: { id: other, visibility: visibilityOf(known) }, similar: [] }
-      // Only what all may see is named, and only what says what to do.
-      if (known.solution && visibilityOf(known) === 'swarm')
-        similar.push({ id: other, title: known.title, action: known.solution.action, confidence })
+      const shown = viewOf(head, { error: false })
+      // The reply names only swarm-wide items with a solution, and has no place for a warning.
+      if (shown?.solution && visibilityOf(shown) === 'swarm' && shown.suspicious.length === 0)
+        similar.push({ id: other, title: shown.title, action: shown.solution.action, confidence })
     }
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error

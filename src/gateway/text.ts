@@ -203,7 +203,7 @@ export function sharedText({ duplicate, id, near, redacted, updated, visibility 
   const done = duplicate ? 'Known already as' : updated ? 'Updated' : 'Saved as'
   const [known] = near ?? []
   const offer = known
-    ? ` Also known for this error: ${known.id} (${known.action.slice(0, 200)}). If that helps as well, report its outcome as worked, with the error, and delete this one.`
+    ? ` Also known for this error: ${known.id}\n${framed('a node', known.action.slice(0, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one.`
     : ''
   return `${done} ${id}.${who}${duplicate ? '' : out}${offer}`
 }
