@@ -9,6 +9,7 @@ import type { Limits } from './limits.ts'
 import type { Line, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
 import type { GatewayParts } from './parts.ts'
+import { DETAILS_LOGGED } from './problem.ts'
 import { LiveMessage, LiveQuery } from './schema.ts'
 
 type Message = z.output<typeof LiveMessage>
@@ -94,7 +95,7 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
           if (code === 'SWARM_INTERNAL') log('error', `/v1/live: ${error.stack ?? why}`)
           live.complain(client, {
             code,
-            detail: code === 'SWARM_INTERNAL' ? 'The node logged the details.' : why,
+            detail: code === 'SWARM_INTERNAL' ? DETAILS_LOGGED : why,
             next,
           })
         },

@@ -43,6 +43,7 @@ import {
 } from './mcp/index.ts'
 import { givenOf, shown } from './memories.ts'
 import type { GatewayParts } from './parts.ts'
+import { DETAILS_LOGGED, faultText } from './problem.ts'
 import { aboutUnknown, guideInput, isSuggested, resolveInput, withEnvironment } from './questions.ts'
 import { type ToolName, toolScopes } from './routes.ts'
 import {
@@ -223,7 +224,14 @@ function createServer(
         return { content: [{ type: 'text' as const, text }], structuredContent: { ...structuredContent } }
       } catch (thrown) {
         const error = asSwarmError(thrown)
-        const text = [`${error.code}: ${error.message}`, error.next].filter(Boolean).join('\n')
+        const isInternal = error.code === 'SWARM_INTERNAL'
+        if (isInternal) {
+          parts.load.fault()
+          parts.log('error', faultText({ method: 'tool', url: name }, error.cause ?? error.why))
+        }
+        const text = [`${error.code}: ${isInternal ? DETAILS_LOGGED : error.message}`, error.next]
+          .filter(Boolean)
+          .join('\n')
         return { content: [{ type: 'text' as const, text }], isError: true }
       }
     })

@@ -8,14 +8,16 @@ import { badInput, WrongFields } from './http.ts'
 /** Queues are short, so a retry soon succeeds or fails again. Seconds. */
 const OVERLOADED_RETRY_S = 2
 
+/** Replaces the details of an internal error, which go to the log and not to the caller. */
+export const DETAILS_LOGGED = 'The node logged the details.'
+
 /** Returns RFC 9457 problem details, from the one table of errors. */
 export const problemOf = (error: SwarmError): object => ({
   type: `urn:mcp-swarm:error:${error.code}`,
   title: error.title,
   status: error.http,
   code: error.code,
-  // Details of internal errors go to the log, not to the caller.
-  detail: error.code === 'SWARM_INTERNAL' ? 'The node logged the details.' : error.why,
+  detail: error.code === 'SWARM_INTERNAL' ? DETAILS_LOGGED : error.why,
   ...(error instanceof NotKnown ? { similar: error.similar } : {}),
   ...(error instanceof WrongFields ? { errors: error.fields } : {}),
   ...(error.next === undefined ? {} : { next: error.next }),
@@ -92,5 +94,5 @@ export function answerFault(error: unknown): boolean {
   return true
 }
 
-export const faultText = ({ method, url }: FastifyRequest, error: unknown): string =>
+export const faultText = ({ method, url }: Pick<FastifyRequest, 'method' | 'url'>, error: unknown): string =>
   `${method} ${url}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`

@@ -153,3 +153,12 @@ test('a repeated possible match keeps its warnings, and is shown whole when it i
   }
   assert.match(await asked(error), /^Known fix[^]*Only on staging/)
 })
+
+test('the details of an internal error go to the log, not to the agent', async () => {
+  const bench = realGateway({ behind: { ask: () => Promise.reject(new TypeError('bug in /srv/secret')) } })
+  const { result } = await send(bench, 'tools/call', { name: 'guide_feature', arguments: { goal: 'add a page' } })
+  assert.match(result?.content[0].text ?? '', /^SWARM_INTERNAL: /)
+  assert.doesNotMatch(result?.content[0].text ?? '', /secret/)
+  assert.match(bench.logged.join('\n'), /guide_feature: TypeError: bug in \/srv\/secret/)
+  assert.equal(bench.parts.load.numbers.faults, 1)
+})
