@@ -203,14 +203,19 @@ export class Keyring {
   }
 
   #add({ name, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
-    const kept = this.#keys.filter((key) => !this.#isLongVoid(key))
+    const now = this.#parts.clock.now()
+    const listed = this.#keys.filter((key) => !this.#isLongVoid(key))
+    // A full list drops the revoked or expired key that ended first.
+    const [dropped] = listed
+      .filter((key) => listed.length >= KEYS_MAX && stateOf(key, now) !== 'valid')
+      .sort((a, b) => (a.revoked ?? a.expires ?? 0) - (b.revoked ?? b.expires ?? 0))
+    const kept = listed.filter((key) => key !== dropped)
     if (kept.length >= KEYS_MAX)
       throw new SwarmError(
         'SWARM_CONFLICT',
         `the node has ${kept.length} keys, the maximum`,
         'Revoke keys that are not used.',
       )
-    const now = this.#parts.clock.now()
     const record = { ...NEW_KEY, id, name, scopes: [...scopes], hash, created: now, expires: now + ttlMs }
     this.#save([...kept, record])
     return viewOf(record, now)

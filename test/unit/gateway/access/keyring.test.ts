@@ -274,3 +274,13 @@ test('after any sequence of changes exactly the valid keys work', () => {
     { numRuns: 200 },
   )
 })
+
+test('at the maximum number of keys, revoking one makes room for another', () => {
+  const ring = memoryRing(new HandClock())
+  const [first = ''] = Array.from({ length: 199 }, () => ring.make(read).key)
+  assert.throws(() => ring.make(read), /the maximum/)
+  ring.revoke(keyId(first))
+  assert.ok(ring.check(ring.make(read).key))
+  assert.equal(ring.check(first), undefined)
+  assert.equal(ring.list().length, 200)
+})
