@@ -61,7 +61,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     const projects = memory.projects(project)
     const questionId = idIn(params)
     const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
-    if (!known) throw unknownTo([], questionId)
+    if (!known || known.forgotten) throw unknownTo([], questionId, known?.forgotten)
     const { agent, context, model, question, response, tags, tokens, visibility } = known
     if (
       reach(changes.visibility ?? visibility) < reach(visibility) &&

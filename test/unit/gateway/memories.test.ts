@@ -99,3 +99,11 @@ test('storing a shared text as private says that it stays shared', async (t) => 
     [undefined, undefined, 'swarm'],
   )
 })
+
+test('a patch does not bring back a forgotten memory', async (t) => {
+  const { send } = realGateway({ behind: { memory: await realMemory(t) } })
+  await send('POST', '/v1/memories', { question_id: 'port', question: 'Which port?', response: '7700' })
+  await send('DELETE', '/v1/memories/port')
+  const patched = await send('PATCH', '/v1/memories/port', { response: '7701' })
+  assert.equal(patched.statusCode, 404, patched.body)
+})
