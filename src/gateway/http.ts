@@ -149,7 +149,7 @@ export function nextOf(
 ): string | null {
   if (place === null) return null
   const cursor = sealCursor(list, place)
-  const query = new URLSearchParams(request.url.split('?')[1])
+  const query = new URLSearchParams(request.url.replace(/^[^?]*/, ''))
   query.set('cursor', cursor)
   void reply.header('link', `<${list}?${query.toString()}>; rel="next"`)
   return cursor
