@@ -73,3 +73,9 @@ test('the last 100 requests are listed with result and nodes, newest first and w
   for (let n = 0; n < 100; n++) traffic.count('guide', n, { guide: null })
   assert.deepEqual([traffic.recent.length, traffic.recent[0]?.ms, traffic.recent[99]?.ms], [100, 99, 0])
 })
+
+test('a percentile above the last bucket is not lowered by fast requests', () => {
+  const traffic = new Traffic({ now: () => START })
+  for (const ms of [3, 3, 3, 3, 3, 3, 3, 3, 3, 6_000]) traffic.count('resolve', ms, {})
+  assert.equal(withinMs(traffic.total.resolve, 0.95), 5_000)
+})
