@@ -218,7 +218,7 @@ export class ErrorCounts {
 /** Adds the time since the last failure. */
 function lose(one: Counted, at: number): void {
   const day = dayOf(at)
-  one.lost[day] = (one.lost[day] ?? 0) + Math.min(at - one.last, PAUSE_MS_MAX)
+  one.lost[day] = (one.lost[day] ?? 0) + Math.min(Math.max(0, at - one.last), PAUSE_MS_MAX)
 }
 
 /** Days since 1970, UTC. */

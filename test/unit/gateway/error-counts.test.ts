@@ -250,3 +250,13 @@ test('an error has a known fix only while that fix is offered, also after a rest
   assert.deepEqual(known(errors), [0, 1])
   assert.deepEqual(known(new ErrorCounts(clock, journal, () => isOffered)), [0, 1])
 })
+
+test('a clock that is set back between a failure and its success gives no negative time', () => {
+  const clock = new HandClock()
+  const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
+  clock.pass(3_600_000)
+  errors.count(answer('it broke'))
+  clock.pass(-60_000)
+  errors.solved(formOf(answer('it broke').problem))
+  assert.deepEqual(Object.values(errors.since(0, 1)[0]?.lost ?? {}), [0])
+})
