@@ -46,6 +46,12 @@ export function createBackups(parts: BackupsParts): Backups {
   let trouble: string | null = null
   let restoring = false
 
+  const scheduled = (): ReturnType<typeof scheduledIn> => scheduledIn(paths.backups, clock.now())
+  const nextAt = (): number => {
+    const [now, [last]] = [clock.now(), scheduled()]
+    return last === undefined || last.at > now ? now : last.at + everyMs
+  }
+
   const make = async (file: string, force: boolean): Promise<BackupView> => {
     if (file.startsWith(`${paths.backups}/`)) makeDirectory(paths.backups)
     const { name, self: id, source, swarm, version } = parts
@@ -65,7 +71,7 @@ export function createBackups(parts: BackupsParts): Backups {
   const makeScheduled = async (): Promise<void> => {
     try {
       const made = await make(join(paths.backups, `scheduled-${stamp(clock.now())}.backup`), false)
-      for (const { name } of scheduledIn(paths.backups).slice(config.backup.keep)) rmSync(join(paths.backups, name))
+      for (const { name } of scheduled().slice(config.backup.keep)) rmSync(join(paths.backups, name))
       if (trouble !== null) remark('info', 'automatic backups work again')
       trouble = null
       parts.record('backup-made', made.file, `${made.revisions} revisions`)
@@ -79,7 +85,7 @@ export function createBackups(parts: BackupsParts): Backups {
   /** Returns the milliseconds until the next check. */
   const look = async (): Promise<number> => {
     if (engine.status().items === 0 || restoring) return LOOK_FIRST_MS
-    if (isDue(scheduledIn(paths.backups)[0]?.at, everyMs, clock.now())) await makeScheduled()
+    if (nextAt() <= clock.now()) await makeScheduled()
     return trouble === null ? LOOK_MS : RETRY_MS
   }
 
@@ -108,9 +114,9 @@ export function createBackups(parts: BackupsParts): Backups {
     },
     restore: ({ anySwarm, file }) => (isAbsolute(file) ? restore(file, anySwarm) : Promise.reject(notAbsolute(file))),
     get facts() {
-      const made = scheduledIn(paths.backups)
+      const made = scheduled()
       const last = made[0]
-      const next = everyMs === 0 ? null : last === undefined ? clock.now() : last.at + everyMs
+      const next = everyMs === 0 ? null : nextAt()
       return { every_ms: everyMs === 0 ? null : everyMs, kept: made.length, last: last?.at ?? null, next, trouble }
     },
     start() {
@@ -195,8 +201,8 @@ const stamp = (ms: number): string => new Date(ms).toISOString().replaceAll(/[-:
 
 const SCHEDULED = /^scheduled-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.backup$/
 
-/** Newest first. */
-function scheduledIn(directory: string): readonly { readonly name: string; readonly at: number }[] {
+/** Returns the scheduled backups, newest first. Those that a wrong clock dated in the future come last. */
+function scheduledIn(directory: string, now: number): readonly { readonly name: string; readonly at: number }[] {
   return namesIn(directory)
     .flatMap((name) => {
       const [, year, month, day, hour, minute, second] = SCHEDULED.exec(name) ?? []
@@ -204,12 +210,8 @@ function scheduledIn(directory: string): readonly { readonly name: string; reado
         ? []
         : [{ name, at: Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) }]
     })
-    .sort((a, b) => b.at - a.at)
+    .sort((a, b) => Number(a.at > now) - Number(b.at > now) || b.at - a.at)
 }
-
-/** A backup from the future was made before the clock was corrected. */
-const isDue = (last: number | undefined, everyMs: number, now: number): boolean =>
-  last === undefined || last > now || now - last >= everyMs
 
 /** Removes unfinished backups of a killed process. */
 function dropDrafts(directory: string): void {
