@@ -11,6 +11,7 @@ class LogFile {
   readonly #bytesMax: number
   #handle: number
   #bytes: number
+  #isClosed = false
   /** Text after the end of the last write. */
   #waiting: Buffer = Buffer.alloc(0)
 
@@ -26,6 +27,8 @@ class LogFile {
    * KiB; further lines are lost.
    */
   write(line: string): void {
+    // The descriptor may belong to another file by now.
+    if (this.#isClosed) return
     const bytes = Buffer.from(line)
     if (this.#waiting.length + bytes.length <= WAITING_BYTES_MAX || this.#waiting.length === 0)
       this.#waiting = this.#waiting.length === 0 ? bytes : Buffer.concat([this.#waiting, bytes])
@@ -34,6 +37,7 @@ class LogFile {
 
   close(): void {
     this.#flush()
+    this.#isClosed = true
     closeSync(this.#handle)
   }
 
