@@ -56,7 +56,7 @@ export class SettingsFile {
       )
     }
     const { text: before } = this
-    await parseYaml(this.path, before)
+    const settings = await parseYaml(this.path, before)
     const { default: yaml } = await import('yaml')
     const document: Document = yaml.parseDocument(before)
     if (!yaml.isMap(document.contents)) document.contents = document.createNode({})
@@ -64,8 +64,11 @@ export class SettingsFile {
     const [group = ''] = path
     if (text !== undefined) {
       const value = readValue(key, text)
-      // What is wrong with the argument is no fault of the file.
-      loadConfig([{ origin: 'flag', name: COMMAND_LINE, settings: settingOf(key, value) }])
+      // Checked as a flag, so that an error blames the argument. A setting may depend on others of its group.
+      loadConfig([
+        { origin: 'flag', name: COMMAND_LINE, settings: settingOf(key, value) },
+        { origin: 'user', name: this.path, settings: { [group]: settings[group] } },
+      ])
       document.setIn(path, value)
     } else if (document.hasIn(path)) {
       document.deleteIn(path)

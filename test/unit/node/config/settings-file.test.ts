@@ -51,3 +51,11 @@ test('the 20 newest versions are kept', async (t) => {
   assert.equal(texts.length, 20)
   assert.deepEqual(texts.slice(0, 2), ['name: n24', 'name: n23'])
 })
+
+test('the address of an endpoint can be set once the file has its model', async (t) => {
+  const file = fileWith(t)
+  await assert.rejects(file.set('adviser.url', 'http://127.0.0.1:1/v1'), /adviser.model is not/)
+  await file.set('adviser.model', 'small')
+  await file.set('adviser.url', 'http://127.0.0.1:1/v1')
+  assert.equal(file.text, 'adviser:\n  model: small\n  url: http://127.0.0.1:1/v1\n')
+})
