@@ -69,6 +69,10 @@ export class SettingsFile {
         { origin: 'flag', name: COMMAND_LINE, settings: settingOf(key, value) },
         { origin: 'user', name: this.path, settings: { [group]: settings[group] } },
       ])
+      const empty = document.get(group, true)
+      // `log:` without settings is a scalar, which holds the comments below it.
+      if (path.length > 1 && yaml.isScalar(empty))
+        document.set(group, Object.assign(new yaml.YAMLMap(), { commentBefore: empty.comment }))
       document.setIn(path, value)
     } else if (document.hasIn(path)) {
       document.deleteIn(path)

@@ -59,3 +59,10 @@ test('the address of an endpoint can be set once the file has its model', async 
   await file.set('adviser.url', 'http://127.0.0.1:1/v1')
   assert.equal(file.text, 'adviser:\n  model: small\n  url: http://127.0.0.1:1/v1\n')
 })
+
+test('a setting can be added to a group that the file names without a value', async (t) => {
+  const file = fileWith(t, 'log:\n  # level: debug\nrole: worker\n')
+  await file.set('log.level', 'warn')
+  assert.match(file.text, /^ {2}level: warn$/m)
+  assert.match(file.text, /# level: debug/)
+})
