@@ -1,4 +1,13 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
 import { nearest, SwarmError } from '../../common/index.ts'
@@ -93,11 +102,13 @@ export class SettingsFile {
       writeFileSync(join(this.#history, name), before, { mode: 0o600 })
       for (const { file } of this.versions.slice(VERSIONS_MAX)) rmSync(file)
     }
-    const draft = `${this.path}.new`
+    // Dotfile managers make the file a symbolic link, which a rename would replace.
+    const target = existsSync(this.path) ? realpathSync(this.path) : this.path
+    const draft = `${target}.new`
     writeFileSync(draft, text, { mode: 0o600 })
     // Settings may include secrets.
     chmodSync(draft, 0o600)
-    renameSync(draft, this.path)
+    renameSync(draft, target)
   }
 }
 

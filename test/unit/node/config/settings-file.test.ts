@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -65,4 +65,11 @@ test('a setting can be added to a group that the file names without a value', as
   await file.set('log.level', 'warn')
   assert.match(file.text, /^ {2}level: warn$/m)
   assert.match(file.text, /# level: debug/)
+})
+
+test('a settings file that is a symbolic link is changed at its target', async (t) => {
+  const [link, target] = [fileWith(t), fileWith(t, 'role: worker\n')]
+  symlinkSync(target.path, link.path)
+  await link.set('role', 'backup')
+  assert.equal(target.text, 'role: backup\n')
 })
