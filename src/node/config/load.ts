@@ -53,7 +53,7 @@ function withoutPassword(text: string): string {
   const url = new URL(text)
   if (url.password !== '') url.password = '(set)'
   for (const name of url.searchParams.keys()) if (/password/i.test(name)) url.searchParams.set(name, '(set)')
-  return url.password === '' && url.search === '' ? text : decodeURIComponent(url.href)
+  return url.password === '' && url.search === '' ? text : url.href.replaceAll('%28set%29', '(set)')
 }
 
 /** Name of flags as an origin in `Shown`. */

@@ -22,6 +22,8 @@ export function listenAddress(text: string): ListenAddress | undefined {
     ) ?? []
   const host = bracketed ?? plain ?? ''
   const port = portText === undefined ? PORT : Number(portText)
+  // A zone (`fe80::1%eth0`) is valid neither in a URL nor in a certificate.
+  if (host.includes('%')) return undefined
   if (isIP(host) === 0 || (bracketed !== undefined && isIPv4(host)) || port > 65_535 || isLoopback(host))
     return undefined
   return { host, port }

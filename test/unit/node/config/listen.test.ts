@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { listenAddress } from '../../../../src/node/config/index.ts'
+import { listenAddress, loadConfig, shownSettings } from '../../../../src/node/config/index.ts'
 
 test('accepts an address of the network with or without a port, and no names', () => {
   const good: readonly [text: string, host: string, port: number][] = [
@@ -48,4 +48,11 @@ test('never fails, whatever is written', () => {
       assert.ok(found === undefined || (found.port >= 0 && found.port <= 65_535))
     }),
   )
+})
+
+test('a percent sign in an address causes no exception', () => {
+  assert.equal(listenAddress('fe80::1%eth0'), undefined)
+  const settings = { memory: { url: 'postgres://ana:secret@db/100%' } }
+  const shown = shownSettings(loadConfig([{ origin: 'user', name: 'config.yaml', settings }]))
+  assert.equal(shown.find(({ key }) => key === 'memory.url')?.value, 'postgres://ana:(set)@db/100%')
 })
