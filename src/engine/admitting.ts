@@ -23,16 +23,16 @@ import type { Role } from '../cluster/membership/index.ts'
 import type { Authors } from '../knowledge/trust/index.ts'
 import { decideGuest } from './outcomes.ts'
 import type { RequestContext } from './request-context.ts'
-import { memberCalled } from './swarm-requests.ts'
+import { findMember } from './swarm-requests.ts'
 
 /* Requests about admission. This node answers them itself; the leader counts the uses of tokens. */
 
-/** Who asks for a change, for the audit log. */
+/** The caller that requests a change, for the audit log. */
 interface ByActor {
   readonly actor: string
 }
 
-/** Takes a join request of an unknown peer. */
+/** Handles a join request from an unknown peer. */
 export const knock = (
   node: RequestContext,
   { from, peer, request }: { readonly peer: NodeId; readonly from: string; readonly request: unknown },
@@ -70,12 +70,12 @@ interface NewTicket extends ByActor {
   readonly roles: readonly Role[]
   readonly ttlMs: number
   readonly uses: number
-  /** Nodes that join with it are guests. */
+  /** Nodes that join with this token are guests. */
   readonly guest?: boolean
 }
 
-/** Makes a join token. It is returned when the swarm knows that it is for guests. */
-export function* makeTicket(node: RequestContext, input: NewTicket): Steps<Ticket> {
+/** Creates a join token. A guest token is returned only after the record that marks it as one is on disk. */
+export function* createTicket(node: RequestContext, input: NewTicket): Steps<Ticket> {
   const ticket = decide(node, (admission) => admission.ticket(input.key, input))
   if (input.guest) yield* decideGuest(node, { about: ticketId(ticket), guest: true })
   return ticket
@@ -91,7 +91,7 @@ export function* setGuest(
   readonly applied: readonly { readonly id: ItemId; readonly deleted: boolean }[]
 }> {
   const member = knownMember(node, name)
-  // A swarm of guests alone could never have members again.
+  // A swarm with only guests could never promote anyone.
   if (guest && member.node === node.self)
     throw new SwarmError(
       'SWARM_CONFLICT',
@@ -114,7 +114,7 @@ export function revoke(
 ) {
   const { name, node: id } = knownMember(node, called)
   const { spared } = decide(node, (admission) => admission.revoke(id, withAdmitted, actor))
-  /** `admitted`: names of the nodes that it had admitted and that stay. */
+  /** `admitted`: names of the nodes that the revoked node had admitted and that remain members. */
   return { node: id, name, admitted: spared }
 }
 
@@ -131,8 +131,9 @@ export function* rekey(
 }
 
 /**
- * guestDecision returns the missing record for a peer that is a guest: a guest admitted it, or an open swarm did before it
- * kept such records. A member writes it when it meets the peer, since a renewed certificate does not name its host.
+ * guestDecision returns the missing guest record for a peer that was admitted by a guest, or by an open swarm before
+ * such records existed. A member writes the record when it meets the peer, because a renewed certificate does not name
+ * the node that admitted it.
  */
 export function guestDecision(
   admission: Admission,
@@ -152,7 +153,7 @@ function admissionOf({ admission }: RequestContext): Admission {
   throw new SwarmError('SWARM_NOT_FOUND', 'this node has no admission: every peer is a member')
 }
 
-/** Makes a decision of admission, and performs what follows from it. */
+/** Asks the admission core for a decision and performs its effects. */
 function decide<Value>(
   node: RequestContext,
   make: (admission: Admission) => { readonly result: Result<Value>; readonly effects: readonly AdmissionEffect[] },
@@ -169,7 +170,7 @@ function knownMember(node: RequestContext, name: string): Certificate {
   const valid = all.filter((one) => one.name === name && !admission.isRevoked(one.node))
   const present = valid.filter((one) => node.members().some(({ health, id }) => id === one.node && health !== 'left'))
   const next = 'See `mcp-swarm nodes`, use the whole id, or run it on a node that knows the member.'
-  return memberCalled(
+  return findMember(
     [present, valid].find(({ length }) => length > 0) ?? all,
     name,
     (called) => new SwarmError('SWARM_NOT_FOUND', `this node knows no member called ${called}`, next),

@@ -2,14 +2,14 @@ import { type Clock, type ItemId, RecentMap, SharedWork, type Steps } from '../c
 import type { ConfirmedSample } from '../resolve/index.ts'
 import type { Answer, ResolveInput } from './exchange.ts'
 
-/** Answers that are kept. Tests in a loop and several agents ask the same within seconds. */
+/** Cache size. Test loops and parallel agents repeat a question within seconds. */
 const ANSWERS_MAX = 256
-/** Longest question whose answer is kept. Larger ones are rarely the same twice. */
+/** Longest question whose answer is cached. Larger ones rarely repeat. */
 const CHARS_MAX = 16_384
-/** Longest time that an answer is kept, milliseconds: its ages and trust change. */
+/** Lifetime of a cached answer, milliseconds. Short, because answers include ages and trust. */
 const AGE_MS_MAX = 5_000
 
-/** An answer without its receipt, and what a receipt records. */
+/** An answer without its receipt, and the data from which each caller's receipt is made. */
 export interface MadeAnswer {
   readonly answer: Answer
   readonly items: readonly ItemId[]
@@ -18,14 +18,14 @@ export interface MadeAnswer {
   readonly missing: number
 }
 
-/** Makes one answer for equal questions that come at the same time, and repeats a known fix for 5 s. */
+/** Computes one answer for identical concurrent questions, and caches an answer with a known fix for 5 s. */
 export class AnswerCache {
   readonly #clock: Clock
   readonly #version: () => number
   readonly #known = new RecentMap<string, { readonly made: MadeAnswer; readonly at: number }>(ANSWERS_MAX)
-  readonly #underWay = new SharedWork<MadeAnswer>()
+  readonly #inFlight = new SharedWork<MadeAnswer>()
 
-  /** `version` grows when an item is stored or becomes findable: answers that were begun before are not used. */
+  /** `version` increases when an item is stored or indexed, which invalidates earlier answers. */
   constructor(clock: Clock, version: () => number) {
     this.#clock = clock
     this.#version = version
@@ -39,7 +39,7 @@ export class AnswerCache {
     const known = this.#known.get(key)
     if (known && at >= known.at && at - known.at < AGE_MS_MAX) return known.made
 
-    const made = yield* this.#underWay.once(key, make)
+    const made = yield* this.#inFlight.once(key, make)
     const { nodes: _nodes, ...answer } = made.answer
     const isKnown = answer.fixes.some(({ band }) => band !== 'similar')
     if (isKnown) this.#known.set(key, { made: { ...made, answer, missing: 0 }, at })

@@ -1,49 +1,53 @@
 import type { Timing } from '../raft/index.ts'
 
-/** Length of a beat of coordination, milliseconds. */
+/** Length of a beat, the time unit of elections. Milliseconds. */
 export const BEAT_MS = 10
-/** Length of a tick, milliseconds. Time-outs of the cores are numbers of ticks. */
+/** Length of a tick, milliseconds. The cores count their timeouts in ticks. */
 export const TICK_MS = 100
-/** A process that stood still for longer was suspended, not busy. Milliseconds. */
+/** A longer pause means that the process was suspended, not busy. Milliseconds. */
 const SUSPENDED_MS = 5_000
 
-/** Time that went by, for the core of coordination. */
+/** Elapsed time, for the coordinator. */
 export interface Beat {
   readonly ticks: number
-  /** The process was suspended or the machine slept: what it knows may be outdated. */
+  /** The process was suspended or the machine slept, so its state may be stale. */
   readonly resumed: boolean
 }
 
 export interface BeatParts {
   readonly timing: Timing
-  /** Returns the milliseconds until a beat is needed; infinite when those that come with the ticks are enough. */
+  /** Returns the milliseconds until the next beat is needed; Infinity if one beat per tick is enough. */
   readonly dueMs: () => number
   readonly take: (beat: Beat) => void
-  /** Called every `TICK_MS`. `lateMs`: the delay of this call, when the event loop was held up. */
+  /** Called every `TICK_MS`. `lateMs`: how long a blocked event loop delayed this call. */
   readonly tick: (lateMs: number) => void
-  /** A clock that stands still while the machine sleeps. */
+  /** A monotonic clock, which stops while the machine sleeps. */
   readonly mono: () => number
   readonly wall: () => number
   readonly after: (ms: number, run: () => void) => void
 }
 
 /**
- * Calls `take` with the time that went by, and `tick`. One timer serves both, because an idle node spends most of its
- * time on waking up. After a stall the process must read what waits for it, before it counts the time as silence.
+ * Calls `take` with the elapsed time, and `tick` at a fixed interval. One timer serves both, because wake-ups are most
+ * of an idle node's CPU time. After a stall the process must read its pending input before it treats the time as
+ * silence.
  */
 export class Beats {
   readonly #parts: BeatParts
-  /** A longer pause counts as the time between two heartbeats: a leader sends the next one, a follower reads first. */
+  /**
+   * A longer pause counts as one heartbeat interval: a leader sends the next heartbeat, and a follower reads its input
+   * first.
+   */
   readonly #stallMs: number
   /** A greater difference between the two clocks means that the machine slept. */
   readonly #gapMs: number
   #mono: number
   #wall: number
   #carry = 0
-  /** When the next tick is due, and when the timer ends, by the monotonic clock. */
+  /** When the next tick is due and when the timer fires, by the monotonic clock. */
   #tickAt: number
   #wakeAt = 0
-  /** The number of the timer that counts: earlier ones do nothing. */
+  /** Id of the active timer; earlier timers do nothing when they fire. */
   #timer = 0
 
   constructor(parts: BeatParts) {
@@ -62,7 +66,7 @@ export class Beats {
     if (this.#parts.mono() + this.#parts.dueMs() < this.#wakeAt - BEAT_MS) this.#next()
   }
 
-  /** Counts the time until now, before an input that ends or starts a short time-out. */
+  /** Reports the time elapsed so far. Called before an input that starts or ends a short timeout. */
   catchUp(): void {
     const { mono, take, wall } = this.#parts
     if (mono() - this.#mono >= BEAT_MS || Math.abs(wall() - this.#wall) >= BEAT_MS) take(this.#elapsed())
@@ -92,17 +96,17 @@ export class Beats {
   #elapsed(): Beat {
     const mono = this.#parts.mono()
     const wall = this.#parts.wall()
-    const went = Math.max(0, mono - this.#mono)
+    const elapsed = Math.max(0, mono - this.#mono)
     // The monotonic clock stops while the machine sleeps; the wall clock does not.
-    const drift = Math.abs(wall - this.#wall - went)
+    const drift = Math.abs(wall - this.#wall - elapsed)
     this.#mono = mono
     this.#wall = wall
-    const resumed = went > SUSPENDED_MS || drift > this.#gapMs
-    if (resumed || went > this.#stallMs) {
+    const resumed = elapsed > SUSPENDED_MS || drift > this.#gapMs
+    if (resumed || elapsed > this.#stallMs) {
       this.#carry = 0
       return { ticks: this.#parts.timing.heartbeat, resumed }
     }
-    const ms = went + this.#carry
+    const ms = elapsed + this.#carry
     const ticks = Math.floor(ms / BEAT_MS)
     this.#carry = ms - ticks * BEAT_MS
     return { ticks, resumed }

@@ -2,27 +2,27 @@ import type { Fields } from '../common/index.ts'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './exchange.ts'
 
 /*
- * Cuts an answer to the number of tokens that the reader asked for, the least important part first, and names what was cut.
- * The commands of the best fix and of the steps that are left, their risks, warnings and the receipt stay: so an answer can
- * be larger than a very small budget.
+ * Trims an answer to the caller's token budget, least important part first, and lists what was omitted. The commands of
+ * the best fix and of the remaining steps, their risks, warnings and the receipt are never trimmed, so an answer can
+ * exceed a very small budget.
  */
 
-/** Tokens of an answer for an agent that asks for no other number. */
+/** Default token budget of an answer for an agent. */
 export const ANSWER_TOKENS = 400
-/** The same for a guide. */
+/** Default token budget of a guide for an agent. */
 export const GUIDE_TOKENS = 700
 
 /**
- * One possible cut: its name in a word or two, the path of the values that it changes, where `*` stands for each entry of a
- * list, and their change. A change that returns undefined removes the value; one that returns the same value cuts nothing.
+ * One way to trim an answer: its label in `omitted`, the path of the affected values (`*` matches every list entry),
+ * and the change. A change removes a value by returning undefined, and declines by returning the same value.
  */
-type Cut = readonly [says: string, path: string, change: (value: never) => unknown]
+type Cut = readonly [label: string, path: string, change: (value: never) => unknown]
 
-const gone = (): undefined => undefined
+const remove = (): undefined => undefined
 const none = (all: readonly unknown[]): readonly unknown[] => (all.length > 0 ? [] : all)
 const firstOnly = (all: readonly unknown[]): readonly unknown[] => (all.length > 1 ? all.slice(0, 1) : all)
 const withoutLast = (all: readonly unknown[]): readonly unknown[] => (all.length > 1 ? all.slice(0, -1) : all)
-/** Cuts a text, at the end of a word where one is near. */
+/** Truncates a text, at a word boundary if one is near. */
 const shorter =
   (max: number) =>
   (text: string): string => {
@@ -41,33 +41,36 @@ const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
 const withoutLastFix = (answer: Answer): Answer =>
   answer.fixes.length > 1 ? { ...answer, fixes: answer.fixes.slice(0, -1), more: answer.more + 1 } : answer
 const withoutAvoided = (answer: Answer): unknown =>
-  changed(changed(answer, ['avoid'], gone), ['fixes', '0', 'solution', 'avoid'], gone)
-/** An action without commands is all there is to do, and keeps more of its text. */
+  updateAt(updateAt(answer, ['avoid'], remove), ['fixes', '0', 'solution', 'avoid'], remove)
+/**
+ * Shortens the action of solutions with or without commands. Without commands the action is the whole fix, so it keeps
+ * more text.
+ */
 const shorterAction =
   (max: number, hasCommands: boolean) =>
   (solution: NonNullable<Fix['solution']>): unknown =>
-    (solution.commands ?? []).length > 0 === hasCommands ? changed(solution, ['action'], shorter(max)) : solution
+    (solution.commands ?? []).length > 0 === hasCommands ? updateAt(solution, ['action'], shorter(max)) : solution
 
 /** Cuts that apply to answers of any kind. */
-const ASIDE: readonly Cut[] = [
-  ['nodes that searched', 'nodes', gone],
-  ['past questions', 'recalled', gone],
+const COMMON_CUTS: readonly Cut[] = [
+  ['nodes that searched', 'nodes', remove],
+  ['past questions', 'recalled', remove],
 ]
 
 const CUTS: readonly Cut[] = [
-  ...ASIDE,
+  ...COMMON_CUTS,
   ['counts', 'fixes.*', withoutCounts],
   ...Array.from({ length: 9 }, (): Cut => ['further fixes', '', withoutLastFix]),
-  ['reasons', 'fixes.0.solution.commands.*.why', gone],
+  ['reasons', 'fixes.0.solution.commands.*.why', remove],
   ...[1_200, 500, 200].map((max): Cut => ['text', 'fixes.0.text', shorter(max)]),
-  ['cause', 'fixes.0.solution.cause', gone],
+  ['cause', 'fixes.0.solution.cause', remove],
   ['why it matched', 'fixes.0.why', firstOnly],
   ['what does not help', '', withoutAvoided],
   ['evidence', 'fixes.0.evidence.text', () => null],
   ...[120, 60].map((max): Cut => ['message', 'problem.message', shorter(max)]),
   ['title', 'fixes.0.title', shorter(60)],
   ['lines around the changes', 'fixes.0.solution.patch', onlyChanges],
-  ['patch', 'fixes.0.solution.patch', gone],
+  ['patch', 'fixes.0.solution.patch', remove],
   ...[400, 160, 80].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, true)]),
   ['differences', 'fixes.0.differs', firstOnly],
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),
@@ -75,16 +78,16 @@ const CUTS: readonly Cut[] = [
 
 /** Shortens the explanation first, then drops steps from the end: a caller can ask for single steps. */
 const GUIDE_CUTS: readonly Cut[] = [
-  ...ASIDE,
+  ...COMMON_CUTS,
   ['counts', 'guide', withoutCounts],
   ['other guides', 'others', firstOnly],
   ...[2_000, 800, 300].map((max): Cut => ['text', 'guide.text', shorter(max)]),
-  ['alternatives', 'guide.alternatives', gone],
-  ['reasons', 'guide.steps.*.why', gone],
-  ['files', 'guide.steps.*.files', gone],
+  ['alternatives', 'guide.alternatives', remove],
+  ['reasons', 'guide.steps.*.why', remove],
+  ['files', 'guide.steps.*.files', remove],
   ['other guides', 'others', none],
   ...[300, 160].map((max): Cut => ['words of steps', 'guide.steps.*.do', shorter(max)]),
-  ['pitfalls', 'guide.steps.*.pitfalls', gone],
+  ['pitfalls', 'guide.steps.*.pitfalls', remove],
   ['words of steps', 'guide.steps.*.do', shorter(100)],
   ['evidence', 'guide.evidence.text', () => null],
   ['conditions', 'guide.done_when', none],
@@ -101,7 +104,7 @@ export const guideWithinBudget = (
   cost: (answer: GuideAnswer) => number,
 ): GuideAnswer => cutDown(answer, GUIDE_CUTS, tokensMax, cost)
 
-/** Makes one cut after the other until the answer fits, and names them in `omitted`. */
+/** Applies cuts in order until the answer fits, and lists them in `omitted`. */
 function cutDown<Shown extends object>(
   answer: Shown,
   cuts: readonly Cut[],
@@ -110,26 +113,26 @@ function cutDown<Shown extends object>(
 ): Shown {
   let shown = answer
   const omitted = new Set<string>()
-  for (const [says, path, change] of cuts) {
+  for (const [label, path, change] of cuts) {
     if (cost(shown) <= tokensMax) break
-    const next = changed(shown, path.split('.').filter(Boolean), change)
-    if (next !== shown) shown = { ...(next as Shown), omitted: [...omitted.add(says)] }
+    const next = updateAt(shown, path.split('.').filter(Boolean), change)
+    if (next !== shown) shown = { ...(next as Shown), omitted: [...omitted.add(label)] }
   }
   return shown
 }
 
-/** changed returns a copy with the values at a path changed; the value itself when there is nothing to change. */
-function changed(value: unknown, [name, ...rest]: readonly string[], change: Cut[2]): unknown {
+/** updateAt returns a copy with the values at a path changed, or the same value if nothing changed. */
+function updateAt(value: unknown, [name, ...rest]: readonly string[], change: Cut[2]): unknown {
   if (value === undefined || value === null) return value
   if (name === undefined) return change(value as never)
   if (Array.isArray(value)) {
     const next = value.map((one: unknown, at) =>
-      name === '*' || name === `${at}` ? changed(one, rest, change) : one,
+      name === '*' || name === `${at}` ? updateAt(one, rest, change) : one,
     )
     return next.every((one, at) => one === value[at]) ? value : next
   }
-  const { [name]: held, ...others } = value as Fields
-  const next = changed(held, rest, change)
-  if (next === held) return value
+  const { [name]: current, ...others } = value as Fields
+  const next = updateAt(current, rest, change)
+  if (next === current) return value
   return next === undefined ? others : { ...(value as Fields), [name]: next }
 }

@@ -5,7 +5,7 @@ import { readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 
-/** Guests' items that wait for their check. More at once are a burst, which is held for review anyway. */
+/** Maximum number of guest items waiting to be checked. More at once are a burst, which is held for review anyway. */
 const WAITING_MAX = 1_000
 /** Items with the same fingerprint that are compared. */
 const CANDIDATES = 10
@@ -24,7 +24,7 @@ export class Collisions {
     this.add([...trust.ledger.items])
   }
 
-  /** Adds the items of guests: those of others are never held. */
+  /** Queues the items written by guests; other items are never held for review. */
   add(items: readonly ItemId[]): void {
     for (const item of items) {
       if (this.#waiting.size >= WAITING_MAX) return
@@ -34,12 +34,12 @@ export class Collisions {
     }
   }
 
-  /** Whether a check should be started. */
+  /** True if items are waiting and no check is running. */
   get isDue(): boolean {
     return !this.#isChecking && this.#waiting.size > 0
   }
 
-  /** Checks all that wait. */
+  /** Checks all waiting items. */
   *check(node: RequestContext): Steps<void> {
     this.#isChecking = true
     try {
@@ -58,7 +58,7 @@ function* checkItem(node: RequestContext, item: ItemId): Steps<void> {
   const ownerOf = (author: ReturnType<typeof nodeOf>): string => authors.fact(author, now).owner
   try {
     const [head] = yield* node.heads([item])
-    const fingerprints = exactOf(head)
+    const fingerprints = exactFingerprints(head)
     if (fingerprints.length === 0) return
     const claim = node.trust.judge.standingClaim(item, now)
     const owner = claim && ownerOf(nodeOf(claim.origin))
@@ -83,12 +83,12 @@ function* checkItem(node: RequestContext, item: ItemId): Steps<void> {
   }
 }
 
-function exactOf(head: StoredRevision | undefined): readonly string[] {
+function exactFingerprints(head: StoredRevision | undefined): readonly string[] {
   const item = head && readItem(head.revision.body)
   if (!item || !isItemId(head.revision.item)) return []
   return toDocument(item, head.revision.item, head.row).fingerprints.filter((one) => levelOf(one) === 'exact')
 }
 
-/** The action of an item, whatever its case and spacing. */
+/** Returns the action of an item, normalised for case and spacing. */
 const actionOf = (head: StoredRevision | undefined): string | undefined =>
   folded(readItem(head?.revision.body ?? '')?.solution?.action ?? '').toLowerCase() || undefined

@@ -13,7 +13,7 @@ import { plainDeep, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { levelOf, packagesNamed, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './exchange.ts'
-import { judged } from './item-view.ts'
+import { withRisks } from './item-view.ts'
 
 /** Characters of terminal text that are kept when no error was recognised: the start names the tool, the end the failure. */
 const SAMPLE_HEAD = 2_000
@@ -21,15 +21,15 @@ const SAMPLE_TAIL = 6_000
 /** Characters that are kept around a recognised error. */
 const SAMPLE_MAX = 16_000
 
-/** draftItem makes an item of a caller's input, without secrets, and reads its error. */
+/** draftItem builds an item from a caller's input: it redacts secrets and parses the error. */
 export function draftItem(
   input: NewItem,
   by: { readonly node: string; readonly at: number; readonly scope?: Item['scope'] },
 ) {
-  const { installed = {}, project: _project, source, visibility: _visibility, ...said } = input
-  // Everything is redacted first, so that no derived field can hold a secret.
-  // Control characters of the output mark the ends of lines. They are removed when the error is read.
-  const { error: output, ...rest } = said
+  const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
+  // Everything is redacted first, so that no derived field can contain a secret. The error output keeps its control
+  // characters until it is parsed, because they mark line ends.
+  const { error: output, ...rest } = fields
   const { value: clean, found } = redactDeep({
     ...plainDeep(rest),
     ...(output === undefined ? {} : { error: output }),
@@ -64,7 +64,7 @@ export function draftItem(
   return {
     /** Not validated yet. */
     item,
-    /** The exact fingerprint of its error, where one was recognised. */
+    /** The exact fingerprint of the error, if one was recognised. */
     problem: read?.problem,
     redacted: found,
     shortened: kept < of ? [{ field: 'error' as const, kept, of }] : [],
@@ -107,13 +107,13 @@ const headAndTail = (text: string): string =>
   text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${text.slice(0, SAMPLE_HEAD)}\n…\n${text.slice(-SAMPLE_TAIL)}` : text
 
 const solutionOf = ({ avoid, cause, commands, patch, verify }: DraftInput, action: string): object =>
-  judged(withCheck({ cause, action, patch, commands, verify, avoid }))
+  withRisks(withCheck({ cause, action, patch, commands, verify, avoid }))
 
-/** A check may be given as its command alone. */
+/** Expands a `verify` that was given as a plain command. */
 export const withCheck = (part: Fields): Fields =>
   typeof part['verify'] === 'string' ? { ...part, verify: { run: part['verify'] } } : part
 
-/** Without an action, an item has no place for `avoid` but the pitfalls of its first step. */
+/** An item without an action has no `solution.avoid`, so `avoid` becomes pitfalls of the guide's first step. */
 function withAvoided(guide: NewGuide, { action, avoid = [] }: DraftInput): NewGuide {
   const [first, ...later] = guide.steps
   if (!first || action !== undefined || avoid.length === 0) return guide
@@ -127,7 +127,7 @@ function withAvoided(guide: NewGuide, { action, avoid = [] }: DraftInput): NewGu
 const guideOf = ({ goal = '', steps, ...rest }: NewGuide, title: string): object => ({
   goal: goal === '' ? title : goal,
   ...rest,
-  steps: withStepIds(steps.map((step) => judged(withCheck(step)))),
+  steps: withStepIds(steps.map((step) => withRisks(withCheck(step)))),
 })
 
 /** Gives an id to each step that has none. */
@@ -142,12 +142,14 @@ export function withStepIds(steps: readonly unknown[]): readonly unknown[] {
   return steps.map((step) => (isObject(step) ? { ...step, id: step['id'] ?? nextId() } : step))
 }
 
-/** The message of an error; with its type where the message is little more than a name: `KeyError: 'name'`. */
+/**
+ * Returns the error's message, prefixed with its type if the message is little more than a name: `KeyError: 'name'`.
+ */
 const headline = ({ message = '', type }: NonNullable<Item['error']>): string =>
-  type !== undefined && THIN.test(message) ? [type, message].filter((part) => part !== '').join(': ') : message
-const THIN = /^\W*[\w.-]*\W*$/
+  type !== undefined && SINGLE_WORD.test(message) ? [type, message].filter((part) => part !== '').join(': ') : message
+const SINGLE_WORD = /^\W*[\w.-]*\W*$/
 
-/** titleOf returns the first line with a text. */
+/** titleOf returns the first non-empty line of the input. */
 function titleOf({ action, error, guide, qa, text }: DraftInput, message: string | undefined): string {
   const lines = [guide?.goal, qa?.question, message, error, action, text].flatMap((part) => part?.split('\n') ?? [])
   const line = (lines.find((one) => one.trim() !== '') ?? '').trim()
@@ -157,8 +159,8 @@ function titleOf({ action, error, guide, qa, text }: DraftInput, message: string
 const FIELDS = 'See docs/schema for the fields of each kind and their limits.'
 
 /**
- * checkedItem validates an item and returns the text that is signed. Its fields stand in the order of the schema, so that
- * equal versions are equal texts. Throws an error that names the field, the value and the limit.
+ * checkedItem validates an item and returns the text to sign. Fields are in schema order, so equal versions have equal
+ * texts. Throws an error that names the field, the value and the limit.
  */
 export function checkedItem(value: object): { readonly item: Item; readonly body: string } {
   if (isDeeper(value, ITEM_DEPTH_MAX))

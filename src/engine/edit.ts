@@ -12,7 +12,7 @@ import { type Draft, following, Item, type Revision, revisionId } from '../knowl
 import { checkedItem, readError, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed } from './answers/index.ts'
 import type { Shared } from './exchange.ts'
-import { isWider, judged, readBody, readItem, visibilityOf } from './item-view.ts'
+import { isWider, withRisks, readBody, readItem, visibilityOf } from './item-view.ts'
 import {
   type Edit,
   type ItemVersions,
@@ -34,7 +34,7 @@ const FIXED: Readonly<Record<string, string>> = {
   provenance: 'It is set by the node.',
 }
 
-/** edited returns the item with a JSON merge patch applied, without secrets. Throws when the result is no valid item. */
+/** edited returns the redacted item with a JSON merge patch applied. Throws if the result is not a valid item. */
 function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
   checkFields(old, patch)
   const { error, ...rest } = patch
@@ -51,8 +51,8 @@ function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
     ...(old.provenance.derived_from ? { derived_from: old.provenance.derived_from } : {}),
     at: by.at,
   }
-  const { item } = checkedItem(normal({ ...value, provenance }))
-  return { ...checkedItem(judged(item)), redacted: summed([...clean.found, ...read.found, ...found]) }
+  const { item } = checkedItem(normalised({ ...value, provenance }))
+  return { ...checkedItem(withRisks(item)), redacted: summed([...clean.found, ...read.found, ...found]) }
 }
 
 /** Throws when a patch changes a fixed field, or names one that the item cannot have. */
@@ -73,7 +73,7 @@ function checkFields(old: Item, patch: Fields): void {
   )
 }
 
-/** A new sample of terminal text brings its own type, code and message, unless the patch gives them too. */
+/** Patches the error. Type, code and message are parsed again from a new sample, unless the patch sets them too. */
 function errorFrom(
   old: Item['error'],
   patch: unknown,
@@ -82,13 +82,13 @@ function errorFrom(
   const given = isObject(patch) ? patch : typeof patch === 'string' ? { sample: patch } : undefined
   if (!given) return { value: patch, found: [] }
   const { value, found } = redactDeep(given)
-  const { sample, ...said } = value
-  if (typeof sample !== 'string' || sample === old?.sample) return { value: mergePatch(old, said), found }
-  return { value: mergePatch(readError(sample).error, said), found }
+  const { sample, ...fields } = value
+  if (typeof sample !== 'string' || sample === old?.sample) return { value: mergePatch(old, fields), found }
+  return { value: mergePatch(readError(sample).error, fields), found }
 }
 
-/** A check may be given as its command alone, and a step without an id gets one. */
-function normal(item: Fields): Fields {
+/** Expands each `verify` that was given as a plain command, and gives every step an id. */
+function normalised(item: Fields): Fields {
   const { guide, solution } = item
   return {
     ...item,
@@ -104,7 +104,10 @@ function normal(item: Fields): Fields {
   }
 }
 
-/** JSON merge patch (RFC 7396): null removes a field, objects are merged, anything else takes the place of what was. */
+/**
+ * Applies a JSON merge patch (RFC 7396): null removes a field, objects are merged, and any other value replaces the old
+ * one.
+ */
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch
   const merged = new Map(Object.entries(isObject(target) ? target : {}))
@@ -123,9 +126,9 @@ function summed(all: Shared['redacted']): Shared['redacted'] {
 /*
  * Changes of items. Nothing is overwritten: a change reads all versions, and writes one that names those it replaces.
  *
- *   edit             replaces the present version; a conflict with others stays undecided
- *   delete, restore  replace all current versions
- *   merge            replaces all current versions, or those that the caller names
+ *   edit             replaces the present version; conflicting versions remain
+ *   delete, restore  replace the present version and all conflicting ones
+ *   merge            replaces the same, or the versions that the caller names
  *   dismiss          replaces the present version and the dismissed one
  */
 
@@ -196,7 +199,7 @@ export const dismissVersion = (node: RequestContext, input: OfVersion): Steps<Ch
     return { text, replaces: [present, other], settles: true }
   })
 
-/** Reads the versions of an item, and writes what `plan` makes of them. */
+/** Reads an item's versions, and writes the version that `plan` derives from them. */
 const change = (node: RequestContext, input: OfItem, plan: (history: ItemVersions) => Plan): Steps<Changed> =>
   changing(node, input.id, () => write(node, input, plan))
 
@@ -222,7 +225,7 @@ function* write(
     return { reply: { ...common, version, changed: false, follows: [], counts: true, others, note: null } }
 
   const { above, follows } = following(replaces)
-  // A deletion of an unreadable item is private when the item is: its origin tells.
+  // An unreadable item has no known scope, so its origin decides whether the deletion is private.
   const isPrivate = visibility === 'private' || (deleted && isPrivateOrigin(present.origin))
   const draft: Draft = { item: id, body: text === 'deleted' ? '' : text.body, deleted, isPrivate, follows, above }
   const { revision, row } = yield* node.record(draft)
@@ -256,7 +259,9 @@ function versionIn({ byId }: ItemVersions, id: ItemId, version: string): Revisio
   throw noVersion(id, version)
 }
 
-/** textOf returns the text of a version, for those who may see the item today. */
+/**
+ * textOf returns the text of a version with the item's current scope. Throws if that would reveal it to more readers.
+ */
 function textOf(
   node: RequestContext,
   input: OfItem,
@@ -277,7 +282,7 @@ function textOf(
   return edited(scoped, patch, editingOf(node, input))
 }
 
-/** liveItem returns the item of a version. Throws when it is a deletion, or from a newer program. */
+/** liveItem returns the item in a version. Throws for a deletion, and for a version that this release cannot read. */
 function liveItem(revision: Revision): Item {
   if (revision.deleted)
     throw new SwarmError(
@@ -294,7 +299,7 @@ function liveItem(revision: Revision): Item {
   throw new SwarmError('SWARM_CONFLICT', why, 'Update mcp-swarm on this machine.')
 }
 
-/** Only a guest's change of another node's item does not count. */
+/** The note for a change that did not take effect, which happens only when a guest changes another node's item. */
 const proposalNote = (id: ItemId, version: string): string =>
   `this node is a guest, so this is a proposal; a member accepts it with: mcp-swarm knowledge merge ${id} --take ${version}`
 

@@ -7,17 +7,17 @@ import type { AdmissionEffect } from '../cluster/admission/index.ts'
 import type { CoordinationEffect } from '../cluster/leadership/index.ts'
 import type { ReconcileEffect } from '../knowledge/reconcile/index.ts'
 
-/** A part of a backup; it is stored like revisions of a peer. */
+/** A batch of a backup; it is stored like revisions from a peer. */
 export interface RestoreInput {
   readonly revisions: readonly Revision[]
-  /** The first part: from here on this node writes under a new origin. */
+  /** True for the first batch, after which this node writes under a new origin. */
   readonly first: boolean
-  /** This node made the backup, under any of its identities: all private items in it are its own. */
+  /** True if this node made the backup, under any of its identities, so all private items in it are its own. */
   readonly isOwn: boolean
 }
-/** Numbers of revisions. */
+/** Revision counts of a restore. */
 export interface Restored {
-  /** New ones, on the disk. */
+  /** New revisions, written to disk. */
   readonly added: number
   readonly known: number
   /** Revisions with a wrong signature, and private ones of other nodes. */

@@ -1,4 +1,4 @@
-import { Leadership, leaderView, Learned, reportConflicts, Stage, syncStatus } from './node-status.ts'
+import { LeaderReporter, leaderView, LearnedReporter, reportConflicts, Stage, syncStatus } from './node-status.ts'
 import { trustParts, TrustService } from './trust-service.ts'
 import {
   BoundedQueue,
@@ -55,34 +55,34 @@ import { Scopes, SWARM_WIDE } from './item-view.ts'
  * in their order. Production and simulation run this code with different ports.
  */
 
-/** Inputs that wait. Beyond these, packets are dropped (the cores ask again) and requests are refused. */
+/** Inbox size. Beyond it, packets are dropped (the cores retry) and requests are refused. */
 const INBOX_MAX = 20_000
 
-/** With so many revisions on their way nothing is indexed, so that they arrive sooner. */
-const HELD_MISSING_MIN = 1_000
-/** Shortest time between two looks at all nodes, however many users watch them. Ticks. */
-const LOOK_TICKS = 15
-/** Time between two checks of a leader for revoked members, ticks. */
+/** Indexing pauses while more revisions than this are missing, so that they arrive sooner. */
+const INDEX_PAUSE_MISSING = 1_000
+/** Minimum interval between on-demand probes of all nodes, however many users watch. Ticks. */
+const PROBE_TICKS = 15
+/** Interval at which the leader checks the roster for revoked members. Ticks. */
 const BAN_TICKS = 10
-/** Time between two counts of `revived` for the probes, ticks. */
+/** Interval for recounting `revived`, which is part of the item count in probes. Ticks. */
 const COUNT_TICKS = 10
 const NO_CALLER = 0
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
 export type Input =
-  /** `lateMs`: how late the tick is, when the event loop was held up. */
+  /** `lateMs`: how long a blocked event loop delayed the tick. */
   | { readonly kind: 'tick'; readonly lateMs?: number }
   /** Ticks of 10 ms for coordination; see `Beats`. */
   | { readonly kind: 'beat'; readonly ticks: number; readonly resumed: boolean }
-  /** A user wants to see the members as they are at this moment. */
+  /** A user wants an up-to-date view of the members. */
   | { readonly kind: 'look' }
   | { readonly kind: 'up'; readonly peer: NodeId }
   | { readonly kind: 'down'; readonly peer: NodeId; readonly why: string }
-  /** The host of a peer refuses connections: its process has ended. */
+  /** The peer's host refuses connections, so its process has ended. */
   | { readonly kind: 'refused'; readonly peer: NodeId }
   | { readonly kind: 'frame'; readonly peer: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** A new version of an own item without its secrets. */
+  /** A redacted new version of one of this node's items. */
   | { readonly kind: 'rewritten'; readonly draft: Draft }
   /** The reply of a port; `take` hands it to the caller. */
   | { readonly kind: 'reply'; readonly take: () => void }
@@ -98,11 +98,11 @@ export class Engine {
   #equalAt: number | null = null
   readonly #trust: TrustService
   readonly #runner: RequestRunner
-  /** Runs requests about tasks: callers that wait for one are no load. */
+  /** Runs task requests separately, so that callers waiting for a task do not count as load. */
   readonly #taskRunner: RequestRunner
   /** Context of the functions that answer requests. */
   readonly #context: RequestContext
-  /** Callers that wait until a version is on the disk, by the number that the replica was given. */
+  /** Callers waiting for a version to reach the disk, by the request number given to the replica. */
   readonly #writes = new Map<number, Done<StoredRevision>>()
   /** Callers that wait for a commit, by its token. */
   readonly #commits = new Map<number, Done<CommitReport>>()
@@ -111,7 +111,7 @@ export class Engine {
   readonly #embeddings: EmbeddingIndexer
   readonly #coordinator: Coordinator
   readonly #jobs: SwarmJobs
-  readonly #learned: Learned
+  readonly #learned: LearnedReporter
   readonly #router: Router
   readonly #tasks: TaskService
   readonly #inbox = new BoundedQueue<Input>(INBOX_MAX)
@@ -119,18 +119,18 @@ export class Engine {
   #running = false
   #stopped = false
   #ticks = 0
-  #nextLook = 0
-  #write = NO_CALLER
-  /** Grows when an item is stored or becomes findable. */
+  #nextProbeTick = 0
+  #lastWrite = NO_CALLER
+  /** Increases when an item is stored or indexed. */
   #version = 0
   /** Revisions that connected nodes hold and this one lacks, as of the last tick. */
   #missing = 0
   #revived = 0
-  readonly #leadership = new Leadership()
+  readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
-  #trouble: string | null = null
+  #storeFailure: string | null = null
 
-  /** `state`: the store as it was opened. It is not kept: of a large store it is large. */
+  /** `state`: the store's content at opening. It is not retained, because it grows with the store. */
   constructor(parts: EngineParts, state: StoreState) {
     const { clock, identity, name, origin, random, role, version } = parts
     this.#parts = parts
@@ -149,7 +149,7 @@ export class Engine {
     this.#trust = new TrustService({ self: identity.self, clock, state, trust: trustParts(parts) })
     const heads = (items: readonly ItemId[]): Steps<readonly StoredRevision[]> =>
       this.#trust.heads(parts.store, items)
-    const enqueue = (take: () => void): void => this.#back({ kind: 'reply', take })
+    const enqueue = (take: () => void): void => this.#enqueue({ kind: 'reply', take })
     this.#runner = new RequestRunner(enqueue)
     this.#taskRunner = new RequestRunner(enqueue)
     this.#collisions = new Collisions(this.#trust)
@@ -158,7 +158,7 @@ export class Engine {
       heads,
       search: parts.search,
       row: parts.indexedRow,
-      isHeld: () => this.#replica.missing > HELD_MISSING_MIN,
+      isHeld: () => this.#replica.missing > INDEX_PAUSE_MISSING,
       onError: (text) => this.#note('warn', `the search index is incomplete: ${text}`),
       tried: (item) => this.#trust.tried(item),
       onIndexed: (items) => {
@@ -173,7 +173,7 @@ export class Engine {
       search: parts.search,
       heads,
       isHeld: () => this.#stopped || this.#indexer.isBusy,
-      // Calls under way fail at a stop.
+      // Calls in flight fail when the node stops; that needs no warning.
       onError: (text) => this.#stopped || this.#note('warn', text),
     })
     this.#indexer.kick()
@@ -189,7 +189,8 @@ export class Engine {
       found,
       sleptAt: parts.sleptAt,
       uptime: parts.uptime,
-      // A peer without a name yet is connected too. A machine that sleeps is dead long before its connection ends.
+      // A connected peer with no health yet counts as healthy. A sleeping machine is declared dead long before its
+      // connection ends.
       healthy: (node) => (this.#members.healthOf(node) ?? 'healthy') === 'healthy',
       rights: {
         mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
@@ -197,7 +198,7 @@ export class Engine {
       },
     })
     parts.admission?.heedGuests((node) => this.#trust.authors.guestSince(node, this.#trust.now))
-    this.#learned = new Learned(identity.self, (peer) => this.#nameOf(peer))
+    this.#learned = new LearnedReporter(identity.self, (peer) => this.#nameOf(peer))
     this.#router = new Router({
       self: identity.self,
       role,
@@ -243,25 +244,25 @@ export class Engine {
       digest: this.#replica.digest,
       sync: syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
       indexLag: this.#indexer.isBusy,
-      vectors: this.#embeddings.standing(this.#replica.items),
-      members: this.#listed,
-      /** Members by the swarm's log, also those that this node has not met since its start. */
+      vectors: this.#embeddings.status(this.#replica.items),
+      members: this.#knownMembers,
+      /** Members according to the Raft log, including those that this node has not met since it started. */
       roster: this.#roster.map(({ name, node: id }) => ({ id, name })),
       /** Guests among the members, this node included. */
       guests: this.#guests,
       clockOffsetMs: this.#members.clockOffsetMs,
-      /** How far this node trusts its own view of the members: 1 (all is well) to 8. */
+      /** Local health multiplier (Lifeguard): 1 when this node's own probes are reliable, up to 8. */
       healthScore: this.#members.score,
       coordination: leaderView(this.#coordinator, this.#parts.identity.self),
       routing: this.#router.view,
-      /** Whether other nodes are asked what this one does not know. */
+      /** `redacted`: questions that this node cannot answer go to other nodes. `local`: they do not. */
       questions: this.#parts.questions ?? 'redacted',
-      /** Durable tasks on the disk of this node, and the open ones of these. */
+      /** Number of durable tasks on this node's disk, and how many of them are open. */
       lasting: { kept: this.#tasks.index.size, open: this.#tasks.index.open },
     }
   }
 
-  /** Asks this node. */
+  /** Sends a request to this node. */
   ask<Kind extends keyof Exchange>(kind: Kind, input: Exchange[Kind]['input']): Promise<Exchange[Kind]['reply']> {
     return new Promise((resolve, reject) => {
       this.request({ kind, input } as Request, (result) => {
@@ -282,7 +283,9 @@ export class Engine {
       )
   }
 
-  /** Takes one input. False when the inbox is full, and the input was dropped. */
+  /**
+   * Processes or queues one input. Returns false if it was dropped because the inbox is full or the engine has stopped.
+   */
   accept(input: Input): boolean {
     if (this.#stopped || !this.#inbox.push(input)) return false
     if (this.#running) return true
@@ -304,12 +307,12 @@ export class Engine {
     return this.#limiter.shut(peer)
   }
 
-  /** This node's place in the Raft group. */
+  /** This node's membership in the Raft group. */
   get seat(): GroupMember | null {
     return this.#coordinator.seat
   }
 
-  /** Returns since when a node is a guest, milliseconds since 1970; undefined for others. */
+  /** Returns the time at which a node became a guest, in milliseconds since 1970; undefined if it is not one. */
   guestSince(node: NodeId): number | undefined {
     return this.#trust.authors.guestSince(node, this.#trust.now)
   }
@@ -322,26 +325,27 @@ export class Engine {
   /** True for a node that was revoked, or removed from the swarm while it was gone and has not joined again. */
   isRemoved(node: NodeId): boolean {
     if (this.#parts.admission?.isRevoked(node)) return true
-    // The entry that removed it may be compacted, so the state decides for a node that was not met since the start.
+    // The log entry that removed the node may have been compacted, so the Raft state decides for nodes not met since
+    // the start.
     const isDropped = this.#members.healthOf(node) === undefined && this.#coordinator.state?.dropped?.includes(node)
     return (isDropped || this.#members.isRemoved(node)) && !this.#roster.some((one) => one.node === node)
   }
 
-  /** Whether items of a node are hidden: it was revoked, withdrawn or blocked. */
+  /** Returns true if a node's items are hidden because it was revoked, withdrawn or blocked. */
   isShutOut(node: NodeId): boolean {
     return this.#trust.authors.isShutOut(node, this.#trust.now)
   }
 
-  /** Returns whether an item is here, and offered without a warning. */
+  /** Returns true if an item is stored here and offered without a warning. */
   isConfirmed(item: ItemId): boolean {
     return this.#trust.verdict(item).confirmed
   }
 
-  /** Whether a connected node has a module. */
+  /** Returns true if a connected node has the module. */
   readonly knowsModule = (module: string, nodes?: readonly NodeId[]): boolean =>
     this.#router.knowsModule(module, nodes)
 
-  /** Milliseconds until the next beat is needed: few while an answer is awaited or a leader may be missing. */
+  /** Milliseconds until the next beat is needed: short while a task waits for a reply or a Raft timeout is near. */
   get beatMs(): number {
     if (this.#tasks.isWaiting) return BEAT_MS
     const { seat } = this.#coordinator
@@ -359,7 +363,7 @@ export class Engine {
     return this.#stopped || this.#coordinator.hasHandedOver
   }
 
-  /** Leaves the peers and refuses open requests. Ports are closed by their owner. */
+  /** Says goodbye to the peers and fails open requests. The caller closes the ports. */
   stop(): void {
     if (this.#stopped) return
     this.#stage.set('draining')
@@ -396,8 +400,8 @@ export class Engine {
           this.#perform(admission.tick())
           if (this.#ticks % BAN_TICKS === 0) ban(this.#context, (node) => admission.isRevoked(node))
         }
-        this.#leadership.look(this.#coordinator, this.#parts.identity.self, this.#parts.onEvent)
-        if (this.#leadership.isMissed)
+        this.#leaderReporter.check(this.#coordinator, this.#parts.identity.self, this.#parts.onEvent)
+        if (this.#leaderReporter.isLeaderOverdue)
           this.#perform(this.#members.look(this.#coordinator.seat?.config.voters.map(nodeOfMember) ?? []))
         return this.#updateStage()
       }
@@ -407,8 +411,8 @@ export class Engine {
         this.#tasks.flush()
         return this.#noticeGroup()
       case 'look':
-        if (this.#ticks < this.#nextLook) return
-        this.#nextLook = this.#ticks + LOOK_TICKS
+        if (this.#ticks < this.#nextProbeTick) return
+        this.#nextProbeTick = this.#ticks + PROBE_TICKS
         return this.#perform(this.#members.look())
       case 'up':
         if (!this.#limiter.up(input.peer))
@@ -452,11 +456,11 @@ export class Engine {
   /** Reads a frame of a peer. */
   #frame(peer: NodeId, frame: Uint8Array): void {
     const share = this.#limiter.take(peer, frame.length)
-    if (share.is === 'out') this.#cut(peer, share.why)
+    if (share.is === 'out') this.#disconnect(peer, share.why)
     if (share.is !== 'in') return
     const decoded = decode(frame)
     if (decoded.ok) return this.#receive(peer, decoded.value)
-    this.#bad(peer, `sent ${decoded.error.why}`, frame.length)
+    this.#reportBadFrame(peer, `sent ${decoded.error.why}`, frame.length)
   }
 
   /** Hands a message to its core. */
@@ -466,10 +470,11 @@ export class Engine {
     if (admission?.isRevoked(peer)) return
     if (message.kind === 'hello' || message.kind === 'presence') {
       const wrong = admission?.objection(peer, message.name, message.role) ?? null
-      if (wrong !== null) return this.#bad(peer, wrong)
+      if (wrong !== null) return this.#reportBadFrame(peer, wrong)
     }
     if (message.kind === 'unknown') {
-      if (!this.#members.isNewer(peer)) this.#bad(peer, `sent a message with a wrong kind: ${message.name}`)
+      if (!this.#members.isNewer(peer))
+        this.#reportBadFrame(peer, `sent a message with a wrong kind: ${message.name}`)
     } else if (isFor('members', message)) this.#perform(this.#members.receive(peer, message))
     else if (isFor('replica', message)) this.#perform(this.#replica.receive(peer, message))
     else if (isFor('reconciler', message)) this.#perform(this.#reconciler.receive(peer, message))
@@ -484,13 +489,13 @@ export class Engine {
     else unreachable(message)
   }
 
-  #bad(peer: NodeId, what: string, bytes = 0): void {
+  #reportBadFrame(peer: NodeId, what: string, bytes = 0): void {
     const { isLogged, verdict } = this.#limiter.unread(peer, bytes)
     if (isLogged) this.#note('warn', `${peer}: ${what}; ignored`)
-    if (verdict.is === 'out') this.#cut(peer, verdict.why)
+    if (verdict.is === 'out') this.#disconnect(peer, verdict.why)
   }
 
-  #cut(peer: NodeId, why: string): void {
+  #disconnect(peer: NodeId, why: string): void {
     this.#note('warn', `disconnected ${peer}: ${why}`)
     this.#parts.transport.disconnect(peer, why)
   }
@@ -504,14 +509,14 @@ export class Engine {
     )
   }
 
-  /** Runs a request of this node's own. */
+  /** Runs a request that this node started itself. */
   #run<Reply>(steps: Steps<Reply>, done: Done<Reply> = () => {}): void {
     this.#runner.start(this.#runner.add(done as Done<unknown>), steps)
   }
 
-  /** Stores a part of a backup, like revisions of a peer. */
+  /** Stores a batch of a backup, like revisions from a peer. */
   *#restore({ first, isOwn, revisions }: RestoreInput): Steps<Restored> {
-    // A backup may hold numbers of this node that it would use again.
+    // The backup may contain sequence numbers that this node would otherwise reuse.
     if (first) this.#perform([{ do: 'renew-origin' }])
     const { effects, good } = this.#replica.restore(revisions, isOwn)
     const refused = revisions.length - good
@@ -550,7 +555,7 @@ export class Engine {
       tasks: this.#tasks,
       behind: () => this.#missing,
       nameOf: (node) => this.#nameOf(node),
-      members: () => this.#listed,
+      members: () => this.#knownMembers,
       heads: (items) => this.#trust.heads(store, items),
       versions: function* (item) {
         const stored = yield* waitFor<readonly StoredRevision[]>((done) => store.versions([item], done))
@@ -561,15 +566,15 @@ export class Engine {
         waitFor((done) =>
           embedder === undefined
             ? search.find(query, done)
-            : this.#embeddings.asked(query, text, (extended) => search.find(extended, done)),
+            : this.#embeddings.withVector(query, text, (extended) => search.find(extended, done)),
         ),
       browse: (query) => waitFor((done) => search.browse(query, done)),
       lookUp: (question, searchHere) => this.#router.lookUp(question, searchHere),
       record: (draft) =>
         waitFor((done) => {
-          this.#write += 1
-          this.#writes.set(this.#write, done)
-          this.#perform(this.#replica.record(this.#write, draft))
+          this.#lastWrite += 1
+          this.#writes.set(this.#lastWrite, done)
+          this.#perform(this.#replica.record(this.#lastWrite, draft))
         }),
       findable: (row) => waitFor((done) => this.#indexer.whenFindable(row, () => done(ok(undefined)))),
       askModule: (module, input, reporter) => this.#router.askModule(module, input, reporter),
@@ -584,14 +589,14 @@ export class Engine {
 
   #committed(token: number, result: Result<CommitReport>): void {
     const trouble = result.ok ? null : result.error.message
-    if (trouble !== this.#trouble) {
-      this.#trouble = trouble
+    if (trouble !== this.#storeFailure) {
+      this.#storeFailure = trouble
       if (trouble === null) this.#note('info', 'the store takes writes again')
       else this.#note('warn', `the store refuses writes: ${trouble}`)
       this.#updateStage()
     }
     const stored = result.ok ? result.value.stored.map(({ revision }) => revision) : []
-    // Before callers are answered, so that the answer counts what was just written.
+    // Done before callers are answered, so that their answers reflect this commit.
     this.#version += 1
     this.#trust.learn(stored)
     const before = this.#replica.conflicts
@@ -635,13 +640,13 @@ export class Engine {
       case 'drop':
         return store.drop(effect.numbers, effect.until, this.#collected)
       case 'unmark-gone':
-        return store.unmarkGone(this.#noted)
+        return store.unmarkGone(this.#warnOnFailure)
       case 'mark-gone':
-        return store.markGone(effect.numbers, this.#noted)
+        return store.markGone(effect.numbers, this.#warnOnFailure)
       case 'shelve':
-        return store.shelve(effect.put, effect.remove, this.#noted)
+        return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
       case 'rewrite':
-        return rewrite(store, effect.revision, (draft) => this.#back({ kind: 'rewritten', draft }))
+        return rewrite(store, effect.revision, (draft) => this.#enqueue({ kind: 'rewritten', draft }))
       case 'send':
         if (effect.to === this.#parts.identity.self) return this.#receive(effect.to, effect.message)
         if (effect.message.kind === 'pull') this.#limiter.expect(effect.to)
@@ -712,9 +717,9 @@ export class Engine {
         this.#compareDigest(effect.peer, effect.digest)
         return this.#perform(this.#replica.peerDigest(effect.peer, effect.digest))
       case 'elements':
-        return store.elements(effect.bucket, effect.after, this.#compared(effect.token))
+        return store.elements(effect.bucket, effect.after, this.#forReconciler(effect.token))
       case 'audit-sum':
-        return store.keyedSum(effect.key, effect.bucket, this.#compared(effect.token))
+        return store.keyedSum(effect.key, effect.bucket, this.#forReconciler(effect.token))
       case 'give':
         // The peer asks again when the read fails.
         return store.given(
@@ -734,7 +739,7 @@ export class Engine {
     }
   }
 
-  /** A heartbeat brought the digest of what a peer holds. */
+  /** Compares the digest in a peer's heartbeat with this node's. */
   #compareDigest(peer: NodeId, digest: string): void {
     const isEqual = digest === this.#replica.digest
     if (isEqual) this.#equalAt = this.#parts.clock.now()
@@ -747,8 +752,8 @@ export class Engine {
     this.#perform([...effects, { do: 'send', to, message: { kind: 'given', id, covered, revisions: go } }])
   }
 
-  /** Makes a callback for the store that leaves out revisions that are held back. No sum is given while there are any. */
-  #compared(token: number): Done<ElementPage | Uint8Array> {
+  /** Returns a store callback that filters out withheld revisions. While any are withheld, sums are refused. */
+  #forReconciler(token: number): Done<ElementPage | Uint8Array> {
     const shown = (result: Result<ElementPage | Uint8Array>): StoreAnswer => {
       if (!result.ok) return result
       if (!(result.value instanceof Uint8Array))
@@ -758,31 +763,31 @@ export class Engine {
     return this.#queued((result) => this.#perform(this.#reconciler.loaded(token, shown(result))))
   }
 
-  /** Makes a callback for a port, whose reply is taken in the order of the inbox. */
+  /** Wraps a port's callback so that its reply goes through the inbox. */
   #queued<Value>(take: Done<Value>): Done<Value> {
-    return (result) => this.#back({ kind: 'reply', take: () => take(result) })
+    return (result) => this.#enqueue({ kind: 'reply', take: () => take(result) })
   }
 
   readonly #collected = this.#queued<Collected>((result) => this.#perform(this.#replica.collected(result)))
-  readonly #noted = this.#queued<void>((result) => {
+  readonly #warnOnFailure = this.#queued<void>((result) => {
     if (!result.ok) this.#note('warn', `the store refuses internal notes: ${result.error.message}`)
   })
 
-  /** Takes the reply of a port. It is never dropped, or the core would wait for it for ever. */
-  #back(input: Input): void {
+  /** Queues a port's reply. It is never dropped, or the core would wait forever. */
+  #enqueue(input: Input): void {
     if (!this.accept(input) && !this.#stopped) this.#step(input)
   }
 
   get #reason(): string | null {
     const { trouble } = this.#indexer
-    if (this.#trouble !== null) return this.#trouble
+    if (this.#storeFailure !== null) return this.#storeFailure
     if (trouble !== null) return `the search index is incomplete: ${trouble}`
     const { blocked } = this.#coordinator
     return blocked === null ? null : `no vote: ${blocked}`
   }
 
   /** Nodes that this one has met, without removed ones. */
-  get #listed(): readonly Member[] {
+  get #knownMembers(): readonly Member[] {
     return this.#members.list().filter(({ id }) => !this.isRemoved(id))
   }
 
@@ -809,7 +814,7 @@ export class Engine {
     if (decision) this.#run(decideGuest(this.#context, decision))
   }
 
-  /** Tells the router who is there, and others how busy this node is. */
+  /** Gives the router the current members, and reports this node's load to them. */
   #route(lateMs: number): void {
     const { state } = this.#coordinator
     const peers = new Set(this.#parts.transport.peers())
@@ -832,14 +837,14 @@ export class Engine {
     this.#router.tick()
   }
 
-  /** Ends `discovering` between two ticks: a node alone elects itself in less time. */
+  /** Ends `discovering` without waiting for the next tick, because a lone node elects itself sooner. */
   #noticeGroup(): void {
     if (this.#stage.now === 'discovering' && this.#coordinator.seat) this.#updateStage()
   }
 
   #updateStage(): void {
     this.#missing = this.#replica.missing
-    this.#stage.judge({
+    this.#stage.update({
       trouble: this.#reason,
       isAlone: this.#members.isAlone,
       hasSeat: this.#coordinator.seat !== null,
@@ -854,7 +859,7 @@ export class Engine {
   }
 }
 
-/** Requests that write something of this node's own. */
+/** Requests that write a revision on this node. */
 const WRITING: ReadonlySet<string> = new Set<Request['kind']>([
   'share',
   'widen',

@@ -8,17 +8,17 @@ import type { NewTask, TaskOwner } from '../router/tasks/index.ts'
 
 export type { Answer, Evidence, Explanation, Fix, GuideAnswer, ItemTrust } from './answers/index.ts'
 
-/** A question of a caller, or of another node. */
+/** A question from a caller or from another node. */
 interface Question {
   /** URL of the project's git remote. Items that are shared with this project are offered too. */
   readonly project?: string | undefined
-  /** Keys of the project instead of its URL, in questions of other nodes. */
+  /** Keys of the project instead of its URL, in questions from other nodes. */
   readonly projects?: readonly string[] | undefined
-  /** The answer may be kept on other nodes, so it contains no private items. */
+  /** True if the answer may be stored on other nodes, so it must not contain private items. */
   readonly forOthers?: boolean | undefined
   /** Id of the request, for the logs of the nodes that are asked. */
   readonly trace?: string | undefined
-  /** Interface and agent of the question; they are kept with the receipt. */
+  /** Interface and agent that asked; stored with the receipt. */
   readonly via?: string | undefined
   readonly agent?: string | undefined
 }
@@ -33,7 +33,7 @@ export interface ResolveInput extends Question {
   readonly env?: Environment | undefined
   /** Fixes in the answer: 1 to 10, by default 3. */
   readonly limit?: number | undefined
-  /** Show known fixes alone. */
+  /** Show only known fixes. */
   readonly strict?: boolean | undefined
   /** Do not ask other nodes. */
   readonly isLocal?: boolean | undefined
@@ -53,13 +53,13 @@ export type Shared = Saved & {
 /** Input for a new item. The node adds version, provenance and the fields of the error. */
 export interface NewItem extends Omit<Returned<z.output<typeof ShareBody>>, 'source'> {
   readonly source: Item['provenance']['source']
-  /** Versions of the packages where it happened; those that the error names become part of `applies`. */
+  /** Installed package versions; the packages that the error names become part of `applies`. */
   readonly installed?: Readonly<Record<string, string>> | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
   readonly imported?: (Exported & { readonly restore: boolean }) | undefined
 }
 
-/** Fields of an export beside the text; empty for lines that were written by hand. */
+/** Metadata of an exported item; empty for lines that were written by hand. */
 export interface Exported {
   readonly id?: ItemId | undefined
   /** The exported version, 16 hex digits. */
@@ -72,7 +72,7 @@ export interface Exported {
 /** Input for a guide. The goal is the title by default, and steps without an id get one. */
 export type NewGuide = NonNullable<NewItem['guide']>
 
-/** Lets more people see an item. */
+/** Input for widening an item's visibility. */
 export interface Widen {
   readonly id: ItemId
   readonly visibility: 'project' | 'swarm'
@@ -92,7 +92,7 @@ export interface GuideInput extends Question {
 
 /** The caller of a durable task. Other keys do not see its tasks. */
 export type TaskCaller = Omit<TaskOwner, 'owner'>
-/** `Input` with a caller of this node. */
+/** `Input` with a local caller as its asker. */
 export type Called<Input> = Omit<Input, 'asker'> & { readonly asker: TaskCaller }
 
 /** A durable task, as it is posted. */

@@ -10,7 +10,7 @@ import type { Finding, GuideQuestion } from '../router/index.ts'
 import { nodesOf, shownFields, TOPIC, withBehind } from './resolve.ts'
 import type { RequestContext } from './request-context.ts'
 
-/** Further guides that are named. */
+/** Maximum number of other guides listed in an answer. */
 const OTHERS_MAX = 4
 
 /** The match of a guide that was requested by its id. */
@@ -102,7 +102,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   return withBehind({ ...answer, ...nodesOf(by, node) }, node.behind())
 }
 
-/** Searches this node's guides for another node, which writes its own answer. Private guides are left out. */
+/** Searches this node's guides on behalf of a peer, which builds its own answer. Private guides are left out. */
 export function* guideForPeer(node: RequestContext, input: GuideQuestion): Steps<readonly Finding[]> {
   const goal = readGoal({ goal: input.goal, stack: input.stack ?? [] })
   const query = goalQuery(goal)
@@ -110,7 +110,7 @@ export function* guideForPeer(node: RequestContext, input: GuideQuestion): Steps
   return yield* findGuides(node, goal, query, node.scopes.audience({ ...input, forOthers: true }))
 }
 
-/** The subject of a guide stands in its text, so all candidates are read. */
+/** Matching needs each guide's text, so all candidates are read. */
 function* findGuides(
   node: RequestContext,
   goal: ReadGoal,
@@ -126,7 +126,7 @@ function* findGuides(
   return match(goal, guides)
 }
 
-/** Reads items, and names those that are guides for this audience. */
+/** Reads items, and picks the guides that this audience may see. */
 function* readGuides(node: RequestContext, items: readonly ItemId[], audience: Audience) {
   const heads = yield* node.heads(items)
   const guides = heads.flatMap(({ revision: { body, deleted, item: id } }) => {

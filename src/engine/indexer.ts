@@ -28,44 +28,44 @@ import { readBody, readItem, visibilityOf } from './item-view.ts'
 import { runSteps } from './request-context.ts'
 import { outbound } from '../safety/index.ts'
 
-/** Revisions of one pass. */
+/** Revisions per batch. */
 const BATCH = 64
-/** Documents made without a pause, some milliseconds, and written in one transaction. */
+/** Documents built without yielding (a few milliseconds) and written in one transaction. */
 const SLICE = 16
 /** Pause after a failed pass, ticks of 100 ms. */
 const RETRY_TICKS = 50
-/** Time between two checks whether the index has what it was given, ticks. */
-const STANDING_TICKS = 50
+/** Interval for checking that the index has lost nothing. Ticks. */
+const CHECK_TICKS = 50
 /** Longest wait of a caller until its item can be found, ticks. */
 const WAIT_TICKS_MAX = 30
 
 export interface IndexerParts {
   readonly store: Pick<KnowledgeStore, 'after'>
-  /** Reads the versions that count here. */
+  /** Reads the current version of each item, as this node judges it. */
   readonly heads: (items: readonly ItemId[]) => Steps<readonly StoredRevision[]>
   readonly search: SearchIndex
   /** The row up to which the index was complete when it was opened. */
   readonly row: number
   readonly onError: (text: string) => void
-  /** While true, the store has the processor to itself. */
+  /** Pauses indexing while true, leaving the CPU to the store. */
   readonly isHeld: () => boolean
   /** Errors that an item was tried against. */
   readonly tried: (item: ItemId) => TriedErrors
-  /** Called when items can be found. */
+  /** Called after items were indexed. */
   readonly onIndexed: (items: readonly ItemId[]) => void
 }
 
 /**
- * Keeps the search index a follower of the store: one pass at a time, in the order of arrival, so that its row is
- * always "everything up to here is findable", through crashes and rebuilds alike.
+ * Keeps the search index in step with the store. It runs one pass at a time, in order of arrival, so every item up to
+ * the index's row is searchable, even after a crash or a rebuild.
  */
 export class Indexer {
   readonly #parts: IndexerParts
   #row: number
   #busy = false
-  #isLooking = false
+  #isChecking = false
   #again = false
-  /** Items whose documents are to be made again. */
+  /** Items to reindex. */
   readonly #stale = new Set<ItemId>()
   /** Stale items in the current batch; they are queued again if it fails. */
   #renewing: readonly ItemId[] = []
@@ -82,31 +82,31 @@ export class Indexer {
   get row(): number {
     return this.#row
   }
-  /** Whether documents are being made, or wait for a check of the index. The check alone is no work. */
+  /** True while indexing is running or waiting for a check of the index. The check itself does not count. */
   get isBusy(): boolean {
-    return this.#busy && (!this.#isLooking || this.#again)
+    return this.#busy && (!this.#isChecking || this.#again)
   }
 
-  /** Why the last pass failed; null when it went well. */
+  /** Why the last pass failed; null if it succeeded. */
   get trouble(): string | null {
     return this.#trouble
   }
 
-  /** Tries again after a failure, checks the index, and answers callers that waited too long. */
+  /** Retries after a failure, checks the index, and releases callers that have waited too long. */
   tick(): void {
     this.#tick += 1
     if (this.#again && !this.#busy) this.kick()
-    if (this.#trouble !== null && !this.#busy && this.#tick - this.#failedAt >= RETRY_TICKS) this.#look()
-    else if (this.#parts.search.mayVanish && this.#tick % STANDING_TICKS === 0 && !this.#busy) this.#look()
+    if (this.#trouble !== null && !this.#busy && this.#tick - this.#failedAt >= RETRY_TICKS) this.#check()
+    else if (this.#parts.search.mayVanish && this.#tick % CHECK_TICKS === 0 && !this.#busy) this.#check()
     this.#release()
   }
 
-  /** Checks whether the index has what it was given. Its disk may have failed, or its file was removed. */
-  #look(): void {
+  /** Checks that the index has lost nothing: its disk may have failed, or its file may have been removed. */
+  #check(): void {
     this.#busy = true
-    this.#isLooking = true
+    this.#isChecking = true
     this.#parts.search.standing((result) => {
-      this.#isLooking = false
+      this.#isChecking = false
       if (result.ok) {
         const isShort = result.value < this.#row
         if (isShort && this.#trouble === null)
@@ -118,13 +118,13 @@ export class Indexer {
     })
   }
 
-  /** Indexes items again although they did not change, because what is known about them did. */
+  /** Reindexes items whose text is unchanged but whose trust or outcomes have changed. */
   renew(items: readonly ItemId[]): void {
     for (const item of items) this.#stale.add(item)
     if (items.length > 0) this.kick()
   }
 
-  /** Indexes what is new, unless that is under way. */
+  /** Starts indexing new revisions, unless a pass is running. */
   kick(): void {
     this.#again = true
     if (this.#busy || this.#parts.isHeld()) return
@@ -142,7 +142,7 @@ export class Indexer {
     this.#busy = false
     if (!result.ok) {
       const { code, message } = result.error
-      // A node that stops continues at its next start.
+      // A stopping node resumes at its next start, so no warning is needed.
       if (this.#trouble === null && code !== 'SWARM_STOPPING') this.#parts.onError(message)
       for (const item of this.#renewing) this.#stale.add(item)
       this.#trouble = message
@@ -151,12 +151,12 @@ export class Indexer {
     } else if (this.#again) this.kick()
   }
 
-  /** Indexes one batch after the other, until nothing is new. The row of the index grows with the last slice of each. */
+  /** Indexes batch after batch until nothing is new. The index's row advances with the last slice of each batch. */
   *#follow(): Steps<void> {
     const { heads: readHeads, isHeld, onIndexed, search, store, tried } = this.#parts
     while (!isHeld()) {
       this.#again = false
-      /** The row with which each item came first. */
+      /** The first row of each item in this batch. */
       const since = new Map<string, number>()
       let last = this.#row
       let items = [...this.#stale].slice(0, BATCH)
@@ -176,7 +176,7 @@ export class Indexer {
       const indexed: ItemId[] = []
       let written: (() => Steps<void>) | undefined
       for (let at = 0; at === 0 || at < heads.length; at += SLICE) {
-        // Made while the index writes those before.
+        // Built while the index writes the previous slice.
         const { documents, gone } = split(heads.slice(at, at + SLICE), since, tried)
         const row = at + SLICE >= heads.length ? last : this.#row
         if (written) yield* written()
@@ -193,7 +193,7 @@ export class Indexer {
     this.#again = true
   }
 
-  /** Runs the callbacks whose row is reached, or that should not wait longer. */
+  /** Runs the callbacks whose row is indexed, that have timed out, or all of them after a failure. */
   #release(): void {
     const isDue = ({ row, since }: { readonly row: number; readonly since: number }): boolean =>
       row <= this.#row || this.#trouble !== null || this.#tick - since >= WAIT_TICKS_MAX
@@ -204,7 +204,9 @@ export class Indexer {
   }
 }
 
-/** subjectOf returns the item that a revision is a version of, or the item whose error it reports. */
+/**
+ * subjectOf returns the item to index for a revision: the item itself, or the item of an outcome that reports an error.
+ */
 function subjectOf({ body, deleted, item }: Revision): ItemId | undefined {
   if (isItemId(item)) return item
   // Most outcomes report no error, and need not be parsed.
@@ -226,7 +228,7 @@ function split(
   for (const { row, revision } of heads) {
     if (!isItemId(revision.item)) continue
     const document = documentOf(revision, revision.item, row, tried(revision.item))
-    // Only a version gives an item its place; an outcome keeps it.
+    // Only a new version sets an item's position in lists; an outcome does not move it.
     if (document) documents.push({ ...document, since: since.get(revision.item) ?? row })
     else gone.push(revision.item)
   }
@@ -247,11 +249,11 @@ function documentOf(
     : undefined
 }
 
-/** The built-in vectors of letter groups, which every node can compare. */
+/** The built-in vector space of character n-grams, which every node has. */
 const LETTERS = 'letters1'
 /** Pause after a failure, ticks of 100 ms. */
 const EMBED_RETRY_TICKS = 50
-/** Text that shows the dimensions of the model. */
+/** A text that is embedded to learn the model's vector space. */
 const PROBE = [outbound('endpoint', 'swarm', 'error').value]
 
 export interface EmbeddingIndexerParts {
@@ -264,20 +266,20 @@ export interface EmbeddingIndexerParts {
 }
 
 /**
- * Makes vectors of indexed items, one batch at a time and the newest first. The index knows which items lack one, so that a
- * restart continues, and another model starts again.
+ * Computes vectors for indexed items, one batch at a time, newest first. The index tracks which items lack one, so the
+ * work resumes after a restart and starts over for a new model.
  */
 export class EmbeddingIndexer {
   readonly #parts: EmbeddingIndexerParts
   #space: string | undefined
-  #has = 0
+  #embedded = 0
   #left = 0
   #trouble: string | null = null
   #busy = false
   #again = true
   #tick = 0
   #failedAt = 0
-  /** Texts in a batch. One, after the endpoint refused a text among several. */
+  /** Batch size. Drops to one after the endpoint refuses a batch, to find the text that it refuses. */
   #batch = EMBEDDED_MAX
 
   constructor(parts: EmbeddingIndexerParts) {
@@ -285,10 +287,10 @@ export class EmbeddingIndexer {
   }
 
   /** Returns how many of the items have a vector, and in which space. */
-  standing(items: number) {
+  status(items: number) {
     return {
       space: this.#space ?? LETTERS,
-      items: this.#space ? this.#has : items,
+      items: this.#space ? this.#embedded : items,
       /** Items that wait for a vector. */
       waiting: this.#left,
       /** Why no vectors are made, or why the space of the endpoint is unknown; null when all is well. */
@@ -296,7 +298,7 @@ export class EmbeddingIndexer {
     }
   }
 
-  /** Items were indexed. */
+  /** Called after items were indexed. */
   kick(): void {
     this.#again = true
   }
@@ -319,8 +321,8 @@ export class EmbeddingIndexer {
     })
   }
 
-  /** Continues with the query, and with the vector of the text if it comes in time. */
-  asked(query: SearchQuery, text: string | undefined, go: (query: SearchQuery) => void): void {
+  /** Calls `go` with the query, extended by the text's vector if that arrives in time. */
+  withVector(query: SearchQuery, text: string | undefined, go: (query: SearchQuery) => void): void {
     const { embedder } = this.#parts
     if (!embedder || this.#space === undefined || text === undefined || text === '') return go(query)
     embedder.embed([outbound('endpoint', 'swarm', text).value], 'question', (made) => {
@@ -338,7 +340,7 @@ export class EmbeddingIndexer {
       waitFor((done) => embedder.embed(texts, 'background', done))
     const space = (this.#space ??= (yield* embed(PROBE)).space)
     const { documents, has, left } = yield* waitFor<LackingPage>((done) => search.lacking(space, this.#batch, done))
-    this.#has = has
+    this.#embedded = has
     this.#left = left
     if (documents.length === 0) return
     this.#again = true
@@ -362,7 +364,7 @@ export class EmbeddingIndexer {
           this.#batch = 1
           return
         }
-        // The endpoint refuses this text or any text. Only in the first case the item gets no vector.
+        // The item is left without a vector only if the endpoint refuses this text in particular.
         if (!(yield* canEmbed(embed))) throw error
       }
     const made = documents.map((one) => ({ ...one, values: vectors.get(one.item) ?? new Int8Array(0) }))

@@ -26,11 +26,11 @@ import type { ItemTrust } from './answers/index.ts'
 import { trustOf, type TrustService } from './trust-service.ts'
 
 export interface Sharing {
-  /** Visibility of new items, where the caller names none. */
+  /** Default visibility of new items. */
   readonly visibility: Visibility
-  /** A secret of the members, so that others cannot guess a key from the name of a project. */
+  /** A secret shared by the members, so that outsiders cannot derive a project's key from its name. */
   readonly projectSalt: string
-  /** Secrets of swarms that this node was in before: items for a project there stay offered to it. */
+  /** Salts of this node's earlier swarms, so that project items written there still match their project. */
   readonly formerSalts?: readonly string[]
 }
 
@@ -40,7 +40,7 @@ interface Asked {
   readonly visibility?: Visibility | undefined
   /** The URL of the project's git remote. */
   readonly project?: string | undefined
-  /** Keys of the project, in questions of other nodes. */
+  /** Keys of the project, in questions from other nodes. */
   readonly projects?: readonly string[] | undefined
 }
 
@@ -52,7 +52,10 @@ export class Scopes {
     this.#sharing = sharing
   }
 
-  /** Returns the scope of a new item; none for one that all may see. Throws SWARM_BAD_INPUT without its project. */
+  /**
+   * Returns the scope of a new item; undefined for a swarm-wide one. Throws SWARM_BAD_INPUT for a project item without
+   * a project.
+   */
   of({ project, visibility = this.#sharing.visibility }: Asked): Item['scope'] {
     if (visibility === 'swarm') return undefined
     if (visibility === 'private') return { visibility }
@@ -74,7 +77,10 @@ export class Scopes {
     return { projects, others: forOthers }
   }
 
-  /** Returns the keys of a project, the present one first. All its clones on all members have the same. Empty without a project. */
+  /**
+   * Returns a project's keys, the current one first; empty without a project. All clones on all members get the same
+   * key.
+   */
   keys(project: string | undefined): readonly string[] {
     const name = project === undefined ? undefined : projectName(project)
     if (name === undefined) return []
@@ -89,7 +95,7 @@ export class Scopes {
 export interface Audience {
   /** Keys of their project. */
   readonly projects: readonly string[]
-  /** The answer may be kept on other nodes. */
+  /** True if the answer may be stored on other nodes. */
   readonly others: boolean
 }
 
@@ -101,7 +107,7 @@ export const isOffered = ({ scope }: Pick<Item, 'scope'>, { others, projects }: 
 
 export const visibilityOf = ({ scope }: Pick<Item, 'scope'>): Visibility => scope?.visibility ?? 'swarm'
 
-/** visibilityShown returns the field `visibility` of an answer: none for what all may see. */
+/** visibilityShown returns the `visibility` field of an answer, which is omitted for swarm-wide items. */
 export function visibilityShown(item: Pick<Item, 'scope'>): { readonly visibility?: Exclude<Visibility, 'swarm'> } {
   const visibility = visibilityOf(item)
   return visibility === 'swarm' ? {} : { visibility }
@@ -115,7 +121,10 @@ export const isWider = (next: Pick<Item, 'scope'>, now: Pick<Item, 'scope'>): bo
 export const hasSameScope = (a: Pick<Item, 'scope'>, b: Pick<Item, 'scope'>): boolean =>
   visibilityOf(a) === visibilityOf(b) && a.scope?.project === b.scope?.project
 
-/** A question reads its best matches several times, and others ask the same. Read, they take some 10 MB. */
+/**
+ * Limits of the cache of parsed bodies, about 10 MB. A question reads its best matches several times, and questions
+ * repeat.
+ */
 const REMEMBERED = { charsMax: 10_000, totalMax: 1_000_000 }
 
 /**
@@ -133,7 +142,7 @@ export function viewOf(
   if (parsed === undefined) return undefined
   const { destructive, item, suspicious } = screen(parsed, shown)
   const { item: id, origin } = revision
-  // Fields of this node replace those of the same name in the item.
+  // Fields set by this node override any of the same name in the item.
   return Object.assign({ id }, item, { id, newer: undefined, writtenBy: nodeOf(origin), destructive, suspicious })
 }
 
@@ -143,7 +152,7 @@ export const byItem = (heads: readonly StoredRevision[]): ReadonlyMap<string, St
 
 /** An item, screened for the reader. */
 export type SeenItem = NonNullable<ReturnType<typeof viewOf>>
-/** An item of a newer version of the program. This node keeps it, passes it on, and knows only these fields. */
+/** An item written by a newer release. This node stores and replicates it, but understands only these fields. */
 export type NewerItem = NonNullable<ReturnType<typeof newerView>> &
   Readonly<Partial<Record<'applies' | 'guide' | 'qa' | 'scope' | 'solution' | 'text', undefined>>>
 export type ItemView = (SeenItem | NewerItem) & {
@@ -152,36 +161,36 @@ export type ItemView = (SeenItem | NewerItem) & {
   readonly trust: ItemTrust
 }
 
-/** judgedView adds what this node thinks of the item. */
+/** judgedView returns an item with its version and this node's trust verdict. */
 export function judgedView(head: StoredRevision, trust: TrustService): ItemView | undefined {
   const view = viewOf(head) ?? newerView(head.revision)
   return view && { ...view, version: revisionId(head.revision), trust: trustOf(trust.verdict(view.id)) }
 }
 
-/** newerView shows an item of a newer version of the program: who wrote it and when. */
+/** newerView returns the kind, title, author and time of an item written by a newer release. */
 export function newerView({ body, deleted, hlc, item: id, origin }: Revision) {
   if (deleted || !isItemId(id)) return undefined
   const read = readBody(body)
   if (read.is !== 'newer') return undefined
   const { kind, provenance, title, v } = read.newer
   const { node } = (provenance ?? {}) as { readonly node?: unknown }
-  const said = { kind: shownField(kind) ?? '', title: shownField(title) ?? '', node: shownField(nameIn(node)) ?? '' }
+  const texts = { kind: shownField(kind) ?? '', title: shownField(title) ?? '', node: shownField(nameIn(node)) ?? '' }
   return {
     newer: true as const,
     id,
     v,
-    /** As the item names it; this version may not know it. */
-    kind: said.kind,
+    /** The kind that the item declares, which this release may not know. */
+    kind: texts.kind,
     /** Empty when no title can be read. */
-    title: said.title,
-    provenance: { node: said.node, at: millisOf(hlc) },
+    title: texts.title,
+    provenance: { node: texts.node, at: millisOf(hlc) },
     writtenBy: nodeOf(origin),
     destructive: [],
-    suspicious: suspicionsIn(Object.values(said)),
+    suspicious: suspicionsIn(Object.values(texts)),
   }
 }
 
-/** Returns a short field of an unchecked body, safe to show; null when it is no text. */
+/** Returns a short field of an unvalidated body, safe to show; null if it is not a string. */
 export const shownField = (text: unknown): string | null =>
   typeof text === 'string' ? redact(plain(text.slice(0, ITEM_LIMITS.titleMax))).text : null
 
@@ -223,17 +232,17 @@ export function readItem(body: string): Item | undefined {
 
 const screened = { true: new WeakMap<Item, Screened>(), false: new WeakMap<Item, Screened>() }
 
-/** screen judges an item. Without `error`, the error that it is about is left out. */
+/** screen returns the cached screening of an item. With `error: false`, the item's error is left out. */
 function screen(foreign: Item, { error }: { readonly error: boolean }): Screened {
   const known = screened[`${error}`].get(foreign) ?? screenNow(error ? foreign : { ...foreign, error: undefined })
   screened[`${error}`].set(foreign, known)
   return known
 }
 
-/** An item that may be shown: judged again by the rules of this node. */
+/** An item that is safe to show: redacted and risk-rated by this node's own rules. */
 type Screened = Readonly<ReturnType<typeof screenNow>>
 function screenNow(foreign: Item) {
-  const item = judged(redactDeep(plainDeep(foreign)).value)
+  const item = withRisks(redactDeep(plainDeep(foreign)).value)
   const found = [
     ...commandsIn(item).flatMap(({ risk, run }) => (risk === 'destructive' ? [run] : [])),
     ...(item.solution?.avoid ?? []).flatMap(({ tried }) => destructiveIn(`\`${tried}\``)),
@@ -241,14 +250,14 @@ function screenNow(foreign: Item) {
   ]
   const { agent = '', node } = foreign.provenance
   const runs = commandsIn(foreign).map(({ run }) => run)
-  const said = [...textsIn(foreign), ...runs, ...(foreign.tags ?? []), node, agent]
+  const texts = [...textsIn(foreign), ...runs, ...(foreign.tags ?? []), node, agent]
   return {
     /** Without secrets, control characters and invisible text. */
     item,
     /** Destructive commands anywhere in the item. */
     destructive: [...new Set(found)],
     /** Reasons why the text seems to instruct agents, in words. */
-    suspicious: suspicionsIn(said),
+    suspicious: suspicionsIn(texts),
   }
 }
 
@@ -258,14 +267,14 @@ interface Command {
 }
 const isCommand = (value: object): value is Command => typeof (value as Partial<Command>).run === 'string'
 
-/** Returns the commands of an item, wherever they stand. Packages may have any name. */
+/** Returns all commands in an item. Skips `applies`, where a package may be named `run`. */
 function commandsIn(value: unknown, name?: string): readonly Command[] {
   if (typeof value !== 'object' || value === null || name === 'applies') return []
   return isCommand(value) ? [value] : Object.entries(value).flatMap(([field, inner]) => commandsIn(inner, field))
 }
 
-/** Fields that hold no text for readers. Commands are judged by themselves. */
-const NO_TEXT: ReadonlySet<string> = new Set([
+/** Fields that contain no prose. Commands are checked separately. */
+const NOT_PROSE: ReadonlySet<string> = new Set([
   'kind',
   'tags',
   'applies',
@@ -279,19 +288,19 @@ const NO_TEXT: ReadonlySet<string> = new Set([
   'code',
 ])
 
-/** Returns all texts of an item for readers. */
+/** Returns all prose in an item. */
 function textsIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value]
   if (typeof value !== 'object' || value === null) return []
-  return Object.entries(value).flatMap(([name, inner]) => (NO_TEXT.has(name) ? [] : textsIn(inner)))
+  return Object.entries(value).flatMap(([name, inner]) => (NOT_PROSE.has(name) ? [] : textsIn(inner)))
 }
 
-/** judged sets the risk of each command. The author's own judgement can only raise it. */
-export function judged<Value>(value: Value, name?: string): Value {
+/** withRisks sets the risk of each command. The author's own rating can only raise it. */
+export function withRisks<Value>(value: Value, name?: string): Value {
   if (typeof value !== 'object' || value === null || name === 'applies') return value
-  if (Array.isArray(value)) return value.map((one: unknown) => judged(one)) as Value
+  if (Array.isArray(value)) return value.map((one: unknown) => withRisks(one)) as Value
   if (isCommand(value)) return { ...value, risk: worse(value.risk ?? 'none', riskOf(value.run)) }
   return Object.fromEntries(
-    Object.entries(value).map(([field, inner]: [string, unknown]) => [field, judged(inner, field)]),
+    Object.entries(value).map(([field, inner]: [string, unknown]) => [field, withRisks(inner, field)]),
   ) as Value
 }

@@ -2,7 +2,7 @@ import { holdsSecret, redact, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type KnowledgeStore, type Revision } from '../knowledge/index.ts'
 import { isItemId, ITEM_BYTES_MAX, readJson, remembering, utf8Length } from '../common/index.ts'
 
-/** Results are remembered, because every other node fetches the same new revisions. */
+/** Cached, because every peer fetches the same new revisions. */
 const secretsIn = remembering(
   (body) => {
     const parsed = readJson(body)
@@ -11,10 +11,13 @@ const secretsIn = remembering(
   { charsMax: ITEM_BYTES_MAX, totalMax: 1_000_000 },
 )
 
-/** mayLeave says whether a body may be sent to others. An older version may have stored secrets that this one recognises. */
+/**
+ * mayLeave returns true if a body may be sent to peers. An older release may have stored secrets that this one
+ * recognises.
+ */
 export const mayLeave = (body: string): boolean => body === '' || !holdsSecret(secretsIn(body))
 
-/** withoutSecrets returns the same item without its secrets; undefined when the rest is no valid item. */
+/** withoutSecrets returns a redacted version of an item; undefined if the result is not a valid item. */
 export function withoutSecrets(old: Revision): Draft | undefined {
   const { body, item } = old
   const parsed = readJson(body)
@@ -25,7 +28,7 @@ export function withoutSecrets(old: Revision): Draft | undefined {
   return utf8Length(text) <= ITEM_BYTES_MAX ? { item, body: text, deleted: false, ...following([old]) } : undefined
 }
 
-/** rewrite makes a new version without secrets, if the item has no newer one. */
+/** rewrite drafts a redacted version of an item, unless a newer version exists. */
 export function rewrite(store: KnowledgeStore, old: Revision, done: (draft: Draft) => void): void {
   const draft = withoutSecrets(old)
   if (draft === undefined || !isItemId(old.item)) return

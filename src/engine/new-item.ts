@@ -3,7 +3,7 @@ import { INPUT_BYTES_MAX, ITEM_LIMITS as MAX, VISIBILITIES } from '../common/ind
 import { ITEM_KINDS } from '../knowledge/index.ts'
 
 /*
- * What clients may write about an item. The limits are the item's own; the whole item is validated again before it is
+ * The input schema for new items. It uses the item's own limits; the complete item is validated again before it is
  * written.
  */
 

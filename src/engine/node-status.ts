@@ -23,12 +23,14 @@ export type NodeEvent =
   | { readonly type: 'left'; readonly member: Member; readonly why: string }
   | { readonly type: 'stage'; readonly stage: NodeStage }
   | LeaderEvent
-  /** Number of items with versions that were written at the same time. */
+  /** Number of items with conflicting versions. */
   | { readonly type: 'conflicts'; readonly items: number }
   | { readonly type: 'learned'; readonly items: number; readonly from: readonly string[] }
   /** A fix arrived for an error that this node could not answer. */
   | { readonly type: 'fixed'; readonly item: ItemId; readonly from: string; readonly error: string }
-  /** A durable task changed: `node` works on it or answered; `answer` comes with `partial` and `done`. */
+  /**
+   * A durable task changed state. `node` is working on it or has answered; `answer` is set for `partial` and `done`.
+   */
   | {
       readonly type: 'request'
       readonly id: string
@@ -45,7 +47,7 @@ export type NodeEvent =
   | ({ readonly type: 'audit' } & AuditEvent)
   | { readonly type: 'note'; readonly level: 'debug' | 'info' | 'warn'; readonly text: string }
 
-/** Entries in each list of the status; counts are complete. */
+/** Maximum length of each list in the status; counts are not limited. */
 const SHOWN_MAX = 20
 
 /** Returns the state of this node's copy of the knowledge. */
@@ -57,17 +59,17 @@ export function syncStatus(
 ) {
   const { collectedUpTo, conflicts, contradictions, deferred, isCaughtUp, lag } = replica
   return {
-    /** This node has all that every connected peer has. */
+    /** True if this node has everything that its connected peers have. */
     caughtUp: isCaughtUp,
     /** Last time a connected peer had the same digest, milliseconds since 1970; null before the first. */
     equalAt,
-    /** The peer with which differences are being looked for; mostly null. */
+    /** The peer that this node is reconciling with; usually null. */
     comparingWith,
     /** Revisions by which this node and each connected peer differ. */
     lag,
-    /** Items with versions that were written at the same time and are not merged or dismissed. */
+    /** Items with unresolved conflicting versions. */
     conflicts,
-    /** Revisions with a stamp in the future, and the next ones due. They do not count yet. */
+    /** Revisions with a future timestamp, which are deferred until then, and the next ones due. */
     parked: {
       count: deferred.length,
       next: deferred.slice(0, SHOWN_MAX).map(({ hlc, item, origin }) => ({
@@ -76,15 +78,17 @@ export function syncStatus(
         due: millisOf(hlc),
       })),
     },
-    /** Pairs of different revisions that one node signed with one number. */
+    /** Pairs of different revisions that one node signed with the same sequence number. */
     contradictions: contradictions.slice(0, SHOWN_MAX).map(({ kept, origin, other, seq }) => ({
       by: nodeOf(origin),
       seq,
       items: [...new Set([kept.item, other.item])],
     })),
-    /** Deletions before this time were forgotten; milliseconds since 1970, null before the first time. */
+    /**
+     * Tombstones before this time were garbage-collected. Milliseconds since 1970; null before the first collection.
+     */
     forgottenUpTo: collectedUpTo === 0 ? null : millisOf(collectedUpTo),
-    /** Why the swarm cannot agree on forgetting more deletions; null when it can, or another node asks. */
+    /** Why the garbage-collection watermark cannot advance; null if it can, or if another node runs that job. */
     forgettingHeldUp: heldUp,
   }
 }
@@ -140,12 +144,12 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
 
 /** Time without a leader that is reported, ticks of 100 ms. Elections take less. */
 const NO_LEADER_TICKS = 20
-/** Time without a leader after which the voters are asked whether they are there, ticks. */
-const MISSED_TICKS = 3
+/** Time without a leader after which the voters are probed, ticks. */
+const OVERDUE_TICKS = 3
 /** Longest wait for the name of a new leader, ticks. Then its id is reported. */
 const UNNAMED_LEADER_TICKS = 30
 
-/** A change of leader, or none for a while. */
+/** The leader changed, or there has been none for a while. */
 export interface LeaderEvent {
   readonly type: 'leader'
   readonly leader: string | null
@@ -155,45 +159,45 @@ export interface LeaderEvent {
   readonly reason: string | null
 }
 
-/** Reports a change of leader once, and that there has been none for a while. */
-export class Leadership {
+/** Reports each change of leader once, and a prolonged lack of one. */
+export class LeaderReporter {
   #reported: MemberId | null | undefined
-  #without = 0
-  #nameless = 0
+  #ticksWithoutLeader = 0
+  #ticksWithoutName = 0
 
-  /** True once, when an election takes longer than usual: some voters may sleep. */
-  get isMissed(): boolean {
-    return this.#without === MISSED_TICKS
+  /** True for one tick when an election takes longer than usual, which suggests that voters are asleep. */
+  get isLeaderOverdue(): boolean {
+    return this.#ticksWithoutLeader === OVERDUE_TICKS
   }
 
   /** Called with each tick. */
-  look(coordinator: Coordinator, self: NodeId, tell: (event: LeaderEvent) => void): void {
+  check(coordinator: Coordinator, self: NodeId, emit: (event: LeaderEvent) => void): void {
     const led = coordinator.witness?.leader ?? coordinator.leader
     if (!this.tick(led, led !== null && coordinator.nameOf(led) !== null)) return
     const { leader, reason, term } = leaderView(coordinator, self)
-    tell({ type: 'leader', leader: leader && (leader.name ?? leader.id), own: leader?.id === self, term, reason })
+    emit({ type: 'leader', leader: leader && (leader.name ?? leader.id), own: leader?.id === self, term, reason })
   }
 
-  /** Whether a change is to be reported. `named`: the name of the leader is known. */
+  /** Returns true if a change should be reported. `named`: the leader's name is known. */
   tick(leader: MemberId | null, named: boolean): boolean {
-    this.#without = leader === null ? this.#without + 1 : 0
-    this.#nameless = leader === null || named || leader === this.#reported ? 0 : this.#nameless + 1
-    // The name is on its way, and an id says little to people.
-    if (this.#nameless > 0 && this.#nameless < UNNAMED_LEADER_TICKS) return false
+    this.#ticksWithoutLeader = leader === null ? this.#ticksWithoutLeader + 1 : 0
+    this.#ticksWithoutName = leader === null || named || leader === this.#reported ? 0 : this.#ticksWithoutName + 1
+    // Waits for the name, because an id means little to users.
+    if (this.#ticksWithoutName > 0 && this.#ticksWithoutName < UNNAMED_LEADER_TICKS) return false
     // At the start there is no leader until the swarm was found.
-    if (leader === null && (this.#reported === undefined || this.#without < NO_LEADER_TICKS)) return false
+    if (leader === null && (this.#reported === undefined || this.#ticksWithoutLeader < NO_LEADER_TICKS)) return false
     if (leader === this.#reported) return false
     this.#reported = leader
     return true
   }
 }
 
-/** Time after which a node that found no peer is alone, ticks. */
+/** Time after which a node without peers stops discovering, ticks. */
 const DISCOVERY_TICKS = 30
-/** Time after which a node goes on without a place in the group or a leader, ticks. */
+/** Time after which a node starts serving without a Raft group or a leader, ticks. */
 const ELECTING_TICKS = 100
 
-interface Circumstances {
+interface StageInputs {
   /** Why the node is degraded; null when all is well. */
   readonly trouble: string | null
   readonly isAlone: boolean
@@ -207,12 +211,12 @@ interface Circumstances {
 
 /** The stage of the node. Each change is reported once. */
 export class Stage {
-  readonly #tell: (event: NodeEvent) => void
+  readonly #emit: (event: NodeEvent) => void
   #now: NodeStage = 'initializing'
   #hasServed = false
 
-  constructor(tell: (event: NodeEvent) => void) {
-    this.#tell = tell
+  constructor(emit: (event: NodeEvent) => void) {
+    this.#emit = emit
   }
 
   get now(): NodeStage {
@@ -220,7 +224,7 @@ export class Stage {
   }
 
   /** Sets the stage of a running node. */
-  judge({ hasLeader, hasSeat, isAlone, isBehind, ticks, trouble }: Circumstances): void {
+  update({ hasLeader, hasSeat, isAlone, isBehind, ticks, trouble }: StageInputs): void {
     if (trouble !== null) this.set('degraded')
     else if (isAlone && !hasSeat && ticks < DISCOVERY_TICKS) this.set('discovering')
     else if ((!hasSeat || !hasLeader) && !this.#hasServed && ticks < ELECTING_TICKS) this.set('electing-role')
@@ -233,56 +237,56 @@ export class Stage {
   set(stage: NodeStage): void {
     if (stage === this.#now) return
     this.#now = stage
-    this.#tell({ type: 'stage', stage })
+    this.#emit({ type: 'stage', stage })
   }
 }
 
 /** Time between two reports while items keep coming, ticks of 100 ms. */
-const EVERY_TICKS = 10
+const LEARNED_TICKS = 10
 
-/** Reports what this node learned from others: at once after a pause, else once a second. */
-export class Learned {
+/** Reports items that arrived from peers: immediately after a quiet period, otherwise once a second. */
+export class LearnedReporter {
   readonly #self: NodeId
   readonly #nameOf: (node: NodeId) => string
   readonly #items = new Set<string>()
   readonly #from = new Set<NodeId>()
   #tick = 0
-  #toldAt = -EVERY_TICKS
+  #reportedAt = -LEARNED_TICKS
 
   constructor(self: NodeId, nameOf: (node: NodeId) => string) {
     this.#self = self
     this.#nameOf = nameOf
   }
 
-  add(stored: readonly StoredRevision[], tell: (news: NodeEvent) => void): void {
+  add(stored: readonly StoredRevision[], emit: (event: NodeEvent) => void): void {
     for (const { revision } of stored) {
       const node = nodeOf(revision.origin)
       if (node === this.#self || !isItemId(revision.item)) continue
       this.#items.add(revision.item)
       this.#from.add(node)
     }
-    this.#tell(tell)
+    this.#emit(emit)
   }
 
-  tick(tell: (news: NodeEvent) => void): void {
+  tick(emit: (event: NodeEvent) => void): void {
     this.#tick += 1
-    this.#tell(tell)
+    this.#emit(emit)
   }
 
-  #tell(tell: (news: NodeEvent) => void): void {
-    if (this.#items.size === 0 || this.#tick - this.#toldAt < EVERY_TICKS) return
+  #emit(emit: (event: NodeEvent) => void): void {
+    if (this.#items.size === 0 || this.#tick - this.#reportedAt < LEARNED_TICKS) return
     const from = [...this.#from].map((node) => this.#nameOf(node))
-    tell({ type: 'learned', items: this.#items.size, from })
+    emit({ type: 'learned', items: this.#items.size, from })
     this.#items.clear()
     this.#from.clear()
-    this.#toldAt = this.#tick
+    this.#reportedAt = this.#tick
   }
 }
 
-/** Reports a change in the number of items with versions that were written at the same time. */
-export function reportConflicts(before: number, now: number, tell: (news: NodeEvent) => void): void {
+/** Reports a change in the number of items with conflicting versions. */
+export function reportConflicts(before: number, now: number, emit: (event: NodeEvent) => void): void {
   if (now === before) return
-  tell({ type: 'conflicts', items: now })
+  emit({ type: 'conflicts', items: now })
   const text = `items changed on two nodes at once: ${now}; see \`mcp-swarm knowledge conflicts\``
-  if (now > before) tell({ type: 'note', level: 'warn', text })
+  if (now > before) emit({ type: 'note', level: 'warn', text })
 }

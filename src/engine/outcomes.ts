@@ -41,11 +41,11 @@ export interface OutcomeInput {
   readonly agent?: string | undefined
   readonly note?: string | undefined
   readonly env?: Outcome['env']
-  /** Terminal text of the error, where no receipt has it. */
+  /** Terminal text of the error, for when there is no receipt. */
   readonly error?: string | undefined
 }
 
-/** Items in the list of those that wait for a review. */
+/** Maximum length of the review list. */
 const LISTED_MAX = 100
 
 /** Records whether an item helped. */
@@ -63,7 +63,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     v: 1,
     kind: 'outcome',
     item,
-    // Positions of private versions stay on this node.
+    // The origin and sequence number of a private version must not leave this node.
     ...(isPrivateOrigin(claim.origin) ? {} : { revision: { origin: claim.origin, seq: claim.seq } }),
     result,
     verified,
@@ -132,7 +132,9 @@ export function* decideReview(
   return { id: item, trust: trustOf(node.trust.verdict(item)) }
 }
 
-/** Records whether a node is a guest. Guests, workers and gateways may not: their record would not count. */
+/**
+ * Records whether a node is a guest. Refused on guests, workers and gateways, whose records other nodes would ignore.
+ */
 export function* decideGuest(node: RequestContext, { about, guest, since, token }: GuestDecision): Steps<void> {
   const { authors, now } = node.trust
   if (!authors.mayGovern(node.self, now)) throw MAY_NOT_DECIDE
@@ -148,7 +150,7 @@ export function* decideGuest(node: RequestContext, { about, guest, since, token 
   })
 }
 
-/** Records this node's certificate after its first contribution, so that all can judge it. */
+/** Publishes this node's certificate after its first contribution, so that every node can judge its items. */
 export function* writeCard(node: RequestContext, stored: readonly Revision[]): Steps<void> {
   const hasWritten = stored.some(({ item, origin }) => nodeOf(origin) === node.self && !item.startsWith('c_'))
   const certificate = hasWritten ? node.trust.newCard : undefined
@@ -171,9 +173,9 @@ const MAY_NOT_DECIDE = new SwarmError(
   'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
 )
 
-/** Items of a purge that are named, and purges in a list. */
+/** Maximum number of items listed for a purge, and of purges in a list. */
 const PURGED_MAX = 100
-/** Answers with purged items that are named. */
+/** Maximum number of listed answers that showed purged items. */
 const SHOWN_MAX = 200
 
 interface PurgedItem {
@@ -182,20 +184,20 @@ interface PurgedItem {
   readonly title: string | null
 }
 
-/** A purge, or the plan of one. */
+/** A purge; `id` is undefined for a dry run. */
 type Purge = Omit<Withdrawal, 'id'> & { readonly id: RecordId | undefined }
 export type PurgeView = ReturnType<typeof purgeView>
 
-/** Withdraws everything an author wrote, and what was made from it; `dryRun` only tells what that would be. */
+/** Withdraws everything an author wrote, and everything derived from it. `dryRun` only lists those items. */
 export function* purge(
   node: RequestContext,
   {
-    author: called,
+    author: nameOrId,
     dryRun,
     reason,
   }: { readonly author: string; readonly dryRun: boolean; readonly reason?: string | undefined },
 ): Steps<PurgeView> {
-  const author = authorCalled(node, called)
+  const author = findAuthor(node, nameOrId)
   if (dryRun)
     return yield* showPurge(node, { by: node.self, author, hlc: 0, reason, undoes: undefined, id: undefined })
   const why = reason === undefined ? {} : redactDeep({ reason }).value
@@ -214,16 +216,16 @@ export const getPurge = (node: RequestContext, id: RecordId): Steps<PurgeView> =
 export function listPurges(node: RequestContext) {
   const all = [...node.trust.ledger.withdrawals].filter(({ undoes }) => undoes === undefined)
   const newest = all.sort((a, b) => b.hlc - a.hlc).slice(0, PURGED_MAX)
-  return { purges: newest.map((one) => headOf(node, one)) }
+  return { purges: newest.map((one) => purgeSummary(node, one)) }
 }
 
 /** Hides an author's items on this owner's nodes, or shows them again. */
 export function* blockAuthor(
   node: RequestContext,
-  { author: called, on }: { readonly author: string; readonly on: boolean },
+  { author: nameOrId, on }: { readonly author: string; readonly on: boolean },
 ): Steps<Author & { readonly blocked: boolean }> {
   const { authors, ledger, now } = node.trust
-  const author = !on && authors.blocked(now).has(called) ? called : authorCalled(node, called)
+  const author = !on && authors.blocked(now).has(nameOrId) ? nameOrId : findAuthor(node, nameOrId)
   const isOwn =
     author === node.self ||
     author === authors.owner(now) ||
@@ -242,7 +244,9 @@ export const listBlocked = (node: RequestContext): { readonly blocked: readonly 
   blocked: [...node.trust.authors.blocked(node.trust.now)].map((author) => authorView(node, author)),
 })
 
-/** Reports purges of other nodes to the log and the audit log, with the number of answers here that showed the items. */
+/**
+ * Writes purges by other nodes to the log and the audit log, with the number of local answers that showed the items.
+ */
 export function reportPurges(node: RequestContext, stored: readonly Revision[]): void {
   for (const { body, deleted, item, origin } of stored) {
     const by = nodeOf(origin)
@@ -267,7 +271,7 @@ export function reportPurges(node: RequestContext, stored: readonly Revision[]):
   }
 }
 
-/** A purge with the titles of its items, which are in the store. */
+/** Returns a purge with the titles of its items, read from the store. */
 function* showPurge(node: RequestContext, withdrawal: Purge): Steps<PurgeView> {
   const view = purgeView(node, withdrawal)
   const heads = yield* node.heads([...view.written, ...view.derived].map(({ id }) => id))
@@ -286,7 +290,7 @@ function purgeView(node: RequestContext, withdrawal: Purge) {
   const further = derived.slice(0, PURGED_MAX - listed.length)
   const untitled = (id: ItemId): PurgedItem => ({ id, title: null })
   return {
-    ...headOf(node, withdrawal),
+    ...purgeSummary(node, withdrawal),
     written: listed.map(untitled),
     derived: further.map(untitled),
     /** Answers of this node that showed any of the items, newest first. */
@@ -299,7 +303,7 @@ function purgeView(node: RequestContext, withdrawal: Purge) {
   }
 }
 
-function headOf(node: RequestContext, { author, by, hlc, id, reason }: Purge) {
+function purgeSummary(node: RequestContext, { author, by, hlc, id, reason }: Purge) {
   const counted = node.trust.authors.withdrawals(node.trust.now).get(author) ?? []
   return {
     /** Null for a dry run, like `at`. */
@@ -308,7 +312,7 @@ function headOf(node: RequestContext, { author, by, hlc, id, reason }: Purge) {
     by: authorView(node, by),
     at: id === undefined ? null : millisOf(hlc),
     reason: reason ?? null,
-    /** False when the purge was taken back, or this node does not accept it from its author. */
+    /** False if the purge was undone, or if this node does not accept purges from the node that issued it. */
     counts: counted.some((one) => one.id === id),
   }
 }
@@ -322,16 +326,16 @@ function purgeOf(node: RequestContext, id: RecordId): Withdrawal {
   throw new SwarmError('SWARM_NOT_FOUND', 'there is no such purge', 'List them with `mcp-swarm purge`.')
 }
 
-/** authorCalled returns the one author with this name or id. */
-function authorCalled({ name, self, trust }: RequestContext, called: string): string {
+/** findAuthor returns the one author with this name or id. */
+function findAuthor({ name, self, trust }: RequestContext, nameOrId: string): string {
   const { authors, ledger, now } = trust
-  const own = called === name ? [self] : []
-  const found = [...new Set([...own, ...authorsCalled(ledger, authors, called, now)])]
+  const own = nameOrId === name ? [self] : []
+  const found = [...new Set([...own, ...authorsCalled(ledger, authors, nameOrId, now)])]
   const [author, ...others] = found
   if (author === undefined)
     throw new SwarmError(
       'SWARM_NOT_FOUND',
-      `there is no author "${called.slice(0, 80)}"`,
+      `there is no author "${nameOrId.slice(0, 80)}"`,
       'Use the name or id of a node from `mcp-swarm knowledge get`.',
     )
   if (others.length === 0) return author

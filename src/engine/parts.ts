@@ -27,11 +27,11 @@ export interface EngineParts {
   readonly transport: Transport
   readonly store: KnowledgeStore
   readonly search: SearchIndex
-  /** Makes vectors of texts. Without it, letter groups are compared. */
+  /** Computes embeddings. Without it, texts are compared by character n-grams. */
   readonly embedder?: Embedder
   /** The store of durable tasks, and what it contained. */
   readonly tasks: { readonly store: TaskStore; readonly found: readonly StoredTask[] }
-  /** Returns the final answer to a durable question that this node has looked up. */
+  /** Post-processes this node's answer to a durable task. */
   readonly finishTask?: (kind: TaskKind, input: unknown, reply: unknown) => unknown
   readonly raft: RaftStore
   /** The Raft log as it was opened. */
@@ -41,32 +41,35 @@ export interface EngineParts {
   readonly timing: Timing
   /** Topics that this node is good at. */
   readonly topics: readonly string[]
-  /** The index as it was opened. */
+  /** The row up to which the index was complete when it was opened. */
   readonly indexedRow: number
   readonly origin: OriginId
-  /** Makes and saves a new epoch, when the files turn out to be an old copy. */
+  /** Creates and saves a new origin. Called when the files turn out to be an old copy. */
   readonly renewOrigin: () => OriginId
   /** When this machine last woke up from a long sleep, milliseconds since 1970. */
   readonly sleptAt?: number | undefined
-  /** Milliseconds since the machine started, with the time asleep. */
+  /** Milliseconds since boot, including time asleep. */
   readonly uptime: () => number
   readonly keepSlept?: (at: number) => void
   readonly trust?: TrustParts
-  /** Secrets for reconciliation: one of the members, and a source of unpredictable bytes. */
+  /** Secrets for reconciliation: one shared by all members, and a source of random bytes. */
   readonly reconcile: { readonly shared: string; readonly secret: (bytes: number) => Uint8Array }
   /** Default visibility of new items, and the secret for keys of projects. */
   readonly sharing?: Sharing
-  /** Why this node writes nothing of its own for now; undefined when all is well. It stores what peers send. */
+  /** Returns why this node refuses its own writes; undefined if it does not. Revisions from peers are still stored. */
   readonly overloaded?: () => SwarmError | undefined
-  /** Whether other nodes are asked what this one does not know, with redacted text. Default: redacted. */
+  /**
+   * `redacted` (default): questions that this node cannot answer go to other nodes without secrets. `local`: they do
+   * not.
+   */
   readonly questions?: 'redacted' | 'local'
-  /** Modules of this node; peers hear of them. */
+  /** Modules of this node, which it advertises to peers. */
   readonly modules?: readonly string[]
-  /** Answers a question of another node to a module; `done` is called once, at any time. */
+  /** Answers a peer's call to a module. `done` must be called once, and may be called asynchronously. */
   readonly serve?: (call: ModuleCall) => void
   /** Called after each input: the next beat may be due earlier. See `beatMs`. */
   readonly hurry?: () => void
   readonly onEvent: (event: NodeEvent) => void
-  /** A core failed between two states, and the node must end. Called before the error is thrown on. */
+  /** Called when a core throws and may be inconsistent, so the node must stop. The error is then rethrown. */
   readonly fault?: (error: unknown) => void
 }

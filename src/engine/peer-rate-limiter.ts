@@ -1,18 +1,18 @@
 import { FRAME_BYTES_MAX, GOSSIP_BYTES_MAX, type NodeId } from '../common/index.ts'
 
 /*
- * Limits what each peer sends, before it is read: a bucket of frames, a bucket of bytes, and a count of unreadable frames.
- * Frames above the limit are dropped; the cores ask again for what they miss. A peer that goes on, or sends garbage, is shut
- * out for a while. Time is counted in ticks of 100 ms.
+ * Rate-limits each peer before its frames are parsed, with token buckets for frames and bytes and a count of unreadable
+ * frames. Frames over the limit are dropped; the cores request what they miss again. A peer that keeps flooding or
+ * sends garbage is blocked for a while. Time is counted in ticks of 100 ms.
  */
 
 /**
- * In simulations a node that wakes up sends at most 4,000 frames in a second. Requested pages have room of their own. Some
- * messages of a newer version cannot be read: two in a second are normal.
+ * In simulations, a node that wakes up sends at most 4,000 frames in a second. Requested pages get an extra allowance.
+ * Two unreadable frames a second are tolerated, because a newer release may send unknown messages.
  */
 export const PEER_RATE_LIMITS = {
   framesPerSecond: 2_000,
-  /** At once. */
+  /** Burst size. */
   framesMax: 8_000,
   bytesPerSecond: 4 * 1024 * 1024,
   bytesMax: 8 * 1024 * 1024,
@@ -20,23 +20,23 @@ export const PEER_RATE_LIMITS = {
   badMax: 120,
   badBytesMax: 4 * 1024 * 1024,
   badTicks: 600,
-  /** Above the limit for so long without a pause, or by so much, a peer is shut out. */
+  /** A peer is blocked when it exceeds the limit continuously for this long, or by this much. */
   floodTicks: 50,
   floodFramesMax: 20_000,
   floodBytesMax: 16 * 1024 * 1024,
-  /** First time out, doubled each time up to the maximum. */
+  /** Length of the first block; it doubles each time, up to the maximum. */
   outTicks: 300,
   outTicksMax: 6_000,
 }
 type PeerRateLimits = typeof PEER_RATE_LIMITS
 
-/** Peers that are remembered. Members can pass on gossip with any name. */
+/** Maximum number of tracked peers. Members can forward gossip under any sender id. */
 const PEERS_MAX = 4_096
 const TICKS_PER_SECOND = 10
-/** Frames larger than gossip weigh more, since they were not asked for. */
+/** Dropped frames larger than gossip count extra, because they were not requested. */
 const LARGE_BYTES = 2 * GOSSIP_BYTES_MAX
 const LARGE_WEIGHT = 4
-/** Requested pages from one peer that have room at the same time. */
+/** Maximum number of requested pages per peer that get an allowance at once. */
 const EXPECTED_MAX = 4
 /** A flood ends after so many ticks without a refused frame. */
 const CALM_TICKS = 10
@@ -57,9 +57,9 @@ class Peer {
   floodFrames = 0
   floodBytes = 0
   refusedAt = -CALM_TICKS - 1
-  outUntil = 0
-  outs = 0
-  /** The cores know the connection. */
+  blockedUntil = 0
+  blocks = 0
+  /** True if the cores were told about the connection. */
   isUp = false
 
   constructor({ bytesMax, framesMax }: PeerRateLimits, tick: number) {
@@ -93,18 +93,18 @@ export class PeerRateLimiter {
 
   /** Returns why a peer may not connect now, or null. */
   shut(id: NodeId): string | null {
-    const left = (this.#peers.get(id)?.outUntil ?? 0) - this.#tick
+    const left = (this.#peers.get(id)?.blockedUntil ?? 0) - this.#tick
     return left > 0 ? `it is blocked for ${Math.ceil(left / TICKS_PER_SECOND)} s more` : null
   }
 
-  /** Notes a connection. False for a peer that is shut out: the cores must not hear of it. */
+  /** Records a connection. Returns false for a blocked peer, which the cores must not be told about. */
   up(id: NodeId): boolean {
     if (this.shut(id) !== null) return false
     this.#peer(id).isUp = true
     return true
   }
 
-  /** Notes the end of a connection. False when the cores never heard of it. */
+  /** Records a disconnect. Returns false if the cores were never told about the connection. */
   down(id: NodeId): boolean {
     const peer = this.#peers.get(id)
     if (!peer?.isUp) return false
@@ -112,19 +112,19 @@ export class PeerRateLimiter {
     return true
   }
 
-  /** Makes room for a page that the peer was asked for. */
+  /** Adds an allowance for a page requested from the peer. */
   expect(id: NodeId): void {
     const peer = this.#peer(id)
-    this.#fill(peer)
+    this.#refill(peer)
     peer.frames += 1
     peer.bytes = Math.min(this.#limits.bytesMax + EXPECTED_MAX * FRAME_BYTES_MAX, peer.bytes + FRAME_BYTES_MAX)
   }
 
-  /** Judges a frame by its size. */
+  /** Takes tokens for a frame of this size. */
   take(id: NodeId, bytes: number): Verdict {
     const peer = this.#peer(id)
-    if (peer.outUntil > this.#tick) return REFUSED
-    this.#fill(peer)
+    if (peer.blockedUntil > this.#tick) return REFUSED
+    this.#refill(peer)
     if (peer.frames >= 1 && peer.bytes >= bytes) {
       peer.frames -= 1
       peer.bytes -= bytes
@@ -144,7 +144,7 @@ export class PeerRateLimiter {
     if (ticks < floodTicks && peer.floodFrames < floodFramesMax && peer.floodBytes < floodBytesMax) return REFUSED
     const above = `${peer.floodFrames} further frames were dropped`
     const share = `${framesPerSecond} frames and ${Math.round(bytesPerSecond / 1024 / 1024)} MiB a second`
-    return this.#cut(peer, `it sent more than ${share}: ${above}`)
+    return this.#block(peer, `it sent more than ${share}: ${above}`)
   }
 
   /** Counts an unreadable frame. */
@@ -161,24 +161,24 @@ export class PeerRateLimiter {
     const isLogged = peer.badTotal <= WARNINGS_MAX
     if (peer.bad < this.#limits.badMax && peer.badBytes < this.#limits.badBytesMax) return { isLogged, verdict: IN }
     const seconds = this.#limits.badTicks / TICKS_PER_SECOND
-    return { isLogged, verdict: this.#cut(peer, `it sent ${peer.bad} frames in ${seconds} s that cannot be read`) }
+    return { isLogged, verdict: this.#block(peer, `it sent ${peer.bad} frames in ${seconds} s that cannot be read`) }
   }
 
-  #cut(peer: Peer, why: string): Verdict {
+  #block(peer: Peer, why: string): Verdict {
     const { outTicks, outTicksMax } = this.#limits
-    const ticks = Math.min(outTicksMax, outTicks * 2 ** Math.min(peer.outs, 20))
-    peer.outs += 1
-    peer.outUntil = this.#tick + ticks
+    const ticks = Math.min(outTicksMax, outTicks * 2 ** Math.min(peer.blocks, 20))
+    peer.blocks += 1
+    peer.blockedUntil = this.#tick + ticks
     peer.bad = 0
     peer.badBytes = 0
     return { is: 'out', why: `${why}; blocked for ${ticks / TICKS_PER_SECOND} s` }
   }
 
-  #fill(peer: Peer): void {
+  #refill(peer: Peer): void {
     const { bytesMax, bytesPerSecond, framesMax, framesPerSecond } = this.#limits
     const seconds = (this.#tick - peer.filled) / TICKS_PER_SECOND
     peer.filled = this.#tick
-    // Room for requested pages stays until they come.
+    // The allowance for requested pages lasts until they arrive.
     peer.frames = Math.max(peer.frames, Math.min(framesMax, peer.frames + seconds * framesPerSecond))
     peer.bytes = Math.max(peer.bytes, Math.min(bytesMax, peer.bytes + seconds * bytesPerSecond))
   }
@@ -186,17 +186,17 @@ export class PeerRateLimiter {
   #peer(id: NodeId): Peer {
     const known = this.#peers.get(id)
     if (known) return known
-    if (this.#peers.size >= PEERS_MAX) this.#forgetOne()
+    if (this.#peers.size >= PEERS_MAX) this.#evictOne()
     const peer = new Peer(this.#limits, this.#tick)
     this.#peers.set(id, peer)
     return peer
   }
 
-  /** Forgets the oldest peer that is neither connected nor shut out, else the oldest that is not connected. */
-  #forgetOne(): void {
+  /** Evicts the oldest disconnected peer, preferring one that is not blocked. */
+  #evictOne(): void {
     const oldest = (fits: (peer: Peer) => boolean): NodeId | undefined =>
       this.#peers.entries().find(([, peer]) => !peer.isUp && fits(peer))?.[0]
-    const id = oldest(({ outUntil }) => outUntil <= this.#tick) ?? oldest(() => true)
+    const id = oldest(({ blockedUntil }) => blockedUntil <= this.#tick) ?? oldest(() => true)
     if (id !== undefined) this.#peers.delete(id)
   }
 }

@@ -25,29 +25,29 @@ import type { Scopes } from './item-view.ts'
 import type { TrustService } from './trust-service.ts'
 
 /**
- * Changes of one item, one after the other: a change reads the present versions before it writes, and two that read at
- * the same time would each replace the same version.
+ * Serialises the changes to each item. A change reads the current versions before it writes, so two concurrent changes
+ * would both replace the same version.
  */
 export class ItemQueue {
-  readonly #lines = new Map<ItemId, { start: () => void }[]>();
+  readonly #queues = new Map<ItemId, { start: () => void }[]>();
 
-  /** Runs `change` when the changes of this item that came before have ended. */
+  /** Runs `change` after all earlier changes to this item have finished. */
   *inTurn<Reply>(item: ItemId, change: () => Steps<Reply>): Steps<Reply> {
-    const line = this.#lines.get(item) ?? []
-    this.#lines.set(item, line)
+    const queue = this.#queues.get(item) ?? []
+    this.#queues.set(item, queue)
     const turn = { start: () => {} }
-    line.push(turn)
+    queue.push(turn)
     try {
-      if (line[0] !== turn)
+      if (queue[0] !== turn)
         yield (resume) => {
           turn.start = resume
         }
       return yield* change()
     } finally {
-      const wasFirst = line[0] === turn
-      line.splice(line.indexOf(turn), 1)
-      if (line.length === 0) this.#lines.delete(item)
-      else if (wasFirst) line[0]?.start()
+      const wasFirst = queue[0] === turn
+      queue.splice(queue.indexOf(turn), 1)
+      if (queue.length === 0) this.#queues.delete(item)
+      else if (wasFirst) queue[0]?.start()
     }
   }
 }
@@ -58,7 +58,7 @@ export interface Written<Reply> {
   readonly row?: number
 }
 
-/** Runs a change of an item in its turn. Returns when the caller can find what it wrote. */
+/** Runs a change to an item in its turn, and returns when the result is searchable. */
 export function* changing<Reply>(
   node: RequestContext,
   item: ItemId,
@@ -74,7 +74,7 @@ const REPLY_TICKS_MAX = 100
 
 interface RunningRequest {
   readonly steps: Steps<unknown>
-  /** The number of the call that the request waits for, and when it began. */
+  /** Sequence number and start tick of the call that the request is waiting for. */
   call: number
   since: number
 }
@@ -88,12 +88,12 @@ export class RequestRunner {
   #request = 0
   #tick = 0
 
-  /** `enqueue` puts a reply into the inbox of the engine, which takes it in its turn. */
+  /** `enqueue` puts a reply into the engine's inbox. */
   constructor(enqueue: (take: () => void) => void) {
     this.#enqueue = enqueue
   }
 
-  /** Requests under way. */
+  /** Number of requests in flight. */
   get open(): number {
     return this.#running.size
   }
@@ -115,10 +115,10 @@ export class RequestRunner {
   start(request: number, steps: Steps<unknown>): void {
     const running = { steps, call: 0, since: 0 }
     this.#running.set(request, running)
-    this.#go(request, running, () => steps.next())
+    this.#advance(request, running, () => steps.next())
   }
 
-  /** Waits for so many ticks: fewer than a reply may take. */
+  /** Waits for a number of ticks, which must be below `REPLY_TICKS_MAX`. */
   *pause(ticks: number): Steps<void> {
     yield (resume) => this.#pauses.push({ until: this.#tick + ticks, resume })
   }
@@ -131,16 +131,16 @@ export class RequestRunner {
     for (const { resume } of due) resume()
     for (const [request, running] of this.#running)
       if (this.#tick - running.since > REPLY_TICKS_MAX)
-        this.#go(request, running, () => running.steps.throw(timeout()))
+        this.#advance(request, running, () => running.steps.throw(timeout()))
   }
 
-  /** Refuses all that are open. */
+  /** Fails all open requests. */
   stop(error: SwarmError): void {
     this.#running.clear()
     for (const request of this.#callers.keys()) this.settle(request, failed(error))
   }
 
-  #go(request: number, running: RunningRequest, step: () => ReturnType<Steps<unknown>['next']>): void {
+  #advance(request: number, running: RunningRequest, step: () => ReturnType<Steps<unknown>['next']>): void {
     running.call += 1
     running.since = this.#tick
     const { call } = running
@@ -148,7 +148,7 @@ export class RequestRunner {
     try {
       next = step()
     } catch (error) {
-      // A fault in a request fails that request alone: no core has been touched.
+      // An exception fails only this request, because no core was in mid-step.
       this.#running.delete(request)
       return this.settle(request, failed(asSwarmError(error)))
     }
@@ -157,7 +157,7 @@ export class RequestRunner {
         this.#enqueue(() => {
           // A reply that comes after its time-out is dropped.
           if (running.call === call && this.#running.has(request))
-            this.#go(request, running, () => running.steps.next())
+            this.#advance(request, running, () => running.steps.next())
         }),
       )
     this.#running.delete(request)
@@ -165,7 +165,7 @@ export class RequestRunner {
   }
 }
 
-/** Runs steps outside the inbox: each goes on as soon as its reply is there. */
+/** Runs steps outside the inbox: each one continues as soon as its reply arrives. */
 export function runSteps<Reply>(steps: Steps<Reply>, done: Done<Reply>): void {
   let next
   try {
@@ -187,7 +187,7 @@ const timeout = (): SwarmError =>
 /** The background jobs as this node sees them. */
 export interface JobsReport {
   readonly audit: string
-  /** The node that has `horizon`; null: none yet. */
+  /** The node that runs `horizon`; null if none is assigned yet. */
   readonly holder: { readonly id: NodeId; readonly name: string } | null
   /** Items read so far for `fold` and `digest`; null between two runs. */
   readonly done: number | null
@@ -195,7 +195,7 @@ export interface JobsReport {
   readonly digest?: { readonly text: string; readonly digest: { readonly day: string; readonly isPart: boolean } }
 }
 
-/** What requests work with: the ports of this node, and what it knows of items and authors. */
+/** The context of request handlers: this node's ports, cores and trust data. */
 export interface RequestContext {
   readonly self: NodeId
   /** The name of this node. */
@@ -220,12 +220,12 @@ export interface RequestContext {
   readonly heads: (items: readonly ItemId[]) => Steps<readonly StoredRevision[]>
   /** All versions of an item. */
   readonly versions: (item: ItemId) => Steps<readonly Revision[]>
-  /** Items with versions that nothing replaces, by id. */
+  /** Items with conflicting versions, ordered by id. */
   readonly conflicts: (after: string, limit: number) => Steps<readonly ItemId[]>
-  /** Searches this node's index; `text` is searched for by its meaning too, where an embedder is set up. */
+  /** Searches this node's index. With an embedder, `text` is also used for vector search. */
   readonly find: (query: SearchQuery, text?: string) => Steps<readonly Candidate[]>
   readonly browse: (query: BrowseQuery) => Steps<BrowsePage>
-  /** Answers a question here or on the node that suits best; `search` is how this node searches. */
+  /** Answers a question here or on the best-suited node; `search` is the local search. */
   readonly lookUp: (question: LookUp, search: () => Steps<readonly Finding[]>) => Steps<LookedUp>
   /** Writes a version; returns when it is on the disk. */
   readonly record: (draft: Draft) => Steps<StoredRevision>
@@ -233,7 +233,7 @@ export interface RequestContext {
   readonly findable: (row: number) => Steps<void>
   /** Asks a node that has the module. */
   readonly askModule: (module: string, input: SentQuestion, reporter?: NodeId) => Steps<object>
-  /** Stores a part of a backup. */
+  /** Stores a batch of a backup. */
   readonly restore: (input: RestoreInput) => Steps<Restored>
   readonly jobs: () => Steps<JobsReport>
   readonly perform: (effects: readonly Effect[]) => void

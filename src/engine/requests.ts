@@ -1,6 +1,6 @@
 import type { NodeId, Steps } from '../common/index.ts'
 import type { SentQuestion } from '../router/index.ts'
-import { approve, block, ignore, knock, listPending, makeTicket, rekey, revoke, setGuest } from './admitting.ts'
+import { approve, block, ignore, knock, listPending, createTicket, rekey, revoke, setGuest } from './admitting.ts'
 import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
 import { getItem, itemHistory, itemVersion, listConflicts } from './versions.ts'
 import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
@@ -34,7 +34,7 @@ import {
   writeSetting,
 } from './swarm-requests.ts'
 
-/** All requests that a node answers, by kind. A function that waits for nothing returns its reply itself. */
+/** The handler of each kind of request. A handler is a generator, or a plain function if it never waits. */
 const handlers = {
   resolve,
   guide,
@@ -78,7 +78,7 @@ const handlers = {
   approve,
   ignore,
   'refuse-join': block,
-  ticket: makeTicket,
+  ticket: createTicket,
   'set-guest': setGuest,
   revoke,
   rekey,

@@ -39,10 +39,10 @@ import { countCopies } from './versions.ts'
 
 /** Characters of a failing fix that are shown: enough to recognise it. */
 const TRIED_CHARS = 200
-/** Failing fixes that are named. */
+/** Maximum number of failing fixes listed. */
 const AVOIDED_MAX = 3
 
-/** An adapted solution, with the action that it had. */
+/** An adapted solution, with its original action. */
 type Adaptation = Adapted & {
   readonly action: string
   /** The action or a command was adapted, not only the cause or the check. */
@@ -51,20 +51,20 @@ type Adaptation = Adapted & {
 const instructionText = ({ action, commands = [] }: Pick<Adapted['solution'], 'action' | 'commands'>): string =>
   [action, ...commands.map(({ run }) => run)].join('\n')
 
-/** Input of an answer: the best matches. `matched` counts all that were above the floor. */
+/** The best matches, from which an answer is built. `matched` counts all matches above the confidence floor. */
 interface Found {
   readonly matches: readonly Weighed[]
-  /** Matches that did not help those who tried them. */
+  /** Matches that failed for the users who tried them. */
   readonly failing: readonly Weighed[]
   /** Matches for the same problem that wait for a review. */
   readonly held: number
   readonly heads: readonly StoredRevision[]
   readonly matched: number
-  /** Versions that stand beside the shown one, by item. */
+  /** Number of conflicting versions, by item. */
   readonly others: ReadonlyMap<ItemId, number>
   /** The fit of each item to the environment of the question. */
   readonly fits: ReadonlyMap<ItemId, Fit>
-  /** Show known fixes alone. All matches are considered then. */
+  /** Show only known fixes; `matches` then holds all matches. */
   readonly strict?: boolean | undefined
   readonly limit?: number
 }
@@ -162,14 +162,14 @@ export function answerOf(
   }
 }
 
-/** Candidates the index is asked for: enough for the ranking to correct the order of BM25. */
+/** Candidates requested from the index: enough for the ranking to correct the BM25 order. */
 export const CANDIDATES = 30
 /** Fixes in an answer, unless the caller asks for another number. */
 const LIMIT = 3
 /** Weight of an item that is meant for another environment. */
-const MISFIT = 0.6
+const MISFIT_WEIGHT = 0.6
 /** Added for each condition of an item that is met: of two equal items the more specific one comes first. */
-const NARROWER = 0.01
+const SPECIFICITY_BONUS = 0.01
 
 /** Answers an error with the fixes that helped against it. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
@@ -186,13 +186,13 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   const audience = node.scopes.audience(input)
   const question = errorLookUp(input, problem, audience.projects)
   const { by, matches } = yield* node.lookUp(question, () => findMatches(node, problem))
-  // Matches are names of items. Their text and its trust are this node's own.
+  // A peer returns only item ids. Text and trust always come from this node.
   const { failing, heads, held, missing, offered } = yield* readMatches(node, problem, audience, matches)
 
   const fits = fitsOf(heads, withRuntimes(input.env ?? {}, problem))
   const ranked = inOrder(offered, fits)
   const { limit = LIMIT, strict = false } = input
-  // Which of them are known fixes is certain only when they are read, so `strict` takes all.
+  // A match is certain to be a known fix only once its item is screened, so `strict` keeps all of them.
   const shown = strict ? ranked : ranked.slice(0, limit)
   const ids = shown.map(({ match }) => match.item)
   const others = yield* countCopies(node, ids)
@@ -210,14 +210,14 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   return {
     answer: { ...answer, ...nodesOf(by, node) },
     items: answer.fixes.map(({ id }) => id),
-    met: isForAll(heads, ids) ? sampleOf(problem) : undefined,
+    met: areSwarmWide(heads, ids) ? sampleOf(problem) : undefined,
     missing: by.some(({ node: id }) => id !== node.self) ? missing : 0,
   }
 }
 
 export const TOPIC = /^[a-z0-9][a-z0-9.+#-]{0,39}$/
 
-/** errorLookUp makes the question to the nodes. */
+/** errorLookUp builds the question for the router. */
 function errorLookUp(input: ResolveInput, problem: Problem, projects: readonly string[]): LookUp {
   const { command, exitCode, isLocal = false, report, text, trace } = input
   const isSmall = (text?.length ?? 0) + (report ? JSON.stringify(report).length : 0) <= TEXT_CHARS_MAX
@@ -233,7 +233,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, projects: readonly s
   }
 }
 
-/** nodesOf returns the field `nodes` of an answer: none when only this node searched. */
+/** nodesOf returns the `nodes` field of an answer, which is omitted if only this node searched. */
 export function nodesOf(
   by: readonly Part[],
   { name, nameOf, self }: Pick<RequestContext, 'name' | 'nameOf' | 'self'>,
@@ -248,13 +248,13 @@ export function nodesOf(
   return { nodes: by.map(shown) }
 }
 
-/** withBehind adds the field `behind`: revisions on their way here, among which may be a better answer. */
+/** withBehind adds the `behind` field: the number of revisions not fetched yet, which may include a better answer. */
 export const withBehind = <Shown extends object>(
   answer: Shown,
   behind: number,
 ): Shown & { readonly behind?: number } => (behind === 0 ? answer : { ...answer, behind })
 
-/** Searches this node's items for another node, which writes its own answer. Private items are left out. */
+/** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */
 export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Steps<readonly Finding[]> {
   const problem = understand(input)
   if (isEmpty(problem)) return []
@@ -266,7 +266,7 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
 
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
 
-/** Searches this node's index, and ranks what it has by what the errors say. */
+/** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
 function* findMatches(node: RequestContext, problem: Problem): Steps<readonly Finding[]> {
   const candidates = yield* node.find({ ...problem.query, limit: CANDIDATES }, askedText(problem))
   return rank(problem, candidates)
@@ -294,7 +294,7 @@ function* readMatches(node: RequestContext, problem: Problem, audience: Audience
   }
 }
 
-/** Whether an item says what to do, this project may see it, and the error fills the slots of its fix. */
+/** Returns true if an item says what to do, the audience may see it, and the error fills the slots of its fix. */
 function isAnswer(problem: Problem, audience: Audience, body: string): boolean {
   const item = readItem(body)
   if (!item) return isOffered({}, audience)
@@ -303,7 +303,7 @@ function isAnswer(problem: Problem, audience: Audience, body: string): boolean {
   return filledIn(item, problem.detail.primary) !== undefined
 }
 
-/** Runtimes named in the text count unless the caller names others. */
+/** Adds the runtimes named in the text; those that the caller gives take precedence. */
 const withRuntimes = (env: Environment, { environment }: Problem): Environment => ({
   ...env,
   runtime: { ...Object.fromEntries(environment.map(({ name, version }) => [name, version])), ...env.runtime },
@@ -312,17 +312,17 @@ const withRuntimes = (env: Environment, { environment }: Problem): Environment =
 const fitsOf = (heads: readonly StoredRevision[], env: Environment): ReadonlyMap<ItemId, Fit> =>
   new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body)?.applies, env)]))
 
-/** The most credible first, corrected by how each fits the environment. */
+/** Sorts by weight, adjusted for how well each item fits the environment. */
 function inOrder(all: readonly Weighed[], fits: ReadonlyMap<ItemId, Fit>): readonly Weighed[] {
-  const worth = ({ match: { item }, weight }: Weighed): number => {
+  const score = ({ match: { item }, weight }: Weighed): number => {
     const { met, misfits } = fits.get(item) ?? { met: 0, misfits: [] }
-    return weight * (misfits.length > 0 ? MISFIT : 1) + NARROWER * Math.min(met, 3)
+    return weight * (misfits.length > 0 ? MISFIT_WEIGHT : 1) + SPECIFICITY_BONUS * Math.min(met, 3)
   }
-  return all.toSorted((a, b) => worth(b) - worth(a))
+  return all.toSorted((a, b) => score(b) - score(a))
 }
 
-/** An outcome goes to the whole swarm: the error may go with it only where all may see what was shown. */
-const isForAll = (heads: readonly StoredRevision[], shown: readonly ItemId[]): boolean =>
+/** Outcomes go to all nodes, so one may include the error only if every shown item is swarm-wide. */
+const areSwarmWide = (heads: readonly StoredRevision[], shown: readonly ItemId[]): boolean =>
   heads
     .filter(({ revision }) => shown.some((item) => item === revision.item))
     .every(({ revision }) => visibilityOf(readItem(revision.body) ?? {}) === 'swarm')
@@ -330,7 +330,7 @@ const isForAll = (heads: readonly StoredRevision[], shown: readonly ItemId[]): b
 /** Candidates that are explained. */
 const EXPLAINED_MAX = 30
 
-/** Shows what was read out of an error and how each candidate was judged, those that are not offered included. */
+/** Shows how an error was parsed and how each candidate was judged, including those that are not offered. */
 export function* explain(node: RequestContext, input: ResolveInput): Steps<Explanation> {
   const problem = understand(input)
   const audience = node.scopes.audience(input)
@@ -362,15 +362,15 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
           state: verdict.state,
           belief: roundedBelief(verdict),
           believed: Math.round(match.confidence * verdict.belief * 1000) / 1000,
-          held: verdict.why ?? heldBack(problem, audience, head),
+          held: verdict.why ?? whyNotOffered(problem, audience, head),
         },
       ]
     }),
   }
 }
 
-/** The reason, beside trust, for which an item is not offered. */
-function heldBack(problem: Problem, audience: Audience, { revision }: StoredRevision): string | null {
+/** Returns the reason, other than trust, why an item is not offered. */
+function whyNotOffered(problem: Problem, audience: Audience, { revision }: StoredRevision): string | null {
   const item = readItem(revision.body)
   if (!item) return 'a newer version wrote it'
   if (!isOffered(item, audience)) return 'it belongs to another project'

@@ -10,16 +10,16 @@ import { changing, type RequestContext, type Written } from './request-context.t
 import { CANDIDATES } from './resolve.ts'
 import { noItem } from './versions.ts'
 
-/** Known fixes of the same problem that are named to the author of another one. */
+/** Maximum number of known fixes for the same problem listed in the reply. */
 const SIMILAR_MAX = 3
 
-/** Kinds that are known by a name of their own, whatever their text. */
+/** Kinds that are identified by a name (slug or question) instead of their text. */
 const NAMED: ReadonlySet<Item['kind']> = new Set(['guide', 'qa'])
 
-/** States of items whose author does not count here: this node treats them as unknown. */
-const DISOWNED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
+/** States of items from excluded authors; sharing treats such items as unknown. */
+const EXCLUDED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
 
-/** What the caller gave, checked and without secrets. */
+/** The caller's input, validated and redacted. */
 type Contribution = Readonly<ReturnType<typeof contributionOf>>
 
 /** Adds an item, or a new version of a known one. */
@@ -50,7 +50,7 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   return {
     draft: { item: known, body, deleted: false, isPrivate: visibilityOf(item) === 'private' },
     item,
-    /** The id that the text gives it; `draft` may have the id of an export. */
+    /** The id derived from the text; `draft` may have the exported id instead. */
     id,
     imported,
     report: { redacted, ...(shortened.length > 0 ? { shortened } : {}) },
@@ -58,9 +58,9 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
 }
 
 /**
- * Writes an item unless it is known. A guide or an answer with another text becomes a new version: it replaces the
- * present one of the same owner, and stands beside that of another owner, whose text its author may not have seen. An
- * imported item replaces older versions only, unless it is restored.
+ * Writes an item unless it is known. A guide or answer with different text becomes a new version: it replaces the
+ * current one if both have the same owner, and otherwise conflicts with it, because the author may not have seen it. An
+ * imported item replaces only older versions, unless `restore` is set.
  */
 function* write(node: RequestContext, given: Contribution): Steps<Written<Shared>> {
   const { imported, item, report } = given
@@ -68,10 +68,10 @@ function* write(node: RequestContext, given: Contribution): Steps<Written<Shared
   const heads = yield* node.heads([...new Set([given.draft.item, given.id])])
   const head = (heads.find(({ revision }) => revision.item === given.draft.item) ?? heads[0])?.revision
   const draft = head && isItemId(head.item) ? { ...given.draft, item: head.item } : given.draft
-  const isDisowned = DISOWNED.has(node.trust.verdict(draft.item).state)
+  const isExcluded = EXCLUDED.has(node.trust.verdict(draft.item).state)
   const compared = head && imported && compareImport(head, item, imported)
-  // A fix that `learn` finds in the past has no time: it is older than a deletion.
-  const isOld = compared ? compared === 'older' || isDisowned : head?.deleted && item.provenance.source === 'import'
+  // A fix that `learn` finds in past sessions has no timestamp, so it counts as older than a deletion.
+  const isOld = compared ? compared === 'older' || isExcluded : head?.deleted && item.provenance.source === 'import'
   if (head && isOld && !imported?.restore) {
     const visibility = visibilityOf(readItem(head.body) ?? {})
     return { reply: { id: draft.item, duplicate: true, kept: true, visibility, ...report } }
@@ -79,7 +79,7 @@ function* write(node: RequestContext, given: Contribution): Steps<Written<Shared
   if (!head) return yield* writeNew(node, given, draft)
   const replacement = { ...draft, ...following([head]) }
   if (head.deleted) return yield* writeNew(node, given, replacement)
-  if (isDisowned) return yield* writeNew(node, given, draft)
+  if (isExcluded) return yield* writeNew(node, given, draft)
 
   const present = readItem(head.body)
   const isOther = compared
@@ -96,14 +96,14 @@ function* write(node: RequestContext, given: Contribution): Steps<Written<Shared
   return { reply: { id: draft.item, duplicate: true, visibility: visibilityOf(present ?? {}), ...report } }
 }
 
-/** Writes an item that has no version here, unless the same fix is known with more or less of the error's output. */
+/** Writes an item that has no usable version here, unless the same fix exists with a longer or shorter error sample. */
 function* writeNew(
   node: RequestContext,
   { item, report }: Contribution,
   draft: Contribution['draft'],
 ): Steps<Written<Shared>> {
   const sample = item.kind === 'fix' ? item.error?.sample : undefined
-  // Imports may have thousands of lines: these are not compared.
+  // Imports skip the comparison, because they may have thousands of lines.
   if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
   const { same, similar } = yield* findSimilar(node, understand({ text: sample }), item, draft.item)
   if (same) return { reply: { id: same.id, duplicate: true, visibility: same.visibility, ...report } }
@@ -149,11 +149,11 @@ function* record(
   return { row, reply: { id: draft.item, duplicate: false, visibility: visibilityOf(item), ...report } }
 }
 
-/** Lets more people see an item than see it now, or moves it from one project to another. */
+/** Widens an item's visibility, or moves it from one project to another. */
 export const publish = (node: RequestContext, input: Widen): Steps<Shared> =>
   changing(node, input.id, () => widen(node, input))
 
-/** The text stays, without what counts as a secret today. */
+/** Keeps the text, but redacts it again by the current rules. */
 function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
   const [head] = yield* node.heads([input.id])
   const scope = node.scopes.of(input)
@@ -176,8 +176,8 @@ function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
 }
 
 /**
- * Compares an imported item with the present version. `same`: the text is known. `older`: the present version replaced
- * it or was written later, as it is taken to be when the export has no time.
+ * Compares an imported item with the current version. `same`: the text is known. `older`: the current version replaced
+ * it or is more recent, which is assumed if the export has no timestamp.
  */
 function compareImport(present: Revision, item: Item, line: Exported): 'same' | 'older' | 'newer' {
   const known = present.deleted ? undefined : readItem(present.body)
@@ -190,7 +190,7 @@ function compareImport(present: Revision, item: Item, line: Exported): 'same' | 
   return known && line.at === since ? 'same' : line.at > since ? 'newer' : 'older'
 }
 
-/** A text for a few cannot become a version of an item that more may see: they would see it too. */
+/** A text with narrower visibility cannot become a version of a wider item, because that would reveal it. */
 const narrower = (present: Visibility): SwarmError =>
   new SwarmError(
     'SWARM_CONFLICT',
@@ -198,14 +198,14 @@ const narrower = (present: Visibility): SwarmError =>
     'Use another name or question, or the same visibility.',
   )
 
-/** hasSameContent compares two versions without author, time, scope and order of fields. */
+/** hasSameContent compares two versions, ignoring author, time, scope and field order. */
 export const hasSameContent = (a: Item, b: Item): boolean => contentText(a) === contentText(b)
 
 function contentText({ provenance: _provenance, scope: _scope, ...rest }: Item): string {
   return JSON.stringify(sorted(rest))
 }
 
-/** Items are at most ITEM_DEPTH_MAX deep. */
+/** Sorts object keys recursively. The depth is bounded by ITEM_DEPTH_MAX. */
 function sorted(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(sorted)
@@ -217,7 +217,7 @@ function sorted(value: unknown): unknown {
   )
 }
 
-/** isSameFix says whether two fixes are one, though one of them came with more of the error's output. */
+/** isSameFix returns true if two fixes differ only in how much of the error output they include. */
 export function isSameFix(a: Item, b: Item): boolean {
   const [x, y] = [a.error, b.error]
   if (a.kind !== 'fix' || b.kind !== 'fix' || !x?.message || !y?.message || !a.solution || !b.solution) return false

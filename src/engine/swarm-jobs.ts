@@ -7,9 +7,10 @@ import { settingOf, type SwarmState } from '../cluster/leadership/index.ts'
 import { GcWatermarkJob, type KnowledgeMessage, type Replica } from '../knowledge/index.ts'
 
 /*
- * Background jobs. The leader assigns `horizon` to one node; two that hold it for a moment do no harm, since a watermark
- * only grows. Every node computes `audit`, `fold` and `digest` from its own copy when it is asked. Only the holder of
- * `horizon` also does so unasked, so that one log of the swarm has the results and the other nodes stay idle.
+ * Background jobs. The leader assigns `horizon` (the garbage-collection watermark) to one node; a brief overlap of two
+ * holders is harmless, because the watermark only advances. Every node computes `audit`, `fold` and `digest` from its
+ * own copy on request. Only the holder of `horizon` also runs them unprompted, so one log has the results and the other
+ * nodes stay idle.
  */
 
 /** An item with the error it was written for. */
@@ -27,7 +28,7 @@ interface ReadError {
   readonly template: string
 }
 
-/** similarGroups suggests items that may be about one problem. Whether one fix helps against both shows when it is tried. */
+/** similarGroups suggests items that may be about the same problem. Only trying a fix shows whether it solves both. */
 export const similarGroups = (items: readonly WithError[]): readonly SimilarGroup[] =>
   groupErrors(items.flatMap(readError))
 
@@ -37,7 +38,7 @@ function readError({ error, id, title }: WithError): readonly ReadError[] {
   return primary && primary.template !== '' ? [{ id, title, tool: primary.tool, template: primary.template }] : []
 }
 
-/** Items whose errors of one tool read alike: they may be one problem. */
+/** Items with similar errors from the same tool, which may be duplicates. */
 export type SimilarGroup = ReturnType<typeof groupErrors>[number]
 function groupErrors(read: readonly ReadError[]) {
   return [...Map.groupBy(read, ({ tool }) => tool)].flatMap(([tool, all]) =>
@@ -52,7 +53,7 @@ function groupErrors(read: readonly ReadError[]) {
   )
 }
 
-/** The newest items that a job reads. */
+/** Maximum number of items that a job reads, newest first. */
 const ITEMS_MAX = 5_000
 const PAGE = 50
 const TOOLS_MAX = 5
@@ -92,7 +93,7 @@ export function* makeDigest(
       tried: sum(({ trust }) => trust.evidence.tried),
       worked: sum(({ trust }) => trust.evidence.worked),
     },
-    /** Items with versions that stand beside each other at this moment. */
+    /** Items that currently have conflicting versions. */
     conflicts,
     /** There were more items than were counted. */
     isPart: read >= ITEMS_MAX,
@@ -110,7 +111,7 @@ export function digestText({ conflicts, day, isPart, items, outcomes }: Digest):
   ].join('; ')
 }
 
-/** Finds fixes whose errors read alike. They may be about one problem, which a person decides. */
+/** Finds fixes with similar errors. A user decides whether they are duplicates. */
 export function* findSimilarErrors(
   node: RequestContext,
   onProgress: (items: number) => void,
@@ -125,7 +126,7 @@ export const similarText = (groups: readonly SimilarGroup[]): string =>
     ? 'no similar errors'
     : `groups of possible duplicates: ${groups.length}; see \`mcp-swarm knowledge alike\``
 
-/** Hands over the newest items, page by page and without private ones, and returns how many were read. */
+/** Passes the newest items to `take`, page by page and skipping private ones. Returns how many were read. */
 function* readItems(
   node: RequestContext,
   filter: Omit<ListInput, 'cursor' | 'limit'>,
@@ -139,13 +140,13 @@ function* readItems(
     cursor = page.next
     read += page.items.length
     onProgress(read)
-    // A job leaves the processor to requests.
+    // Yields the CPU to requests.
     if (cursor !== null) yield* node.pause(1)
   }
   return read
 }
 
-/** A job of the swarm began on this node, ended here, or has a result. */
+/** A job started or stopped on this node, or produced a result. */
 export interface JobEvent {
   readonly type: 'job'
   readonly job: 'horizon' | 'fold' | 'digest'
@@ -155,11 +156,11 @@ export interface JobEvent {
 
 interface SwarmJobsParts {
   readonly replica: Pick<Replica, 'conflicts' | 'digest'>
-  /** Connected now. */
+  /** Returns the connected peers. */
   readonly peers: () => readonly NodeId[]
   /** Milliseconds since 1970, as the members agree on it. */
   readonly now: () => number
-  /** Grows when an item is stored or becomes findable. */
+  /** Increases when an item is stored or indexed. */
   readonly version: () => number
   readonly run: <Reply>(steps: Steps<Reply>, done: Done<Reply>) => void
   readonly onEvent: (event: JobEvent) => void
@@ -168,24 +169,26 @@ interface SwarmJobsParts {
 const SECOND_TICKS = 10
 /** Seconds after which a different digest is reported. Nodes that sync agree sooner. */
 const DIFFERS_S = 60
-/** Seconds between two readings of the items, and from the start to the first that no caller asked for. */
-const READ_S = 60
-/** Longest wait of a caller for the reading that it began, ticks. A longer reading goes on, and reports its progress. */
+/** Minimum interval between scans of the items, and the delay before the first unprompted one. Seconds. */
+const SCAN_S = 60
+/**
+ * Longest time that a caller waits for the scan it started, ticks. A longer scan continues and reports its progress.
+ */
 const WAIT_TICKS = 10
 
 export class SwarmJobs {
   readonly #node: RequestContext
   readonly #parts: SwarmJobsParts
-  /** Peers with another digest than this node, and the second since which they have it. */
+  /** Peers whose digest differs from this node's, with the second at which it began to differ. */
   readonly #differs = new Map<NodeId, number>()
   /** The last result of `audit` in the log. */
   #logged = ALL_SAME
   /** Null while another node has the job. */
   #horizon: GcWatermarkJob | null = null
-  #read: Pick<JobsReport, 'digest' | 'fold'> & { readonly version?: number } = {}
+  #results: Pick<JobsReport, 'digest' | 'fold'> & { readonly version?: number } = {}
   /** Items read so far; null between two runs. */
-  #reading: number | null = null
-  #readAt = 0
+  #scanned: number | null = null
+  #nextScanSecond = 0
   #tick = 0
 
   constructor(node: RequestContext, parts: SwarmJobsParts) {
@@ -193,19 +196,19 @@ export class SwarmJobs {
     this.#parts = parts
   }
 
-  /** Why the swarm cannot agree on forgetting more deletions; null when it can, or another node asks. */
+  /** Why the garbage-collection watermark cannot advance; null if it can, or if another node runs the job. */
   get forgettingHeldUp(): string | null {
     return this.#horizon?.why ?? null
   }
 
-  /** Reads the items if the last results are outdated. */
+  /** Returns the state of the jobs, after starting a scan if the last results are stale. */
   *report(): Steps<JobsReport> {
     const { coordinator, name, nameOf, pause, self } = this.#node
-    if ((this.#isNewDay || this.#read.version !== this.#parts.version()) && this.#readItems())
-      for (let tick = 0; tick < WAIT_TICKS && this.#reading !== null; tick++) yield* pause(1)
+    if ((this.#isNewDay || this.#results.version !== this.#parts.version()) && this.#startScan())
+      for (let tick = 0; tick < WAIT_TICKS && this.#scanned !== null; tick++) yield* pause(1)
     const id = coordinator.state?.jobs['horizon']?.node
     const holder = id === undefined ? null : { id, name: id === self ? name : nameOf(id) }
-    return { ...this.#read, audit: this.#audit, holder, done: this.#reading }
+    return { ...this.#results, audit: this.#audit, holder, done: this.#scanned }
   }
 
   tick(): void {
@@ -220,7 +223,7 @@ export class SwarmJobs {
     }
     if (!state || !this.#horizon) return
     if (!state.frozen) perform(this.#horizon.tick(this.#members(state)))
-    if (this.#isNewDay && this.#second >= READ_S) this.#readItems()
+    if (this.#isNewDay && this.#second >= SCAN_S) this.#startScan()
     const audit = this.#audit
     if (audit !== this.#logged) note(audit === ALL_SAME ? 'info' : 'warn', `audit: ${audit}`)
     this.#logged = audit
@@ -245,10 +248,10 @@ export class SwarmJobs {
   }
 
   get #isNewDay(): boolean {
-    return this.#read.digest?.digest.day !== dayBefore(this.#parts.now())
+    return this.#results.digest?.digest.day !== dayBefore(this.#parts.now())
   }
 
-  /** Names the nodes that hold other knowledge for long. */
+  /** Names the peers whose knowledge has differed from this node's for a long time. */
   get #audit(): string {
     const late = [...this.#differs].filter(([, since]) => this.#second - since >= DIFFERS_S)
     const names = late.map(([peer]) => this.#node.nameOf(peer)).sort()
@@ -268,13 +271,13 @@ export class SwarmJobs {
     }
   }
 
-  /** Begins to make `digest` and `fold`. Returns false while they are being made, or were a moment ago. */
-  #readItems(): boolean {
-    if (this.#reading !== null || this.#second < this.#readAt) return false
-    this.#reading = 0
+  /** Starts a scan for `digest` and `fold`. Returns false if one is running or has just finished. */
+  #startScan(): boolean {
+    if (this.#scanned !== null || this.#second < this.#nextScanSecond) return false
+    this.#scanned = 0
     this.#parts.run(this.#makeResults(), () => {
-      this.#reading = null
-      this.#readAt = this.#second + READ_S
+      this.#scanned = null
+      this.#nextScanSecond = this.#second + SCAN_S
     })
     return true
   }
@@ -282,11 +285,11 @@ export class SwarmJobs {
   *#makeResults(): Steps<void> {
     const { now, onEvent, replica } = this.#parts
     const version = this.#parts.version()
-    const onProgress = (items: number): void => void (this.#reading = items)
+    const onProgress = (items: number): void => void (this.#scanned = items)
     const digest = yield* makeDigest(this.#node, { conflicts: replica.conflicts, now: now() }, onProgress)
     const groups = yield* findSimilarErrors(this.#node, onProgress)
     const made = { digest: { text: digestText(digest), digest }, fold: { text: similarText(groups), groups } }
-    this.#read = { ...made, version }
+    this.#results = { ...made, version }
     for (const job of ['digest', 'fold'] as const) onEvent({ type: 'job', job, state: 'done', text: made[job].text })
   }
 }

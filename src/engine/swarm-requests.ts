@@ -29,7 +29,7 @@ import type { LeaderView, SettingView } from './answers/index.ts'
 import { leaderView } from './node-status.ts'
 import type { RequestContext } from './request-context.ts'
 
-/* Requests about the swarm itself. The leader answers those that change something, and checks the right to do so too. */
+/* Requests about the swarm itself. Changes go to the leader, which checks this node's permission again. */
 
 interface Settings {
   readonly settings: readonly SettingView[]
@@ -66,7 +66,7 @@ export function* writeSetting(
   node: RequestContext,
   { expect, idempotencyKey, key, value }: WriteSetting,
 ): Steps<SettingView> {
-  checkRight(node)
+  checkPermission(node)
   unwrap(checkSettingKey(key))
   const checked = value === undefined ? null : unwrap(checkSetting(key, value))
   const command = { do: 'set', key, value: checked, expect, at: 0, by: node.self } as const
@@ -85,9 +85,9 @@ export function* writeSetting(
     : new SwarmError('SWARM_TOO_LARGE', 'there are too many settings already', 'Remove one first.')
 }
 
-/** Hands leadership to a voter, or to any. */
+/** Transfers leadership to the named voter, or to any voter. */
 export function* stepDown(node: RequestContext, { to }: { readonly to: string | null }): Steps<LeaderView> {
-  checkRight(node)
+  checkPermission(node)
   const next = to === null ? null : memberNamed(to, membersOf(node)).node
   const { outcome } = yield* askLeader(node, 'step-down', { do: 'step-down', to: next })
   if (outcome.ok) return showLeader(node)
@@ -97,8 +97,8 @@ export function* stepDown(node: RequestContext, { to }: { readonly to: string | 
 }
 
 export function* removeNode(node: RequestContext, { node: name }: { readonly node: string }): Steps<LeaderView> {
-  checkRight(node)
-  // A machine that was set up again has the name of its former self, which may be no member any more.
+  checkPermission(node)
+  // A reinstalled machine shares its name with its old identity, which may already have left the roster.
   const roster = membersOf(node)
   const gone = node.members().flatMap(({ health, id, name: called }) => {
     if (!isGone({ health }) || ![id, called].includes(name)) return []
@@ -127,7 +127,7 @@ export function* drainNode(
   node: RequestContext,
   { node: name, on }: { readonly node: string; readonly on: boolean },
 ): Steps<LeaderView> {
-  checkRight(node)
+  checkPermission(node)
   return yield* command(node, { do: 'drain', node: memberNamed(name, membersOf(node)).node, on })
 }
 
@@ -137,11 +137,11 @@ export function recover({ coordinator, perform }: RequestContext, { look }: { re
   return unwrap(result)
 }
 
-/** Leaves for good; answered in 3 s at most, when this node is no member any more or with the reason why it is. */
+/** Leaves the swarm permanently. Replies within 3 s, with the reason if this node is still a member. */
 export const leave = ({ coordinator, perform }: RequestContext): Steps<Left> =>
   waitFor((done) => perform(coordinator.leave(done)))
 
-/** Counts one use of a join token. Fails when there is none left, or no leader. */
+/** Counts one use of a join token. Fails if no use is left or there is no leader. */
 export function redeem(node: RequestContext, { node: joining, ticket, until, uses }: Redeem, done: Done<void>): void {
   const command = { do: 'redeem', ticket, node: joining, uses, until, at: 0 } as const
   sendCommand(node, `redeem ${ticket} ${joining.slice(-12)}`, command, (result) => {
@@ -170,7 +170,7 @@ export function sendCommand(
   perform(coordinator.ask(key, { do: 'command', command }, done))
 }
 
-/** `key`: repeated questions with one key count once. */
+/** `key`: an idempotency key; random by default. */
 function askLeader(node: RequestContext, what: string, question: AskBody, key: string | null = null): Steps<Reply> {
   const { coordinator, perform, random, self } = node
   const part = (): string => random.below(0x1_0000_0000).toString(16)
@@ -186,7 +186,7 @@ function* command(node: RequestContext, change: Command): Steps<LeaderView> {
 }
 
 /** Throws when the leader does not accept commands of this node. */
-function checkRight({ self, trust }: RequestContext): void {
+function checkPermission({ self, trust }: RequestContext): void {
   if (!trust.authors.mayGovern(self, trust.now)) throw NOT_AUTHORIZED
 }
 
@@ -224,14 +224,14 @@ const viewOf = (key: string, { setting }: Reply): SettingView => ({
   local: false,
 })
 
-/** Other nodes may have written the value. Documents are needed for every answer and change rarely. */
+/** Strips control characters, because peers write these values. Cached, because every answer reads the documents. */
 const parsed = remembering((text) => ({ value: plainDeep(JSON.parse(text) as unknown) }), {
   charsMax: 10_000,
   totalMax: 500_000,
 })
 const valueIn = (text: string | null): unknown => (text === null ? null : parsed(text).value)
 
-interface Called {
+interface NamedMember {
   readonly node: NodeId
   readonly name: string
   readonly member?: string
@@ -240,18 +240,18 @@ interface Called {
 const membersOf = ({ coordinator }: RequestContext): readonly SwarmState['roster'][MemberId][] =>
   Object.values(coordinator.state?.roster ?? {})
 
-const memberNamed = <One extends Called>(name: string, all: readonly One[]): One =>
-  memberCalled(
+const memberNamed = <One extends NamedMember>(name: string, all: readonly One[]): One =>
+  findMember(
     all,
     name,
     (called) => new SwarmError('SWARM_NOT_FOUND', `no member is called ${called}`, 'See `mcp-swarm nodes`.'),
   )
 
-/** Ids that an error lists. */
+/** Maximum number of ids listed in an error. */
 const IDS_MAX = 5
 
-/** memberCalled returns the one member with this name, id, or start of an id. */
-export function memberCalled<One extends Called>(
+/** findMember returns the one member with this name, id or id prefix. */
+export function findMember<One extends NamedMember>(
   all: readonly One[],
   name: string,
   unknown: (called: string) => SwarmError,

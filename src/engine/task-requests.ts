@@ -17,12 +17,12 @@ import type { Answer, Called, Explanation, GuideAnswer, NewTaskRequest } from '.
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 
-/* Durable tasks of this node: its disk, its peers, its own answers, and the requests about them. */
+/* Connects the task service to this node's disk, peers and handlers, and answers requests about tasks. */
 
 interface TaskServiceParts {
   readonly members: Members
   readonly coordinator: Coordinator
-  /** Makes a callback for a port, whose reply is taken in the order of the inbox. */
+  /** Wraps a port's callback so that its reply goes through the inbox. */
   readonly queued: <Value>(take: Done<Value>) => Done<Value>
   readonly send: (to: NodeId, message: TaskMessage) => void
   readonly request: (request: { readonly kind: TaskKind; readonly input: unknown }, done: Done<unknown>) => void
@@ -64,7 +64,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
           queued(done)(ok(outboundJson(outbound('peers', 'swarm', reply).value)))
         })
       },
-      // Watchers of this node see no copies for other owners.
+      // Local subscribers do not see the copies that this node holds for other owners.
       onChange: ({ answer, asker, id, node: worker, state }) => {
         const owner = ownerOf({ admission })
         if (!asker.startsWith(`${owner}:`)) return
@@ -96,7 +96,7 @@ export function* cancelTask(node: RequestContext, input: Called<{ readonly id: s
   return viewOf(node, yield* node.tasks.cancel(input.id, askerOf(node, input)))
 }
 
-/** The question as a second node keeps it: without secrets, and with a key for its project. */
+/** Returns the question as other nodes store it: redacted, and with a key instead of the project's URL. */
 function questionOf(
   { scopes }: RequestContext,
   { input }: Pick<NewTaskRequest, 'input'>,
@@ -105,13 +105,13 @@ function questionOf(
   // Clones of a project in one swarm have the same first key, whatever swarms their nodes were in before.
   const projects = scopes.keys(project).slice(0, 1)
   const question = outbound('peers', 'swarm', { ...rest, projects, forOthers: true }).value
-  // In the form of version 0.1.0, so that a retry after an update is recognised.
+  // Uses the format of release 0.1.0, so that a retry after an upgrade is recognised.
   const { value } = redactDeep(rest)
   const named = project === undefined ? value : { ...value, project: withoutPassword(project) }
   return { input: outboundJson(question), sameAs: JSON.stringify({ ...named, forOthers: true }) }
 }
 
-/** Nodes of one owner know the same callers. Without admission all nodes are one owner's. */
+/** Nodes of one owner share their callers. Without admission, all nodes have the same owner. */
 const ownerOf = ({ admission }: Pick<RequestContext, 'admission'>): string => admission?.certificate.owner ?? 'all'
 const askerOf = (node: RequestContext, { asker }: Called<object>): TaskOwner => ({ owner: ownerOf(node), ...asker })
 
@@ -130,7 +130,7 @@ function viewOf(node: RequestContext, task: TaskView) {
   const read: unknown = answer === null ? null : JSON.parse(answer)
   return {
     ...view,
-    /** The answer of the route of its kind; null while there is none. */
+    /** The same answer as the direct route for this kind gives; null until the task is done. */
     answer: view.state === 'done' && read !== null ? withoutWithdrawn(node, task, read) : null,
     /** Why there is no answer. */
     problem: view.state === 'failed' ? (read as Reason) : null,
@@ -139,7 +139,7 @@ function viewOf(node: RequestContext, task: TaskView) {
 
 /** Removes from a stored answer the items that were deleted, withdrawn, blocked or rejected since it was made. */
 function withoutWithdrawn({ coordinator, trust }: RequestContext, { at, kind }: TaskView, answer: unknown): unknown {
-  // An item that this node does not know is on its way here, unless deletions of that time were removed for good.
+  // An unknown item has not arrived yet, unless the tombstones of that period were garbage-collected.
   const isCollected = at <= millisOf(coordinator.state?.horizon?.stamp ?? 0)
   const stays = (item: ItemId, isBuiltIn = false): boolean => {
     if (isBuiltIn) return true

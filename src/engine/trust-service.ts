@@ -46,9 +46,9 @@ import {
 } from '../knowledge/trust/index.ts'
 import type { Evidence, ItemTrust } from './exchange.ts'
 
-/** Items whose count is kept. */
+/** Size of the cache of conflict counts. */
 const ITEMS_MAX = 1_000
-/** Longest time that a count is kept, milliseconds. Trust in authors may change without a new version. */
+/** Lifetime of a cached count, milliseconds. Trust in an author may change without a new version. */
 const KEPT_MS = 60_000
 
 interface WriterPosition {
@@ -62,7 +62,7 @@ interface Counted {
 }
 
 /**
- * Caches how many versions stand beside the present one. Counting reads all versions of an item, so an author of many could
+ * Caches each item's number of conflicting versions. Counting reads all versions, so an author who writes many could
  * slow this node down.
  */
 export class CopyCounts {
@@ -87,7 +87,7 @@ export class CopyCounts {
 const isSame = (a: WriterPosition | undefined, b: WriterPosition | undefined): boolean =>
   a?.origin === b?.origin && a?.seq === b?.seq
 
-/** Record of an answer, so that an outcome finds its item and a purge the readers. */
+/** The record of an answer. An outcome uses it to find its item, and a purge to find who saw an item. */
 export interface Shown {
   /** `r_` and 16 characters: the handle in the answer. */
   readonly receipt: string
@@ -97,14 +97,14 @@ export interface Shown {
   /** Name that the caller gave. */
   readonly agent?: string | undefined
   readonly items: readonly ItemId[]
-  /** The error of the question, where all may see it; reported with an outcome. */
+  /** The question's error, if all shown items are swarm-wide; it is reported with an outcome. */
   readonly met?: ConfirmedSample
 }
 
-/** readMet returns a recorded error; undefined when it has another form. */
+/** readMet returns a recorded error; undefined if it is malformed. */
 export const readMet = (value: unknown): MetError | undefined => MetRecord.safeParse(value).data
 
-/** Answers that are remembered: some weeks of a busy machine, in two megabytes. */
+/** Maximum number of receipts: a few weeks on a busy machine, about two megabytes. */
 export const SHOWN_MAX = 10_000
 
 const RECEIPT = /^r_[a-z2-7]{16}$/
@@ -135,9 +135,9 @@ export class Receipts {
   }
 }
 
-/** Facts from outside; each has a plausible default. */
+/** External inputs, all optional. */
 export interface TrustParts {
-  /** Facts of admission. Without them each node is its own owner's, and a member since its oldest record. */
+  /** Facts from admission. By default each node is its own owner, and has been a member since its oldest record. */
   readonly facts?: AuthorFacts
   /** This machine's system, as Node.js names it. Outcomes on other systems weigh less. */
   readonly os?: string
@@ -149,12 +149,12 @@ export interface TrustParts {
 }
 
 /**
- * authorFacts returns what admission knows of authors: from the certificates of nodes that this one has met, and from the
- * cards that others wrote into the swarm. An expired certificate still names the owner and the date of admission.
+ * authorFacts returns what admission knows about authors, from the certificates of nodes that this one has met and from
+ * those that others published (cards). An expired certificate still gives the owner and the admission date.
  */
 export function authorFacts(admission: Admission): AuthorFacts {
   const cards = new Map<NodeId, { readonly card: string; readonly certificate: Certificate | undefined }>()
-  const carded = (node: NodeId, card: string): Certificate | undefined => {
+  const fromCard = (node: NodeId, card: string): Certificate | undefined => {
     const known = cards.get(node)
     if (known?.card === card) return known.certificate
     const certificate = admission.authority.remembered(node, readJson(card))
@@ -166,14 +166,14 @@ export function authorFacts(admission: Admission): AuthorFacts {
     const certificate =
       node === own.node
         ? own
-        : (admission.certificateOf(node) ?? (card === undefined ? undefined : carded(node, card)))
+        : (admission.certificateOf(node) ?? (card === undefined ? undefined : fromCard(node, card)))
     const revoked = admission.authority.revokedAt(node)
     if (!certificate)
       return revoked === undefined
         ? undefined
         : { owner: node, admitted: 0, standing: 'revoked', mayAdmit: false, revoked }
     const { admitted, issuer, mandates, name, owner, roles } = certificate
-    // A renewed certificate names its own node as issuer. The mandate names the node that admitted it.
+    // A renewed certificate is self-issued; its delegation names the node that admitted it.
     const host = issuer === node ? mandates.at(-1)?.by : issuer
     const common = { owner, admitted, name, host, mayAdmit: mayAdmit(roles) }
     if (node === own.node) return { ...common, standing: 'local' }
@@ -201,7 +201,9 @@ interface TrustServiceParts {
 
 /** Period of `helped`. Milliseconds. */
 const HELPED_MS = 7 * DAY_MS
-/** `helped` is counted again after this: 100 ms with 100,000 items, and a dashboard asks every 3 s. Milliseconds. */
+/**
+ * Cache lifetime of `helped`, milliseconds. Counting takes 100 ms with 100,000 items, and a dashboard asks every 3 s.
+ */
 const HELPED_KEPT_MS = 10_000
 
 /** A match with the judgement of its item. */
@@ -212,7 +214,7 @@ export interface Weighed {
   readonly weight: number
   /** `unconfirmed`: the same problem, but no credible node has confirmed the item. */
   readonly band: Finding['band'] | 'unconfirmed'
-  /** The fix was tested as one for its message with any name. */
+  /** The fix was verified to work for its error message with any name in it. */
   readonly isForAnyName?: boolean
 }
 
@@ -221,7 +223,7 @@ export class TrustService {
   readonly ledger = new Ledger()
   readonly authors: Authors
   readonly judge: Judge
-  /** Guests' items, by the confirmed items that they contradict. */
+  /** Maps each held guest item to the confirmed item that it contradicts. */
   readonly collisions = new Map<ItemId, ItemId>()
   readonly receipts: Receipts
   readonly copies = new CopyCounts()
@@ -231,20 +233,20 @@ export class TrustService {
   #helped: { readonly at: number; readonly found: PeopleHelped | undefined } | undefined
   #answers = 0
   #records = 0
-  /** Authors whose versions did not count at the last call of `shifted`. */
-  #passedOver: ReadonlySet<NodeId>
+  /** Guests and excluded authors, as of the last call of `shifted`. */
+  #lastDistrusted: ReadonlySet<NodeId>
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
     for (const claim of state.claims) this.ledger.addClaim(claim)
     for (const record of state.records) this.ledger.add(record)
-    const { facts = this.#plausible, keepShown = () => {}, shown = [] } = trust
+    const { facts = this.#defaultFacts, keepShown = () => {}, shown = [] } = trust
     this.authors = new Authors({ self, ledger: this.ledger, facts })
     this.judge = new Judge(this.ledger, this.authors, this.collisions, trust.os)
     this.receipts = new Receipts(shown, keepShown)
     this.#clock = clock
     this.#self = self
     this.#card = trust.card
-    this.#passedOver = this.#unheard
+    this.#lastDistrusted = this.#distrusted
   }
 
   get now(): number {
@@ -256,7 +258,7 @@ export class TrustService {
     this.copies.learn(revisions)
   }
 
-  /** The certificate to be recorded; undefined when the swarm has it. */
+  /** The certificate to publish; undefined if the swarm already has it. */
   get newCard(): string | undefined {
     const card = this.#card?.()
     return card === this.ledger.card(this.#self) ? undefined : card
@@ -275,7 +277,7 @@ export class TrustService {
     return this.#helped?.found
   }
 
-  /** Items that are shown although the newest version deletes them, because its author does not count. */
+  /** Number of items that stay visible because the author of their deletion does not count here. */
   get revived(): number {
     const isDeleted = (claim?: { readonly deleted: boolean }): number => Number(claim?.deleted ?? false)
     const gain = (item: ItemId): number =>
@@ -289,8 +291,8 @@ export class TrustService {
   }
 
   /**
-   * Reads the versions of items that count here: the newest one may come from an author who does not. Items whose version
-   * cannot be read are left out.
+   * Reads the current version of each item. That is not the newest one if its author does not count here. Items whose
+   * version cannot be read are left out.
    */
   *heads(store: Pick<KnowledgeStore, 'heads' | 'range'>, items: readonly ItemId[]): Steps<readonly StoredRevision[]> {
     const heads: StoredRevision[] = []
@@ -311,7 +313,7 @@ export class TrustService {
     return heads
   }
 
-  /** Whether several nodes wrote an item. */
+  /** Returns true if several nodes wrote versions of an item. */
   isContested(item: ItemId): boolean {
     return this.ledger.contested.has(item)
   }
@@ -332,9 +334,9 @@ export class TrustService {
     const all = matches.map((match) => this.#weighed(match))
     const same = all.filter(({ match }) => match.confidence >= KNOWN_MIN)
     return {
-      /** Those that may be offered, the most credible first. */
+      /** Matches that may be offered, the most credible first. */
       offered: all.filter(({ verdict }) => verdict.state === 'offered').sort((a, b) => b.weight - a.weight),
-      /** Those of the same problem that failed those who tried them, and that wait for a review. */
+      /** Matches for the same problem that failed too often (`failing`) or await review (`held`). */
       failing: same.filter(({ verdict }) => verdict.state === 'failing'),
       held: same.filter(({ verdict }) => verdict.state === 'review'),
     }
@@ -357,19 +359,19 @@ export class TrustService {
     return errorsTried(this.authors, item, this.now)
   }
 
-  /** Returns items to index again, because some authors begin or cease to count since the last call. */
+  /** Returns the items to reindex because an author started or stopped counting since the last call. */
   shifted(): readonly ItemId[] {
-    const before = this.#passedOver
-    const after = this.#unheard
+    const before = this.#lastDistrusted
+    const after = this.#distrusted
     const changed = before.symmetricDifference(after)
     if (changed.size === 0) return []
-    this.#passedOver = after
+    this.#lastDistrusted = after
     const isTheirs = (item: ItemId): boolean =>
       this.ledger.claims(item).some(({ origin }) => changed.has(nodeOf(origin)))
     return [...itemsWithErrors(this.ledger), ...[...this.ledger.contested].filter(isTheirs)]
   }
 
-  get #unheard(): ReadonlySet<NodeId> {
+  get #distrusted(): ReadonlySet<NodeId> {
     const { authors, now } = this
     return new Set(
       [...this.ledger.authors].filter((node) => authors.isShutOut(node, now) || authors.isGuest(node, now)),
@@ -394,7 +396,7 @@ export class TrustService {
     return newRecordId(kind, [this.#self, this.now, this.#records])
   }
 
-  readonly #plausible: AuthorFacts = (node) =>
+  readonly #defaultFacts: AuthorFacts = (node) =>
     node === this.#self
       ? { owner: node, admitted: 0, standing: 'local', mayAdmit: true }
       : { owner: node, admitted: this.ledger.oldest(node) ?? this.now, standing: 'member', mayAdmit: true }

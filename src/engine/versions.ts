@@ -47,11 +47,11 @@ export interface Merge extends OfItem {
 /** The versions of an item on this node, and how they relate. */
 type History = Readonly<ReturnType<typeof historyOf>>
 
-/** `isShut`: the author of a version does not count here. */
+/** `isExcluded` returns true for a version whose author does not count here. */
 function historyOf(
   all: readonly Revision[],
   standing: { readonly origin: OriginId; readonly seq: number } | undefined,
-  isShut: (revision: Revision) => boolean,
+  isExcluded: (revision: Revision) => boolean,
 ) {
   const { copies, winner } = versionsOf(all)
   const revisions = [...all].sort((a, b) => (isNewer(a, b) ? -1 : 1))
@@ -64,24 +64,24 @@ function historyOf(
     revisions,
     /** The present version; undefined when there is none. */
     present,
-    /** The present version is the newest. Else newer ones do not count for their authors. */
+    /** False if there are newer versions whose authors do not count here. */
     isNewest: present === winner,
-    /** Versions with another text that no version replaces. A person decides between them. */
+    /** Conflicting versions: they have different text and nothing replaces them. A user decides between them. */
     others: live.filter(
-      (one) => one !== present && !isShut(one) && (!present || texts.get(one) !== texts.get(present)),
+      (one) => one !== present && !isExcluded(one) && (!present || texts.get(one) !== texts.get(present)),
     ),
-    /** All versions that a settling version replaces, the present one first. */
+    /** The versions that resolving the conflict replaces, the present one first. */
     kept: [...new Set([...(present ? [present] : []), ...live])],
     byId: new Map(revisions.map((revision) => [revisionId(revision), revision])),
     texts,
   }
 }
 
-/** changeOf says what a version did, by the versions that it replaces. */
+/** changeOf classifies a version by comparing it with the versions that it replaces. */
 function changeOf(revision: Revision, history: Pick<History, 'byId' | 'texts'>): VersionHead['change'] {
   const { byId, texts } = history
   if (revision.deleted) return 'deleted'
-  const direct = directOf(revision, history)
+  const direct = parentsOf(revision, history)
   if (direct.length === 0) return 'created'
   const before = direct.flatMap((id) => byId.get(id) ?? [])
   if (direct.length > 1) return 'merged'
@@ -94,8 +94,8 @@ function changeOf(revision: Revision, history: Pick<History, 'byId' | 'texts'>):
   return earlier.some((one) => texts.get(one) === text) ? 'restored' : 'edited'
 }
 
-/** directOf returns the versions that a version replaced itself, without those that these had replaced. */
-function directOf({ follows = [] }: Revision, { byId }: Pick<History, 'byId'>): readonly string[] {
+/** parentsOf returns the versions that a version replaced directly, without their ancestors. */
+function parentsOf({ follows = [] }: Revision, { byId }: Pick<History, 'byId'>): readonly string[] {
   const further = new Set(follows.flatMap((id) => byId.get(id)?.follows ?? []))
   const [first] = follows
   return follows.filter((id) => !further.has(id) && (byId.has(id) || id === first))
@@ -106,7 +106,7 @@ function isPublished(before: Revision, after: Revision): boolean {
   return was !== undefined && is !== undefined && isWider(is, was)
 }
 
-/** Shows one item, whatever this node thinks of it. */
+/** Returns one item, whatever its trust state. */
 export function* getItem(node: RequestContext, id: ItemId): Steps<ItemView & { readonly copies: number }> {
   const [head] = yield* node.heads([id])
   const item = head && judgedView(head, node.trust)
@@ -143,15 +143,15 @@ export function* itemVersion(
 }
 
 /**
- * Lists items with versions that stand beside each other, by id. `next`, given as `after`, continues; null at the end. A
- * page may be short or empty and continue.
+ * Lists items with conflicting versions, ordered by id. Pass `next` as `after` to continue; it is null at the end. A
+ * page may be short or empty without being the last.
  */
 export function* listConflicts(
   node: RequestContext,
   { after = '', limit }: { readonly after?: string | undefined; readonly limit: number },
 ) {
   const stored = yield* node.conflicts(after, limit)
-  // A guest's proposal may follow the present version: to the store that is no conflict.
+  // A guest's proposal may descend from the present version, so the store does not see it as a conflict.
   const proposals = node.trust.proposals().filter((item) => item > after)
   const items = [...new Set([...stored, ...proposals])].sort().slice(0, limit)
   const conflicts: NonNullable<ReturnType<typeof conflictView>>[] = []
@@ -162,11 +162,11 @@ export function* listConflicts(
   return { conflicts, next: items.length < limit ? null : (items.at(-1) ?? null) }
 }
 
-/** countCopies returns how many versions stand beside the present one. Only items of several authors can have any. */
+/** countCopies returns each item's number of conflicting versions. Only items with several authors can have any. */
 export function* countCopies(node: RequestContext, items: readonly ItemId[]): Steps<ReadonlyMap<ItemId, number>> {
   const { trust } = node
   const counts = new Map<ItemId, number>()
-  // One after the other: an item may have many versions of 64 KiB.
+  // Sequential, because an item may have many versions of 64 KiB each.
   for (const item of items.filter((one) => trust.isContested(one))) {
     const standing = trust.standing(item)
     const known = trust.copies.known(item, standing, trust.now)
@@ -205,8 +205,8 @@ function conflictView(id: ItemId, history: History, trust: TrustService) {
   const present = heads.find(({ state }) => state === 'present')
   const others = heads.filter(({ state }) => state === 'other')
   if (!present || others.length === 0) return undefined
-  const [said] = [history.present, ...history.others].flatMap((one) => (one && !one.deleted ? briefOf(one) : []))
-  return { id, title: said?.title ?? '', kind: said?.kind ?? null, present, others }
+  const [fields] = [history.present, ...history.others].flatMap((one) => (one && !one.deleted ? briefOf(one) : []))
+  return { id, title: fields?.title ?? '', kind: fields?.kind ?? null, present, others }
 }
 
 function headsOf(history: History, trust: TrustService): readonly VersionHead[] {
@@ -227,7 +227,7 @@ function headsOf(history: History, trust: TrustService): readonly VersionHead[] 
       agent,
       title,
       change: changeOf(revision, history),
-      follows: directOf(revision, history),
+      follows: parentsOf(revision, history),
       state: revision === present ? 'present' : others.includes(revision) ? 'other' : 'past',
       private: isPrivateOrigin(revision.origin),
     }
@@ -236,14 +236,14 @@ function headsOf(history: History, trust: TrustService): readonly VersionHead[] 
 
 type Brief = Pick<VersionHead, 'agent' | 'source' | 'title'> & { readonly kind: string | null }
 
-/** The few words of a version that a list shows: to screen all of a long history would take seconds. */
+/** Returns the few fields that a list shows, because fully screening a long history would take seconds. */
 function briefOf({ body, deleted }: Revision): Brief {
   const value = deleted ? undefined : readJson(body)
-  const said = isObject(value) ? value : {}
-  const by = isObject(said['provenance']) ? said['provenance'] : {}
+  const fields = isObject(value) ? value : {}
+  const by = isObject(fields['provenance']) ? fields['provenance'] : {}
   return {
-    title: shownField(said['title']),
-    kind: shownField(said['kind']),
+    title: shownField(fields['title']),
+    kind: shownField(fields['kind']),
     source: shownField(by['source']),
     agent: shownField(by['agent']),
   }

@@ -9,10 +9,10 @@ import { reconcileMessages } from '../knowledge/reconcile/index.ts'
 import { routerMessages } from '../router/index.ts'
 import type { StreamClass } from '../network/index.ts'
 
-/** Version of the messages, in every frame. It grows when an older node would misread one. */
+/** Wire version, sent in every frame. Incremented when an older node would misread a message. */
 const WIRE_VERSION = 1
 
-/** All messages between nodes, by the part of the engine that takes them. */
+/** All messages between nodes, by the part of the engine that handles them. */
 const messages = {
   members: membershipMessages,
   coordinator: coordinationMessages,
@@ -33,7 +33,7 @@ const KINDS = new Map<string, Part>(
   Object.entries(messages).flatMap(([part, all]) => all.map(({ shape }) => [shape.kind.value, part as Part])),
 )
 
-/** isFor says whether a part of the engine takes a message. */
+/** isFor returns true if this part of the engine handles the message. */
 export const isFor = <Of extends Part>(part: Of, message: Message): message is MessageFor<Of> =>
   KINDS.get(message.kind) === part
 
@@ -91,7 +91,7 @@ const BULK_KINDS: readonly Message['kind'][] = [
   'errand-told',
 ]
 
-/** streamClassOf lets large messages wait, so that they do not hold up small ones. */
+/** streamClassOf puts large messages on the bulk stream, so that they do not delay small ones. */
 export const streamClassOf = (message: Message): StreamClass =>
   BULK_KINDS.includes(message.kind) || (message.kind === 'raft' && message.message.kind === 'snapshot')
     ? 'bulk'

@@ -3,11 +3,11 @@ import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
 
 /*
- * What requests about knowledge are answered with. The engine's types, the OpenAPI document and the types of the command
- * line are all made of these schemas.
+ * Schemas of the answers to knowledge requests. The engine's types, the OpenAPI document and the command line's types
+ * are all derived from them.
  */
 
-/** The type of a declared answer; a returned one is not changed any more. */
+/** The type of a declared answer, deeply readonly. */
 export type Returned<Value> = unknown extends Value
   ? Value
   : Value extends string | number | boolean | null | undefined
@@ -16,7 +16,7 @@ export type Returned<Value> = unknown extends Value
       ? readonly Returned<One>[]
       : { readonly [Key in keyof Value]: Returned<Value[Key]> }
 
-/** Objects of one shape. */
+/** An array of objects with this shape. */
 export const list = <Shape extends z.core.$ZodLooseShape>(shape: Shape): z.ZodArray<z.ZodObject<Shape>> =>
   z.array(z.object(shape))
 export const count = z.int().min(0)
@@ -47,7 +47,7 @@ export const Solution = z.object({
   avoid: list({ tried: z.string(), why: z.string().optional() }).optional(),
 })
 
-/** Reports of those who tried an item. */
+/** Summary of the outcomes reported for an item. */
 export const Evidence = z.object({
   text: z.string().nullable().describe('A short summary; null if there are no reports.'),
   tried: count,
@@ -77,9 +77,9 @@ export const Fix = z.object({
   id: itemId,
   title: z.string(),
   match: level,
-  /** How likely both problems are the same. Equal on every node. */
+  /** Likelihood that both problems are the same. Equal on every node. */
   confidence: z.number().min(0).max(1),
-  /** How credible the item is to this node. The best by both come first. */
+  /** Credibility of the item on this node. Fixes are ordered by confidence times belief. */
   belief: z.number().min(0).max(1),
   band,
   why: texts,
@@ -100,9 +100,9 @@ export const Fix = z.object({
   suspicious: texts,
   from: z.object({ node: z.string(), id: nodeId.optional(), at: millis }),
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
-  /** Standing of the author, or the lowest of those it was made from. */
+  /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
   trust: standing,
-  /** Versions that stand beside the present one: see `conflicts`. */
+  /** Number of conflicting versions: see `conflicts`. */
   copies: count,
   /** Shortened to fit a token limit: only the text is always present. */
   evidence: Evidence.partial().required({ text: true }),
@@ -145,7 +145,7 @@ export const Answer = z.object({
     .object({ node: z.string(), ago_s: count, solved: z.boolean(), text: z.string() })
     .optional()
     .describe(
-      'Without a known fix: the other node that met this error first and works on it, and seconds since; or, if `solved`, since its command passes again.',
+      'Without a known fix: the node that hit this error first and is working on it. `ago_s` counts from then or, if `solved`, from when its command passed again.',
     ),
   differences: texts
     .optional()
@@ -207,7 +207,7 @@ const redacted = list({ kind: z.string(), count }).describe('Secrets that were r
 export const Shared = z.object({
   id: itemId,
   duplicate: z.boolean().describe('The item was known; nothing was written.'),
-  updated: z.boolean().optional().describe('The item was known by this name, and this is its new version.'),
+  updated: z.boolean().optional().describe('An item with this name existed, and this is its new version.'),
   visibility: z.enum(VISIBILITIES),
   redacted,
   shortened: list({ field: z.literal('error'), kept: count, of: count })
@@ -222,18 +222,18 @@ export type Shared = Returned<z.output<typeof Shared>>
 /** Result of a change. */
 export const Changed = z.object({
   id: itemId,
-  /** The new version; the present one when nothing was written. */
+  /** The new version, or the current one if nothing was written. */
   version,
   /** False when the item had this text already. */
   changed: z.boolean(),
   deleted: z.boolean(),
-  /** The replaced versions, the present one first. */
+  /** The replaced versions, the current one first. */
   follows: z.array(version),
   visibility: z.enum(VISIBILITIES),
   redacted,
-  /** The new version is the present one. False for a guest's change of another node's item. */
+  /** True if the new version is the current one. False for a guest's change to another node's item. */
   counts: z.boolean(),
-  /** Versions that still stand beside it. */
+  /** Conflicting versions that remain. */
   others: z.array(version),
   /** A note for the author; null for most changes. */
   note: z.string().nullable(),
@@ -243,7 +243,7 @@ export type Changed = Returned<z.output<typeof Changed>>
 /** A version without its text. */
 export const VersionHead = z.object({
   version,
-  /** By the author's clock. */
+  /** Time by the author's clock. */
   at: millis,
   by: z.object({ node: nodeId, name: z.string().nullable(), standing }),
   /** Null for a deletion and for an unreadable version, like `agent` and `title`. */
@@ -255,9 +255,9 @@ export const VersionHead = z.object({
    * replaces a deletion. confirmed: it repeats the text before it. published: more people may see it.
    */
   change: z.enum(['created', 'edited', 'merged', 'restored', 'confirmed', 'published', 'deleted']),
-  /** The versions that it replaced directly, as far as it names them. */
+  /** The versions that this one replaced directly, as far as it names them. */
   follows: z.array(version),
-  /** present: it counts here. other: another text that no version replaces. past: it was replaced. */
+  /** present: the current version on this node. other: a conflicting version. past: a replaced version. */
   state: z.enum(['present', 'other', 'past']),
   /** The version stays on this node. */
   private: z.boolean(),
@@ -268,7 +268,7 @@ export type VersionHead = Returned<z.output<typeof VersionHead>>
 export const Author = z.object({ author: z.string(), name: z.string().nullable() })
 export type Author = Returned<z.output<typeof Author>>
 
-/** An outcome that was recorded; `trust` is the judgement of the item with it. */
+/** A recorded outcome. `trust` is the item's verdict including that outcome. */
 export const Reported = z.object({ id: z.string(), item: itemId, result: z.string(), trust: ItemTrust })
 export type Reported = Returned<z.output<typeof Reported>>
 
@@ -280,17 +280,17 @@ const ConnectedMember = Named.extend({ connected: z.boolean() })
 /** The leadership as a node knows it. */
 export const LeaderView = z.object({
   leader: Named.nullable(),
-  /** Why there is no leader, or why the group stands still. */
+  /** Why there is no leader, or why the Raft group makes no progress. */
   reason: z.string().nullable(),
   recover_on: Named.nullable().describe(
     'The node on which `mcp-swarm recover` helps if the missing voters are lost.',
   ),
-  /** `none`: no place in the group yet. */
+  /** `none`: not in the Raft group yet. */
   seat: z.enum(['voter', 'standby', 'observer', 'none']),
   state: z.enum(['follower', 'pre-candidate', 'candidate', 'leader', 'none']),
   term: count,
   voted_for: Named.nullable(),
-  /** Null for nodes that get none. */
+  /** Null for nodes that receive no heartbeats. */
   last_heartbeat_ms: z.number().nullable(),
   elections: z.object({ started: count, won: count, seen: count }),
   voters: z.array(ConnectedMember),
@@ -315,7 +315,7 @@ export const SettingView = z.object({
   version: z.string(),
   by: nodeId.nullable(),
   at: millis.nullable(),
-  /** Read from this node's copy, which may be behind; else the read is linearizable. */
+  /** True if read from this node's copy, which may be stale; otherwise the read is linearizable. */
   local: z.boolean(),
 })
 export type SettingView = Returned<z.output<typeof SettingView>>
@@ -334,7 +334,7 @@ export const Explanation = z.object({
     file: z.string().optional(),
     line: z.number().optional(),
     template: z.string(),
-    params: list({ kind: z.string(), value: z.string() }).describe('What stands for the slots.'),
+    params: list({ kind: z.string(), value: z.string() }).describe('Values of the slots in the template.'),
     role: z.string(),
     span: z.tuple([z.int(), z.int()]).describe('First and last line, counted from 1.'),
     fingerprints: texts,
@@ -355,8 +355,8 @@ export const Explanation = z.object({
     believed: z.number().describe('Confidence times belief.'),
     score: z.number().describe('BM25 of the index.'),
     fingerprints: texts,
-    weights: adds.describe('What adds to the confidence, greatest first.'),
-    /** Always null: programs of release 0.1 read it. */
+    weights: adds.describe('Contributions to the confidence, largest first.'),
+    /** Always null; kept because clients of release 0.1 read it. */
     reading: adds.nullable(),
     capped: z.boolean().describe('The item is meant for other values than those of this text.'),
     why: texts,

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Leadership } from '../../../src/engine/node-status.ts'
+import { LeaderReporter } from '../../../src/engine/node-status.ts'
 import type { MemberId } from '../../../src/raft/index.ts'
 
 const led = (name: string | null): MemberId | null =>
   name === null ? null : (`${name}.0000000000000001` as MemberId)
 
 test('a change of leader is reported once, and the lack of one after two seconds', () => {
-  const leadership = new Leadership()
+  const leadership = new LeaderReporter()
   const during = (ticks: number, name: string | null): number =>
     Array.from({ length: ticks }, () => leadership.tick(led(name), true)).filter(Boolean).length
   assert.equal(during(100, null), 0, 'at the start there is none')
@@ -21,7 +21,7 @@ test('a change of leader is reported once, and the lack of one after two seconds
 })
 
 test('a new leader is reported when its name is known, or after three seconds', () => {
-  const leadership = new Leadership()
+  const leadership = new LeaderReporter()
   const during = (ticks: number, name: string, named: boolean): number =>
     Array.from({ length: ticks }, () => leadership.tick(led(name), named)).filter(Boolean).length
   assert.equal(during(10, 'ana', false), 0)
