@@ -7,7 +7,7 @@ import type { Mount } from './routes.ts'
 import { add, KINDS, type RecentRequest, type Step, tallies, type Tally, withinMs } from './traffic.ts'
 import type { StatusFacts } from './views.ts'
 
-/** Most steps in an answer: enough points for a chart. */
+/** Maximum number of steps in an answer: enough points for a chart. */
 const STEPS_MAX = 288
 
 /**
@@ -60,11 +60,11 @@ const tallyView = (one: Tally): object => ({
   p95_ms: withinMs(one, 0.95),
 })
 
-/** Without kinds of which there were no requests. */
+/** Omits kinds that had no requests. */
 const kindsView = (kinds: Step['kinds']): object =>
   Object.fromEntries(KINDS.filter((kind) => kinds[kind].asked > 0).map((kind) => [kind, tallyView(kinds[kind])]))
 
-/** Adds the steps of all nodes; clocks that differ by more than a step put requests into another one. */
+/** Sums the steps of all nodes. A node whose clock is off has its requests counted in a neighbouring step. */
 function summed(own: readonly Step[], all: readonly NodeReport<'activity'>[]): readonly Step[] {
   const steps = new Map(own.map(({ at }) => [at, tallies()]))
   for (const { reply } of all)
@@ -76,7 +76,7 @@ function summed(own: readonly Step[], all: readonly NodeReport<'activity'>[]): r
   return [...steps].map(([at, kinds]) => ({ at, kinds }))
 }
 
-/** Everything one node was asked; null figures when it did not answer. */
+/** Returns one node's totals; `total` is null if it did not answer. */
 function totalOf({ name, node, reply }: NodeReport<'activity'>): object {
   if (!reply) return { id: node, name, total: null, kinds: {} }
   const [all, kinds] = [tallies(), tallies()]
@@ -89,14 +89,16 @@ function totalOf({ name, node, reply }: NodeReport<'activity'>): object {
 }
 
 const ERRORS_SHOWN = 50
-/** An error that is asked about so often, and more than twice as often as before, rises. */
+/**
+ * An error is rising if it was asked about at least this often, and more than twice as often as in the previous period.
+ */
 const RISING_MIN = 3
-/** Fewer repairs have no meaningful median. */
+/** Minimum number of repairs for a meaningful median. */
 const REPAIRS_MIN = 3
 
 /**
- * Names the nodes that answered, and all other members: those that are away or too old are not even asked. A member that is
- * gone and has the name of one that answered is the former identity of that machine.
+ * Lists the nodes that answered, and all other members as missing; offline and outdated nodes are not even asked. A
+ * departed member with the name of a node that answered is that machine's old identity, and is left out.
  */
 export function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, roster }: StatusFacts): object {
   const answered = all.filter(({ reply }) => reply)
@@ -108,7 +110,7 @@ export function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, r
   return { nodes, missing: [...others].flatMap(([id, name]) => (nodes.includes(name) && isGone(id) ? [] : name)) }
 }
 
-/** `since`: the first day that counts; as many days before it are compared. */
+/** `since`: the first day of the period. Earlier days form the comparison period. */
 export function errorsOf(all: readonly NodeReport<'week'>[], since: number): readonly object[] {
   const found = all.flatMap(({ name, reply }) => (reply?.errors ?? []).map((one) => ({ ...one, name })))
   return [...Map.groupBy(found, ({ message, tool }) => `${tool}\n${message}`).values()]
@@ -136,8 +138,8 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
 }
 
 /**
- * The time from a failure to the success of the same command, with a known fix and without one. The time saved is what the
- * repairs with a known fix would have taken longer at the usual pace; null until there are enough of both.
+ * Returns the time from a command's failure to its success, with and without a known fix. The time saved is how much
+ * longer the repairs with a known fix would have taken at the median without one; null until there are enough of both.
  */
 export function repairsOf(all: readonly NodeReport<'week'>[]): object {
   const known = all.flatMap(({ reply }) => reply?.repairs.known ?? [])
@@ -158,7 +160,7 @@ const median = (all: readonly number[]): number | null =>
 
 type LogEntry = ReplyOf<'GET /v1/logs'>['entries'][number]
 
-/** A line that is cut off, or none of the log's, is left out. */
+/** Parses a log line; truncated and foreign lines are skipped. */
 function parsed(line: string): readonly LogEntry[] {
   const entry = (readJson(line) ?? {}) as Partial<LogEntry>
   return typeof entry.time === 'string' && typeof entry.msg === 'string' ? [entry as LogEntry] : []

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import websocket from '@fastify/websocket'
 import fastify, { type FastifyInstance, type FastifyRequest, type FastifyServerFactory } from 'fastify'
 import { SwarmError } from '../common/index.ts'
-import { BODY_MS, HEAD_MS, limitArrival, LOOK_MS, refuseGarbage } from './arrival.ts'
+import { BODY_MS, HEAD_MS, limitArrival, TIMEOUT_CHECK_MS, refuseGarbage } from './arrival.ts'
 import { type ListenerKind, type AuthHookParts, guard } from './auth-hooks.ts'
 import { faultText, fromFastify, sendProblem, trackRequests } from './problem.ts'
 import { badInput, requestIdIn } from './http.ts'
@@ -44,9 +44,9 @@ export function createApp(
     routerOptions: { ignoreTrailingSlash: true },
     requestIdHeader: false,
     clientErrorHandler: refuseGarbage,
-    // The auth hooks refuse new requests, with our messages.
+    // The auth hooks refuse new requests during a stop, with a problem document.
     return503OnClosing: false,
-    // An address that cannot be decoded is refused before any hook runs.
+    // Handles URLs that cannot be decoded, which fail before any hook runs.
     frameworkErrors: (error, request, reply) => {
       void reply.header('x-request-id', request.id)
       sendProblem(request, reply, fromFastify(error))
@@ -54,7 +54,7 @@ export function createApp(
     genReqId: (raw) => requestIdIn(raw.headers) ?? randomUUID(),
     ...(serve
       ? { serverFactory: serve }
-      : { http: { shouldUpgradeCallback, headersTimeout: HEAD_MS, connectionsCheckingInterval: LOOK_MS } }),
+      : { http: { shouldUpgradeCallback, headersTimeout: HEAD_MS, connectionsCheckingInterval: TIMEOUT_CHECK_MS } }),
   })
   const routes = collectRoutes(app)
   // A foreign web page can send text/plain without a preflight request, but not JSON.
@@ -84,7 +84,7 @@ export function createApp(
   // forever, and the process alive.
   void app.register(websocket, {
     options: liveSocketOptions,
-    // ws closes sockets after protocol errors itself, with the right code.
+    // After a protocol error ws closes the socket itself, with the right code.
     errorHandler: (_error, socket) => socket.readyState === socket.OPEN && socket.terminate(),
   })
   app.after(() => {
@@ -122,7 +122,7 @@ function mountAll(app: FastifyInstance, parts: GatewayParts & AuthHookParts): vo
   mountRequests(mount, parts)
 }
 
-/** Other upgrade offers (h2c) accompany requests that must be answered normally. */
+/** Upgrades only to WebSocket: a request that offers h2c must be answered normally. */
 export const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
   headers.upgrade?.toLowerCase() === 'websocket'
 
@@ -166,8 +166,8 @@ function collectRoutes(app: FastifyInstance): readonly Route[] {
 }
 
 /**
- * Returns a query parameter that the route does not know: ignoring a misspelt filter would answer another question.
- * Probe routes accept any.
+ * Returns an error for a query parameter on a route that takes none, because ignoring a misspelt filter would give a
+ * wrong answer. Routes outside /v1 are not checked here.
  */
 function strayParameter({ method, query, routeOptions: { url = '' } }: FastifyRequest): SwarmError | undefined {
   const [name] = Object.keys(query as object)

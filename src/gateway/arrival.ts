@@ -10,7 +10,7 @@ export const BODY_MS = 60_000
 /** Time for the headers to arrive, which normally come in one packet. Milliseconds. */
 export const HEAD_MS = 10_000
 /** Interval at which Node.js checks these limits. Milliseconds. */
-export const LOOK_MS = 2_000
+export const TIMEOUT_CHECK_MS = 2_000
 
 /** Refuses a body that does not arrive in time, so that no client can hold a connection forever. */
 export function limitArrival(
@@ -20,8 +20,8 @@ export function limitArrival(
 ): void {
   app.addHook('preParsing', (request, reply, payload, done) => {
     const { headers, method, raw, routeOptions } = request
-    if (!isWhole(raw) && hasBody(headers) && !isExempt(method, routeOptions.url ?? '')) {
-      // Ends with the request: an error on a stream without a listener would end the process.
+    if (!isComplete(raw) && hasBody(headers) && !isExempt(method, routeOptions.url ?? '')) {
+      // Emits only if there is a listener: an unhandled stream error would end the process.
       const late = setTimeout(() => {
         if (payload.listenerCount('error') > 0) payload.emit('error', slow(bodyMs))
       }, bodyMs).unref()
@@ -35,18 +35,18 @@ export function limitArrival(
   })
   // A client that was answered early, usually refused, may finish sending; the rest is discarded.
   app.addHook('onResponse', ({ headers, raw }, _reply, done) => {
-    if (!isWhole(raw) && !raw.destroyed && hasBody(headers)) {
+    if (!isComplete(raw) && !raw.destroyed && hasBody(headers)) {
       const { socket } = raw
       const late = setTimeout(() => !raw.complete && socket.destroy(), bodyMs).unref()
-      // Usually at once: the body arrived completely, and the connection can be reused.
+      // The usual case: the body arrives completely, and the connection can be reused.
       raw.once('close', () => clearTimeout(late))
     }
     done()
   })
 }
 
-/** True for an injected request, which has no connection. */
-const isWhole = (raw: IncomingMessage): boolean => !('complete' in raw) || raw.complete
+/** Returns true if the request has arrived completely. Injected requests, which have no connection, always have. */
+const isComplete = (raw: IncomingMessage): boolean => !('complete' in raw) || raw.complete
 
 const slow = (ms: number): SwarmError =>
   new SwarmError(
@@ -55,7 +55,10 @@ const slow = (ms: number): SwarmError =>
     'Send less, or use a faster connection.',
   )
 
-/** Invalid HTTP has no request to answer; the client gets a problem document and the connection ends. */
+/**
+ * Answers invalid HTTP with a problem document and closes the connection. Writes to the socket, because there is no
+ * request object.
+ */
 export function refuseGarbage(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy()

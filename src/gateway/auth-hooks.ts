@@ -35,7 +35,7 @@ export interface AuthHookParts {
   readonly bodyMs?: number
   readonly load: Load
   readonly audit: AuditPort
-  /** Names, beside its addresses, under which other machines reach this node. */
+  /** Host names under which other machines reach this node, besides its IP addresses. */
   readonly hosts: readonly string[]
 }
 
@@ -49,17 +49,17 @@ export function guard(app: FastifyInstance, kind: ListenerKind, parts: AuthHookP
     reply.header('x-request-id', request.id)
     done(refusalOf(request, reply, kind, parts))
   })
-  // The body has arrived: the rest is work, done in fair order.
+  // Once the body has arrived, the request waits for its turn in the fair queue.
   app.addHook('preHandler', (request, reply, done) => {
     if (!takesTurn(request)) return done()
-    reply.raw.once('close', parts.load.turn(sharerOf(request), done))
+    reply.raw.once('close', parts.load.turn(fairShareName(request), done))
   })
-  // Live events check their keys themselves, and tell the client why they end.
+  // Live connections check their own keys, so that they can tell the client why they end.
   app.addHook('preHandler', (request, reply, done) => {
-    if (lasts(request) && urlOf(request) !== LIVE) cutWhenKeyEnds(request.caller, reply, parts.keys)
+    if (isLongLived(request) && urlOf(request) !== LIVE) closeWhenKeyEnds(request.caller, reply, parts.keys)
     done()
   })
-  // A closing node asks clients to reconnect, which then go elsewhere instead of being cut off.
+  // A stopping node closes keep-alive connections, so that clients reconnect elsewhere instead of being cut off.
   app.addHook('onSend', (_request, reply, payload, done) => {
     if (parts.load.isEnding) reply.header('connection', 'close')
     done(null, payload)
@@ -89,11 +89,11 @@ function refusalOf(request: FastifyRequest, reply: FastifyReply, kind: ListenerK
 const MCP = '/mcp'
 const LIVE = '/v1/live'
 
-/** Empty for an unknown address. */
+/** Returns the route's pattern; empty for an unknown path. */
 const urlOf = ({ routeOptions }: FastifyRequest): string => routeOptions.url ?? ''
 const declared = (request: FastifyRequest): ReturnType<typeof routeOf> => routeOf(request.method, urlOf(request))
 
-/** Against DNS rebinding: the Host header contains the foreign name, whatever address it resolves to. */
+/** Protects against DNS rebinding: the Host header contains the attacker's name, whatever address it resolves to. */
 function wrongHost({ headers, socket }: FastifyRequest, kind: ListenerKind, { hosts }: AuthHookParts): Refusal {
   const given = headers.host
   const isLan = kind === 'lan'
@@ -122,7 +122,7 @@ function wrongOrigin({ headers, protocol, url }: FastifyRequest, kind: ListenerK
   return new SwarmError('SWARM_FORBIDDEN', 'requests from web pages of other sites are refused')
 }
 
-/** A page of another site can send neither of the two without a preflight request. */
+/** Accepts only JSON and NDJSON, which a cross-site page cannot send without a preflight request. */
 function wrongType(request: FastifyRequest): Refusal {
   const { headers, method } = request
   const type = headers['content-type']
@@ -168,7 +168,7 @@ function callerOf(request: FastifyRequest, kind: ListenerKind, parts: AuthHookPa
     return parts.keys.isValid(caller.keyId, caller.keyHash) ? caller : undefined
   }
   const holder = parts.keys.check(key)
-  // The local key stands for a user who can read this machine's files: from elsewhere it is a leaked copy.
+  // The local key proves access to this machine's files; from the network it can only be a leaked copy.
   if (!holder || (kind === 'lan' && holder.isLocal)) return undefined
   const actor = `key ${holder.id}`
   if (holder.isFirst)
@@ -176,7 +176,7 @@ function callerOf(request: FastifyRequest, kind: ListenerKind, parts: AuthHookPa
   return { actor, scopes: holder.scopes, keyId: holder.id, keyHash: sha256(key), allowance: actor }
 }
 
-/** A cookie alone is never enough, and a change must come from a page of this address. */
+/** Authenticates a browser session. A cookie alone is never enough, and a write must come from a same-origin page. */
 function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: AuthHookParts): Caller | Refusal {
   const [cookie, token] = [cookieIn(headers), sessionTokenIn(headers)]
   const principal = cookie !== undefined && token !== undefined && sessions.check(cookie, token)
@@ -188,7 +188,7 @@ function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: 
   return { ...principal, allowance: principal.actor }
 }
 
-/** For a page that opens a WebSocket. */
+/** Authenticates a page that opens a WebSocket with a ticket. */
 function ticketOf(request: FastifyRequest, { sessions }: AuthHookParts): Caller | Refusal {
   const { headers, protocol } = request
   const ticket = urlOf(request) === LIVE ? liveTicketIn(headers) : undefined
@@ -229,11 +229,14 @@ function overRate(request: FastifyRequest, reply: FastifyReply, { limits }: Auth
 }
 
 /** Sessions of one key share its capacity; callers without a key share it by address. */
-const sharerOf = ({ caller: { allowance, keyId, scopes }, ip }: FastifyRequest): string =>
+const fairShareName = ({ caller: { allowance, keyId, scopes }, ip }: FastifyRequest): string =>
   keyId ?? (allowance === null && scopes.length > 0 ? 'owner' : `from ${ip}`)
 
-/** An MCP subscription is long-lived too. The header is compared with the message later. */
-const lasts = (request: FastifyRequest): boolean =>
+/**
+ * Returns true for long-lived requests, including MCP subscriptions. The MCP handler later checks the header against
+ * the message.
+ */
+const isLongLived = (request: FastifyRequest): boolean =>
   declared(request).waits === true ||
   (urlOf(request) === MCP && request.headers['mcp-method'] === 'subscriptions/listen')
 
@@ -241,18 +244,18 @@ const lasts = (request: FastifyRequest): boolean =>
 const KEY_CHECK_MS = 20_000
 
 /** Closes the connection when the caller's key is revoked, expires or loses this secret. */
-function cutWhenKeyEnds({ keyHash, keyId }: Caller, { raw }: FastifyReply, keys: Keyring): void {
+function closeWhenKeyEnds({ keyHash, keyId }: Caller, { raw }: FastifyReply, keys: Keyring): void {
   if (keyId === null || raw.destroyed) return
   const timer = setInterval(() => keys.isValid(keyId, keyHash) || raw.destroy(), KEY_CHECK_MS).unref()
   raw.once('close', () => clearInterval(timer))
 }
 
-/** A write waits for the disk, and many share one sync, so it takes no turn. */
+/** Only reads go through the fair queue: writes mostly wait for the disk, and many share one sync. */
 const takesTurn = (request: FastifyRequest): boolean =>
-  costOf(request.method, urlOf(request)) === 'read' && !declared(request).always && !lasts(request)
+  costOf(request.method, urlOf(request)) === 'read' && !declared(request).always && !isLongLived(request)
 
 function overload(request: FastifyRequest, reply: FastifyReply, { load }: AuthHookParts): Refusal {
   if (declared(request).always) return undefined
-  const entered = load.enter(sharerOf(request), lasts(request))
+  const entered = load.enter(fairShareName(request), isLongLived(request))
   return entered instanceof SwarmError ? entered : void reply.raw.once('close', entered)
 }

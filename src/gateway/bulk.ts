@@ -13,10 +13,10 @@ import { exportedOf, type ImportQuery, ShareBody } from './schema.ts'
 const PAGE = 100
 /** Lines processed at once: the store writes these together, and other nodes fetch them as one page. */
 const AT_ONCE = 256
-/** Retries while the node is overloaded, some 20 s in all. */
-const PATIENCE = 100
-const PATIENCE_MS = 200
-/** Next step when nothing can be imported. */
+/** Retries while the node is overloaded, about 20 s in total. */
+const RETRIES_MAX = 100
+const RETRY_MS = 200
+/** The hint in the error when nothing can be imported. */
 const NEXT = 'Use a file of `mcp-swarm export`, JSON lines (docs/api.md has the fields) or Markdown notes.'
 
 /** Mounts export and import: all items of a node as lines of JSON, for other swarms and programs. */
@@ -62,7 +62,7 @@ async function imported(
   lines: AsyncGenerator<Line>,
   { project, restore, visibility }: z.output<typeof ImportQuery>,
 ): Promise<Taken> {
-  const forAll = {
+  const overrides = {
     ...(project === undefined ? {} : { project }),
     ...(visibility === undefined ? {} : { visibility }),
   }
@@ -70,9 +70,9 @@ async function imported(
     const given = isObject(value) ? asShared(value) : value
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
-    const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...forAll } : given, ITEM_DEPTH_MAX)
+    const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
     const item = { ...body, source: 'import' as const, imported: { ...exportedOf(value), restore } }
-    const { duplicate, kept = false, updated = false } = await patiently(() => ask('share', item))
+    const { duplicate, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'
   })
   if (taken.lines === 0) throw new SwarmError('SWARM_EMPTY_INPUT', 'there are no items in it', NEXT)
@@ -81,12 +81,12 @@ async function imported(
 }
 
 /** Retries while the node is overloaded. */
-async function patiently<Reply>(work: () => Promise<Reply>): Promise<Reply> {
-  for (let left = PATIENCE; ; left--)
+async function retryOnOverload<Reply>(work: () => Promise<Reply>): Promise<Reply> {
+  for (let left = RETRIES_MAX; ; left--)
     try {
       return await work()
     } catch (error) {
       if (left === 0 || asSwarmError(error).code !== 'SWARM_OVERLOADED') throw error
-      await sleep(PATIENCE_MS)
+      await sleep(RETRY_MS)
     }
 }

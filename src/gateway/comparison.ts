@@ -30,9 +30,12 @@ import type { Reports } from './reports.ts'
  * them when they need them.
  */
 
-/** Longest delay of an answer about an unknown error. Milliseconds. */
+/** Longest time that a comparison may delay the answer to an unknown error. Milliseconds. */
 const ANSWER_MS_MAX = 400
-/** The same for a hook, whose agent waits for 300 ms in all. It uses the versions that were read for an earlier command. */
+/**
+ * The same limit for a hook, whose agent waits 300 ms in total. Hooks reuse the tool versions read for an earlier
+ * command.
+ */
 export const HOOK_MS_MAX = 100
 const VERSIONS_MS_MAX = 600_000
 
@@ -43,12 +46,12 @@ interface ComparisonParts {
   readonly clock: { now(): number }
   /** Called if a command passes that failed before. */
   readonly solved: (error: string) => void
-  /** False if the user switched off that commands of this folder are recorded. */
+  /** Returns false if the user has turned off recording for this folder. */
   readonly isRecorded: (folder: string) => Promise<boolean>
 }
 
 /** The end of a command. */
-interface End {
+interface CommandEnd {
   /** Undefined if it passed. */
   readonly failure?: { readonly problem: Answer['problem']; readonly output: string }
   /** The known or saved fix. */
@@ -56,8 +59,9 @@ interface End {
 }
 
 /**
- * Machines on which the command failed in the same way, and on which it passed, with what differs. `recorded`: false for a
- * command such as ls or git, whose runs are not recorded. `missing`: nodes that did not answer.
+ * The number of machines on which the command failed in the same way and on which it passed, and what differs between
+ * them. `recorded` is false for commands such as ls or git, whose runs are not recorded. `missing`: nodes that did not
+ * answer.
  */
 export type Compared = Omit<ReplyOf<'POST /v1/compare'>, 'command' | 'schema'>
 
@@ -71,12 +75,12 @@ export class Comparison {
   }
 
   /**
-   * Remembers the end of a command, and what changes of packages did to it. `read` resolves when the project's files were
-   * read, which the next command may change.
+   * Records how a command ended, and how package changes affected it. `read` resolves once the project's files have
+   * been read, so the next command may change them.
    */
   record(
     ran: CommandPlace,
-    { failure, item }: End = {},
+    { failure, item }: CommandEnd = {},
   ): { readonly read: Promise<unknown>; readonly done: Promise<void> } {
     const { clock, isRecorded, runs, solved, upgrades } = this.#parts
     const place = plainCommand(ran)
@@ -105,7 +109,7 @@ export class Comparison {
     return { read: files, done }
   }
 
-  /** Returns what changes of packages did to the projects of all machines. */
+  /** Returns how these package changes affected projects on all machines. */
   async forecast(
     changes: Changes,
   ): Promise<{ readonly packages: readonly Forecast[]; readonly missing: readonly string[] }> {
@@ -160,8 +164,8 @@ export class Comparison {
   }
 
   /**
-   * Adds to an answer without a fix of this swarm what differs between machines where the command fails and passes. A
-   * built-in fix knows nothing about them.
+   * If an answer has no shared fix, adds what differs between machines where the command fails and passes. A built-in
+   * fix does not count, because it knows nothing about these machines.
    */
   async withDifferences(answer: Answer, place: CommandPlace | undefined, isHook = false): Promise<Answer> {
     const isFixed = answer.fixes.some(({ band, starter }) => band === 'known' && !starter)

@@ -38,8 +38,8 @@ type Event = z.output<typeof HookBody>
 type HookParts = Pick<GatewayParts, 'ask' | 'askAgain' | 'capture' | 'clock' | 'comparison' | 'log' | 'reports'>
 
 /** Repetitions of one failure in a session after which the agent is asked to stop. */
-const AGAIN = 3
-/** Contexts of agents that are remembered, the failures and fixes of each, and events. */
+const STUCK_AFTER = 3
+/** Cache sizes: agent contexts, failures and fixes per context, and events. */
 const CONTEXTS_MAX = 200
 const FAILURES_MAX = 100
 const EVENTS_MAX = 1_000
@@ -47,11 +47,14 @@ const EVENTS_MAX = 1_000
 const LINE_CHARS = 200
 const COMMAND_CHARS = 4_000
 
-/** Longest wait of an agent for a captured fix; a later one is named after its next command. Milliseconds. */
+/**
+ * Longest time that an agent waits for a fix to be captured; a slower one is announced after its next command.
+ * Milliseconds.
+ */
 const KEPT_MS_MAX = 200
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
-/** Longest time between two copies of an event: some models use the id of a call again in each turn. Milliseconds. */
+/** Window for detecting duplicate events; short, because some models reuse a call id in every turn. Milliseconds. */
 const REPEATED_MS_MAX = 2_000
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
 const RUN = 'Run'
@@ -65,26 +68,26 @@ interface HookOutput {
   readonly draft?: string | undefined
 }
 
-/** What stands in the context of an agent. Each subagent has its own. */
+/** What an agent has seen in its context window. Each subagent has its own. */
 interface Context {
-  /** How often each error came since its last command succeeded. */
+  /** How often each error occurred since its command last succeeded. */
   readonly failures: RecentMap<string, { readonly times: number; readonly command: string | undefined }>
-  /** Fixes that it was shown, and errors that it was warned of. */
+  /** Fixes that the agent was shown, and errors that it was warned about. */
   readonly shown: RecentMap<string, true>
 }
 const newContext = (): Context => ({ failures: new RecentMap(FAILURES_MAX), shown: new RecentMap(FAILURES_MAX) })
 const contextKey = (event: Event): string => sha256(JSON.stringify([event.session_id, event['agent_id']]))
 
-/** Runs a function after the answer was sent, and never if the agent waits no longer. */
+/** Runs a function once the answer was delivered; never if the agent has stopped waiting. */
 type OnDelivered = (run: () => void) => void
 
 export function mountHooks(mount: Mount, parts: HookParts): void {
   const { ask, askAgain, capture, clock, comparison, log } = parts
   const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
-  const begun = new RecentMap<string, number>(EVENTS_MAX)
-  /** Notices of captured fixes that a session has not got yet. */
-  const untold = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
-  const heard = new RecentMap<string, number>(EVENTS_MAX)
+  const startTimes = new RecentMap<string, number>(EVENTS_MAX)
+  /** Notices of captured fixes that each session has not received yet. */
+  const pendingNotices = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
+  const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
 
   /** Events without a session share no context. */
   const contextOf = (event: Event): Context => {
@@ -98,12 +101,12 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const { hook_event_name: name, session_id: session, tool_use_id: id } = event
     if (id === undefined) return false
     const key = sha256(JSON.stringify([name, session, id, commandOf(event), textIn(event.tool_response).length]))
-    const before = heard.get(key)
-    heard.set(key, clock.now())
+    const before = recentEvents.get(key)
+    recentEvents.set(key, clock.now())
     return before !== undefined && clock.now() - before < REPEATED_MS_MAX
   }
 
-  const known = async (
+  const lookUpFailure = async (
     event: Event,
     { isSure, output }: { readonly output: string; readonly isSure: boolean },
     folder: string | undefined,
@@ -111,7 +114,8 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     onDelivered: OnDelivered,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
-    // With an exit code any sentence counts as an error. Those of `git` are answers, and need no fix.
+    // With an exit code, any output counts as an error. Output of trivial commands such as `git` is just a result, and
+    // needs no fix.
     const hasFailed = isSure && !isTrivial(command ?? '')
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
@@ -125,23 +129,23 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
     failures.set(failure, { times, command })
     const isNew = fix !== undefined && !shown.get(fix.id)
-    const isStuck = times >= AGAIN && !shown.get(failure)
+    const isStuck = times >= STUCK_AFTER && !shown.get(failure)
     const compared =
       times === 1 && event.hook_event_name !== RUN ? await aboutUnknown(parts, answer, place, true) : answer
     onDelivered(() => {
       if (fix) shown.set(fix.id, true)
       if (isStuck) shown.set(failure, true)
     })
-    const said = [
+    const lines = [
       ...(isNew ? fixText(answer) : []),
       ...leaseText(compared),
       ...differencesText(compared),
       ...(isStuck ? [againText(times, answer)] : []),
     ]
-    return [answer, said.join('\n') || undefined]
+    return [answer, lines.join('\n') || undefined]
   }
 
-  const answered = async (
+  const handleEvent = async (
     event: Event,
     isOwner: boolean,
     place: CommandPlace | undefined,
@@ -153,7 +157,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (name === 'SessionStart') {
       // Also sent when the agent has compacted its context.
       contexts.delete(contextKey(event))
-      // Loads the built-in fixes, which takes longer than the hook of a failure waits.
+      // Preloads the built-in fixes, because loading takes longer than a failure's hook waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
@@ -161,16 +165,17 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return NOTHING
     const started = `${event.session_id}\n${command}`
-    // The words of `run` are no line of a shell.
+    // `run` passes an argument list, not a shell command line.
     const bare = name === RUN || command === undefined ? undefined : bareCommand({ command, cwd: cwd ?? '.' })
     const watched = isWatched && { command: bare?.command ?? command, cwd: bare?.cwd ?? cwd }
     if (BEFORE.test(name)) {
-      begun.set(started, clock.now())
+      startTimes.set(started, clock.now())
       return { text: watched ? capture.warning(watched) : undefined }
     }
     const ran = watched && {
       ...watched,
-      startedAt: event.started ?? begun.get(started) ?? (event.duration && clock.now() - event.duration - HOOK_MS),
+      startedAt:
+        event.started ?? startTimes.get(started) ?? (event.duration && clock.now() - event.duration - HOOK_MS),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       session: event.session_id,
     }
@@ -185,7 +190,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const output = end === 'failed' ? withoutWrapping(printed) : outputOfFailure(event)
     if (!output) {
       if (ran && (output === '' || event.exit_code)) {
-        // A failure without a word: there is nothing to learn, but it is no success.
+        // A failure without output: there is nothing to learn, but it must not count as a success.
         await record(place, { failure: { problem: null, output: '' } })
         return NOTHING
       }
@@ -201,7 +206,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
       const noted = captured.then((kept) => {
         if (!kept?.item) return kept && { ...kept, text: `${kept.text} ${ASK_USER}` }
-        untold.set(event.session_id, [...(untold.get(event.session_id) ?? []), kept.text])
+        pendingNotices.set(event.session_id, [...(pendingNotices.get(event.session_id) ?? []), kept.text])
         return undefined
       })
       return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
@@ -212,7 +217,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     // Only `run` names the project; agents send their folder.
     const project = event.project ?? (ran ? await projectHere(ran.cwd) : undefined)
-    const [answer, text] = await known(
+    const [answer, text] = await lookUpFailure(
       { ...event, project },
       failure,
       isOwner ? cwd : undefined,
@@ -248,17 +253,18 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const onDelivered: OnDelivered = (run) => void reply.raw.once('finish', run)
     if (isOwner && AFTER.test(name)) Object.assign(event, endInSession(event))
     const place = placeOf(request, commandOf(event), event.cwd)
-    const { draft, text } = await answered(event, isOwner, place, onDelivered)
-    const notices = (isOwner && AFTER.test(name) && untold.get(session)) || []
-    if (notices.length > 0) onDelivered(() => untold.set(session, untold.get(session)?.slice(notices.length) ?? []))
-    const said = [...notices, ...(text === undefined ? [] : [text])]
-    const answer = said.length === 0 ? {} : hookAnswer(isOfCursor(event) ? 'cursor' : client, name, said.join('\n'))
-    // In the form of the agent's program, without `schema`. Codex, whose events have a turn, refuses further fields.
+    const { draft, text } = await handleEvent(event, isOwner, place, onDelivered)
+    const notices = (isOwner && AFTER.test(name) && pendingNotices.get(session)) || []
+    if (notices.length > 0)
+      onDelivered(() => pendingNotices.set(session, pendingNotices.get(session)?.slice(notices.length) ?? []))
+    const lines = [...notices, ...(text === undefined ? [] : [text])]
+    const answer = lines.length === 0 ? {} : hookAnswer(isOfCursor(event) ? 'cursor' : client, name, lines.join('\n'))
+    // Uses the agent's own format, without `schema`. Codex, recognised by `turn_id`, rejects extra fields.
     return reply.send(draft === undefined || 'turn_id' in event ? answer : { ...answer, draft })
   })
 }
 
-/** Follows the question whether to save a fix: an agent cannot answer a hook. */
+/** Appended to the question whether to save a fix, because an agent cannot reply to a hook. */
 const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the error and this fix.'
 const NOTHING: HookOutput = { text: undefined }
 const commandOf = ({ tool_input: input }: Event): string | undefined =>
@@ -276,15 +282,15 @@ function outputOfFailure(event: Event): string | undefined {
 }
 
 /**
- * Returns the title and the commands of a fix. Free text of peers is left out: an agent could take it for an instruction. That of a
- * built-in fix is shown, because its commands are often alternatives, or have placeholders.
+ * Returns the title and commands of a fix. Prose from peers is left out, because an agent could take it for an
+ * instruction. A built-in fix shows its prose, because its commands are often alternatives or contain placeholders.
  */
 function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return []
   const head = `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
   const isSafe = fix.destructive.length === 0
   const runs = (fix.solution?.commands ?? []).map(({ run }) => plain(run).trim())
-  // A command that is cut, or whose lines are joined, does something else.
+  // A command that is truncated, or whose lines are joined, would do something else.
   const isWhole = runs.every((run) => run.length <= LINE_CHARS && !run.includes('\n'))
   const commands = isSafe && isWhole ? runs.map((run) => `\`${run}\``) : []
   const more = isSafe

@@ -31,7 +31,7 @@ export class WrongFields extends SwarmError {
   }
 }
 
-/** Input that is refused: why, and what to send instead. */
+/** Returns the error for invalid input: why it is refused, and what to send instead. */
 export const badInput = (why: string, next?: string): SwarmError => new SwarmError('SWARM_BAD_INPUT', why, next)
 
 /** Validates a body. Throws SWARM_EMPTY_INPUT, or SWARM_BAD_INPUT with the names of the fields. */
@@ -73,7 +73,7 @@ function checked<Schema extends z.ZodType>(
 const pointerOf = (path: readonly PropertyKey[]): string =>
   `#${path.map((step) => `/${String(step).slice(0, 80).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')}`
 
-/** Checks an id in an address. Throws SWARM_BAD_INPUT. */
+/** Validates an id in a path. Throws SWARM_BAD_INPUT. */
 export function readId<Id extends string>(
   text: string,
   isId: (text: string) => text is Id,
@@ -99,7 +99,7 @@ export const tagOf = (version: string, body: object): string =>
 /** Returns the version in an `If-Match` value: a tag, or the version alone. */
 export const versionInTag = (given: string): string => given.replace(/\.[a-z2-7]{8}$/, '')
 
-/** Returns the answer, with its tag as a header; sends 304 without a body when the client has it. */
+/** Sets the ETag and returns the body, or sends 304 if the client has it. */
 export function tagged<Body>(
   { reply, request }: { readonly request: FastifyRequest; readonly reply: FastifyReply },
   etag: string,
@@ -116,8 +116,8 @@ function isKnown(given: string | undefined, etag: string): boolean {
 }
 
 /*
- * Cursors for clients: opaque text with a checksum over the position and its list, so that an invented, cut or
- * foreign cursor is refused.
+ * Cursors are opaque to clients. A checksum over the list and the position rejects invented, truncated and foreign
+ * cursors.
  */
 
 const SUM_CHARS = 8
@@ -169,12 +169,12 @@ declare module 'fastify' {
 
 /** A user who can open the socket can read every file beside it. */
 export const OWNER: Caller = { actor: 'owner', scopes: SCOPES, keyId: null, allowance: null }
-/** The caller of a live connection or a list of events: the same identity as for durable requests. */
+/** Returns the viewer of live events, identified in the same way as for durable requests. */
 export const whoIs = ({ keyId, scopes }: Principal): Who => ({
   key: keyId ?? 'owner',
   isAdmin: covers(scopes, 'admin'),
 })
-/** Before authentication, and on routes without a key. */
+/** The caller before authentication, and on routes that need no key. */
 const ANONYMOUS: Caller = { actor: 'anonymous', scopes: [], keyId: null, allowance: null }
 
 export function decorateCaller(app: FastifyInstance): void {
@@ -207,7 +207,7 @@ export const isOwnOrigin = (origin: string | undefined, scheme: string, host: st
 export const hasBody = (headers: IncomingHttpHeaders): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
 
-/** A form of another site can send text, forms and files without a preflight request, but not JSON. */
+/** A cross-site form can send text, form data and files without a preflight request, but not JSON. */
 export const isJson = (type: string | undefined): boolean =>
   type !== undefined && /^application\/json\s*(?:;\s*charset\s*=\s*"?utf-8"?\s*)?$/i.test(type)
 
@@ -230,7 +230,7 @@ export function cookieIn(headers: IncomingHttpHeaders): string | undefined {
 export const sessionTokenIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, SESSION_HEADER, /^[\w-]{43}$/)
 
-/** Returns a header of this form; undefined for any other. */
+/** Returns a header if it matches the pattern. */
 function headerIn(headers: IncomingHttpHeaders, name: string, form: RegExp): string | undefined {
   const value = headers[name]
   return typeof value === 'string' && form.test(value) ? value : undefined
@@ -277,7 +277,7 @@ export const projectIn = (headers: IncomingHttpHeaders): string | undefined =>
 /** `00-TRACE-PARENT-FLAGS` of W3C Trace Context. */
 const TRACEPARENT = /^[\da-f]{2}-(?!0{32})([\da-f]{32})-[\da-f]{16}-[\da-f]{2}/
 
-/** Returns the id of a request that its caller chose, or the trace it belongs to. Logs and the answer have it. */
+/** Returns the request id that the caller chose, or its trace id. It appears in the log and in the response. */
 export const requestIdIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, 'x-request-id', /^[\w-]{8,64}$/) ?? TRACEPARENT.exec(String(headers['traceparent']))?.[1]
 
@@ -289,7 +289,7 @@ export const agentSessionIn = (headers: IncomingHttpHeaders): string | undefined
 export const agentIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, 'mcp-swarm-agent', /^[ -~]{1,100}$/)
 
-/** Returns the folder that the caller works in; only of the node's owner, who could read it as well. */
+/** Returns the caller's working directory. Accepted only from the node's owner, who can read it anyway. */
 export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'headers'>): string | undefined {
   const folder = caller === OWNER ? headers['mcp-swarm-folder'] : undefined
   try {
@@ -300,8 +300,8 @@ export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'h
 }
 
 /**
- * Returns the folder and the environment of the caller's command; only of the node's owner. PATH decides which versions it
- * uses.
+ * Returns the working directory and environment of the caller's command; PATH decides which tool versions it uses.
+ * Accepted only from the node's owner.
  */
 export function placeOf(
   request: Pick<FastifyRequest, 'caller' | 'headers'>,

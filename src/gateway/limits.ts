@@ -4,9 +4,9 @@ import { type Clock, Limiter, type RatePolicy, SwarmError } from '../common/inde
 type Taken = ReturnType<Limiter['take']>
 
 /**
- * Divides a number of concurrent requests among names: a name below its share is always admitted, and unused shares
- * go to anyone. A name that had more before others came keeps it until its requests end, so the total may briefly
- * exceed the limit, up to twice. No name has more than `nameMax`.
+ * Shares a concurrency limit among names. A name below its fair share is always admitted, and anyone may use idle
+ * capacity. A name that took more before others arrived keeps it until its requests end, so the total may briefly reach
+ * twice the limit. No name gets more than `nameMax`.
  */
 export class FairShare {
   readonly #max: number
@@ -27,7 +27,7 @@ export class FairShare {
   get bound(): number {
     return this.#bound
   }
-  /** From 1 to the greatest value so far. */
+  /** Sets the current limit, clamped between 1 and the constructor's `max`. */
   set bound(bound: number) {
     this.#bound = Math.min(this.#max, Math.max(1, Math.floor(bound)))
   }
@@ -189,13 +189,13 @@ export function addressGroup(address: string): string {
 }
 
 /**
- * Requests in progress at once. One takes some milliseconds of the main thread or of the index, so the last of these
- * waits half a second.
+ * Maximum number of concurrent requests. Each takes a few milliseconds of the main thread or the index, so the last one
+ * waits about half a second.
  */
 const WORKING_MAX = 256
 /** Requests that mostly wait cost only memory. */
 const WAITING_MAX = 4_096
-/** Minimum when the main thread is late, so that a client with one request at a time is always served. */
+/** Lower bound of the limit under overload, so that a client with one request at a time is always served. */
 const WORKING_MIN = 8
 /** Average delay of ticks above which the node is overloaded. Milliseconds. */
 const LATE_MS_MAX = 150
@@ -204,8 +204,8 @@ const WEIGHT = 0.2
 const SHRINK = 0.7
 const GROW = 8
 /**
- * Questions processed at once at the start. Expensive ones must show their cost before many are started; if they wait
- * for other nodes or the disk, the number soon grows.
+ * Initial number of reads that run concurrently. It starts low so that expensive reads show their cost first, and grows
+ * quickly if reads only wait for peers or the disk.
  */
 const TURNS = 8
 const TURNS_MIN = 4
@@ -227,7 +227,7 @@ export class Load {
     return {
       working: this.#working.total,
       workingMax: this.#working.bound,
-      /** Those that wait for their turn. */
+      /** Requests waiting for their turn. */
       queued: this.#turns.waiting,
       waiting: this.#waiting.total,
       /** Average delay of ticks, milliseconds. */
@@ -238,7 +238,7 @@ export class Load {
     }
   }
 
-  /** Connections should not be kept for further requests. */
+  /** True once the node is stopping, so connections should not be kept alive. */
   get isEnding(): boolean {
     return this.#stage !== 'open'
   }
@@ -268,8 +268,8 @@ export class Load {
   }
 
   /**
-   * `name`: shares the capacity with others. `waits`: the request is mostly idle. Returns the refusal, or a function
-   * to call once at the end.
+   * Admits a request. `name`: whose fair share it uses. `waits`: the request is mostly idle. Returns the refusal, or a
+   * function to call once at the end.
    */
   enter(name: string, waits: boolean): SwarmError | (() => void) {
     this.#isUsed = true
@@ -298,11 +298,11 @@ export class Load {
     this.#faults += 1
   }
 
-  /** Connections end after their current answer. */
+  /** Makes connections close after their current response. */
   end(): void {
     this.#stage = 'ending'
   }
-  /** New requests are refused. */
+  /** Refuses new requests from here on. */
   close(): void {
     this.#stage = 'closed'
   }

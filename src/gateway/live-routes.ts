@@ -24,14 +24,14 @@ function readMessage(text: string): Message {
 
 /** Reads `?topics=events,nodes&requests=r1`, and the position of an earlier stream. Throws SWARM_BAD_INPUT. */
 function subscriptionIn(query: unknown, lastEventId: string | undefined): Subscription {
-  const wish = readQuery(LiveQuery, query)
-  if (lastEventId === undefined || lastEventId === '') return wish
+  const subscription = readQuery(LiveQuery, query)
+  if (lastEventId === undefined || lastEventId === '') return subscription
   const [, epoch, seq] = /^([\w-]{1,40})\.(\d{1,15})$/.exec(lastEventId) ?? []
-  // An unknown position is treated like one of another process: the client gets a snapshot.
-  return { ...wish, since: epoch === undefined ? { epoch: '?', seq: 0 } : { epoch, seq: Number(seq) } }
+  // An invalid position is treated like one from another process: the client gets a snapshot.
+  return { ...subscription, since: epoch === undefined ? { epoch: '?', seq: 0 } : { epoch, seq: Number(seq) } }
 }
 
-/** Name of the WebSocket protocol; a page sends its ticket beside it. */
+/** Name of the WebSocket subprotocol; a page sends its ticket as a second one. */
 export const LIVE_PROTOCOL = 'mcp-swarm.live.1'
 /** Fits a hundred request ids. */
 const MESSAGE_BYTES_MAX = 16 * 1024
@@ -49,7 +49,7 @@ type LiveRouteParts = Pick<GatewayParts, 'keys' | 'live' | 'log'> & { readonly l
 /** Mounts `/v1/live`: events as a WebSocket or as an event stream, with the same frames. */
 export function mountLive(app: FastifyInstance, { keys, limits, live, log }: LiveRouteParts): void {
   // Checked before the upgrade, so that a refusal is an HTTP answer.
-  const hasRoom = (): void => {
+  const checkCapacity = (): void => {
     if (live.isStopped) throw new SwarmError('SWARM_STOPPING', 'the node is shutting down', 'Use another node.')
     if (live.isFull)
       throw new SwarmError(
@@ -65,16 +65,16 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
     url: '/v1/live',
     exposeHeadRoute: false,
     preHandler: (_request, _reply, done) => {
-      hasRoom()
+      checkCapacity()
       done()
     },
     handler: async (request, reply) => {
-      const wish = streamSubscription(request)
+      const subscription = streamSubscription(request)
       const { caller } = request
       const line = openStream(reply, () => isLetIn(caller))
       const client = live.connect(line, whoIs(caller))
       reply.raw.once('close', () => live.forget(client))
-      await live.subscribe(client, wish).catch(() => line.cut())
+      await live.subscribe(client, subscription).catch(() => line.cut())
     },
     wsHandler: (socket, { caller }) => {
       const line = socketLine(socket, () => isLetIn(caller))
@@ -93,7 +93,7 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
         (error) => {
           const { code, next, why } = error
           if (code === 'SWARM_INTERNAL') log('error', `/v1/live: ${error.stack ?? why}`)
-          live.complain(client, {
+          live.sendError(client, {
             code,
             detail: code === 'SWARM_INTERNAL' ? DETAILS_LOGGED : why,
             next,
@@ -113,11 +113,11 @@ function streamSubscription({ caller, headers, query }: FastifyRequest): Subscri
       'Send `Accept: text/event-stream`, or open it as a WebSocket.',
     )
   const last = headers['last-event-id']
-  const wish = subscriptionIn(query, typeof last === 'string' ? last : undefined)
-  const hidden = wish.topics.filter(isForAdmin)
+  const subscription = subscriptionIn(query, typeof last === 'string' ? last : undefined)
+  const hidden = subscription.topics.filter(isForAdmin)
   if (hidden.length > 0 && !covers(caller.scopes, 'admin'))
     throw new SwarmError('SWARM_FORBIDDEN', `the topic ${hidden.join(', ')} needs the scope admin`, 'Omit it.')
-  return wish
+  return subscription
 }
 
 function openStream(reply: FastifyReply, isLetIn: () => boolean): Line {
@@ -139,10 +139,10 @@ const streamLine = (raw: ServerResponse, isLetIn: () => boolean): Line => ({
   waiting: () => raw.writableLength,
   close: (code, why) => {
     raw.end(`event: bye\ndata: ${JSON.stringify({ type: 'bye', code, why })}\n\n`)
-    // An unread stream does not end by itself.
+    // A stream that the client does not read would never finish.
     setTimeout(() => raw.destroy(), GOODBYE_MS_MAX).unref()
   },
-  // An event stream gets no answers: writing detects a lost connection.
+  // An event stream has no pongs; the write itself detects a lost connection.
   ping: () => {
     raw.write(': still here\n\n')
     return true
@@ -169,7 +169,7 @@ function socketLine(socket: WebSocket, isLetIn: () => boolean): Line {
   }
 }
 
-/** Handles one message after the other. */
+/** Handles a socket's messages one at a time. */
 function listen(socket: WebSocket, read: (text: string) => Promise<void>, fail: (error: SwarmError) => void): void {
   let work = Promise.resolve()
   const take = async (data: Buffer, isBinary: boolean): Promise<void> => {

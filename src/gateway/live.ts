@@ -3,7 +3,7 @@ import type { Member, NodeEvent } from '../engine/index.ts'
 import {
   type Entry,
   Feed,
-  type Happening,
+  type NewEntry,
   isForAdmin,
   isTable,
   maySee,
@@ -15,10 +15,10 @@ import {
 import { metricRows } from './metrics.ts'
 import { nodesView, type StatusFacts } from './views.ts'
 
-/** A longer answer is announced, and must be fetched from its request. Characters of JSON. */
+/** A longer answer is omitted from the event and must be fetched from its request. Characters of JSON. */
 const ANSWER_CHARS_MAX = 256 * 1024
 
-interface LiveEvent extends Happening {
+interface LiveEvent extends NewEntry {
   readonly topic: Topic
 }
 
@@ -105,16 +105,16 @@ export const tablesOf = (facts: StatusFacts): Tables => ({
  */
 
 /** Interval for reading tables while a client watches one. Milliseconds. */
-const LOOK_MS = 1_000
+const REFRESH_MS = 1_000
 /** Detects lost connections, and keeps proxies from closing idle ones. Milliseconds. */
 const PING_MS = 20_000
 /** A client that receives nothing for this long is disconnected. Milliseconds. */
 const STALLED_MS_MAX = 60_000
 /** Unsent bytes for one client above which it gets no further frames. */
 const WAITING_BYTES_MAX = 64 * 1024
-/** Sent at once to a client that catches up; the next part follows when it was received. Characters. */
+/** Batch size for a client that is catching up; the next batch follows when this one has been sent. Characters. */
 const PART_CHARS_MAX = 64 * 1024
-/** Invalid messages; the next one ends the connection. */
+/** Invalid messages tolerated per connection; one more closes it. */
 const BAD_MAX = 3
 /** Connections of all callers together: each costs some 30 KiB. */
 const CLIENTS_MAX = 2_000
@@ -165,20 +165,20 @@ export class Frame {
   }
 }
 
-/** The last number sent, or why everything must be sent. */
+/** The last sequence number sent, or the reason why a snapshot is needed. */
 type Position = number | 'new' | 'restarted' | 'too-old' | 'unknown'
 
 export interface Client {
   readonly line: Line
   readonly who: Who
-  /** Where it continues in each of its topics. */
+  /** The client's position in each of its topics. */
   readonly topics: Map<Topic, Position>
   readonly out: () => void
-  /** In the topic `requests`, only these, with their answers. */
+  /** If set, the topic `requests` is limited to these ids, and includes their answers. */
   requests: ReadonlySet<string> | null
-  /** Gets nothing until the line has sent most of what it has. */
+  /** While true, nothing is sent until the connection has drained. */
   isBehind: boolean
-  /** When it fell behind, or last received something since. */
+  /** When the client fell behind, or last made progress since then. */
   since: number
   bad: number
 }
@@ -190,7 +190,7 @@ export interface Subscription {
   readonly requests?: readonly string[] | undefined
 }
 
-export interface Complaint {
+export interface ErrorFields {
   readonly code: string
   readonly detail: string
   readonly next?: string | undefined
@@ -209,11 +209,11 @@ export class Live {
   readonly #tables: LiveParts['tables']
   readonly feed: Feed
   readonly #clients = new Set<Client>()
-  #looking: NodeJS.Timeout | undefined
-  #pinging: NodeJS.Timeout | undefined
-  #look: Promise<void> | undefined
-  #next: Promise<void> | undefined
-  readonly #wished = new Set<Topic>()
+  #refreshTimer: NodeJS.Timeout | undefined
+  #pingTimer: NodeJS.Timeout | undefined
+  #refreshing: Promise<void> | undefined
+  #nextRefresh: Promise<void> | undefined
+  readonly #requestedTopics = new Set<Topic>()
   #isStopped = false
   #frames = 0
   #gaps = 0
@@ -236,19 +236,19 @@ export class Live {
   }
 
   event(event: NodeEvent): void {
-    const happening = liveEventOf(event)
-    if (!happening) return
-    this.publish(happening.topic, happening)
-    if (happening.topic === 'events' && this.#looking) this.#glance()
+    const liveEvent = liveEventOf(event)
+    if (!liveEvent) return
+    this.publish(liveEvent.topic, liveEvent)
+    if (liveEvent.topic === 'events' && this.#refreshTimer) this.#refreshInBackground()
   }
 
-  /** A line of the log. */
+  /** Publishes a log line. */
   line(level: string, text: string): void {
     this.publish('logs', { data: { level, text } })
   }
 
-  publish(topic: Topic, happening: Happening): void {
-    this.#tell(topic, this.feed.add(topic, happening, this.#clock.now()))
+  publish(topic: Topic, liveEvent: NewEntry): void {
+    this.#broadcast(topic, this.feed.add(topic, liveEvent, this.#clock.now()))
   }
 
   connect(line: Line, who: Who): Client {
@@ -256,69 +256,69 @@ export class Live {
       line,
       who,
       topics: new Map(),
-      out: () => this.#out(client),
+      out: () => this.#onSent(client),
       requests: null,
       isBehind: false,
       since: this.#clock.now(),
       bad: 0,
     }
     this.#clients.add(client)
-    this.#pinging ??= setInterval(() => this.#ping(), PING_MS)
+    this.#pingTimer ??= setInterval(() => this.#ping(), PING_MS)
     return client
   }
 
   forget(client: Client): void {
     this.#clients.delete(client)
     if (this.#clients.size === 0) {
-      clearInterval(this.#pinging)
-      this.#pinging = undefined
+      clearInterval(this.#pingTimer)
+      this.#pingTimer = undefined
     }
-    this.#pace()
+    this.#updateRefreshTimer()
   }
 
   async subscribe(client: Client, { requests, since, topics }: Subscription): Promise<void> {
     // Snapshots are made of the tables.
-    if (topics.some(isTable)) await this.#lookNow(topics)
+    if (topics.some(isTable)) await this.#refresh(topics)
     const forbidden = topics.filter((topic) => isForAdmin(topic) && !client.who.isAdmin)
     if (forbidden.length > 0)
-      return this.complain(client, {
+      return this.sendError(client, {
         code: 'SWARM_FORBIDDEN',
         detail: `the topic ${forbidden.join(', ')} needs the scope admin`,
         next: 'Omit it, or use another key.',
       })
     if (topics.includes('requests')) client.requests = requests ? new Set(requests) : null
-    for (const topic of topics) client.topics.set(topic, this.#placeOf(topic, since))
-    if (!client.isBehind) this.#goOn(client)
-    this.#pace()
+    for (const topic of topics) client.topics.set(topic, this.#resumePosition(topic, since))
+    if (!client.isBehind) this.#catchUp(client)
+    this.#updateRefreshTimer()
   }
 
   unsubscribe(client: Client, topics: Subscription['topics']): void {
     for (const topic of topics) client.topics.delete(topic)
     if (!client.isBehind) this.#send(client, this.#ready(client))
-    this.#pace()
+    this.#updateRefreshTimer()
   }
 
-  /** Reports an error to the client; a repeated one disconnects it. */
-  complain(client: Client, complaint: Complaint): void {
+  /** Sends an error to the client, and disconnects it after too many. */
+  sendError(client: Client, error: ErrorFields): void {
     client.bad += 1
-    this.#send(client, new Frame('error', complaint))
+    this.#send(client, new Frame('error', error))
     if (client.bad > BAD_MAX) client.line.close(1008, 'too many invalid messages')
   }
 
   /** Closes all connections with a goodbye. */
   stop(): void {
     this.#isStopped = true
-    clearInterval(this.#looking)
-    clearInterval(this.#pinging)
+    clearInterval(this.#refreshTimer)
+    clearInterval(this.#pingTimer)
     for (const { line } of this.#clients) line.close(1001, 'the node is stopping')
   }
 
-  #tell(topic: Topic, entry: Entry): void {
+  #broadcast(topic: Topic, entry: Entry): void {
     const frames = new Map<string, Frame>()
     for (const client of this.#clients) {
       if (client.isBehind || !client.topics.has(topic)) continue
       client.topics.set(topic, entry.seq)
-      const data = heard(client, entry)
+      const data = visibleData(client, entry)
       if (data === undefined) continue
       const frame = frames.get(data) ?? this.#delta(topic, entry, data)
       frames.set(data, frame)
@@ -338,17 +338,17 @@ export class Live {
     client.since = this.#clock.now()
   }
 
-  #out(client: Client): void {
+  #onSent(client: Client): void {
     if (!client.isBehind || !this.#clients.has(client) || client.line.waiting() > WAITING_BYTES_MAX / 2) return
     client.isBehind = false
-    this.#goOn(client)
+    this.#catchUp(client)
   }
 
-  /** Sends the next part to a slow client; the last one contains `ready`. */
-  #goOn(client: Client): void {
+  /** Sends the next batch to a client that is catching up; the last batch ends with `ready`. */
+  #catchUp(client: Client): void {
     const { topics } = client
     client.since = this.#clock.now()
-    const frames = [...topics].flatMap(([topic, place]) => this.#jump(client, topic, place))
+    const frames = [...topics].flatMap(([topic, place]) => this.#snapshotIfNeeded(client, topic, place))
     const waiting = [...topics].flatMap(([topic, place]) =>
       this.feed.after(topic, Number(place)).map((entry) => ({ topic, entry })),
     )
@@ -358,7 +358,7 @@ export class Live {
     for (const { entry, topic } of waiting) {
       isAll = chars < PART_CHARS_MAX
       if (!isAll) break
-      const data = heard(client, entry)
+      const data = visibleData(client, entry)
       topics.set(topic, entry.seq)
       if (data === undefined) continue
       const frame = this.#delta(topic, entry, data)
@@ -370,12 +370,12 @@ export class Live {
   }
 
   /** Returns a snapshot when entries after the client's position were dropped, or it has no position. */
-  #jump(client: Client, topic: Topic, place: Position): readonly Frame[] {
+  #snapshotIfNeeded(client: Client, topic: Topic, place: Position): readonly Frame[] {
     const { seq } = this.feed
     const to = this.feed.floor(topic)
     if (typeof place === 'number' && place >= to) return []
     client.topics.set(topic, seq)
-    const whole = this.feed.whole(topic, (entry) => heard(client, entry))
+    const whole = this.feed.whole(topic, (entry) => visibleData(client, entry))
     if (typeof place !== 'number') return [new Frame('snapshot', { topic, seq, why: place }, whole)]
     this.#gaps += 1
     const why = 'the connection was too slow to receive all events; a snapshot follows'
@@ -395,7 +395,7 @@ export class Live {
   }
 
   /** Returns where a client that had everything up to `since` continues. */
-  #placeOf(topic: Topic, since: Subscription['since']): Position {
+  #resumePosition(topic: Topic, since: Subscription['since']): Position {
     if (since === undefined) return 'new'
     if (since.epoch !== this.feed.epoch) return 'restarted'
     if (since.seq > this.feed.seq) return 'unknown'
@@ -416,44 +416,47 @@ export class Live {
   }
 
   /** Reads the tables while a client watches one. */
-  #pace(): void {
+  #updateRefreshTimer(): void {
     const wanted = !this.#isStopped && TABLE_TOPICS.some((topic) => this.#isWatched(topic))
-    if (wanted) this.#looking ??= setInterval(() => this.#glance(), LOOK_MS)
-    if (wanted || !this.#looking) return
-    clearInterval(this.#looking)
-    this.#looking = undefined
+    if (wanted) this.#refreshTimer ??= setInterval(() => this.#refreshInBackground(), REFRESH_MS)
+    if (wanted || !this.#refreshTimer) return
+    clearInterval(this.#refreshTimer)
+    this.#refreshTimer = undefined
   }
 
   /** One read at a time: clients that arrive during one wait for the next. */
-  #lookNow(topics: readonly Topic[] = []): Promise<void> {
-    for (const topic of topics) this.#wished.add(topic)
-    if (!this.#look) return (this.#look = this.#lookOnce().finally(() => (this.#look = undefined)))
+  #refresh(topics: readonly Topic[] = []): Promise<void> {
+    for (const topic of topics) this.#requestedTopics.add(topic)
+    if (!this.#refreshing)
+      return (this.#refreshing = this.#readTables().finally(() => (this.#refreshing = undefined)))
     const after = (): Promise<void> => {
-      this.#next = undefined
-      return this.#lookNow()
+      this.#nextRefresh = undefined
+      return this.#refresh()
     }
-    return (this.#next ??= this.#look.then(after, after))
+    return (this.#nextRefresh ??= this.#refreshing.then(after, after))
   }
 
-  async #lookOnce(): Promise<void> {
-    const wished = new Set(this.#wished)
-    this.#wished.clear()
+  async #readTables(): Promise<void> {
+    const requested = new Set(this.#requestedTopics)
+    this.#requestedTopics.clear()
     const tables = await this.#tables()
     for (const topic of TABLE_TOPICS) {
-      if (!wished.has(topic) && !this.#isWatched(topic)) continue
+      if (!requested.has(topic) && !this.#isWatched(topic)) continue
       const entry = this.feed.update(topic, tables[topic](), this.#clock.now())
-      if (entry) this.#tell(topic, entry)
+      if (entry) this.#broadcast(topic, entry)
     }
   }
 
-  /** Runs unattended: a stopping node has no data, and no caller waits for it. */
-  #glance(): void {
-    this.#lookNow().catch(() => {})
+  /**
+   * Refreshes the tables in the background. Errors are ignored: a stopping node has no data, and no caller is waiting.
+   */
+  #refreshInBackground(): void {
+    this.#refresh().catch(() => {})
   }
 }
 
 /** Returns the part of an entry that this client may see; undefined for nothing. */
-function heard({ requests, who }: Client, entry: Entry): string | undefined {
+function visibleData({ requests, who }: Client, entry: Entry): string | undefined {
   if (!maySee(who, entry)) return undefined
   if (entry.subject === undefined) return entry.data
   if (requests === null) return entry.brief ?? entry.data

@@ -61,17 +61,17 @@ import { againText, answerText, guideText, itemText, memoriesText, reportedText,
 import { budgetedGuide, budgetedView, statusView } from './views.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
-/** Tokens of an answer that the session has seen: commands and receipt, which are never cut. */
+/** Token budget for an answer that the session has seen; commands and receipt are never trimmed. */
 const AGAIN_TOKENS = 50
-/** Limit of three possible matches as JSON, counted by `tokenBound`; they have less than 400 real tokens. */
+/** Budget for three possible matches as JSON, by the upper bound `tokenBound`; that is under 400 real tokens. */
 const POSSIBLE_TOKENS = 500
 const SHOWN_MAX = 10_000
 /** Interval for checking the list of tools while a client subscribes to its changes. Milliseconds. */
-const TOOLS_LOOK_MS = 1_000
+const TOOLS_CHECK_MS = 1_000
 /** Memories that `recall` returns by default, and characters of each response when there are several. */
 const RECALLED = 3
 const SHORT_CHARS = 600
-/** Most completions that clients show. */
+/** Maximum number of completions that clients show. */
 const COMPLETIONS_MAX = 100
 
 const DEFINITIONS = { ...TOOLS, ...MEMORY_TOOLS }
@@ -98,7 +98,7 @@ const SCHEMAS = Object.fromEntries(
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })
 
 /** Parts that all requests share. */
-interface Shared {
+interface SharedState {
   readonly speech: Speech
   /** Fixes that are already in the context of a session. */
   readonly seen: RecentMap<string, true>
@@ -129,7 +129,7 @@ export function createMcp(parts: GatewayParts & Pick<AuthHookParts, 'limits'>): 
 class ToolChanges extends InMemoryServerEventBus {
   readonly #isThere: () => boolean
   #wasThere = false
-  #looking: NodeJS.Timeout | undefined
+  #timer: NodeJS.Timeout | undefined
 
   constructor(isThere: () => boolean) {
     super()
@@ -138,19 +138,19 @@ class ToolChanges extends InMemoryServerEventBus {
 
   override subscribe(listener: Parameters<InMemoryServerEventBus['subscribe']>[0]): () => void {
     const leave = super.subscribe(listener)
-    if (this.#looking === undefined) {
+    if (this.#timer === undefined) {
       this.#wasThere = this.#isThere()
-      this.#looking = setInterval(() => this.#look(), TOOLS_LOOK_MS).unref()
+      this.#timer = setInterval(() => this.#check(), TOOLS_CHECK_MS).unref()
     }
     return () => {
       leave()
       if (this.listenerCount > 0) return
-      clearInterval(this.#looking)
-      this.#looking = undefined
+      clearInterval(this.#timer)
+      this.#timer = undefined
     }
   }
 
-  #look(): void {
+  #check(): void {
     const isThere = this.#isThere()
     if (isThere === this.#wasThere) return
     this.#wasThere = isThere
@@ -163,7 +163,7 @@ type Call = ReturnType<typeof callOf>
 const callOf = (request: FastifyRequest, limits: Limits) => ({
   caller: request.caller,
   take: meterOf(limits, request.caller.allowance),
-  /** Project of the folder in which the bridge was started; the tool's own input has priority. */
+  /** The project in which the bridge was started; a tool's own `project` argument takes precedence. */
   project: projectIn(request.headers),
   session: agentSessionIn(request.headers),
   /** Chooses the personality; models do not send the argument `agent`, which is not declared. */
@@ -200,7 +200,7 @@ interface ToolReply {
 
 function createServer(
   parts: GatewayParts,
-  { seen, speech }: Shared,
+  { seen, speech }: SharedState,
   { agent, caller, folder, place, project, session, take, trace }: Call,
 ): McpServer {
   const { ask, audit, memory, version } = parts
@@ -287,7 +287,7 @@ function createServer(
     const shared = await ask('share', { ...given, installed })
     return { structuredContent: shared, text: await speech.before(sharedText(shared), { agent, ...given }, 'done') }
   })
-  // These exist only where a node with the module can be reached.
+  // The memory tools exist only while a node with that module is reachable.
   if (memory.isThere()) {
     offer('recall', async ({ limit = RECALLED, query, question_id: questionId, tag, ...given }) => {
       const projects = memory.projects(given.project ?? project)
@@ -353,7 +353,7 @@ export async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promi
   const timer = setInterval(() => {
     progress += 1
     const params = { progressToken, progress, message: 'Looking on other nodes' }
-    // A disconnected client needs none.
+    // Stops once the client has disconnected.
     mcpReq.notify({ method: 'notifications/progress', params }).catch(() => clearInterval(timer))
   }, PROGRESS_MS)
   return work.finally(() => clearInterval(timer))
@@ -424,7 +424,7 @@ const message = (text: string) => ({
   messages: [{ role: 'user' as const, content: { type: 'text' as const, text } }],
 })
 
-/** The auth hooks have read them; nothing after them needs them. */
+/** Credential headers, which are not passed on: only the auth hooks need them. */
 const SECRET_HEADERS: ReadonlySet<string> = new Set(['authorization', 'x-api-key', 'cookie', SESSION_HEADER])
 
 /** Converts to a web platform request; a disconnected client aborts the work. */

@@ -4,7 +4,7 @@ import { iso, isObject, reach, SwarmError } from '../common/index.ts'
 import { contentOf, type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import { type Line, type Taken, takeLines } from './ndjson.ts'
-import { type GatewayParts, type MemoryPort, NotKnown } from './parts.ts'
+import { type GatewayParts, type MemoryPort, UnknownQuestion } from './parts.ts'
 import { badInput, NDJSON, nextOf, openCursor, readBody } from './http.ts'
 import type { Call, Mount } from './routes.ts'
 import { isQuestionId, type MemoryImportQuery, MemoryLine, type StoreBody } from './schema.ts'
@@ -15,7 +15,7 @@ const EXPORT_PAGE = 100
 /** Imported lines processed at once; with 16 a line costs twice as much. */
 const AT_ONCE = 64
 
-/** Mounts the memory routes: `/store_response`, `/get_response` and `/v1/memories`. */
+/** Mounts the memory routes: `/store_response`, `/get_knowledge` and `/v1/memories`. */
 export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): void {
   const store = async ({ body, reply }: Pick<Call<'POST /v1/memories'>, 'body' | 'reply'>): Promise<object> => {
     const stored = await memory.ask({ op: 'store', memory: await givenOf(memory, body, 'api') })
@@ -39,7 +39,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     const projects = memory.projects(query.project)
     const questionId = idIn(params)
     const { memories } = await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })
-    if (memories.length === 0) throw unknownTo([], questionId)
+    if (memories.length === 0) throw notFound([], questionId)
     return { memories: memories.map(shown) }
   })
 
@@ -61,7 +61,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     const projects = memory.projects(project)
     const questionId = idIn(params)
     const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
-    if (!known || known.forgotten) throw unknownTo([], questionId, known?.forgotten)
+    if (!known || known.forgotten) throw notFound([], questionId, known?.forgotten)
     const { agent, context, model, question, response, tags, tokens, visibility } = known
     if (
       reach(changes.visibility ?? visibility) < reach(visibility) &&
@@ -87,14 +87,14 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
   mount('PUT /v1/memories/:question_id/pin', async ({ body: { pinned }, params, query }) => {
     const questionId = idIn(params)
     const { done } = await memory.ask({ op: 'pin', questionId, projects: memory.projects(query.project), pinned })
-    if (!done) throw unknownTo([], questionId)
+    if (!done) throw notFound([], questionId)
     return { question_id: questionId, pinned }
   })
   mount('DELETE /v1/memories/:question_id', async ({ audited, params, query }) => {
     const questionId = idIn(params)
     const projects = memory.projects(query.project)
     await audited({ action: 'memory-forgotten', subject: questionId }, async () => {
-      if (!(await memory.ask({ op: 'forget', questionId, projects })).done) throw unknownTo([], questionId)
+      if (!(await memory.ask({ op: 'forget', questionId, projects })).done) throw notFound([], questionId)
     })
     return { question_id: questionId, forgotten: true }
   })
@@ -122,18 +122,18 @@ function idIn({ question_id: id }: { readonly question_id: string }): string {
   throw badInput('a question id is 1 to 128 letters, digits and . _ : @ -')
 }
 
-/** Converts a caller's input; also for the tool `remember`. */
+/** Converts a caller's input to a memory; the tool `remember` uses it too. */
 export async function givenOf(
   memory: MemoryPort,
-  { project, question_id: questionId, visibility, ...said }: z.output<typeof StoreBody>,
+  { project, question_id: questionId, visibility, ...fields }: z.output<typeof StoreBody>,
   source: GivenMemory['source'],
   projects = memory.projects(project),
 ): Promise<GivenMemory> {
-  const visible = visibility ?? (await visibilityNow(memory, questionId ?? questionIdOf(said.question), projects))
-  // A memory for the project, from a caller without one, stays on its node.
+  const visible = visibility ?? (await visibilityNow(memory, questionId ?? questionIdOf(fields.question), projects))
+  // If the default is `project` but the caller has no project, the memory stays private.
   const usual = memory.visibility === 'project' && projects.length === 0 ? 'private' : memory.visibility
   return {
-    ...said,
+    ...fields,
     ...(questionId === undefined ? {} : { questionId }),
     projects,
     visibility: visible ?? usual,
@@ -163,12 +163,16 @@ async function knowledge(memory: MemoryPort, questionId: string, url?: string, r
   const asked = { op: 'get', questionId, projects, ...(rev === undefined ? {} : { rev }) } as const
   const { memory: known, similar } = await memory.ask(asked)
   if (!known || known.forgotten)
-    throw unknownTo(similar, rev === undefined ? questionId : `version ${rev} of ${questionId}`, known?.forgotten)
+    throw notFound(similar, rev === undefined ? questionId : `version ${rev} of ${questionId}`, known?.forgotten)
   return shown(known)
 }
 
-const unknownTo = (similar: MemoryReplies['get']['similar'], questionId: string, wasForgotten = false): NotKnown =>
-  new NotKnown(wasForgotten ? `${questionId} was forgotten` : `there is no ${questionId}`, similar)
+const notFound = (
+  similar: MemoryReplies['get']['similar'],
+  questionId: string,
+  wasForgotten = false,
+): UnknownQuestion =>
+  new UnknownQuestion(wasForgotten ? `${questionId} was forgotten` : `there is no ${questionId}`, similar)
 
 /** Converts a memory for readers: cleaned, with warnings. */
 export function shown(memory: MemoryView): object {
@@ -188,7 +192,7 @@ export const body = ({ created, updated, ...memory }: MemoryView): object => ({
   updated: iso(updated),
 })
 
-/** Without fields that are missing or null. */
+/** Removes fields that are null or undefined. */
 const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullable<Of[Key]> } =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null)) as {
     [Key in keyof Of]: NonNullable<Of[Key]>
@@ -207,14 +211,14 @@ function exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<Buffer
 
 async function* exported(
   memory: MemoryPort,
-  those: { readonly projects: string[]; readonly forExport?: boolean },
+  filter: { readonly projects: string[]; readonly forExport?: boolean },
   lineOf: (one: Listed) => object,
 ): AsyncGenerator<Buffer> {
   let after: string | null | undefined
   do {
     const page: MemoryReplies['list'] = await memory.ask({
       op: 'list',
-      ...those,
+      ...filter,
       limit: EXPORT_PAGE,
       ...(after ? { after } : {}),
     })
@@ -224,7 +228,7 @@ async function* exported(
   } while (after !== null)
 }
 
-/** Stores several lines at a time, which share a sync; those of one question in their order. */
+/** Stores several lines concurrently, so that they share a sync. Lines for the same question keep their order. */
 function imported(
   memory: MemoryPort,
   swarm: string,
@@ -234,8 +238,8 @@ function imported(
   const running = new Map<string, Promise<unknown>>()
   return takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.
-    const said = readBody(MemoryLine, isObject(value) ? present(value) : value)
-    const { pinned, project_key: key, project_name: name, swarm: from, updated, ...line } = said
+    const fields = readBody(MemoryLine, isObject(value) ? present(value) : value)
+    const { pinned, project_key: key, project_name: name, swarm: from, updated, ...line } = fields
     const unnamed = name === undefined && key !== undefined
     if (unnamed && from !== swarm && line.visibility === 'project')
       throw badInput(
@@ -251,15 +255,15 @@ function imported(
         op: 'store',
         memory: restore ? given : { ...given, answered },
       })
-      // It keeps its age, so without its pin it might expire at once.
+      // An imported memory keeps its age, so without its pin it might expire at once.
       if (pinned && (is === 'created' || is === 'revised'))
         await memory.ask({ op: 'pin', questionId, projects, pinned })
       return is
     }
     const stored = running.get(id)?.then(store, store) ?? store()
     running.set(id, stored)
-    return BECAME[await stored.finally(() => running.get(id) === stored && running.delete(id))]
+    return IMPORT_RESULTS[await stored.finally(() => running.get(id) === stored && running.delete(id))]
   })
 }
 
-const BECAME = { created: 'added', queued: 'added', revised: 'updated', same: 'known', kept: 'kept' } as const
+const IMPORT_RESULTS = { created: 'added', queued: 'added', revised: 'updated', same: 'known', kept: 'kept' } as const

@@ -2,7 +2,7 @@ import { statfsSync } from 'node:fs'
 import { BOUNDS_MS, KINDS } from './traffic.ts'
 import { degradedBy, type StatusFacts } from './views.ts'
 
-/** A value with its labels, `{kind="guide"}`; none for the only one of a family. */
+/** A value with its labels, such as `{kind="guide"}`; the labels are empty in a family with a single value. */
 type Sample = readonly [labels: string, value: number]
 
 interface Family {
@@ -185,7 +185,7 @@ function freeBytes(folder: string): number | readonly Sample[] {
   }
 }
 
-/** Without families that have no sample now; that there are no peers is one. */
+/** Returns the families that have samples. `peers` is always included, because having no peers is information too. */
 function familiesOf(facts: StatusFacts): readonly Family[] {
   const { live, load, memory, memoryBytes, node, traffic } = facts
   const all = [

@@ -4,7 +4,7 @@ import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
 import { BODY_MS } from './arrival.ts'
 import type { ReplyOf } from './contract/all.ts'
 
-/* Reads and writes JSON lines, one at a time, so that any number fits in memory. */
+/* Reads and imports JSON lines one at a time, so that memory use does not depend on their number. */
 
 /** Longest line: a stored item has at most 64 KiB, with unredacted terminal text somewhat more. */
 const LINE_BYTES_MAX = 1024 * 1024
@@ -90,7 +90,7 @@ async function within<Value>(ms: number, coming: Promise<Value>): Promise<Value>
   try {
     return await Promise.race([coming, late])
   } catch (error) {
-    // A sender that stops, by Ctrl-C say, is no fault of this node.
+    // A sender that aborts, for example with Ctrl-C, is not an internal error.
     throw codeOf(error) === 'ECONNRESET' ? cutOff('the sender closed the connection') : error
   } finally {
     clearTimeout(timer)
@@ -104,21 +104,24 @@ const cutOff = (why: string): SwarmError =>
 const WRONG_MAX = 100
 
 /** Result of an imported line. `kept`: the version here is newer, or was deleted, and stays. */
-type Became = 'added' | 'updated' | 'known' | 'kept'
+type LineResult = 'added' | 'updated' | 'known' | 'kept'
 
-/** `lines`: without blank ones. `added` includes `updated`, and `known` includes `kept`: nothing was written. */
+/**
+ * Counts of an import. `lines` excludes blank ones, `added` includes `updated`, and `known` (nothing was written)
+ * includes `kept`.
+ */
 export type Taken = Omit<ReplyOf<'POST /v1/knowledge'>, 'schema'>
 
 /**
- * Imports lines, `atOnce` at a time: the store writes those together, and memory stays limited. Throws when
- * continuing is pointless; earlier lines stay imported.
+ * Imports lines, `atOnce` at a time, so the store can batch them and memory stays bounded. Throws on a server error;
+ * earlier lines stay imported.
  */
 export async function takeLines(
   lines: AsyncGenerator<Line>,
   atOnce: number,
-  take: (value: unknown) => Promise<Became>,
+  take: (value: unknown) => Promise<LineResult>,
 ): Promise<Taken> {
-  const became = { added: 0, updated: 0, known: 0, kept: 0 }
+  const counts = { added: 0, updated: 0, known: 0, kept: 0 }
   const errors: Taken['errors'][number][] = []
   const fatal: SwarmError[] = []
   let count = 0
@@ -131,7 +134,7 @@ export async function takeLines(
       count += 1
       try {
         if (wrong) throw wrong
-        became[await take(value)] += 1
+        counts[await take(value)] += 1
       } catch (thrown) {
         const error = asSwarmError(thrown)
         if (error.http >= 500) fatal.push(stopped(error, line))
@@ -145,7 +148,7 @@ export async function takeLines(
   if (broken) throw broken.reason
   if (fatal[0]) throw fatal[0]
   errors.sort((a, b) => a.line - b.line)
-  const { added, kept, known, updated } = became
+  const { added, kept, known, updated } = counts
   return { lines: count, added: added + updated, updated, known: known + kept, kept, failed, errors }
 }
 

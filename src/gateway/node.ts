@@ -93,7 +93,7 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
   })
 }
 
-/** The socket's owner, and the page that was opened from there. */
+/** Returns true for the socket's owner, and for browser sessions that the owner started. */
 const isOwner = ({ caller }: FastifyRequest): boolean => caller.keyId === null
 
 /** Throws SWARM_CURSOR_GONE when some later events were dropped. */
@@ -120,10 +120,10 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
     audit.record({ action, actor, ...keyAuditEvent(view) })
   mount('GET /v1/keys', () => ({ keys: keys.list() }))
   mount('POST /v1/keys', async ({ body: { name, same_as: same, scopes, ttl_ms: ttlMs }, reply, request }) => {
-    const wish = { name, scopes, ttlMs }
+    const options = { name, scopes, ttlMs }
     const { key, view } = same
-      ? { key: null, view: keys.take(wish, { id: same.id, hash: same.sha256 }) }
-      : keys.make(wish)
+      ? { key: null, view: keys.take(options, { id: same.id, hash: same.sha256 }) }
+      : keys.make(options)
     await record('key-made', view, request.caller.actor)
     void reply.code(201).header('cache-control', 'no-store')
     return { key, ...view }
@@ -183,7 +183,7 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
 
   mount('GET /v1/folders', ({ request }) => ({
     folders: folders.list(),
-    // Anyone who has it can read and change the files of all machines.
+    // This key gives read and write access to the shared folders on all machines.
     key: request.caller === OWNER ? folders.key : null,
   }))
   mount('POST /v1/folders', ({ body, reply }) => {

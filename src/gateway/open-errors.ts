@@ -8,23 +8,29 @@ import type { Ask } from './traffic.ts'
 
 /* How often this node was asked about each error, by day. */
 
-/** This week and the one before it. */
+/** Days of history: this week and the previous one. */
 const DAYS_KEPT = 14
-/** Kinds of errors kept; the rarest go first. */
+/** Maximum number of distinct errors; the least recently seen is evicted. */
 const ERRORS_MAX = 2_000
 const MESSAGE_CHARS = 200
-/** Questions within this time are about one failure: an agent's hook asks, and then the agent. Milliseconds. */
+/**
+ * Questions within this window count as one failure, because an agent's hook asks first and then the agent.
+ * Milliseconds.
+ */
 const REPEAT_MS = 2_000
-/** A longer pause between two failures is not counted as lost: no one worked on the error. Milliseconds. */
+/**
+ * Longest pause between two failures that counts as lost time; beyond it, presumably no one was working on the error.
+ * Milliseconds.
+ */
 const PAUSE_MS_MAX = 15 * 60_000
 
-/** A node that has not met an error for this long works on something else. Milliseconds. */
+/** A node that has not seen an error for this long is no longer working on it. Milliseconds. */
 const WORKING_MS_MAX = 30 * 60_000
 
 /** Length of the hash of an error: 100 bits. */
 export const FORM_CHARS = 20
 
-/** Lines of the journal: one for each question. */
+/** Maximum number of journal lines; each question adds one. */
 export const ERROR_LINES_MAX = 20_000
 
 const count = z.int().nonnegative()
@@ -35,12 +41,15 @@ export const CountedError = z.object({
   days: z.record(z.string(), count),
   /** Questions with a known fix; 0 once that fix is deleted, withdrawn or failing. */
   known: count,
-  /** Milliseconds from the first failure to the success of the command, by day, without long pauses. Not from older nodes. */
+  /**
+   * Milliseconds from the first failure to the command's success, by day, excluding long pauses. Older nodes do not
+   * send it.
+   */
   lost: z.record(z.string(), z.number().nonnegative()).default({}),
 })
 export type CountedError = z.output<typeof CountedError>
 
-/** The command that had this error passes again. */
+/** A journal line saying that the command with this error passes again. */
 interface SolvedLine {
   readonly at: number
   readonly solved: string
@@ -65,11 +74,11 @@ type Counted = {
   /** `items` of the last question with a known fix. */
   items?: Line['items']
   last: number
-  /** True while only private items answered it: its message is part of such an item. */
+  /** True while only private items have answered the error; its message may then reveal such an item. */
   isPrivate: boolean
   /** True until the command passes. */
   isOpen: boolean
-  /** When the error was met first, as long as it is met again and no fix is known. Milliseconds since 1970. */
+  /** When the error was first seen, as long as it keeps recurring without a known fix. Milliseconds since 1970. */
   since: number | undefined
   /** When the command passed again without a known fix. */
   solved: number | undefined
@@ -104,19 +113,19 @@ export class ErrorCounts {
         if ('solved' in entry) this.#solve(entry)
         else this.#add(entry)
       } catch {
-        // Torn by a crash.
+        // The line was truncated by a crash.
       }
     }
   }
 
-  /** Counts an answered question; one without an error is none. */
+  /** Counts an answered question, unless no error was found in it. */
   count({ fixes = [], problem, verdict }: Answered): void {
     if (problem === null || problem.message.trim() === '') return
     const known = fixes.filter(({ band }) => band === 'known')
     const line: Line = {
       at: this.#clock.now(),
       tool: problem.tool ?? '',
-      message: alike(problem.message),
+      message: normalise(problem.message),
       known: verdict === 'known',
       ...(known.length > 0 && !known.some(({ starter }) => starter) ? { items: known.map(({ id }) => id) } : {}),
       ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
@@ -144,7 +153,9 @@ export class ErrorCounts {
     if (this.#solve(line)) this.#journal.append(JSON.stringify(line))
   }
 
-  /** Returns what other nodes may know of an error: milliseconds since each event, null where there was none lately. */
+  /**
+   * Returns what peers may know about an error: milliseconds since each event, or null if it did not happen recently.
+   */
   about(form: string) {
     const one = this.#withForm(form)
     const since = (at = -Infinity, msMax = DAY_MS): number | null => {
@@ -153,9 +164,9 @@ export class ErrorCounts {
     }
     const isWorking = since(one?.last, WORKING_MS_MAX) !== null
     return {
-      /** Since this node was last asked about it. */
+      /** Time since this node was last asked about the error. */
       agoMs: since(one?.last),
-      /** Since it met the error first, and works on it. */
+      /** Time since this node first saw the error, if it is still working on it. */
       metMs: isWorking ? since(one?.since) : null,
       solvedMs: since(one?.solved),
     }
@@ -169,7 +180,7 @@ export class ErrorCounts {
   #solve({ at, solved }: SolvedLine): boolean {
     const one = this.#withForm(solved)
     if (!one?.isOpen) return false
-    lose(one, at)
+    addLostTime(one, at)
     one.isOpen = false
     if (one.since !== undefined) one.solved = at
     one.since = undefined
@@ -199,7 +210,7 @@ export class ErrorCounts {
       Object.fromEntries(Object.entries(days).filter(([other]) => Number(other) > oldest))
     one.days = recent(one.days)
     one.lost = recent(one.lost)
-    if (one.isOpen) lose(one, at)
+    if (one.isOpen) addLostTime(one, at)
     one.isOpen = true
     const isNew = one.since === undefined || at - one.last >= WORKING_MS_MAX
     one.since = known ? undefined : isNew ? at : one.since
@@ -215,8 +226,8 @@ export class ErrorCounts {
   }
 }
 
-/** Adds the time since the last failure. */
-function lose(one: Counted, at: number): void {
+/** Adds the time since the last failure to the lost time. */
+function addLostTime(one: Counted, at: number): void {
   const day = dayOf(at)
   one.lost[day] = (one.lost[day] ?? 0) + Math.min(Math.max(0, at - one.last), PAUSE_MS_MAX)
 }
@@ -224,8 +235,8 @@ function lose(one: Counted, at: number): void {
 /** Days since 1970, UTC. */
 export const dayOf = (ms: number): number => Math.floor(ms / DAY_MS)
 
-/** The message without what differs between two occurrences: numbers and folders. */
-const alike = (message: string): string =>
+/** Normalises a message by masking what differs between occurrences: numbers and directories. */
+const normalise = (message: string): string =>
   message
     .replaceAll(/\s+/g, ' ')
     .trim()
@@ -233,9 +244,11 @@ const alike = (message: string): string =>
     .replaceAll(/~(?:[\\/][\w.@~+-]+)*[\\/]|(?:[A-Za-z]:)?(?:[\\/][\w.@~+-]+)+[\\/]/g, '…/')
     .replaceAll(/\d+/g, '#')
 
-/** Returns a hash by which nodes recognise the same error without its text. Secrets are removed before. */
+/**
+ * Returns a hash by which nodes recognise the same error without exchanging its text. The message is redacted first.
+ */
 export const formOf = ({ message, tool }: NonNullable<Answer['problem']>): string =>
-  shortHash(`${tool ?? ''}\n${alike(redact(message).text)}`, FORM_CHARS)
+  shortHash(`${tool ?? ''}\n${normalise(redact(message).text)}`, FORM_CHARS)
 
 /** Wraps `ask` so that its answered questions are counted. */
 export const countingErrors =
@@ -248,13 +261,13 @@ export const countingErrors =
 
 /* Asks unanswered questions again when items arrive, so that a colleague's fix is reported at once. */
 
-/** The newest questions without a known fix. */
+/** Maximum number of remembered questions without a known fix. */
 const QUESTIONS_MAX = 20
 const QUESTION_CHARS = 64 * 1024
-/** Older questions are of no interest any more. Milliseconds. */
+/** Age at which a remembered question is dropped. Milliseconds. */
 const AGE_MS_MAX = 8 * 3_600_000
 /** Interval for checking whether new items can be found, and the longest wait. Milliseconds. */
-const INDEX_LOOK_MS = 100
+const INDEX_POLL_MS = 100
 const INDEX_MS_MAX = 10_000
 const ERROR_CHARS = 200
 
@@ -270,7 +283,7 @@ export class AwaitedFixes {
   readonly #parts: AwaitedParts
   /** By the hash of the error, the newest last. */
   readonly #questions = new BoundedMap<string, { readonly at: number; readonly input: ResolveInput }>(QUESTIONS_MAX)
-  #looking: Promise<void> | undefined
+  #rechecking: Promise<void> | undefined
 
   constructor(parts: AwaitedParts) {
     this.#parts = parts
@@ -300,18 +313,18 @@ export class AwaitedFixes {
   /** Reports known fixes among the items that arrived. */
   learned(): Promise<void> {
     if (this.#questions.size === 0) return Promise.resolve()
-    const look = (): Promise<void> => this.#look()
-    return (this.#looking = (this.#looking ?? Promise.resolve()).then(look, look))
+    const recheck = (): Promise<void> => this.#recheck()
+    return (this.#rechecking = (this.#rechecking ?? Promise.resolve()).then(recheck, recheck))
   }
 
-  async #look(): Promise<void> {
+  async #recheck(): Promise<void> {
     const { ask, clock, isIndexing, tell } = this.#parts
-    for (let waited = 0; isIndexing() && waited < INDEX_MS_MAX; waited += INDEX_LOOK_MS) await sleep(INDEX_LOOK_MS)
+    for (let waited = 0; isIndexing() && waited < INDEX_MS_MAX; waited += INDEX_POLL_MS) await sleep(INDEX_POLL_MS)
     for (const [form, { at, input }] of this.#questions) {
       const { fixes, problem } =
         clock.now() - at < AGE_MS_MAX ? await ask('resolve', input) : { fixes: [], problem: null }
       const [fix] = fixes
-      // A built-in fix was there before, and did not answer the question.
+      // A built-in fix is not news: it was available when the question was first asked.
       if (problem !== null && (fix?.band !== 'known' || fix.starter)) continue
       this.#questions.delete(form)
       if (fix && problem)

@@ -24,9 +24,9 @@ export interface AuditPort {
 /** Operations that create keys, which need randomness that the pure cores lack. */
 export interface SwarmKeys {
   /** Creates a join token; its text is returned once. */
-  token(wish: NewTokenInput): Promise<MadeToken>
+  token(options: NewTokenInput): Promise<MadeToken>
   /** Gives the swarm a new key. Resolves with the end of the old key's validity, milliseconds since 1970. */
-  rekey(wish: { readonly graceMs: number; readonly actor: string }): Promise<{ readonly until: number }>
+  rekey(options: { readonly graceMs: number; readonly actor: string }): Promise<{ readonly until: number }>
 }
 
 export type NewTokenInput = Omit<z.output<typeof TokenBody>, 'ttl_ms'> & {
@@ -42,14 +42,14 @@ export type RestoreView = Omit<ReplyOf<'POST /v1/restore'>, 'schema'>
 
 export interface BackupPort {
   /** Without a name the file goes into the node's own folder. */
-  make(wish: { readonly file: string | undefined; readonly force: boolean }): Promise<BackupView>
-  restore(wish: { readonly file: string; readonly anySwarm: boolean }): Promise<RestoreView>
+  make(options: { readonly file: string | undefined; readonly force: boolean }): Promise<BackupView>
+  restore(options: { readonly file: string; readonly anySwarm: boolean }): Promise<RestoreView>
 }
 
-/** The settings file of this node's user. Changes count from the next start on. */
+/** The user's settings file. Changes take effect at the next start. */
 export interface SettingsFilePort {
   read(): Promise<SettingsFileView>
-  /** Checks the change, and keeps the version before. Throws SWARM_BAD_CONFIG. */
+  /** Validates and applies the change, keeping the previous version. Throws SWARM_BAD_CONFIG. */
   write(change: z.output<typeof SettingsFileBody>): Promise<void>
 }
 
@@ -71,7 +71,7 @@ export interface MemoryPort {
 }
 
 /** An unknown question, with similar known ones. */
-export class NotKnown extends SwarmError {
+export class UnknownQuestion extends SwarmError {
   readonly similar: readonly SimilarMemoryView[]
 
   constructor(why: string, similar: readonly SimilarMemoryView[]) {
@@ -87,7 +87,7 @@ export class NotKnown extends SwarmError {
 /** Everything that the gateway needs from the node. */
 export interface GatewayParts {
   readonly ask: Ask
-  /** Like `ask`, for a question that was counted and remembered before. */
+  /** Like `ask`, but does not count or remember the question again. */
   readonly askAgain: Ask
   readonly facts: () => Promise<StatusFacts>
   readonly audit: AuditPort

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { asSwarmError, type ErrorCode, SwarmError } from '../common/index.ts'
-import { NotKnown } from './parts.ts'
+import { UnknownQuestion } from './parts.ts'
 import type { GatewayParts } from './parts.ts'
 import { badInput, WrongFields } from './http.ts'
 
@@ -18,7 +18,7 @@ export const problemOf = (error: SwarmError): object => ({
   status: error.http,
   code: error.code,
   detail: error.code === 'SWARM_INTERNAL' ? DETAILS_LOGGED : error.why,
-  ...(error instanceof NotKnown ? { similar: error.similar } : {}),
+  ...(error instanceof UnknownQuestion ? { similar: error.similar } : {}),
   ...(error instanceof WrongFields ? { errors: error.fields } : {}),
   ...(error.next === undefined ? {} : { next: error.next }),
 })
@@ -60,17 +60,19 @@ export function fromFastify(error: FastifyError): SwarmError {
   return statusCode >= 400 && statusCode < 500 ? badInput(error.message) : asSwarmError(error)
 }
 
-interface UnderWay {
+interface ActiveRequest {
   readonly request: FastifyRequest
   readonly reply: FastifyReply
   readonly parts: Pick<GatewayParts, 'load' | 'log'>
 }
 
 /** The request that the running code belongs to, also in its timers and promises. */
-const current = new AsyncLocalStorage<UnderWay>()
+const current = new AsyncLocalStorage<ActiveRequest>()
 
-/** Tracks which request code runs for, so that an error in one does not end the node. */
-export function trackRequests(app: FastifyInstance, parts: UnderWay['parts']): void {
+/**
+ * Tracks which request the running code belongs to, so that an uncaught error fails that request instead of the node.
+ */
+export function trackRequests(app: FastifyInstance, parts: ActiveRequest['parts']): void {
   const track = (request: FastifyRequest, reply: FastifyReply, done: () => void): void =>
     current.run({ request, reply, parts }, done)
   app.addHook('onRequest', track)
@@ -79,8 +81,7 @@ export function trackRequests(app: FastifyInstance, parts: UnderWay['parts']): v
 }
 
 /**
- * Answers 500 to the request that an uncaught error belongs to, logs and counts it. Returns false when it belongs to
- * none.
+ * Logs and counts an uncaught error, and answers the request that it belongs to. Returns false if it belongs to none.
  */
 export function answerFault(error: unknown): boolean {
   const found = current.getStore()

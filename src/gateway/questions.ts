@@ -20,11 +20,13 @@ import type { GuideBody, ResolveBody } from './schema.ts'
 import type { Speech } from './personality.ts'
 import { budgetedGuide, budgetedView } from './views.ts'
 
-/** Text has hardly any non-printable characters; an image or archive is full of them. */
-const STRANGE_SHARE_MAX = 0.1
-const LOOK_CHARS = 64 * 1024
-// oxlint-disable-next-line no-control-regex -- what no text has, and what stands for bytes that are none
-const STRANGE = /[\u0000-\u0006\u000e-\u001a\u001c-\u001f\ufffd]/g
+/**
+ * Share of control characters above which input counts as binary. Text has hardly any; images and archives have many.
+ */
+const BINARY_SHARE_MAX = 0.1
+const SAMPLE_CHARS = 64 * 1024
+// oxlint-disable-next-line no-control-regex -- control characters, and the replacement for invalid UTF-8
+const NON_TEXT = /[\u0000-\u0006\u000e-\u001a\u001c-\u001f\ufffd]/g
 
 /** Mounts the routes for questions: about errors, goals and upgrades. */
 export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Speech): void {
@@ -59,7 +61,7 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Speech
   })
 }
 
-/** Adds to an answer without a known fix what other nodes know about the error, all at once. */
+/** Adds what other nodes know about an error that has no known fix. Both lookups run in parallel. */
 export async function aboutUnknown(
   { comparison, reports }: Pick<GatewayParts, 'comparison' | 'reports'>,
   answer: Answer,
@@ -91,7 +93,7 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
   agent: body.agent,
 })
 
-/** Adds what is installed in the asker's folder, unless the question says it. */
+/** Adds the packages installed in the caller's directory, unless the question lists them. */
 export async function withEnvironment(input: ResolveInput, folder: string | undefined): Promise<ResolveInput> {
   if (folder === undefined || input.env?.packages !== undefined) return input
   return { ...input, env: { ...(await environmentOf(folder, input.text ?? '')), ...input.env } }
@@ -104,8 +106,8 @@ function textIn(text: string, hasReport: boolean): string {
       text === '' ? 'the text is empty' : 'the text contains only white space',
       'Send the output of the failed command, including standard error.',
     )
-  const look = text.slice(0, LOOK_CHARS)
-  if ((look.match(STRANGE)?.length ?? 0) > STRANGE_SHARE_MAX * look.length)
+  const sample = text.slice(0, SAMPLE_CHARS)
+  if ((sample.match(NON_TEXT)?.length ?? 0) > BINARY_SHARE_MAX * sample.length)
     throw badInput('this is binary data, not text', 'Send the text that the command printed.')
   return text
 }
@@ -120,7 +122,7 @@ export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp')
   agent: body.agent,
 })
 
-/** Returns whether an item may be named to a caller in these projects who did not ask for it. */
+/** Returns true if an item may be suggested, unprompted, to a caller in these projects. */
 export const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
   !item.newer && item.trust.state === 'offered' && isOffered(item, { projects, others: false })
 
@@ -130,7 +132,7 @@ const FIXES_MAX = 3
 
 type KnownFix = ReplyOf<'POST /v1/forecast'>['packages'][number]['fixes'][number]
 
-/** Returns what upgrades of packages did to projects, and the fixes for it. `projects`: keys of the caller's project. */
+/** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
   { ask, comparison }: GatewayParts,
   changes: Changes,
@@ -139,7 +141,7 @@ async function forecast(
   const offered = (item: ItemView | undefined): readonly KnownFix[] =>
     item && isSuggested(item, projects) ? [{ id: item.id, title: item.title }] : []
   const list = async (query: Partial<ListInput>): Promise<readonly KnownFix[]> => {
-    // A package that no item names is an error of the list.
+    // `list` fails for a package that no item names.
     const { items } = await ask('list', { kind: 'fix', limit: 10, ...query }).catch(() => ({ items: [] }))
     return items.flatMap(offered)
   }

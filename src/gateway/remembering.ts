@@ -22,9 +22,8 @@ const QUESTION_CHARS = 2_000
 const RESPONSE_CHARS = 8_000
 
 /**
- * Wraps `ask` with the memory: similar past questions are looked up while a question is processed, and are named when
- * their answer was another one; afterwards question and answer are stored in the background. Questions without a
- * known answer are not stored.
+ * Wraps `ask` with the memory. Similar past questions are looked up in parallel, and listed if they had a different
+ * answer. Questions with a known answer are then stored in the background.
  */
 export function remembering(ask: Ask, memory: Remembering): Ask {
   const around = async (kind: 'resolve' | 'guide', asked: Asked): Promise<Answer | GuideAnswer> => {
@@ -35,14 +34,14 @@ export function remembering(ask: Ask, memory: Remembering): Ask {
     const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)
     const [answer, past] = await Promise.all([ask(kind, asked), recalling])
     const shown = 'guide' in answer ? answer.guide : answer.fixes[0]
-    // A private item is on this node already; its memory could reach a database that other nodes read.
-    // A private memory of a project's item would be recalled in every project.
+    // Answers from private items are not stored, because other nodes may read the memory's database. Nor is a project's
+    // item stored as a private memory, which would be recalled in every project.
     const isNarrower =
       shown?.visibility === 'private' || (shown?.visibility === 'project' && visibility === 'private')
     const pair = isNarrower ? null : pairOf(asked, answer)
     // A stored line does not resemble a whole log, so the search is repeated with the extracted line.
-    const tidy = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
-    const known = past.length > 0 || tidy === '' ? past : await recalled(memory, tidy, projects)
+    const errorLine = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
+    const known = past.length > 0 || errorLine === '' ? past : await recalled(memory, errorLine, projects)
     if (pair) {
       const isForProject = visibility === 'project' || (visibility === 'swarm' && shown?.visibility === 'project')
       const seenBy = isForProject ? (projects.length > 0 ? 'project' : 'private') : visibility
@@ -114,11 +113,11 @@ const guideResponse = ({
 
 function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution' | 'text'>): string {
   const commands = (solution?.commands ?? []).map(({ run }) => `$ ${run}`)
-  // The id is never cut: the memory is hidden with its item.
+  // The id is never truncated, because it is needed to hide the memory when its item is removed.
   return `${cut([solution?.action ?? text ?? title, ...commands].join('\n'))}\n(${id})`
 }
 
-/** Returns whether an item was changed after it was remembered, and says something else. */
+/** Returns true if an item's text has changed since it was remembered. */
 export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 'updated'>, item: ItemView): boolean {
   if (item.newer || item.provenance.at <= updated) return false
   const asGuide = guideResponse({ ...item, steps: (item.kind === 'guide' && item.guide?.steps) || [] })

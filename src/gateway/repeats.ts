@@ -3,9 +3,9 @@ import { type Clock, DAY_MS, sha256, SwarmError } from '../common/index.ts'
 import { idempotencyKeyIn } from './http.ts'
 import { isRepeatable } from './routes.ts'
 
-/** Afterwards a repetition is a new request. Milliseconds. */
+/** Lifetime of a stored response; a later retry is a new request. Milliseconds. */
 const KEPT_MS = DAY_MS
-/** The answer of a longer request is lost. Milliseconds. */
+/** A request still running after this long is considered lost. Milliseconds. */
 const RUNNING_MS_MAX = 10 * 60_000
 /** Stored answers per holder. */
 const PER_HOLDER_MAX = 256
@@ -17,7 +17,7 @@ const CHARS_MAX = 16 * 1024 * 1024
 interface StoredReply {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
-  /** Null: the request succeeded, and its answer may be sent only once. */
+  /** Null if the request succeeded but its response cannot be replayed, because it is secret or too large. */
   readonly body: string | null
 }
 
@@ -28,8 +28,8 @@ interface Entry {
 }
 
 /**
- * Answers to writes with an `Idempotency-Key`, for repetitions. Kept in memory, limited per holder and in all; a
- * holder's oldest is removed first.
+ * Stores the responses to writes with an `Idempotency-Key`, for replay. They are kept in memory, limited per holder and
+ * in total; a holder's oldest is evicted first.
  */
 export class Repeats {
   readonly #clock: Clock
@@ -64,7 +64,7 @@ export class Repeats {
     return undefined
   }
 
-  /** The request succeeded with this answer. */
+  /** Stores the response of a successful request. */
   end(holder: string, key: string, kept: StoredReply): void {
     const entry = this.#holders.get(holder)?.get(key)
     if (!entry) return
@@ -115,7 +115,6 @@ export function guardRepeats(app: FastifyInstance, repeats: Repeats): void {
   app.decorateRequest('bodySum', '')
   app.decorateRequest('repeat', null)
   app.addHook('preHandler', (request, reply, done) => {
-    // Requests without a key skip the promise.
     if (request.headers['idempotency-key'] === undefined) return done()
     try {
       if (!isRepeated(repeats, request, reply)) done()

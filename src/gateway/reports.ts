@@ -8,8 +8,8 @@ import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './ope
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
 /*
- * What only the node itself knows: how much it was asked, which errors recur, its log. Each node answers others, so that
- * one of them can show the whole swarm.
+ * Reports on what only a node itself knows: its traffic, recurring errors and log. Every node answers its peers, so any
+ * node can show the whole swarm.
  */
 
 const LINES_MAX = 2_000
@@ -22,11 +22,11 @@ const ANSWER_MS_MAX = 2_000
 /** Longest wait for other nodes before an answer without a fix is sent. Milliseconds. */
 const ELSEWHERE_MS_MAX = 400
 /**
- * Messages with which a node asks others about its unknown errors. Each error takes one for every other node, so without a
- * limit the work of a busy swarm grows with the square of its nodes.
+ * Rate limit for asking peers about unknown errors. Each error costs one message per peer, so without a limit a busy
+ * swarm's work would grow quadratically with its size.
  */
 const ELSEWHERE_MESSAGES: RatePolicy = { quota: 60, windowMs: 6_000 }
-/** The stages of other nodes are asked for again after this. Milliseconds. */
+/** Cache lifetime of other nodes' stages. Milliseconds. */
 const STAGE_MS = 2_000
 
 /** Runs kept per command: the newest failure and the newest success. */
@@ -36,7 +36,7 @@ const RUNS_MAX = 2
 export const CHANGES_MAX = 300
 const UPGRADES_MAX = 500
 
-/** Less than a frame, with its envelope. */
+/** Small enough to fit into a frame with its envelope. */
 const BOX_CHARS_MAX = 900_000
 
 const count = z.int().nonnegative()
@@ -49,7 +49,7 @@ const facts = z.record(
 const Kinds = z.partialRecord(z.enum(KINDS), Tally)
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 
-/** What is asked, and what is answered, by name. */
+/** Input and reply of each report, by name. */
 const REPORTS = {
   activity: {
     input: z.object({ minutes: z.int().min(1).max(1440), step: z.int().min(1).max(60) }),
@@ -70,7 +70,7 @@ const REPORTS = {
   /** Knowledge of a node about an error: see `ErrorCounts.about`. */
   asked: {
     input: z.object({ form: z.string().length(FORM_CHARS) }),
-    // Earlier versions send the first alone.
+    // Earlier releases send only `agoMs`.
     reply: z.object({
       agoMs: count.nullable(),
       metMs: count.nullable().default(null),
@@ -82,7 +82,7 @@ const REPORTS = {
     input: z.object({ box: z.string().max(BOX_CHARS_MAX) }),
     reply: z.object({ box: z.string().max(BOX_CHARS_MAX).nullable() }),
   },
-  /** How a command ended, by a hash. Packages are left out if they are those of the asking machine. */
+  /** How a command ended, by the command's hash. Packages are omitted if they equal those of the asking machine. */
   runs: {
     input: z.object({ key: z.string().length(KEY_CHARS), packages: z.string().max(40) }),
     reply: z.object({
@@ -136,7 +136,7 @@ interface ReportParts {
   readonly stage: () => string
   /** Asks all members for their health and what they hold. */
   readonly look: () => void
-  /** False: nothing about this node's errors leaves it. */
+  /** If false, nothing about this node's errors is sent to peers. */
   readonly isSharing: boolean
   readonly peers: ReportPeers
 }
@@ -144,7 +144,7 @@ interface ReportParts {
 export interface NodeReport<Name extends ReportName> {
   readonly node: string
   readonly name: string
-  /** Undefined when it did not answer, or is of an older version. */
+  /** Undefined if the node did not answer or runs an older release. */
   readonly reply: Report<Name> | undefined
 }
 
@@ -240,8 +240,8 @@ export class Reports {
   }
 
   /**
-   * Adds to an answer without a known fix who solved the error or met it first and works on it; to one without any fix also
-   * on how many other nodes it was asked about. A generic message names no node: it may have had any other cause there.
+   * If an answer has no known fix, adds which node solved the error or is working on it; if it has no fix at all, also
+   * how many other nodes saw it. No node is named for a generic message, which may have had a different cause there.
    */
   async withElsewhere(answer: Answer, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
     const { problem, verdict } = answer
@@ -258,8 +258,8 @@ export class Reports {
   }
 
   /**
-   * Returns the stages of the connected nodes by id, at most two seconds old. Afterwards this node's view of their health and
-   * lag is as new.
+   * Returns the stages of the connected nodes by id, at most two seconds old. Also refreshes this node's view of their
+   * health and lag.
    */
   stages(): Promise<ReadonlyMap<string, string>> {
     const now = this.#parts.clock.now()
@@ -285,7 +285,7 @@ export class Reports {
     return last && now - last.at <= ELSEWHERE_MESSAGES.windowMs ? last.all : []
   }
 
-  /** Without steps and kinds of which there were no requests. */
+  /** Omits steps and kinds that had no requests. */
   #steps(minutes: number, step: number): Report<'activity'>['steps'] {
     return this.#parts.traffic.steps(minutes, step).flatMap(({ at, kinds }) => {
       const asked = KINDS.filter((kind) => kinds[kind].asked > 0)
@@ -296,7 +296,7 @@ export class Reports {
   #week(days: number, forOthers: boolean): Report<'week'> {
     const { capture, clock, errors } = this.#parts
     const today = dayOf(clock.now())
-    // The period before shows whether an error rises.
+    // Includes the previous period, which shows whether an error is rising.
     const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers)
     const { known, own } = capture.repairs(clock.now() - days * 86_400_000)
     return {
@@ -306,7 +306,10 @@ export class Reports {
   }
 }
 
-/** Returns the node that solved an error last; else the one that met it first and works on it, if it did so before this one. */
+/**
+ * Returns the node that solved the error most recently, or else the first node working on it, if that started before
+ * this one.
+ */
 function leaseOf(others: AskedReports, ownMs: number): Answer['lease'] {
   const each = (of: 'metMs' | 'solvedMs') =>
     others

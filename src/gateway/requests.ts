@@ -16,8 +16,8 @@ const RETRY_S = 1
 const WAIT_S_MAX = 55
 /** Interval of keep-alive messages in a stream. Milliseconds. */
 const STREAM_MS = 15_000
-/** Interval for checking waiting callers, because a stopping node does not wait. Milliseconds. */
-const LOOK_MS = 1_000
+/** Longest single wait, so that a waiting caller notices that the node is stopping. Milliseconds. */
+const POLL_MS = 1_000
 const ID = /^q_[a-z2-7]{20}$/
 const LIST = '/v1/requests'
 
@@ -41,8 +41,8 @@ export function mountRequests(mount: Mount, parts: GatewayParts): void {
     void reply.header('location', `/v1/requests/${id}`)
     const waitMs = waitIn(request)
     if (waitMs === 0) return pending(reply, accepted)
-    // It was accepted, whatever the result of waiting.
-    const view = await waited(parts, { id, asker, past: null }, waitMs).catch(() => accepted)
+    // The request stays accepted even if the wait fails.
+    const view = await waitForTask(parts, { id, asker, past: null }, waitMs).catch(() => accepted)
     return view.ended === null ? pending(reply, view) : requestView(view)
   })
 
@@ -56,8 +56,8 @@ export function mountRequests(mount: Mount, parts: GatewayParts): void {
   })
 
   mount('GET /v1/requests/:id', async ({ params, reply, request }) => {
-    const wish = { id: idIn(params.id), asker: askerOf(request), past: null }
-    const view = await waited(parts, wish, waitIn(request))
+    const query = { id: idIn(params.id), asker: askerOf(request), past: null }
+    const view = await waitForTask(parts, query, waitIn(request))
     if (view.ended === null) void reply.header('retry-after', RETRY_S)
     return requestView(view)
   })
@@ -67,10 +67,10 @@ export function mountRequests(mount: Mount, parts: GatewayParts): void {
   )
 
   mount('GET /v1/requests/:id/stream', async ({ params, reply, request }) => {
-    const wish = { id: idIn(params.id), asker: askerOf(request) }
-    const first = await ask('get-request', { ...wish, waitMs: 0, past: null })
+    const query = { id: idIn(params.id), asker: askerOf(request) }
+    const first = await ask('get-request', { ...query, waitMs: 0, past: null })
     reply.hijack()
-    await stream(reply, first, parts, wish)
+    await stream(reply, first, parts, query)
     return undefined
   })
 }
@@ -78,17 +78,17 @@ export function mountRequests(mount: Mount, parts: GatewayParts): void {
 type Past = NonNullable<Exchange['get-request']['input']['past']>
 
 /** Returns the request when it has ended, changed since `past`, after `waitMs`, or when the node stops. */
-async function waited(
+async function waitForTask(
   { ask, clock, load }: GatewayParts,
-  wish: Omit<Exchange['get-request']['input'], 'waitMs'>,
+  query: Omit<Exchange['get-request']['input'], 'waitMs'>,
   waitMs: number,
 ): Promise<TaskRequestView> {
   const until = clock.now() + waitMs
   for (;;) {
     const left = until - clock.now()
-    const view = await ask('get-request', { ...wish, waitMs: Math.max(0, Math.min(left, LOOK_MS)) })
-    const isOther = wish.past !== null && (view.epoch !== wish.past.epoch || view.step !== wish.past.step)
-    if (view.ended !== null || isOther || left <= LOOK_MS || load.isEnding) return view
+    const view = await ask('get-request', { ...query, waitMs: Math.max(0, Math.min(left, POLL_MS)) })
+    const isOther = query.past !== null && (view.epoch !== query.past.epoch || view.step !== query.past.step)
+    if (view.ended !== null || isOther || left <= POLL_MS || load.isEnding) return view
   }
 }
 
@@ -97,27 +97,27 @@ async function stream(
   reply: FastifyReply,
   first: TaskRequestView,
   parts: GatewayParts,
-  wish: Pick<Exchange['get-request']['input'], 'id' | 'asker'>,
+  query: Pick<Exchange['get-request']['input'], 'id' | 'asker'>,
 ): Promise<void> {
   const { raw } = reply
   const closed = new Promise<null>((resolve) => raw.once('close', () => resolve(null)))
   raw.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' })
-  const tell = (event: string, data: object): boolean =>
+  const sendEvent = (event: string, data: object): boolean =>
     raw.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)
-  tell(first.state, { schema: SCHEMA, ...requestView(first) })
+  sendEvent(first.state, { schema: SCHEMA, ...requestView(first) })
   let view = first
   try {
     while (view.ended === null && !parts.load.isEnding) {
       const past: Past = { epoch: view.epoch, step: view.step }
-      const next = await Promise.race([closed, waited(parts, { ...wish, past }, STREAM_MS)])
+      const next = await Promise.race([closed, waitForTask(parts, { ...query, past }, STREAM_MS)])
       if (next === null) return
       view = next
       if (view.epoch !== past.epoch || view.step !== past.step)
-        tell(view.state, { schema: SCHEMA, ...requestView(view) })
+        sendEvent(view.state, { schema: SCHEMA, ...requestView(view) })
       else raw.write(': it goes on\n\n')
     }
   } catch (error) {
-    tell('error', problemOf(asSwarmError(error)))
+    sendEvent('error', problemOf(asSwarmError(error)))
   }
   raw.end()
 }
@@ -140,7 +140,7 @@ function questionOf(
 }
 type Posted = Exchange['post-request']['input']
 
-/** Names each field, because a task has fields that no client may see. */
+/** Lists each field explicitly, because a task has fields that clients must not see. */
 const requestView = ({ answer, id, kind, problem, state, tokens, ...task }: TaskRequestView): object => ({
   id,
   kind,

@@ -15,7 +15,7 @@ export type Need = Scope | 'open'
 /** Scope, input and limits of a route. */
 interface RouteInput {
   readonly scope: Need
-  /** Elsewhere a parameter is an error, like an unknown field. */
+  /** Query parameters. Without this, any parameter is an error, like an unknown field. */
   readonly query?: z.ZodObject
   readonly body?: z.ZodType
   /** The body may be missing. */
@@ -76,7 +76,7 @@ export const routes = {
   'GET /v1/items/:id/versions/:version': { scope: 'read' },
   'GET /v1/items/:id/diff': { scope: 'read', query: input.DiffQuery },
   'GET /v1/conflicts': { scope: 'read', query: input.ConflictsQuery },
-  // Private items are for administrators here too.
+  // Exporting private items needs `admin`.
   'GET /v1/knowledge': { scope: 'read', query: input.ExportQuery, waits: true, lines: true },
   // Any number of writes in one call.
   'POST /v1/knowledge': { scope: 'admin', query: input.ImportQuery, waits: true, lines: true },
@@ -207,8 +207,8 @@ export const takesLines = (method: string, url: string): boolean =>
   method === 'POST' && routeOf(method, url).lines === true
 
 /**
- * True when an `Idempotency-Key` is handled centrally: not without a caller, nor for several writes at once, nor for durable
- * requests, which keep their keys beyond this process.
+ * Returns true if `repeats.ts` handles the route's `Idempotency-Key`. It does not for anonymous routes, for imports, or
+ * for durable requests, which store their own keys on disk.
  */
 export const isRepeatable = (method: string, url: string): boolean =>
   (url.startsWith('/v1/') || url === '/store_response') &&
@@ -225,7 +225,7 @@ type ParamOf<Path extends string> = Path extends `${string}:${infer Name}/${infe
     ? Name
     : never
 
-/** A request. `query` and `body` are checked when they are read. */
+/** A request as a handler sees it. `query` and `body` are validated on access. */
 export interface Call<Route extends RouteName> {
   readonly request: FastifyRequest
   readonly reply: FastifyReply

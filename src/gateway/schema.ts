@@ -37,7 +37,7 @@ const agent = line(100).optional().describe('Agent that asks; stored with what i
 /** `next` of the previous page. */
 const cursor = z.string().max(600).describe('`next` of the previous page, with the same filters.')
 
-/** A smaller answer contains nothing useful; larger ones do not exist. */
+/** Below 50 tokens an answer is useless, and none exceeds 100,000. */
 const maxTokens = int(50, 100_000).describe(
   'Maximum size of the answer in tokens; the least important parts are left out and named.',
 )
@@ -208,7 +208,7 @@ const moment = z
   .optional()
 
 /** A boolean in a query. */
-const yes = z
+const flag = z
   .enum(['0', '1', 'true', 'false'])
   .default('0')
   .transform((text) => text === '1' || text === 'true')
@@ -239,13 +239,13 @@ const filters = {
 export const ItemsQuery = z.strictObject({
   q: line(1000).optional().describe('Words that an item must contain; best matches first.'),
   ...filters,
-  starter: yes.describe('Built-in items instead; combine with q, kind, tool and tag.'),
+  starter: flag.describe('Built-in items instead; combine with q, kind, tool and tag.'),
   cursor: cursor.optional(),
   limit: whole(1, 100).default(20),
 })
 export const ExportQuery = z.strictObject({
   ...filters,
-  private: yes.describe('Include private items of this node; needs the scope admin.'),
+  private: flag.describe('Include private items of this node; needs the scope admin.'),
 })
 
 export const ActivityQuery = z.strictObject({
@@ -327,7 +327,7 @@ export const SessionBody = z.strictObject({ ticket: z.string().regex(/^[\w-]{43}
 /** Any JSON; validated by the setting's own schema. */
 export const SettingBody = z.strictObject({ value: z.unknown() })
 export const SettingQuery = z.strictObject({
-  local: yes.describe("Read this node's copy instead of asking the leader."),
+  local: flag.describe("Read this node's copy instead of asking the leader."),
 })
 export const StepDownBody = z.strictObject({
   to: line(80).optional().describe('Name or id of the next leader.'),
@@ -365,7 +365,7 @@ const version = z.string().regex(/^[0-9a-f]{16}$/, 'is not a version: use 16 cha
 export const ImportQuery = z.strictObject({
   visibility: z.enum(VISIBILITIES).optional().describe('Overrides what the lines say.'),
   project,
-  restore: yes.describe('Replace newer and deleted items too.'),
+  restore: flag.describe('Replace newer and deleted items too.'),
 })
 
 const ExportedLine = z.object({
@@ -381,7 +381,7 @@ const ExportedLine = z.object({
     .catch(undefined),
 })
 
-/** Returns what an exported line says about its item beside the text; {} when invalid. */
+/** Returns the metadata of an exported line; {} if it has none or it is invalid. */
 export function exportedOf(line: unknown): Exported {
   const { data } = ExportedLine.safeParse(line)
   if (!data) return {}
@@ -443,7 +443,7 @@ export const StoreBody = z.strictObject({
 
 export const GetKnowledgeQuery = z.strictObject({
   rev: whole(1, 1_000_000).optional(),
-  history: yes.describe('Include all versions.'),
+  history: flag.describe('Include all versions.'),
   project,
 })
 
@@ -451,7 +451,7 @@ export const MemoriesQuery = z.strictObject({
   q: z.string().trim().min(1).max(MEMORY_LIMITS.question).optional().describe('Search text; without it, a list.'),
   mode: z.enum(MEMORY_MODES).default('hybrid'),
   project,
-  here: yes.describe('Only of this project.'),
+  here: flag.describe('Only of this project.'),
   tag: tag.optional(),
   limit: whole(1, 100).default(20),
   cursor: cursor.optional(),
@@ -461,12 +461,12 @@ export const MemoryQuery = z.strictObject({ project })
 
 export const MemoryExportQuery = z.strictObject({
   project,
-  all: yes.describe('Those of all projects, each with the name of its project.'),
+  all: flag.describe('Those of all projects, each with the name of its project.'),
 })
 
 export const MemoryImportQuery = z.strictObject({
   project,
-  restore: yes.describe('Replace newer and deleted memories too.'),
+  restore: flag.describe('Replace newer and deleted memories too.'),
 })
 
 /** Fields read from an exported line; the others are computed again. */
@@ -551,7 +551,7 @@ export const PersonalityBody = z
     path: ['agent'],
   })
 
-/** Input of the tool `speak_as`. */
+/** Arguments of the prompt `speak_as`. */
 export const SpeakAs = z.object({
   name: personalityName.optional().describe('Name of the personality. Default: the one used for you.'),
   agent: asker,
@@ -562,7 +562,7 @@ const ids = z
   .array(z.string().regex(/^[\w-]{1,80}$/, 'an id is letters, digits, _ and -'))
   .min(1)
   .max(100)
-/** Ours are shorter; text in another format cannot be one of ours. */
+/** Format of an epoch; this node's own are shorter than the limit. */
 const EPOCH = /^[\w-]{1,40}$/
 const since = z.strictObject({ epoch: z.string().regex(EPOCH), seq: z.int().min(0) })
 
@@ -578,7 +578,7 @@ export const LiveMessage = z
     message: 'one of subscribe and unsubscribe is needed',
   })
 
-/** In a URL: `a,b`. */
+/** A comma-separated list in a query. */
 const listed = z
   .string()
   .max(10_000)

@@ -4,33 +4,33 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyServerFactory } from 'fastify'
 import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
 import { type App, createApp, shouldUpgradeCallback } from './app.ts'
-import { HEAD_MS, LOOK_MS } from './arrival.ts'
+import { HEAD_MS, TIMEOUT_CHECK_MS } from './arrival.ts'
 import { type LimitOptions, Limits } from './limits.ts'
 import { Repeats } from './repeats.ts'
 import type { GatewayParts } from './parts.ts'
 
-/** Time-outs against slow unknown clients. Milliseconds. */
+/** TLS server options, with timeouts against slow unauthenticated clients. Milliseconds. */
 const LAN_SERVER = {
   minVersion: 'TLSv1.2',
   handshakeTimeout: 10_000,
   headersTimeout: HEAD_MS,
-  connectionsCheckingInterval: LOOK_MS,
+  connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   // A hook limits the body's time, because some routes may take longer.
   requestTimeout: 0,
 } as const
-/** Including a thousand live connections. */
+/** Leaves room for a thousand live connections. */
 const LAN_CONNECTIONS_MAX = 1_536
-/** Time in which connected clients learn with their next answer that this node stops. Milliseconds. */
+/** Grace period in which connected clients learn from their next response that the node is stopping. Milliseconds. */
 const NOTICE_MS = 200
 /** Time for open requests to finish; then connections are cut. Milliseconds. */
 const CLOSE_MS_MAX = 2_000
 
 export interface GatewayOptions extends LimitOptions {
-  /** Only this user can open it, so it needs no key. */
+  /** Path of the Unix socket. Only this user can open it, so it needs no key. */
   readonly socket: string
-  /** On 127.0.0.1. 0 takes a free one. */
+  /** Port on 127.0.0.1; 0 picks a free one. */
   readonly port: number
-  /** Names, beside its addresses, under which other machines reach this one. */
+  /** Host names under which other machines reach this one, besides its IP addresses. */
   readonly hosts: readonly string[]
   readonly lan: LanOptions | null
 }
@@ -61,14 +61,14 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
   const owner = createApp('socket', all)
   const loopback = createApp('loopback', all)
   const lan = await lanApps(all, options.lan)
-  const closeDoors = (): Promise<void> => closeAll([owner, loopback, ...lan.map(({ app }) => app)])
+  const closeListeners = (): Promise<void> => closeAll([owner, loopback, ...lan.map(({ app }) => app)])
   const close = async (): Promise<void> => {
     const { live, load } = parts
     live.stop()
     load.end()
     if (load.isUsed) await sleep(NOTICE_MS)
     load.close()
-    await closeDoors()
+    await closeListeners()
   }
   try {
     const lanUrls = await Promise.all(lan.map(({ app, host, port }) => listenLan(app, host, port)))
@@ -76,16 +76,16 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
       const next = 'Choose another with --port, or omit it to use a free one.'
       throw listenError(error, '127.0.0.1', options.port, 'SWARM_PORT_IN_USE', next)
     })
-    // The socket opens last, so that an answering node is complete. Its folder belongs to this user alone, so others
-    // cannot use the moment before the mode is set.
+    // The socket opens last, so a node that answers on it is fully started. Only this user can enter its directory, so
+    // others cannot connect before the chmod.
     await owner.app.listen({ path: options.socket }).catch((error: unknown) => {
       throw socketError(options.socket, error)
     })
     chmodSync(options.socket, 0o600)
     return { url, lanUrls, close }
   } catch (error) {
-    // Another port may be tried, so the live events continue.
-    await closeDoors()
+    // Only the listeners are closed: the caller may try another port with the same parts.
+    await closeListeners()
     throw error
   }
 }

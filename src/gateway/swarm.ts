@@ -104,8 +104,8 @@ export function mountSwarm(mount: Mount, { ask, swarmKeys }: GatewayParts): void
     const { node } = await ask('refuse-join', { name, actor: request.caller.actor })
     return { node }
   })
-  mount('POST /v1/tokens', async ({ body: { ttl_ms: ttlMs, ...wish }, request }) => {
-    const made = await swarmKeys.token({ ...wish, ttlMs, actor: request.caller.actor })
+  mount('POST /v1/tokens', async ({ body: { ttl_ms: ttlMs, ...options }, request }) => {
+    const made = await swarmKeys.token({ ...options, ttlMs, actor: request.caller.actor })
     return { ...made, expires: iso(made.expires) }
   })
   mount('POST /v1/rekey', async ({ body: { grace_ms: graceMs }, request }) => {

@@ -82,7 +82,7 @@ export class Traffic {
   count(kind: TrafficKind, ms: number, reply: object | undefined, error?: unknown): void {
     const result = resultOf(reply)
     const at = BOUNDS_MS.findIndex((bound) => ms <= bound)
-    for (const one of [this.total[kind], this.#now().kinds[kind]]) {
+    for (const one of [this.total[kind], this.#currentMinute().kinds[kind]]) {
       one.asked += 1
       one.sumMs += ms
       one.known += Number(result === 'known')
@@ -109,7 +109,7 @@ export class Traffic {
     return steps
   }
 
-  #now(): Step {
+  #currentMinute(): Step {
     const at = Math.floor(this.#clock.now() / MINUTE_MS) * MINUTE_MS
     const last = this.#minutes.at(-1)
     // After the clock was set back, requests count in the latest minute.
@@ -140,7 +140,9 @@ function resultOf(reply: object | undefined): RecentRequest['result'] {
   return guide === undefined ? 'done' : guide ? 'known' : 'nothing'
 }
 
-/** Returns the bucket bound within which this share of the requests was answered; null without requests. */
+/**
+ * Returns a percentile as the upper bound of its bucket, or an estimate above the last bound; null without requests.
+ */
 export function withinMs({ asked, sumMs, times }: Tally, share: number): number | null {
   if (asked === 0) return null
   let left = asked * share

@@ -74,7 +74,10 @@ const within = <Reply extends object>(
 /** Token limit of each line of a possible match in short form. */
 const OTHER_TOKENS = 24
 
-/** The answer within the requested tokens. Some agents read only this form, so it keeps all possible matches if it can. */
+/**
+ * Returns the answer within the token budget. Some agents read only this JSON, so it keeps all possible matches if it
+ * can.
+ */
 export function budgetedView(answer: Answer, tokensMax = Infinity): object {
   const whole = within(answer, tokensMax, withinBudget)
   if (answer.verdict !== 'possible' || whole.fixes.length === answer.fixes.length) return whole
@@ -91,7 +94,7 @@ export function budgetedView(answer: Answer, tokensMax = Infinity): object {
 export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object =>
   within(answer, tokensMax, guideWithinBudget)
 
-/** Limitations in words; the node answers nevertheless. */
+/** Returns why the node is degraded; it still answers requests. */
 export const degradedBy = ({
   memory,
   reason,
@@ -174,16 +177,16 @@ export function statusView(facts: StatusFacts): object {
   }
 }
 
-/** Reasons of a missing connection where the node runs and one of the two refuses. */
+/** Matches connection errors where the peer is running but one side refuses the other. */
 const REFUSAL = /refused this node|this node refused it|shut out|blocked for|same node key/
 /** Intended refusals: a revoked node, or one that moved to another swarm. */
 const INTENDED = /^this node refused it: it was revoked|is of another swarm$/
 
-/** A node that was not connected since this one started is known from the swarm's log, or by its certificate. */
+/** Returns a node's name. One that has not connected since the start is known from the Raft log or its certificate. */
 const nameOf = ({ certificateOf, members, node, roster }: StatusFacts, id: string): string =>
   ([node, ...members, ...roster].find((one) => one.id === id) ?? certificateOf(id))?.name ?? id
 
-/** `stages`: those of other nodes, as far as they said. */
+/** `stages`: the stages that other nodes reported. */
 export function nodesView(
   facts: StatusFacts,
   stages: ReadonlyMap<string, string> = new Map(),

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
 
-/** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for a collector alone. */
+/** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for metrics collectors. */
 export const SCOPES = ['read', 'contribute', 'admin', 'metrics'] as const
 export type Scope = (typeof SCOPES)[number]
 
@@ -65,7 +65,7 @@ const KeyRecord = z.strictObject({
   used: time.nullable(),
   /** The secret before the last rotation, valid until then. */
   old: z.strictObject({ hash, until: time }).nullable(),
-  /** The key in `api.key`, for the owner. */
+  /** True for the owner's key in `api.key`. */
   local: z.boolean(),
 })
 type KeyRecord = z.infer<typeof KeyRecord>
@@ -88,21 +88,21 @@ function parseKeys(text: string, file: string): readonly KeyRecord[] {
 const NEW_KEY = { revoked: null, used: null, old: null, local: false } as const
 
 const KEYS_MAX = 200
-/** A revoked or expired key stays in the list for this long, so that a person can see why it fails. Milliseconds. */
-const VOID_KEPT_MS = 30 * DAY_MS
+/** A revoked or expired key stays listed this long, so that users can see why it fails. Milliseconds. */
+const ENDED_KEPT_MS = 30 * DAY_MS
 /** Last use is recorded by the minute, so that the file is not rewritten for every request. Milliseconds. */
 const USED_STEP_MS = 60_000
-/** Compared with when the id is unknown, so that a wrong id takes as long as a wrong secret. */
+/** Stand-in hash for an unknown id, so that a wrong id takes as long as a wrong secret. */
 const NO_HASH = '0'.repeat(64)
 
 interface KeyringParts {
   readonly clock: Clock
   readonly bytes: Bytes
-  /** For messages. */
+  /** Path of the key file, for error messages. */
   readonly file: string
   /** Returns the text of the file; undefined when there is none. */
   readonly load: () => string | undefined
-  /** Writes completely or not at all, synced. */
+  /** Writes the file atomically and syncs it. */
   readonly save: (text: string) => void
   /** Content of `api.key`, and the function that replaces it. */
   readonly local: string
@@ -131,7 +131,7 @@ export interface Minted {
 /*
  * The API keys of a node.
  *
- * 1. The file decides: a change is saved before it is answered, and undone when it cannot be saved.
+ * 1. The file is the source of truth: a change takes effect only after it was saved.
  * 2. Every refusal looks the same and takes the same time.
  */
 export class Keyring {
@@ -147,7 +147,7 @@ export class Keyring {
     this.#local = parts.local
     const text = parts.load()
     const kept = text === undefined ? [] : parseKeys(text, parts.file)
-    this.#keys = this.#withLocal(kept.filter((key) => !this.#isLongVoid(key)))
+    this.#keys = this.#withLocal(kept.filter((key) => !this.#endedLongAgo(key)))
   }
 
   /** Returns the holder of a valid key. `isFirst`: the first use of the day (UTC). `isLocal`: this machine's owner. */
@@ -164,7 +164,7 @@ export class Keyring {
     return { id: record.id, scopes: record.scopes, isFirst, isLocal: record.local }
   }
 
-  /** True while the key with this id is valid, and its secret with this hash; checked for sessions that began with it. */
+  /** Returns true while the key is valid and, if `hash` is given, still accepts that secret. Used for sessions. */
   isValid(id: string, hash?: string): boolean {
     const now = this.#parts.clock.now()
     const record = this.#keys.find((key) => key.id === id)
@@ -177,34 +177,34 @@ export class Keyring {
     return this.#keys.map((key) => viewOf(key, now))
   }
 
-  /** True when there are valid keys made for others; a listener for other machines requires one. */
+  /** True if there is a valid key besides the local one; a listener for other machines requires one. */
   get hasMade(): boolean {
     return this.list().some(({ local, state }) => !local && state === 'valid')
   }
 
   /** Throws SWARM_CONFLICT when there are too many, and the errors of `save`. */
-  make(wish: NewKey): Minted {
+  make(options: NewKey): Minted {
     const { bytes } = this.#parts
     let id = mintId(bytes)
     while (this.#keys.some((key) => key.id === id)) id = mintId(bytes)
     const key = mintKey(id, bytes)
-    return { key, view: this.#add(wish, { id, hash: sha256(key) }) }
+    return { key, view: this.#add(options, { id, hash: sha256(key) }) }
   }
 
-  /** Accepts another node's key here too. Throws like `make`, and SWARM_CONFLICT for a key that was here before. */
-  take(wish: NewKey, same: SameKey): KeyView {
+  /** Adds another node's key. Throws like `make`, and SWARM_CONFLICT if the id is already listed. */
+  take(options: NewKey, same: SameKey): KeyView {
     if (this.#keys.some(({ id }) => id === same.id))
       throw new SwarmError(
         'SWARM_CONFLICT',
         `this node has or had the key ${same.id}`,
         'See `mcp-swarm keys`. A revoked or changed key cannot be added again: create a new one.',
       )
-    return this.#add(wish, same)
+    return this.#add(options, same)
   }
 
   #add({ name, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
     const now = this.#parts.clock.now()
-    const listed = this.#keys.filter((key) => !this.#isLongVoid(key))
+    const listed = this.#keys.filter((key) => !this.#endedLongAgo(key))
     // A full list drops the revoked or expired key that ended first.
     const [dropped] = listed
       .filter((key) => listed.length >= KEYS_MAX && stateOf(key, now) !== 'valid')
@@ -257,7 +257,7 @@ export class Keyring {
     return viewOf(revoked, now)
   }
 
-  /** Saves when keys were last used, if that changed. */
+  /** Saves the last-use times, if they changed. */
   flush(): void {
     if (!this.#unsaved) return
     this.#parts.save(renderKeys(this.#keys))
@@ -275,7 +275,10 @@ export class Keyring {
     this.#unsaved = true
   }
 
-  /** Writes two files; if the second fails, the first is restored, because its key would be useless. */
+  /**
+   * Writes `api.key`, then the key file. If the second write fails, `api.key` is restored, because the new key would
+   * not work.
+   */
   #saveLocal(key: string, keys: readonly KeyRecord[]): void {
     this.#parts.saveLocal(key)
     try {
@@ -293,7 +296,7 @@ export class Keyring {
     this.#unsaved = false
   }
 
-  /** Adds the key in `api.key` as a record, since a person may have replaced it. */
+  /** Updates the local key's record from `api.key`, which a user may have replaced. */
   #withLocal(kept: readonly KeyRecord[]): readonly KeyRecord[] {
     const { clock, local } = this.#parts
     const id = idOf(local) ?? ''
@@ -305,9 +308,9 @@ export class Keyring {
     return [record, ...kept.filter((key) => !key.local && key.id !== id)]
   }
 
-  #isLongVoid({ expires, revoked }: KeyRecord): boolean {
+  #endedLongAgo({ expires, revoked }: KeyRecord): boolean {
     const end = revoked ?? expires
-    return end !== null && this.#parts.clock.now() - end > VOID_KEPT_MS
+    return end !== null && this.#parts.clock.now() - end > ENDED_KEPT_MS
   }
 }
 
@@ -338,7 +341,8 @@ export const keyAuditEvent = (view: KeyView): { readonly subject: string; readon
 })
 
 /**
- * Refuses a whole key in place of its id without repeating it, because it would go into logs. Throws SWARM_BAD_INPUT.
+ * Validates a key id. The error does not echo the text, which may be a whole key and would end up in logs. Throws
+ * SWARM_BAD_INPUT.
  */
 export function readKeyId(text: string): string {
   if (/^[0-9a-f]{8}$/.test(text)) return text

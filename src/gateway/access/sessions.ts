@@ -2,22 +2,22 @@ import { BoundedMap, type Clock, sha256 } from '../../common/index.ts'
 import { type Bytes, mintSecret, same, type Scope } from './keyring.ts'
 
 /**
- * Validity of a ticket: for a session, from the click on the link to the exchange by the page; for a live connection,
- * which the page opens at once. Milliseconds.
+ * Lifetime of a ticket, milliseconds. A session ticket must last from the click on the link until the page exchanges
+ * it; a live ticket is used at once.
  */
 const TICKET_MS = { session: 60_000, live: 30_000 } as const
-/** A working day; the next one begins with a new ticket. */
+/** Lifetime of a session: one working day. Milliseconds. */
 const SESSION_MS = 12 * 3_600_000
-/** Limit per kind; the oldest is removed. */
+/** Maximum number of sessions, and of tickets per use; the oldest is evicted. */
 const OPEN_MAX = 32
 
 export interface Principal {
   /** Name in the audit log. */
   readonly actor: string
   readonly scopes: readonly Scope[]
-  /** The key that it began with; null for the owner's socket. */
+  /** The key that authenticated the caller; null for the owner's socket. */
   readonly keyId: string | null
-  /** Hash of that key's secret, which a rotation makes invalid. Missing in sessions of earlier releases. */
+  /** Hash of that key's secret, so that a rotation ends the session. Missing in sessions from earlier releases. */
   readonly keyHash?: string | undefined
 }
 
@@ -35,7 +35,7 @@ interface Session {
   readonly ends: number
 }
 
-/** Sessions by the hash of their cookie: nothing in it lets anybody in. */
+/** Sessions by the hash of their cookie. Contains no usable secret. */
 export type KeptSessions = readonly (readonly [cookieHash: string, session: Session])[]
 
 /** Browser sessions: a ticket, valid once and for a minute, becomes a session. */
@@ -44,7 +44,7 @@ export class Sessions {
   readonly #bytes: Bytes
   /** True while a key is valid. */
   readonly #isValid: (keyId: string) => boolean
-  /** By hash, like keys, so that the memory contains no usable ticket. */
+  /** Stored by hash, like keys, so that process memory contains no usable ticket. */
   readonly #tickets = {
     session: new BoundedMap<string, Ticket>(OPEN_MAX),
     live: new BoundedMap<string, Ticket>(OPEN_MAX),
@@ -52,7 +52,7 @@ export class Sessions {
   readonly #sessions = new BoundedMap<string, Session>(OPEN_MAX)
   readonly #keep: (sessions: KeptSessions) => void
 
-  /** `kept`: sessions of an earlier process; `keep` gets all whenever one begins or ends. */
+  /** `kept`: sessions from an earlier process. `keep` is called with all sessions whenever one begins or ends. */
   constructor(
     clock: Clock,
     bytes: Bytes,

@@ -11,7 +11,7 @@ const PendingNode = replyShape({ node: z.string(), name: z.string() })
 
 /** Routes for keys, sessions, admission, and the owner's machines. */
 export const accessContracts = {
-  'GET /v1/folders': returns("List folders that are kept equal on the owner's machines.", {
+  'GET /v1/folders': returns("List folders that are synchronised across the owner's machines.", {
     folders: z.array(FolderView),
     key: z.string().nullable().describe('For other machines; only on the unix socket.'),
   }),

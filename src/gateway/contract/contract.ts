@@ -13,7 +13,7 @@ export const TAGS = {
   node: 'This node: status, backups, audit log, health.',
 } as const
 
-/** A body or an answer that is no JSON object. */
+/** A request or response body that is not a JSON object. */
 interface Content {
   readonly type: string
   readonly what: string
@@ -28,8 +28,8 @@ export type RequestHeader = 'If-Match' | 'If-None-Match' | 'Idempotency-Key' | '
 export type AnswerHeader = 'ETag' | 'Location' | 'Link' | 'Retry-After'
 
 /**
- * What a route answers; `routes.ts` has what it takes. Answers are loose, since fields may be added at any time. Common
- * refusals are added by `refusalsOf`.
+ * A route's responses; `routes.ts` declares its input. Response schemas are open, because fields may be added at any
+ * time. `refusalsOf` adds the common errors.
  */
 export interface Contract {
   /** One line for the list of routes. */
@@ -38,7 +38,7 @@ export interface Contract {
   readonly params?: Readonly<Record<string, string>>
   readonly takes?: readonly RequestHeader[]
   readonly body?: Content
-  /** The fields beside `schema`, or an answer without it. */
+  /** The response's fields besides `schema`, or its complete schema. */
   readonly answer?: z.core.$ZodLooseShape | z.ZodType
   readonly content?: Content
   /** Statuses with this answer; 200 by default. */
@@ -65,7 +65,7 @@ export const replyShape = <Shape extends z.core.$ZodLooseShape>(
   shape: Shape,
 ): z.ZodObject<{ schema: z.ZodLiteral<1> } & Shape> => z.object({ schema: z.literal(1), ...shape })
 
-/** What an import of lines is answered with. */
+/** The response to an NDJSON import. */
 export const imported = {
   lines: count,
   added: count,

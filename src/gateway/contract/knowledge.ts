@@ -53,7 +53,7 @@ const Purge = replyShape({
 export const knowledgeContracts = {
   'POST /v1/resolve': returns('Find the known fix for an error.', Answer),
   'POST /v1/explain': returns('Explain how an error was parsed and matched.', Explanation),
-  'POST /v1/compare': returns('Name what differs between machines where a command fails and passes.', {
+  'POST /v1/compare': returns('List what differs between machines where a command fails and passes.', {
     command: z.string(),
     fails: count.describe('Machines on which it failed last, in the same way.'),
     passes: count,
@@ -63,7 +63,7 @@ export const knowledgeContracts = {
     ),
     missing: z.array(z.string()).describe('Nodes that did not answer.'),
   }),
-  'POST /v1/forecast': returns('Tell what upgrades of packages did to the projects of all machines.', {
+  'POST /v1/forecast': returns('Show how package upgrades affected projects on all machines.', {
     packages: list({
       name: z.string(),
       from: z.string(),
@@ -71,13 +71,13 @@ export const knowledgeContracts = {
       broke: count.describe('Projects in which a command failed after such an upgrade.'),
       projects: count.describe('Projects that made such an upgrade.'),
       fixes: list({ id: itemId, title: z.string() }).describe(
-        'Those of a project only if the header `mcp-swarm-project` has the URL of its git remote.',
+        "A project's fixes are included only if the header `mcp-swarm-project` has the URL of its git remote.",
       ),
     }).describe('Only packages that broke something, or have fixes for the version after the upgrade.'),
     missing: z.array(z.string()).describe('Nodes that did not answer.'),
   }),
   'POST /v1/hooks': returns(
-    'Receives the hook events of a coding agent, and answers with what the agent should see.',
+    'Receive a hook event of a coding agent, and return what the agent should see.',
     z.object({
       hookSpecificOutput: z
         .object({ hookEventName: z.string(), additionalContext: z.string() })

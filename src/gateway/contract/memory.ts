@@ -23,16 +23,16 @@ const Stored = replyShape({
     .describe('Visibility that the same text has already, if that is wider than the requested one.'),
   redacted: list({ kind: text, count }),
 })
-const AWAY = ['SWARM_MEMORY_DOWN', 'SWARM_NO_NODE'] as const
+const UNAVAILABLE = ['SWARM_MEMORY_DOWN', 'SWARM_NO_NODE'] as const
 const params = { question_id: "The caller's own, or the one given when it was stored." }
 const store = {
   takes: ['Idempotency-Key'],
   answer: Stored,
   statuses: [200, 201, 202],
   gives: ['Location'],
-  errors: [...AWAY, 'SWARM_OVERLOADED', 'SWARM_TOO_LARGE'],
+  errors: [...UNAVAILABLE, 'SWARM_OVERLOADED', 'SWARM_TOO_LARGE'],
 } as const satisfies Partial<Contract>
-const one = { params, errors: ['SWARM_NOT_FOUND', ...AWAY] } as const satisfies Partial<Contract>
+const one = { params, errors: ['SWARM_NOT_FOUND', ...UNAVAILABLE] } as const satisfies Partial<Contract>
 
 /** Routes for past questions and their answers. */
 export const memoryContracts = {
@@ -42,11 +42,11 @@ export const memoryContracts = {
     { ...shape, history: z.array(Memory).optional() },
     { ...one },
   ),
-  'POST /v1/memories': { ...store, summary: 'As `POST /store_response`.' },
+  'POST /v1/memories': { ...store, summary: 'Same as `POST /store_response`.' },
   'GET /v1/memories': returns(
     'List memories, newest first; with `q`, search them.',
     { memories: z.array(Memory), next: text.nullable() },
-    { gives: ['Link'], errors: [...AWAY] },
+    { gives: ['Link'], errors: [...UNAVAILABLE] },
   ),
   'GET /v1/memories/:question_id': returns('Get one memory.', shape, one),
   'GET /v1/memories/:question_id/history': returns(
@@ -75,10 +75,10 @@ export const memoryContracts = {
   'GET /v1/memory/export': {
     summary: 'Export memories as JSON lines; those of a project only with `project` or `all`.',
     content: { type: NDJSON, what: 'One memory per line.' },
-    errors: [...AWAY],
+    errors: [...UNAVAILABLE],
   },
   'POST /v1/memory/import': returns('Import memories from JSON lines; repeating it changes nothing.', imported, {
     body: { type: NDJSON, what: 'One memory per line, with question and response at least.' },
-    errors: [...AWAY],
+    errors: [...UNAVAILABLE],
   }),
 } as const satisfies Contracts

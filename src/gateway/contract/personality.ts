@@ -1,7 +1,13 @@
 import { z } from 'zod'
 import { type Contracts, count, list, replyShape, returns, time } from './contract.ts'
 
-const LED = ['SWARM_NO_LEADER', 'SWARM_UNCONFIRMED', 'SWARM_TIMEOUT', 'SWARM_CONFLICT', 'SWARM_TOO_LARGE'] as const
+const LEADER_ERRORS = [
+  'SWARM_NO_LEADER',
+  'SWARM_UNCONFIRMED',
+  'SWARM_TIMEOUT',
+  'SWARM_CONFLICT',
+  'SWARM_TOO_LARGE',
+] as const
 
 const head = {
   name: z.string(),
@@ -49,7 +55,7 @@ export const personalityContracts = {
   'POST /v1/personalities': returns('Create a personality.', Whole, {
     statuses: [201],
     gives: ['ETag', 'Location'],
-    errors: LED,
+    errors: LEADER_ERRORS,
   }),
   'GET /v1/personalities/:name': returns('Get a personality with all its languages.', Whole, {
     params: PARAMS,
@@ -61,12 +67,12 @@ export const personalityContracts = {
     params: PARAMS,
     takes: ['If-Match'],
     gives: ['ETag'],
-    errors: [...LED, 'SWARM_NOT_FOUND'],
+    errors: [...LEADER_ERRORS, 'SWARM_NOT_FOUND'],
   }),
   'DELETE /v1/personalities/:name': returns(
     'Delete a personality; a built-in one returns to its original text.',
     { name: z.string(), deleted: z.boolean(), shipped: z.boolean() },
-    { params: PARAMS, takes: ['If-Match'], errors: [...LED, 'SWARM_NOT_FOUND', 'SWARM_FORBIDDEN'] },
+    { params: PARAMS, takes: ['If-Match'], errors: [...LEADER_ERRORS, 'SWARM_NOT_FOUND', 'SWARM_FORBIDDEN'] },
   ),
   'GET /v1/personalities/:name/versions': returns(
     'List its stored versions, newest first.',
@@ -84,6 +90,6 @@ export const personalityContracts = {
     project: z.string().nullable(),
   }),
   'PUT /v1/voices': returns('Choose a personality for an agent, a project or the swarm.', choices, {
-    errors: [...LED, 'SWARM_NOT_FOUND'],
+    errors: [...LEADER_ERRORS, 'SWARM_NOT_FOUND'],
   }),
 } as const satisfies Contracts

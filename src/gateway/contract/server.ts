@@ -29,7 +29,7 @@ const Helped = z
     "Other people who reported in the last seven days that fixes of this node's owner helped; null without any.",
   )
 
-/** Fields that version 0.1.0 does not send are optional: commands may ask such a node. */
+/** Fields that release 0.1.0 does not send are optional, because the command line may talk to such a node. */
 const Status = replyShape({
   node: z.object({ id: text, name: text, role: text, version: text, since: time, pid: z.int() }),
   stage: text,

@@ -6,7 +6,7 @@ import { count, itemId, list, millis, replyShape, time, version } from './contra
 
 /* Shapes shared by several answers. Each appears in the document under its exported name. */
 
-/** Standing of a node, the same for all members; that of an author is judged by each node. */
+/** Standing of a node, on which all members agree. An author's standing, in contrast, is judged by each node. */
 export const MemberStanding = z.enum(['member', 'guest'])
 const texts = z.array(z.string())
 
@@ -32,7 +32,7 @@ const itemFields = {
 export const ItemText = z.object(itemFields)
 export const Item = z.object({ ...itemFields, version, trust: answers.ItemTrust })
 
-/** From a node with the module personality. */
+/** Present if the node has the personality module. */
 const message = z.string().optional().describe('A sentence for people, in the active personality.')
 export const Answer = replyShape({ ...answers.Answer.shape, message })
 export const GuideAnswer = replyShape({ ...answers.GuideAnswer.shape, message })

@@ -4,10 +4,10 @@ import { Coordination, MemberStanding, Named, Setting } from './shapes.ts'
 
 const Leader = Coordination.extend({ schema: z.literal(1) })
 const OneSetting = Setting.extend({ schema: z.literal(1) })
-const LED = ['SWARM_NO_LEADER', 'SWARM_UNCONFIRMED', 'SWARM_TIMEOUT', 'SWARM_CONFLICT'] as const
+const LEADER_ERRORS = ['SWARM_NO_LEADER', 'SWARM_UNCONFIRMED', 'SWARM_TIMEOUT', 'SWARM_CONFLICT'] as const
 
 /** A change that the leader makes, whichever node is asked. */
-const decided = { errors: LED } as const satisfies Partial<Contract>
+const decided = { errors: LEADER_ERRORS } as const satisfies Partial<Contract>
 
 const Certificate = z.object({
   owner: z.string(),
@@ -95,7 +95,7 @@ export const swarmContracts = {
   ),
   'POST /v1/leader/step-down': returns('Transfer leadership.', Leader, {
     ...decided,
-    errors: [...LED, 'SWARM_NOT_FOUND'],
+    errors: [...LEADER_ERRORS, 'SWARM_NOT_FOUND'],
   }),
   'GET /v1/settings': returns('List the settings of the swarm that were changed.', { settings: z.array(Setting) }),
   'GET /v1/settings/:key': returns('Get one setting from the leader.', OneSetting, {
@@ -119,6 +119,6 @@ export const swarmContracts = {
   'POST /v1/leave': returns(
     'Leave the swarm for good.',
     { left: z.boolean(), reason: z.string().nullable() },
-    { errors: LED },
+    { errors: LEADER_ERRORS },
   ),
 } as const satisfies Contracts

@@ -13,7 +13,7 @@ interface Bounds {
   readonly charsMax: number
 }
 
-/** Entries kept for clients that reconnect or are slow: minutes of a busy node, at most seven MiB. */
+/** Ring buffer sizes, for clients that reconnect or are slow: minutes of a busy node, at most 7 MiB in total. */
 const RING: Readonly<Record<Topic, Bounds>> = {
   events: { entriesMax: 1_000, charsMax: 1024 * 1024 },
   requests: { entriesMax: 2_000, charsMax: 4 * 1024 * 1024 },
@@ -37,7 +37,7 @@ export interface Entry {
   /** Milliseconds since 1970. */
   readonly at: number
   readonly data: string
-  /** For clients that receive all entries; missing when `data` is for them too. */
+  /** Short form for clients that subscribe to all subjects; if missing, they get `data`. */
   readonly brief?: string
   /** The subject, for clients that filter by it. */
   readonly subject?: string
@@ -127,7 +127,7 @@ export interface Who {
   readonly isAdmin: boolean
 }
 
-export interface Happening {
+export interface NewEntry {
   readonly data: unknown
   readonly brief?: unknown
   readonly subject?: string | undefined
@@ -167,7 +167,7 @@ export class Feed {
     return this.#rings[topic].newest(countMax, (entry) => entry.seq > since && maySee(who, entry))
   }
 
-  add(topic: Topic, { brief, by, data, isForAdmin: hidden, subject }: Happening, now: number): Entry {
+  add(topic: Topic, { brief, by, data, isForAdmin: hidden, subject }: NewEntry, now: number): Entry {
     return this.#push(topic, now, {
       data: JSON.stringify(data),
       ...(brief === undefined ? {} : { brief: JSON.stringify(brief) }),
@@ -183,11 +183,11 @@ export class Feed {
     return data === undefined ? undefined : this.#push(topic, now, { data })
   }
 
-  /** JSON of a topic for a client that has nothing yet: all values of a table, or the newest entries that it hears. */
-  whole(topic: Topic, hears: (entry: Entry) => string | undefined): string {
+  /** Returns a topic's snapshot as JSON: all values of a table, or the newest entries that the client may see. */
+  whole(topic: Topic, visible: (entry: Entry) => string | undefined): string {
     if (isTable(topic)) return this.#tables[topic].text
-    const shown = this.#rings[topic].newest(SHOWN_MAX[topic], (entry) => hears(entry) !== undefined)
-    return `[${shown.map((entry) => `{"seq":${entry.seq},"at":${entry.at},"data":${hears(entry)}}`).join(',')}]`
+    const shown = this.#rings[topic].newest(SHOWN_MAX[topic], (entry) => visible(entry) !== undefined)
+    return `[${shown.map((entry) => `{"seq":${entry.seq},"at":${entry.at},"data":${visible(entry)}}`).join(',')}]`
   }
 
   #push(topic: Topic, at: number, content: Omit<Entry, 'at' | 'seq'>): Entry {

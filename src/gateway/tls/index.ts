@@ -16,7 +16,7 @@ export interface Certificate {
   readonly key: string
   /** SHA-256 of the certificate, as browsers show it: `AB:CD:…`. */
   readonly fingerprint: string
-  /** A remark for a person, if there is one. */
+  /** A notice for the user, if any. */
   readonly remark: string | null
 }
 
@@ -27,7 +27,9 @@ interface CertificateOptions extends Names {
   /** Where the node's own certificate is stored. */
   readonly ownCert: string
   readonly ownKey: string
-  /** Further present names and addresses of this machine. */
+  /**
+   * The machine's other current names and addresses. A new certificate includes them, but a change does not renew it.
+   */
   readonly alsoHosts: readonly string[]
   readonly clock: Clock
 }
@@ -36,16 +38,16 @@ interface CertificateOptions extends Names {
  * Returns the user's certificate, or the node's own, created when first needed. Throws SWARM_BAD_CONFIG,
  * SWARM_STATE_DIR.
  */
-export async function loadCertificate(wish: CertificateOptions): Promise<Certificate> {
-  const { certFile, keyFile } = wish
-  if (certFile !== undefined && keyFile !== undefined) return given(certFile, keyFile, wish.clock)
+export async function loadCertificate(options: CertificateOptions): Promise<Certificate> {
+  const { certFile, keyFile } = options
+  if (certFile !== undefined && keyFile !== undefined) return given(certFile, keyFile, options.clock)
   if (certFile !== undefined || keyFile !== undefined)
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       'only one of api.tlsCert and api.tlsKey is set',
       'Set both, or neither to use a certificate made by the node.',
     )
-  return own(wish)
+  return own(options)
 }
 
 function given(certFile: string, keyFile: string, clock: Clock): Certificate {
@@ -83,8 +85,8 @@ const notUsable = (file: string, setting: string, why: string): SwarmError =>
     `Correct ${setting}, or unset it to use a certificate made by the node.`,
   )
 
-async function own(wish: CertificateOptions): Promise<Certificate> {
-  const { alsoHosts, clock, hosts, ownCert, ownKey, subject } = wish
+async function own(options: CertificateOptions): Promise<Certificate> {
+  const { alsoHosts, clock, hosts, ownCert, ownKey, subject } = options
   const kept = readOwn(ownCert, ownKey)
   const why = kept === undefined ? null : staleness(kept.x509, hosts, clock)
   if (kept && why === null) return { ...kept.pair, fingerprint: kept.x509.fingerprint256, remark: null }

@@ -236,9 +236,9 @@ test('some invalid messages are explained, the next one ends the connection', (t
   const reader = new Reader()
   const client = room.live.connect(reader, USER)
   const complaint = { code: 'SWARM_BAD_INPUT', detail: 'no' }
-  for (let n = 0; n < 3; n++) room.live.complain(client, complaint)
+  for (let n = 0; n < 3; n++) room.live.sendError(client, complaint)
   assert.deepEqual([reader.notified.length, reader.closed], [3, undefined])
-  room.live.complain(client, complaint)
+  room.live.sendError(client, complaint)
   assert.deepEqual([reader.notified.length, reader.closed?.code], [4, 1008])
 })
 
