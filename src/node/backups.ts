@@ -9,11 +9,11 @@ import { makeDirectory } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreView } from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, readBackup } from '../storage/index.ts'
 
-/** Revisions restored at once: a few milliseconds of verifying signatures, after which other work runs. */
-const PART = 64
+/** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
+const BATCH = 64
 /** Interval for checking whether a backup is due; shorter while there is nothing to back up yet. Milliseconds. */
-const LOOK_MS = 60_000
-const LOOK_FIRST_MS = 1_000
+const CHECK_MS = 60_000
+const FIRST_CHECK_MS = 1_000
 /** Wait after a failed backup. Milliseconds. */
 const RETRY_MS = 600_000
 const HOUR_MS = 3_600_000
@@ -33,8 +33,8 @@ interface BackupsParts extends NodeContext {
 export interface Backups extends BackupPort {
   readonly facts: BackupFacts
   /**
-   * Restores a backup that was chosen for this start, and begins scheduled backups. Returns a function that ends
-   * both.
+   * Restores a backup that was staged for this start, and begins scheduled backups. Returns a function that stops the
+   * schedule.
    */
   start(): () => void
 }
@@ -62,7 +62,7 @@ export function createBackups(parts: BackupsParts): Backups {
     if (restoring) throw new SwarmError('SWARM_CONFLICT', 'another restore is running', 'Wait until it has ended.')
     restoring = true
     try {
-      return await takeIn(parts, file, anySwarm)
+      return await restoreFile(parts, file, anySwarm)
     } finally {
       restoring = false
     }
@@ -83,10 +83,10 @@ export function createBackups(parts: BackupsParts): Backups {
   }
 
   /** Returns the milliseconds until the next check. */
-  const look = async (): Promise<number> => {
-    if (engine.status().items === 0 || restoring) return LOOK_FIRST_MS
+  const check = async (): Promise<number> => {
+    if (engine.status().items === 0 || restoring) return FIRST_CHECK_MS
     if (nextAt() <= clock.now()) await makeScheduled()
-    return trouble === null ? LOOK_MS : RETRY_MS
+    return trouble === null ? CHECK_MS : RETRY_MS
   }
 
   const restoreStaged = async (): Promise<void> => {
@@ -124,11 +124,11 @@ export function createBackups(parts: BackupsParts): Backups {
       let stopped = false
       const again = (ms: number): void => {
         if (stopped) return
-        timer = setTimeout(() => void look().then(again), ms).unref()
+        timer = setTimeout(() => void check().then(again), ms).unref()
       }
       dropDrafts(paths.backups)
       void restoreStaged()
-      if (everyMs > 0) again(LOOK_FIRST_MS)
+      if (everyMs > 0) again(FIRST_CHECK_MS)
       return () => {
         stopped = true
         clearTimeout(timer)
@@ -137,8 +137,8 @@ export function createBackups(parts: BackupsParts): Backups {
   }
 }
 
-/** Takes in the whole backup, part by part, as if peers had sent it. */
-async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
+/** Restores a backup batch by batch, as if peers had sent it. */
+async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
   const { engine, isFresh, paths, self, swarm } = parts
   const backup = await readBackup(file)
   try {
@@ -148,10 +148,10 @@ async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Pro
     const sum = { added: 0, known: 0, refused: 0 }
     let first = true
     for (let row = 0; ;) {
-      const page = await backup.page(row, PART)
+      const page = await backup.page(row, BATCH)
       if (page.end) break
       row = page.row
-      const { added, known, refused } = await taken(() =>
+      const { added, known, refused } = await retryOnOverload(() =>
         engine.ask('restore', { revisions: page.revisions, first, isOwn }),
       )
       first = false
@@ -166,12 +166,12 @@ async function takeIn(parts: BackupsParts, file: string, anySwarm: boolean): Pro
   }
 }
 
-/** Tries per part while the node is overloaded. */
+/** Attempts per batch while the node is overloaded. */
 const TRIES = 20
 const PAUSE_MS = 250
 
-/** Repeats when the store is busy, since a backup is in no hurry. */
-async function taken<T>(ask: () => Promise<T>): Promise<T> {
+/** Retries while the node is overloaded. */
+async function retryOnOverload<T>(ask: () => Promise<T>): Promise<T> {
   for (let tried = 1; ; tried++) {
     try {
       return await ask()

@@ -5,8 +5,8 @@ import { loadConfig, readSources } from './config/index.ts'
 const MODES: readonly CaptureMode[] = ['off', 'ask', 'on']
 
 /**
- * Returns the user's setting, or less if the folder or its repository says so, because others write their files.
- * Unreadable settings disable capture.
+ * Returns the capture mode for a folder. A project file can lower the user's setting but never raise it, because others
+ * write that file. Unreadable settings disable capture.
  */
 export async function modeOf(folder: string): Promise<CaptureMode> {
   try {

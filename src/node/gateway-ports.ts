@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { loadConfig, readSources, SettingsFile, shownSettings, userSettingsFile } from './config/index.ts'
 import { outbound } from '../safety/index.ts'
 
-/** Addresses in a token: a way in, not a map. */
+/** Maximum number of addresses in a token; one reachable member is enough. */
 const ADDRESSES_MAX = 3
 
 export function swarmKeysPort(parts: {
@@ -69,11 +69,11 @@ export const settingsPort = (): SettingsFilePort => {
 }
 
 /*
- * Reports of other nodes. Each node offers a module that only it has, so that a question for the module reaches this very
- * node; nodes of older versions have none and are not asked.
+ * Reports from other nodes. Each node offers a module with a unique name, so a call to that module reaches exactly that
+ * node. Older releases have no such module and are not asked.
  */
 
-/** Names of modules have letters and hyphens alone. */
+/** Returns the name of a node's report module. Module names may contain only letters and hyphens. */
 export const reportModule = (node: string): string =>
   `node-${shortHash(node, 20).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`
 

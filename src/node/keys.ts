@@ -42,7 +42,7 @@ function loadLocal(file: string): string {
 const BYTES_MAX = 64 * 1024
 const SESSIONS = 'the browser sessions'
 
-/** Opens the sessions of browsers, which outlive a restart of the node. A damaged file ends them. */
+/** Opens the browser sessions, which survive a restart. If the file is damaged, they are lost. */
 export function openSessions(
   { clock, paths: { sessions: file }, remark }: NodeContext,
   isValid: (keyId: string) => boolean,

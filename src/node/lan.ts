@@ -11,8 +11,8 @@ interface Lan extends LanOptions {
 }
 
 /**
- * Returns what the listeners for other machines need, or null when none is configured. Requires a key made for
- * someone, since the API could not be used otherwise, and a certificate. Throws SWARM_BAD_CONFIG, SWARM_STATE_DIR.
+ * Returns the options of the listeners for other machines; null if none is configured. Requires a certificate, and a
+ * key besides the local one, without which the API would be unusable. Throws SWARM_BAD_CONFIG, SWARM_STATE_DIR.
  */
 export async function prepareLan(
   { clock, config, name, paths, remark }: NodeContext,

@@ -42,9 +42,9 @@ import {
 } from '../network/index.ts'
 
 /*
- * The files of a membership. In the state directory: `swarm.json`, the user's swarm, and `swarm.key`, the swarm's own
- * key on the machine that founded it. In the node's folder: `membership.json`, its certificate and the revocations it
- * knows. Nodes of one user on one machine certify each other.
+ * Membership files. The state directory has `swarm.json`, which names the user's swarm, and on the founding machine
+ * `swarm.key`, the swarm's root key. The node's folder has `membership.json`, with its certificate and known
+ * revocations. One user's nodes on one machine certify each other.
  */
 
 const SwarmFile = z.strictObject({
@@ -52,7 +52,7 @@ const SwarmFile = z.strictObject({
   swarm: z.string().refine((text): text is NodeId => isNodeId(text)),
   group: z.string().regex(/^[\w-]{43}$/),
   founded: z.int().nonnegative(),
-  /** Addresses where the node was admitted: a way back when discovery finds nothing. */
+  /** Addresses through which the node was admitted: a fallback when discovery finds nothing. */
   ways: z.array(z.string().max(300)).max(8).default([]),
   /** Shared secrets of earlier swarms, the newest first. */
   formerGroups: z
@@ -85,9 +85,9 @@ export interface OpenMembership {
 }
 
 type MembershipPaths = Pick<NodeContext, 'paths' | 'state'>
-interface Who extends Pick<NodeContext, 'clock' | 'name' | 'paths' | 'state'> {
+interface MembershipOptions extends Pick<NodeContext, 'clock' | 'name' | 'paths' | 'state'> {
   readonly key: NodeKey
-  /** Null: the first role in its certificate. */
+  /** Null: use the first role in the certificate. */
   readonly role: Config['role'] | null
 }
 
@@ -96,24 +96,24 @@ interface Who extends Pick<NodeContext, 'clock' | 'name' | 'paths' | 'state'> {
  * of this user on this machine. Throws SWARM_STATE_DIR for damaged files, SWARM_FORBIDDEN when nothing here may
  * certify this node.
  */
-export function openMembership(who: Who): OpenMembership {
-  const { clock, key, name, paths, state } = who
-  const { formerGroups, founded, group, swarm, ...file } = swarmFile(state) ?? found(state, clock)
-  // Any member may answer there: a machine that was set up again has another id.
+export function openMembership(options: MembershipOptions): OpenMembership {
+  const { clock, key, name, paths, state } = options
+  const { formerGroups, founded, group, swarm, ...file } = swarmFile(state) ?? foundSwarm(state, clock)
+  // Drops the peer id, because a reinstalled machine answers at the same address with a new one.
   const ways = [...new Set(file.ways.map((address) => address.replace(/\/p2p\/.*$/, '')))]
   const identity = createIdentity(key)
   const stored = keptOf(paths)
   const old = stored?.certificate.swarm === swarm ? stored : undefined
-  const authority = authorityOf(swarm, who, old ?? { revocations: [], successions: [] })
+  const authority = authorityOf(swarm, options, old ?? { revocations: [], successions: [] })
   const root = rootOf(state, authority)
   const mine = old?.certificate
-  const role = who.role ?? mine?.roles[0] ?? 'auto'
+  const role = options.role ?? mine?.roles[0] ?? 'auto'
   const common = { swarm, role, group: decodeGroupKey(group), founded, ways, formerGroups, root }
   if (mine && authority.judge(key.self, mine).ok && mine.roles.includes(role) && mine.name === name)
     return { ...common, kept: old }
   const issuer =
-    // Its own right to admit does not renew an expired certificate.
-    issuerOf(authority, root, { identity, mandates: null }) ?? siblingOf(who, authority)
+    // A node's own right to admit cannot renew its expired certificate.
+    issuerOf(authority, root, { identity, mandates: null }) ?? siblingOf(options, authority)
   if (issuer) {
     const made = issue(
       swarm,
@@ -122,7 +122,7 @@ export function openMembership(who: Who): OpenMembership {
         node: key.self,
         name,
         roles: ['auto', 'leader', 'backup', 'worker', 'gateway'],
-        owner: mine?.owner ?? ownerOf(who, root),
+        owner: mine?.owner ?? ownerOf(options, root),
         admitted: mine?.admitted ?? clock.now(),
       },
       clock,
@@ -137,7 +137,7 @@ export function openMembership(who: Who): OpenMembership {
     keepMembership(paths, kept)
     return { ...common, kept }
   }
-  // Continues alone with what it has, and asks to be admitted again.
+  // The node continues alone with its old certificate, and asks to be admitted again.
   if (old && mine && mine.roles.includes(role)) return { ...common, kept: old }
   throw new SwarmError(
     'SWARM_FORBIDDEN',
@@ -150,13 +150,17 @@ export function openMembership(who: Who): OpenMembership {
   )
 }
 
-/** Returns what decides which certificates of a swarm are valid. */
-export function authorityOf(swarm: NodeId, { clock, key }: Pick<Who, 'clock' | 'key'>, rolls: TrustLists): Authority {
+/** Returns the authority that validates a swarm's certificates. */
+export function authorityOf(
+  swarm: NodeId,
+  { clock, key }: Pick<MembershipOptions, 'clock' | 'key'>,
+  rolls: TrustLists,
+): Authority {
   const identity = createIdentity(key)
   return new Authority({ swarm, clock, verify: (node, text, sig) => identity.verify(node, text, sig), rolls })
 }
 
-/** Writes the state for the next start. A failure is logged, and the node continues. */
+/** Saves the admission state for the next start. */
 export const keepMembership = (paths: NodePaths, kept: StoredAdmission): void =>
   replaceSecret(paths.membership, Buffer.from(JSON.stringify(kept)), 'the membership')
 
@@ -178,8 +182,8 @@ export function enterSwarm({ paths, state }: MembershipPaths, membership: Member
 }
 
 /**
- * Gives a stopped node another key, for a copied state directory. The old key stays beside it, and certifies the new
- * one if it may; otherwise the node asks to be admitted when it starts.
+ * Gives a stopped node a new key, for example after its state directory was copied. The old key is kept, and certifies
+ * the new one if it may admit; otherwise the node asks to be admitted when it starts.
  */
 export function renewIdentity(
   { paths, state }: MembershipPaths,
@@ -196,7 +200,7 @@ export function renewIdentity(
   const issuer =
     authority && issuerOf(authority, rootOf(state, authority), { identity, mandates: kept?.mandates ?? null })
   const roles = kept?.certificate.roles ?? []
-  // The name of the folder, so that a copy can be renamed.
+  // Uses the folder's name, so that a copy can be renamed.
   const admitted = { node: next.self, name: basename(paths.dir), roles, owner: next.self, admitted: clock.now() }
   const issued = issuer && swarm && issue(swarm, issuer, admitted, clock)
   replaceSecret(formerKeyFile(paths, key.self), encodeNodeKey(key), 'the old key')
@@ -218,7 +222,7 @@ export function isFree({ paths, state }: MembershipPaths): boolean {
 /** The user's present swarm; another node of this machine may have joined one. */
 export const currentSwarm = (state: StatePaths): NodeId | undefined => swarmFile(state)?.swarm
 
-/** The swarm whose four words were shown before this start; null for none. */
+/** Returns the swarm whose four words were shown before this start, or null. */
 export function readAsked({ asked }: NodePaths): NodeId | null {
   const bytes = readSecret(asked, 'the swarm that was asked')
   const text = bytes === undefined ? '' : Buffer.from(bytes).toString('utf8').trim()
@@ -238,12 +242,12 @@ export function prepareRoot(state: StatePaths, next: NodeKey): void {
   createSecret(nextKeyOf(state), encodeNodeKey(next), 'the next swarm key')
 }
 
-/** The swarm did not accept the prepared key. */
+/** Removes a prepared key that the swarm did not accept. */
 export function dropPrepared(state: StatePaths): void {
   rmSync(nextKeyOf(state), { force: true })
 }
 
-/** The swarm uses the prepared key now; the old one is set aside. */
+/** Makes the prepared key the swarm's key, and sets the old one aside. */
 export function replaceRoot(state: StatePaths): void {
   const old = readRoot(state)
   if (old) renameSync(state.swarmKey, `${state.swarmKey}.before-${old.self.slice(-8)}`)
@@ -259,7 +263,7 @@ function rootOf(state: StatePaths, authority: Authority): Signer | null {
 }
 
 /** Creates a swarm. When two nodes start at once, the first to write decides, and both read its file. */
-function found(state: StatePaths, clock: Clock): SwarmFile {
+function foundSwarm(state: StatePaths, clock: Clock): SwarmFile {
   createSecret(state.swarmKey, encodeNodeKey(generateNodeKey()), 'the swarm key')
   const key = readRoot(state)
   if (key === undefined) throw damaged(state.swarmKey)

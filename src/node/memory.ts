@@ -81,7 +81,7 @@ export async function openMemory(
   return service
 }
 
-/** Calls the service about once a second; the returned function ends both. */
+/** Ticks the service once a second. The returned function stops the timer and closes the service. */
 export function keepMemory(service: MemoryService): () => Promise<void> {
   const timer = setInterval(() => void service.tick(), TICK_MS).unref()
   return () => {
@@ -101,19 +101,19 @@ export function serveMemory(
       return done(
         failed(new SwarmError('SWARM_BAD_INPUT', op.error?.issues[0]?.message ?? 'there is no memory on this node')),
       )
-    void answered(fitting(service, op.data, { node: from, isOwn: false, isGuest: isGuest(from) }), done)
+    void answered(answerWithinFrame(service, op.data, { node: from, isOwn: false, isGuest: isGuest(from) }), done)
   }
 }
 
 /** Answers with fewer memories until they fit into one frame; a list continues on its next page. */
-async function fitting(service: MemoryService, op: MemoryOp, asker: Asker): Promise<object> {
+async function answerWithinFrame(service: MemoryService, op: MemoryOp, asker: Asker): Promise<object> {
   const reply = await service.answer(op, asker)
   const excess = Buffer.byteLength(JSON.stringify(reply)) / REPLY_BYTES_MAX
   if (excess <= 1 || !('limit' in op) || op.limit === 1) return reply
-  return fitting(service, { ...op, limit: Math.max(1, Math.floor(op.limit / excess)) }, asker)
+  return answerWithinFrame(service, { ...op, limit: Math.max(1, Math.floor(op.limit / excess)) }, asker)
 }
 
-/** Hands over the result of a promise, or its error. */
+/** Passes a promise's result or error to a callback. */
 export async function answered<Value>(answer: Promise<Value>, done: (result: Result<Value>) => void): Promise<void> {
   try {
     done(ok(await answer))
@@ -132,7 +132,9 @@ interface Access {
   readonly config: Readonly<Config>
 }
 
-/** Gives the gateway the memory, here or on another node, and what it remembers by itself. */
+/**
+ * Returns the gateway's access to the memory, local or on another node, and the hook that remembers answered questions.
+ */
 export function memoryFor(
   node: NodeId,
   sharing: ConstructorParameters<typeof Scopes>[0],
@@ -181,17 +183,17 @@ function memoryPort({ config: { share }, engine, own, projects, service }: Acces
           `Start it with --with memory, ${share.visibility === 'project' ? 'store it from a clone of a project, ' : ''}or choose the visibility swarm.`,
         )
       if (asked.op === 'store' && asked.memory.answered !== undefined)
-        return importedThere(this, asked.memory) as never
+        return importOnPeer(this, asked.memory) as never
       const { found, value } = outbound('peers', visibility, forPeers(op))
-      // Names are sent unchanged or not at all, because they are looked up.
+      // Ids and tags are lookup keys, so they must not be changed by redaction.
       if (JSON.stringify(namesIn(value)) !== JSON.stringify(namesIn(op)))
         throw new SwarmError(
           'SWARM_BAD_INPUT',
           'the id or a tag looks like a secret or an address, and the memory is on another node',
           'Choose another one, or start this node with --with memory.',
         )
-      const said = await engine.ask('ask-module', { module: 'memory', input: value })
-      const read = MemoryReply[op.op].safeParse(said)
+      const reply = await engine.ask('ask-module', { module: 'memory', input: value })
+      const read = MemoryReply[op.op].safeParse(reply)
       if (read.success) return withFound(read.data, found) as never
       throw new SwarmError(
         'SWARM_WIRE',
@@ -223,10 +225,10 @@ const withFound = (reply: object, found: Redacted['found']): object =>
   'redacted' in reply && found.length > 0 ? { ...reply, redacted: found } : reply
 
 /**
- * Stores an imported memory on another node unless that has something newer. Checked first, because released nodes
- * refuse a memory with a time.
+ * Stores an imported memory on another node, unless that node has a newer one. The check runs here, because released
+ * nodes refuse a memory with a timestamp.
  */
-async function importedThere(
+async function importOnPeer(
   memory: MemoryPort,
   { answered, ...given }: GivenMemory,
 ): Promise<MemoryReplies['store']> {
@@ -243,7 +245,8 @@ function rememberingBy({ config: { memory }, own, projects, service, trust }: Ac
   if (!service || requests === 'off') return undefined
   const chosen = new Set(memory.projects.flatMap((url) => projects(url).slice(0, 1)))
   return {
-    recall: async (question, keys) => (await service.recall(question, keys, own)).filter((one) => !isOut(trust, one)),
+    recall: async (question, keys) =>
+      (await service.recall(question, keys, own)).filter((one) => !isHidden(trust, one)),
     keep: (given) => service.keep(given, own),
     projects,
     visibilityFor: (url) =>
@@ -271,7 +274,7 @@ function urlIn(file: string): string {
   }
 }
 
-/** Reads an entry that this program wrote; undefined when it is cut or has another shape. */
+/** Reads an outbox entry; undefined if it is truncated or malformed. */
 function readDraft(value: unknown): Draft | undefined {
   const { content, question, questionId, response } = (value ?? {}) as Partial<Record<keyof Draft, unknown>>
   const isDraft = [content, question, questionId, response].every((text) => typeof text === 'string')
@@ -299,29 +302,29 @@ type Written = Pick<MemoryView, 'node' | 'response' | 'source'>
 
 /** Versions examined when the author of the newest one is excluded. */
 const HISTORY_MAX = 100
-/** The item that a remembered answer was made of. */
+/** Matches the id of the item that a remembered answer came from. */
 const ITEM = /\((k_\w{1,40})\)/g
 
 const itemsIn = ({ response, source }: Written): readonly ItemId[] =>
   source === 'request' ? Array.from(response.matchAll(ITEM), ([, id = '']) => id).filter(isItemId) : []
 
-/** isOut returns whether a memory is hidden here with its author, or with the item that it repeats. */
-const isOut = (trust: Trust, memory: Written): boolean =>
+/** isHidden returns true if a memory's author is excluded here, or the item that it repeats is gone. */
+const isHidden = (trust: Trust, memory: Written): boolean =>
   (isNodeId(memory.node) && trust.isShutOut(memory.node)) || itemsIn(memory).some((id) => trust.isGone(id))
 
-/** Returns whether a memory has a text that was replaced in its item. */
+/** Returns true if a memory repeats text that has since been edited in its item. */
 async function isReplaced(trust: Trust, memory: MemoryView): Promise<boolean> {
   const items = await Promise.all(itemsIn(memory).map((id) => trust.item(id)))
   return items.some((item) => item && isOutdated(memory, item))
 }
 
-/** trustedMemories returns the memories of a port as this node trusts them, wherever they are stored. */
+/** trustedMemories filters and marks a port's memories by this node's trust, wherever they are stored. */
 export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
-  const isIn = (memory: Written): boolean => !isOut(trust, memory)
+  const isVisible = (memory: Written): boolean => !isHidden(trust, memory)
   const marked = ({ by_guest: _theirs, ...memory }: MemoryView): MemoryView =>
     isNodeId(memory.node) && trust.guestSince(memory.node) !== undefined ? { ...memory, by_guest: true } : memory
   const all = <One extends MemoryView>(memories: readonly One[]): One[] =>
-    memories.filter(isIn).map((one) => marked(one) as One)
+    memories.filter(isVisible).map((one) => marked(one) as One)
 
   /** The newest version by an author who is not excluded, or null. */
   const newest = async (questionId: string, projects: readonly string[]): Promise<MemoryView | null> => {
@@ -332,7 +335,7 @@ export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
     switch (op.op) {
       case 'get': {
         const { memory, similar } = reply as MemoryReplies['get']
-        if (memory && isIn(memory)) return { memory: marked(memory), similar }
+        if (memory && isVisible(memory)) return { memory: marked(memory), similar }
         const { projects, questionId } = op
         if (!memory) {
           const shown = await Promise.all(similar.map((one) => newest(one.question_id, projects)))

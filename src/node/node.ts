@@ -35,7 +35,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync, unlinkSync } from 'node:fs'
 import { uptime, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as setTimeoutPromise } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type Clock, nodeId, type NodeId, type Random, readJson, SwarmError } from '../common/index.ts'
 import { Folders } from '../agents/folders/index.ts'
 import type { Config, Shown } from './config/index.ts'
@@ -66,7 +66,7 @@ import { keepMembership } from './membership.ts'
 
 export interface NodeOptions {
   readonly config: Readonly<Config>
-  /** The same with the origin of each value, for people. */
+  /** The same settings with the origin of each value, for display. */
   readonly settings: readonly Shown[]
   readonly name: string
   readonly state: StatePaths
@@ -93,15 +93,18 @@ export interface RunningNode {
 const API_PORT = 7700
 /** Ports tried after the usual one. */
 const API_PORTS = 100
-/** Time-out for closing a part; its files are consistent at any moment. Milliseconds. */
+/** Timeout for closing a part. Giving up is safe, because its files are always consistent. Milliseconds. */
 const PART_STOP_MS = 4_000
-/** The same for the memory, whose server may be gone; new questions wait on disk. Milliseconds. */
+/** Timeout for closing the memory, whose server may be down; unsent questions wait on disk. Milliseconds. */
 const MEMORY_STOP_MS = 1_000
 
-/** A transfer takes two round trips and two writes; otherwise the group elects a leader itself. Milliseconds. */
+/**
+ * Timeout for a leadership transfer, which takes two round trips and two writes. After it the group holds an election.
+ * Milliseconds.
+ */
 const HAND_OVER_MS = 300
-const HAND_OVER_LOOK_MS = 5
-/** Interval for writing when keys were last used. Milliseconds. */
+const HAND_OVER_POLL_MS = 5
+/** Interval for saving the keys' last-use times. Milliseconds. */
 const USE_WRITE_MS = 5 * 60_000
 const GOODBYE_MS = 20
 /** Least time between two warnings about unreadable addresses. Milliseconds. */
@@ -120,18 +123,18 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, name, onEvent, state, version } = options
   const paths = nodePaths(state, name)
   await using parts = new AsyncDisposableStack()
-  const begin = (close: () => unknown, msMax = PART_STOP_MS): void => parts.defer(() => bounded(close, msMax))
+  const onStop = (close: () => unknown, msMax = PART_STOP_MS): void => parts.defer(() => closeWithin(close, msMax))
   const opened = <Part extends { close(): unknown } | undefined>(part: Part): Part => {
-    begin(() => part?.close())
+    onStop(() => part?.close())
     return part
   }
 
   // Databases and logs are readable by this user only.
   process.umask(0o077)
   prepareFolders(state, paths)
-  begin(await lockNode(paths, name))
-  begin(noteStateDir(state.root))
-  /** Asks the other nodes whether they are there, so that what a user sees is of this moment. */
+  onStop(await lockNode(paths, name))
+  onStop(noteStateDir(state.root))
+  /** Probes the other nodes, so that the user sees their current state. */
   const look = (): void => void engine.accept({ kind: 'look' })
   const tables = async (): Promise<ReturnType<typeof tablesOf>> => {
     look()
@@ -142,7 +145,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const traffic = new Traffic(clock)
   const log = opened(openOwnLog(options, paths, (level, text) => live.line(level, text)))
   let awaited: AwaitedFixes | undefined
-  const tell = (event: Parameters<typeof onEvent>[0]): void => {
+  const emit = (event: Parameters<typeof onEvent>[0]): void => {
     if (event.type === 'audit') {
       const { type: _type, ...auditEvent } = event
       if (!isRepeated(auditEvent)) void audit.record(auditEvent)
@@ -161,10 +164,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
         ? remark('info', 'the audit log can be written again')
         : remark('warn', `the audit log cannot be written: ${why}; entries wait`),
   })
-  begin(() => closeAudit(audit, log))
+  onStop(() => closeAudit(audit, log))
   const isRepeated = await repeatedIn(audit)
-  const remark = (level: LogLevel, text: string): void => tell({ type: 'remark', level, text })
-  /** Writes something that the node can do without. */
+  const remark = (level: LogLevel, text: string): void => emit({ type: 'remark', level, text })
+  /** Performs a non-essential write; a failure is only logged. */
   const trying = (write: () => void, what = ''): void => {
     try {
       write()
@@ -200,14 +203,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const keys = openKeyring(paths, clock)
   const lan = await prepareLan(context, keys)
 
-  const { tasks, indexed, search, store, stored } = await openStores(context, begin)
+  const { tasks, indexed, search, store, stored } = await openStores(context, onStop)
   const logs = watchLogs(context)
-  begin(logs.start())
+  onStop(logs.start())
   if (stored.repaired) remark('warn', stored.repaired)
   if (tasks.repaired) remark('warn', tasks.repaired)
   if (indexed.rebuilt && stored.row > 0) remark('info', indexed.rebuilt)
-  // On a first start nothing is stored yet; later a missing key is worth a warning, since others know this node by
-  // it.
+  // A missing key is normal on the first start. Later it deserves a warning, because peers know this node by it.
   if (stored.row > 0)
     for (const file of missing)
       remark('warn', `${file} was missing and was created again: restore it from a backup if you have one`)
@@ -273,7 +275,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (drafts) remark('info', `goals without a guide are sent to ${drafts.url}, redacted, for a draft`)
   const sharing = { ...config.share, projectSalt: encodeGroupKey(group), formerSalts: membership.formerGroups }
   const memory = await openMemory(context, identity.self, embedder)
-  if (memory) begin(keepMemory(memory), MEMORY_STOP_MS)
+  if (memory) onStop(keepMemory(memory), MEMORY_STOP_MS)
   const timing = timings[config.coordination.timing]
   const starter = config.starter ? starterOf((text) => remark('warn', text)) : () => undefined
   let beats: Beats | undefined
@@ -332,12 +334,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       modules: [...modulesOf(config), reportModule(identity.self)],
       questions: config.questions,
       hurry: () => beats?.hurry(),
-      onEvent: tell,
+      onEvent: emit,
       fault: fault.resolve,
     },
     stored,
   )
-  begin(() => transport.stop())
+  onStop(() => transport.stop())
   await transport.start({
     up: (peer) => engine.accept({ kind: 'up', peer }),
     down: (peer, why) => {
@@ -350,7 +352,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       engine.accept({ kind: 'frame', peer, frame })
     },
     stranger: (stranger) => entering.heard(stranger),
-    note: (level, text) => tell({ type: 'note', level, text }),
+    note: (level, text) => emit({ type: 'note', level, text }),
   })
   beats = new Beats({
     timing,
@@ -365,7 +367,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     // Node.js may end a timer up to a millisecond early, and then another would be needed.
     after: (ms, run) => setTimeout(run, Math.ceil(ms) + 1).unref(),
   })
-  begin(() => beats?.stop())
+  onStop(() => beats?.stop())
 
   const since = clock.now()
   let gateway: Gateway | undefined
@@ -381,7 +383,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     record: (action, subject, detail) =>
       void audit.record({ action, actor: `node ${identity.self}`, subject, detail }),
   })
-  begin(backups.start())
+  onStop(backups.start())
   const reported = async (): Promise<TransportReport> => {
     const { peers, ...report } = await transport.report()
     return { ...report, peers: peers.filter(({ connected, id }) => connected || !engine.isRemoved(id)) }
@@ -457,7 +459,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       ask: async (id, box) => (await reports.one(id, 'folders', { box }, FOLDER_MS_MAX))?.box,
     },
   })
-  begin(() => folders.stop())
+  onStop(() => folders.stop())
   const reports: Reports = new Reports({
     self: { id: identity.self, name },
     clock,
@@ -473,7 +475,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isSharing: config.questions !== 'local',
     peers: reportPeers(() => engine),
   })
-  awaited = new AwaitedFixes({ clock, ask, isIndexing: () => engine.status().indexLag, tell })
+  awaited = new AwaitedFixes({ clock, ask, isIndexing: () => engine.status().indexLag, tell: emit })
   const gatewayParts = {
     folders,
     capture,
@@ -516,21 +518,21 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       `the API is open to other machines at ${gateway.lanUrls.join(', ')}; its certificate has the SHA-256 fingerprint ${lan.fingerprint}`,
     )
   folders.start()
-  // When keys were last used is also written at the stop.
+  // The keys' last-use times are also saved when the node stops.
   const writeUse = (): void => trying(() => keys.flush(), 'the last use of keys cannot be saved: ')
   const useTimer = setInterval(writeUse, USE_WRITE_MS).unref()
-  begin(() => {
+  onStop(() => {
     clearInterval(useTimer)
     writeUse()
   })
-  begin(() => {
+  onStop(() => {
     engine.stop()
     // The goodbye must be sent before the connections close, so that others do not take the node for dead.
-    return setTimeoutPromise(GOODBYE_MS)
+    return sleep(GOODBYE_MS)
   })
-  begin(() => handOver(engine))
+  onStop(() => handOver(engine))
   // Closed while the engine still runs, so that accepted requests are answered.
-  begin(() => gateway.close())
+  onStop(() => gateway.close())
 
   writeNamed(log, 'info', 'started', `started: version ${version}, role ${role}, ${gateway.url}`, {
     peer: identity.self,
@@ -543,9 +545,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     subject: name,
     detail: `version ${version}, process ${process.pid}`,
   })
-  begin(() => writeNamed(log, 'info', 'stopping', 'stopping'))
+  onStop(() => writeNamed(log, 'info', 'stopping', 'stopping'))
   const entered = Promise.withResolvers<void>()
-  begin(
+  onStop(
     entering.start(
       admission,
       {
@@ -563,7 +565,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     failed: fault.promise,
     uncaught(error) {
       if (answerFault(error)) return
-      // Timers of the network and of its libraries list this machine's addresses, which takes a file descriptor. They try again.
+      // Timers in the network code and its libraries list this machine's addresses, which needs a file descriptor. They
+      // retry, so that error is not fatal.
       if ((error as NodeJS.ErrnoException | null)?.syscall !== 'uv_interface_addresses') return fault.resolve(error)
       if (clock.now() - warnedAt < ADDRESS_WARNING_MS) return
       warnedAt = clock.now()
@@ -583,11 +586,11 @@ const modulesOf = ({ embeddings, with: modules }: Config): readonly string[] => 
   ...modules,
 ]
 
-/** A stopping leader transfers its work first, so that no election is needed. */
+/** A stopping leader transfers leadership first, so that no election is needed. */
 async function handOver(engine: Engine): Promise<void> {
   const until = performance.now() + HAND_OVER_MS
   engine.handOver()
-  while (!engine.hasHandedOver && performance.now() < until) await setTimeoutPromise(HAND_OVER_LOOK_MS)
+  while (!engine.hasHandedOver && performance.now() < until) await sleep(HAND_OVER_POLL_MS)
 }
 
 async function openOnFreePort(
@@ -630,7 +633,7 @@ function openOwnLog(
   }
 }
 
-async function bounded(close: () => unknown, msMax: number): Promise<void> {
+async function closeWithin(close: () => unknown, msMax: number): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>()
   const timer = setTimeout(resolve, msMax)
   await Promise.race([promise, Promise.resolve(close())])

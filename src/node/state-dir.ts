@@ -56,7 +56,7 @@ function fileIdentity(file: string): string {
   return `${dev}:${ino}:${Math.floor(birthtimeMs)}`
 }
 
-/** The same; undefined when there is no such file. */
+/** Returns the file's identity; undefined if it does not exist. */
 export const identityIfThere = (file: string): string | undefined =>
   statSync(file, { throwIfNoEntry: false }) && fileIdentity(file)
 
@@ -90,7 +90,7 @@ export function keepSlept(file: string, at: number): void {
   }
 }
 
-/** Reads a line of the list of shown items; undefined when it was cut, or is of another version. */
+/** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
 export function shownIn(line: string): Shown | undefined {
   const { agent, at, items, met, receipt, via } = (readJson(line) ?? {}) as Partial<Record<keyof Shown, unknown>>
   if (typeof receipt !== 'string' || !isReceipt(receipt) || typeof at !== 'number' || typeof via !== 'string')

@@ -23,15 +23,15 @@ interface Stores {
  */
 export async function openStores(
   { clock, paths }: NodeContext,
-  begin: (close: () => unknown) => void,
+  onStop: (close: () => unknown) => void,
 ): Promise<Stores> {
   const requests = openRequestStore({ file: paths.requests, clock })
-  begin(() => requests.close())
+  onStop(() => requests.close())
   const store = openKnowledgeStore({ file: paths.knowledge, clock })
-  begin(() => store.close())
+  onStop(() => store.close())
   const openIndex = async (of: string): Promise<Omit<Stores, 'store' | 'stored' | 'tasks'>> => {
     const search = openSearchIndex({ file: paths.search, of })
-    begin(() => search.close())
+    onStop(() => search.close())
     return { search, indexed: await search.open() }
   }
   const before = identityIfThere(paths.knowledge)
@@ -46,8 +46,8 @@ export async function openStores(
 }
 
 const MIB = 1024 * 1024
-/** Interval for checking their size. Milliseconds. */
-const LOOK_MS = 1_000
+/** Interval for checking the size of the write-ahead logs. Milliseconds. */
+const CHECK_MS = 1_000
 
 interface StoreLogs {
   /** Bytes. */
@@ -62,7 +62,7 @@ export function watchLogs({ config, paths, remark }: NodeContext): StoreLogs {
   const mibMax = config.storage.logMibMax
   let overloaded: SwarmError | undefined
   const sizesNow = (): StoreLogs['sizes'] => ({ knowledge: logSize(paths.knowledge), search: logSize(paths.search) })
-  const look = (): void => {
+  const check = (): void => {
     const { knowledge, search } = sizesNow()
     const before = overloaded
     overloaded = Math.max(knowledge, search) > mibMax * MIB ? tooLarge(paths, knowledge, search, mibMax) : undefined
@@ -77,7 +77,7 @@ export function watchLogs({ config, paths, remark }: NodeContext): StoreLogs {
       return overloaded
     },
     start() {
-      const timer = setInterval(look, LOOK_MS).unref()
+      const timer = setInterval(check, CHECK_MS).unref()
       return () => clearInterval(timer)
     },
   }

@@ -38,17 +38,20 @@ import {
   swarmFile,
 } from './membership.ts'
 
-/** Time between two rounds. Beacons are answered at once, so the first round knows the nodes nearby. Milliseconds. */
+/**
+ * Delay before the first round, interval between rounds, and longest wait at the start. Beacons are answered at once,
+ * so the first round already knows the nearby nodes. Milliseconds.
+ */
 const FIRST_MS = 700
 const EVERY_MS = 2_000
 const FIRST_MS_MAX = 3_000
-/** Two nodes that ask each other at the same moment must not do so again. Milliseconds. */
+/** Random delay, so that two nodes do not keep asking each other at the same moment. Milliseconds. */
 const JITTER_MS = 500
 
 /** Reply of a lone node that may be about to give up its swarm. */
 const BUSY = 'it is asking to join another swarm itself; it is asked again in a moment'
 
-/** Reasons of a member that this node's certificate is void. */
+/** Matches a member's refusal because this node's certificate was revoked. */
 const REVOKED = /^it refused this node: (it was revoked|the node that admitted it was revoked)/
 
 export type SendJoinRequest = (
@@ -61,7 +64,7 @@ export type SendJoinRequest = (
 
 interface SwarmEntryParts extends NodeContext {
   readonly key: NodeKey
-  /** Null: not configured, so the token or the approving person decides. */
+  /** Null if no role is configured, so the token or the approving user decides. */
   readonly role: Config['role'] | null
   readonly token: JoinToken | null
   readonly knock: SendJoinRequest
@@ -75,7 +78,7 @@ interface Waiting {
   readonly answer: string | null
 }
 
-/** The running node, as far as its admission depends on it. */
+/** The state of the running node that admission depends on. */
 interface EntryNode {
   /** Returns true while it holds no items. */
   readonly isFresh: () => boolean
@@ -88,31 +91,31 @@ interface EntryNode {
 /** Asks other swarms, or its own, for admission, and joins when one accepts. */
 export class SwarmEntry {
   readonly #parts: SwarmEntryParts
-  readonly #seeking = new SwarmSearch()
+  readonly #search = new SwarmSearch()
   readonly #logged = new Set<string>()
   /** Addresses at which another node answered that both are in one swarm, such as pods with the same swarm key. */
   readonly #ownSwarmAt = new Set<string>()
   #waiting: Waiting | null = null
-  /** The swarm it is a member of. */
-  #of: NodeId | null = null
+  /** The swarm that this node is a member of. */
+  #memberOf: NodeId | null = null
   /** The first role in its certificate. */
   #certified: Config['role'] = 'auto'
-  /** The swarm whose four words are on the screen: a person approves that one, and no other may admit this node. */
-  #promised: NodeId | null = null
-  /** Two swarms claimed to be the expected one: it joins neither by itself. */
-  #isInDoubt = false
+  /** The swarm whose four words were shown. The user approves that one, so no other may admit this node. */
+  #expectedSwarm: NodeId | null = null
+  /** True if two swarms claimed to be the expected one; the node then joins neither automatically. */
+  #isAmbiguous = false
   #isSearching = true
-  /** True while it asks a swarm that it found by itself. */
-  #isSeeking = false
-  /** Own requests that wait for an answer, and those of others that this node is answering. */
+  /** True while the node asks a swarm that it discovered, as opposed to one that the user named. */
+  #isAskingDiscovered = false
+  /** Number of join requests that this node is waiting on, and that it is answering. */
   readonly #open = { asked: 0, answering: 0 }
-  /** Why members refuse it. A node that was away during a revocation learns of it in no other way. */
+  /** Why members refuse this node. A node that was offline during its revocation has no other way to learn of it. */
   #refusal: string | undefined
 
   constructor(parts: SwarmEntryParts) {
     this.#parts = parts
-    // Approved while the node was down: the next start completes it.
-    this.#promised = readAsked(parts.paths)
+    // The request may have been approved while the node was down; this start then completes the join.
+    this.#expectedSwarm = readAsked(parts.paths)
   }
 
   get waiting(): Waiting | null {
@@ -125,8 +128,8 @@ export class SwarmEntry {
   }
 
   /**
-   * Answers another machine by `decide`. A lone node either asks or admits: if it did both at once, it would leave the
-   * machine that it admitted behind in a swarm of its own.
+   * Answers another machine's join request with `decide`. A lone node never asks and admits at the same time, or it
+   * would leave the admitted machine behind in the old swarm.
    */
   async answerTo(request: unknown, admission: Admission, decide: () => Promise<JoinReply>): Promise<JoinReply> {
     const { config, state } = this.#parts
@@ -135,8 +138,8 @@ export class SwarmEntry {
     if (isLeaving && isForAny && admission.isAlone) return { is: 'refused', why: BUSY }
     this.#open.answering += 1
     const reply = await decide().finally(() => (this.#open.answering -= 1))
-    // This node is not a member of the swarm that the other one should ask.
-    return reply.is === 'pending' && this.#isSeeking ? { ...reply, why: PENDING_ITSELF } : reply
+    // This node is waiting to join another swarm, so the other machine should ask that swarm instead.
+    return reply.is === 'pending' && this.#isAskingDiscovered ? { ...reply, why: PENDING_ITSELF } : reply
   }
 
   /** True when it was admitted with the present settings, even if it has met no member yet. */
@@ -148,10 +151,10 @@ export class SwarmEntry {
   }
 
   heard(stranger: UnknownSwarm): void {
-    this.#seeking.heard(stranger, this.#parts.clock.now())
+    this.#search.heard(stranger, this.#parts.clock.now())
   }
 
-  /** Runs before the node starts if the user named a swarm, so that the node founds none of its own. */
+  /** Runs before the node starts if the user named a swarm, so that the node does not found its own. */
   async first(): Promise<void> {
     const { config, paths, state, token } = this.#parts
     const join = config.discovery.bootstrap.slice(0, 3)
@@ -160,7 +163,7 @@ export class SwarmEntry {
     const current = currentSwarm(state)
     if (targets.length === 0 || current === token?.ticket.swarm || !isFree({ paths, state }) || this.#hasJoined)
       return
-    this.#of = current ?? null
+    this.#memberOf = current ?? null
     // The first round continues after this; a start does not wait for unreachable hosts.
     const late = new Promise<boolean>((resolve) => setTimeout(resolve, FIRST_MS_MAX, false).unref())
     await Promise.race([this.ask(targets, token?.ticket.swarm ?? null, true), late])
@@ -171,7 +174,7 @@ export class SwarmEntry {
     const { config, paths, state, token } = this.#parts
     const own = swarmFile(state)
     if (!own || existsSync(paths.membership)) return false
-    this.#of = null
+    this.#memberOf = null
     const targets = new Set([...config.discovery.bootstrap, ...(token?.addresses ?? []), ...own.ways])
     return this.ask([...targets].slice(0, 3), own.swarm, true)
   }
@@ -182,7 +185,7 @@ export class SwarmEntry {
     let stopped = false
     const round = async (): Promise<void> => {
       const done = await this.#round(admission, node).catch((error: unknown) => {
-        this.#tell('warn', `could not ask to join: ${error instanceof Error ? error.message : String(error)}`)
+        this.#logOnce('warn', `could not ask to join: ${error instanceof Error ? error.message : String(error)}`)
         return false
       })
       this.#isSearching = false
@@ -206,18 +209,18 @@ export class SwarmEntry {
     const own = admission.authority.judge(key.self, admission.certificate)
     this.#certified = admission.certificate.roles[0] ?? 'auto'
     const why = own.ok ? await this.#refusedBy(admission, node) : own.error.why
-    this.#of = why === undefined ? swarm : null
+    this.#memberOf = why === undefined ? swarm : null
     if (why !== undefined) {
       if (admission.isRevoked(key.self) || why === 'it was revoked') {
         const back = 'To ask to join again: mcp-swarm stop, mcp-swarm nodes new-identity, mcp-swarm start'
-        this.#wait({
+        this.#setWaiting({
           waits: `this node was revoked and is not a member any more. ${back}`,
           words: null,
           answer: null,
         })
         return false
       }
-      this.#wait({
+      this.#setWaiting({
         waits: `asks its own swarm to admit it again: ${why}`,
         words: words(swarm, key.self),
         answer: null,
@@ -227,7 +230,7 @@ export class SwarmEntry {
     const { bootstrap } = config.discovery
     const join = bootstrap.filter((address) => !this.#ownSwarmAt.has(address))
     const isInNamedSwarm = bootstrap.length > 0 && join.length === 0
-    const plan = this.#seeking.plan(
+    const plan = this.#search.plan(
       {
         tag: swarmTag(swarm),
         founded: admission.founded,
@@ -235,25 +238,28 @@ export class SwarmEntry {
         fresh: node.isFresh(),
         open: config.admission === 'open',
         join,
-        asked: this.#promised && swarmTag(this.#promised),
+        asked: this.#expectedSwarm && swarmTag(this.#expectedSwarm),
         token: token && { tag: swarmTag(token.ticket.swarm), addresses: token.addresses },
       },
       clock.now(),
     )
-    if (plan.waits === null) this.#wait(null)
+    if (plan.waits === null) this.#setWaiting(null)
     else
-      this.#wait(
+      this.#setWaiting(
         { waits: plan.waits, words: this.#waiting?.words ?? null, answer: this.#waiting?.answer ?? null },
         // Nothing more happens without the user.
         plan.targets.length === 0 ? 'warn' : 'info',
       )
     const isNamed = token !== null || config.admission === 'open' || bootstrap.length > 0
-    this.#isSeeking = !isNamed && plan.targets.length > 0
+    this.#isAskingDiscovered = !isNamed && plan.targets.length > 0
     if (plan.targets.length === 0 || this.#open.answering > 0) return false
     return this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
   }
 
-  /** Only members are believed, and only until one connects: nothing proves a refusal. */
+  /**
+   * Returns why members refuse this node. A refusal is not signed, so only members are believed, and only until one
+   * connects.
+   */
   async #refusedBy(admission: Admission, node: EntryNode): Promise<string | undefined> {
     const peers = admission.isAlone ? undefined : await node.unreached()
     if (peers === undefined) this.#refusal = undefined
@@ -279,41 +285,44 @@ export class SwarmEntry {
     for (const target of targets) {
       this.#open.asked += 1
       // oxlint-disable-next-line no-await-in-loop -- see above
-      const knocked = await knock(key, target, request).finally(() => (this.#open.asked -= 1))
-      if (!knocked.ok) {
-        this.#tell('info', `${placeOf(target)} could not be asked to admit this node: ${knocked.why}`)
+      const sent = await knock(key, target, request).finally(() => (this.#open.asked -= 1))
+      if (!sent.ok) {
+        this.#logOnce('info', `${hostAndPort(target)} could not be asked to admit this node: ${sent.why}`)
         continue
       }
-      const reply = JoinReply.safeParse(readJson(knocked.answer)).data
-      if (reply === undefined) this.#tell('warn', `${target} sent an invalid answer`)
+      const reply = JoinReply.safeParse(readJson(sent.answer)).data
+      if (reply === undefined) this.#logOnce('warn', `${target} sent an invalid answer`)
       else if (reply.is === 'admitted') {
         if (this.#enter(reply.membership, target, swarm, isNamed)) return true
       } else if (reply.is === 'refused') {
         if (reply.why === SAME_SWARM) {
-          if (knocked.peer !== key.self) this.#ownSwarmAt.add(target)
+          if (sent.peer !== key.self) this.#ownSwarmAt.add(target)
           continue
         }
-        // Waits for it instead of asking the next, so that all end up with the first one of a list.
+        // Waits for this node instead of asking the next, so that all nodes with the same list join its first entry.
         if (reply.why === BUSY) return false
         if (reply.why === MAY_NOT_ADMIT) {
           workers.push(target)
           continue
         }
-        this.#tell('warn', `${placeOf(target)} does not admit this node: ${reply.why}${this.#remedy(reply.why)}`)
-        this.#answer(reply.why)
+        this.#logOnce(
+          'warn',
+          `${hostAndPort(target)} does not admit this node: ${reply.why}${this.#remedy(reply.why)}`,
+        )
+        this.#setAnswer(reply.why)
       } else if (reply.why === PENDING_ITSELF && !isNamed) {
-        this.#seeking.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
-        if (this.#promised === reply.swarm) this.#wait(null)
-      } else if (this.#promise(reply.swarm)) {
-        const said = words(reply.swarm, key.self)
-        this.#wait({
+        this.#search.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
+        if (this.#expectedSwarm === reply.swarm) this.#setWaiting(null)
+      } else if (this.#expect(reply.swarm)) {
+        const fourWords = words(reply.swarm, key.self)
+        this.#setWaiting({
           waits: this.#waiting?.waits ?? `asks ${target} to admit it`,
-          words: said,
+          words: fourWords,
           answer: reply.why,
         })
-        this.#tell(
+        this.#logOnce(
           'warn',
-          `waits to join swarm ${swarmTag(reply.swarm)}. There: mcp-swarm nodes approve ${this.#parts.name}   Compare the words: ${said}`,
+          `waits to join swarm ${swarmTag(reply.swarm)}. There: mcp-swarm nodes approve ${this.#parts.name}   Compare the words: ${fourWords}`,
         )
       }
     }
@@ -321,23 +330,23 @@ export class SwarmEntry {
     // Once a node that may admit has answered, the four words are all that the user needs.
     if (this.#waiting?.words) return false
     for (const worker of workers) {
-      this.#tell('warn', `${placeOf(worker)} does not admit this node: ${MAY_NOT_ADMIT}`)
-      this.#answer(MAY_NOT_ADMIT)
+      this.#logOnce('warn', `${hostAndPort(worker)} does not admit this node: ${MAY_NOT_ADMIT}`)
+      this.#setAnswer(MAY_NOT_ADMIT)
     }
     return false
   }
 
   /** Returns false when another swarm answered before: an attacker could show the words of the expected one. */
-  #promise(swarm: NodeId): boolean {
-    if (this.#promised === null) {
-      this.#promised = swarm
+  #expect(swarm: NodeId): boolean {
+    if (this.#expectedSwarm === null) {
+      this.#expectedSwarm = swarm
       keepAsked(this.#parts.paths, swarm)
     }
-    if (this.#promised === swarm) return true
-    this.#isInDoubt = true
-    const why = `two swarms answer here (${swarmTag(this.#promised)} and ${swarmTag(swarm)}), so it joins neither automatically: use a token of the right one`
-    this.#tell('warn', why)
-    this.#answer(why)
+    if (this.#expectedSwarm === swarm) return true
+    this.#isAmbiguous = true
+    const why = `two swarms answer here (${swarmTag(this.#expectedSwarm)} and ${swarmTag(swarm)}), so it joins neither automatically: use a token of the right one`
+    this.#logOnce('warn', why)
+    this.#setAnswer(why)
     return false
   }
 
@@ -347,7 +356,7 @@ export class SwarmEntry {
     return {
       v: JOIN_REQUEST_VERSION,
       swarm,
-      of: this.#of,
+      of: this.#memberOf,
       name,
       role: role ?? token?.ticket.roles[0] ?? this.#certified,
       version,
@@ -355,14 +364,14 @@ export class SwarmEntry {
     }
   }
 
-  /** Verifies the received membership by itself, because anyone may have answered. */
+  /** Verifies the received membership locally, because anyone may have answered, and saves it. */
   #enter(membership: Membership, target: string, swarm: NodeId | null, isNamed: boolean): boolean {
     const { config, key, paths, role, state, token } = this.#parts
-    if (swarm === null && !isNamed && this.#promised === null) {
+    if (swarm === null && !isNamed && this.#expectedSwarm === null) {
       const open = `swarm ${swarmTag(membership.swarm)} admits every machine, so this node does not join it automatically`
-      const text = `${open}. To join: mcp-swarm stop, then mcp-swarm start --join ${placeOf(target)}`
-      this.#tell('warn', text, open)
-      this.#answer(text)
+      const text = `${open}. To join: mcp-swarm stop, then mcp-swarm start --join ${hostAndPort(target)}`
+      this.#logOnce('warn', text, open)
+      this.#setAnswer(text)
       return false
     }
     const authority = authorityOf(membership.swarm, this.#parts, membership)
@@ -378,8 +387,8 @@ export class SwarmEntry {
               ? null
               : `it allows the role ${judged.value.roles.join(' or ')}: start this node with --role=${judged.value.roles[0]}`
     if (why !== null) {
-      this.#tell('warn', `${target} sent a certificate that cannot be used: ${why}`)
-      this.#answer(why)
+      this.#logOnce('warn', `${target} sent a certificate that cannot be used: ${why}`)
+      this.#setAnswer(why)
       return false
     }
     enterSwarm({ paths, state }, membership, [
@@ -392,11 +401,11 @@ export class SwarmEntry {
 
   /** Without a token the four words on both screens identify the swarm. */
   #isExpected(swarm: NodeId, isNamed: boolean): boolean {
-    if (this.#isInDoubt) return false
-    return this.#promised === swarm || (this.#promised === null && isNamed)
+    if (this.#isAmbiguous) return false
+    return this.#expectedSwarm === swarm || (this.#expectedSwarm === null && isNamed)
   }
 
-  /** The next step when the token itself is the reason. */
+  /** Returns the next step for the user if the token was the reason for a refusal. */
   #remedy(why: string): string {
     const { role, token } = this.#parts
     if (!token || !why.startsWith('the token ')) return ''
@@ -406,23 +415,23 @@ export class SwarmEntry {
       : `. Start it with --role ${roles[0]}`
   }
 
-  #answer(answer: string): void {
+  #setAnswer(answer: string): void {
     if (this.#waiting) this.#waiting = { ...this.#waiting, answer }
   }
 
-  #wait(waiting: Waiting | null, level: 'info' | 'warn' = 'info'): void {
-    if (waiting && waiting.waits !== this.#waiting?.waits) this.#tell(level, waiting.waits)
+  #setWaiting(waiting: Waiting | null, level: 'info' | 'warn' = 'info'): void {
+    if (waiting && waiting.waits !== this.#waiting?.waits) this.#logOnce(level, waiting.waits)
     if (waiting === null && this.#waiting !== null) {
       // No swarm is nearby any more: the next one is asked anew.
-      this.#promised = null
+      this.#expectedSwarm = null
       keepAsked(this.#parts.paths, null)
-      this.#isInDoubt = false
+      this.#isAmbiguous = false
     }
     this.#waiting = waiting
   }
 
   /** Logs one message per `topic`, since the same happens every two seconds. */
-  #tell(level: 'info' | 'warn', text: string, topic = text): void {
+  #logOnce(level: 'info' | 'warn', text: string, topic = text): void {
     if (this.#logged.has(topic) || this.#logged.size > 256) return
     this.#logged.add(topic)
     this.#parts.remark(level, text)
@@ -430,7 +439,7 @@ export class SwarmEntry {
 }
 
 /** Converts a multiaddr to `10.0.0.7:7801`; other addresses stay. */
-function placeOf(address: string): string {
+function hostAndPort(address: string): string {
   const [, host, port] = /^\/(?:ip4|ip6|dns\w*)\/([^/]+)\/tcp\/(\d+)/.exec(address) ?? []
   return host && port ? `${host}:${port}` : address
 }

@@ -4,7 +4,7 @@ import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
 import type { DraftedGuide, Exchange } from '../../engine/index.ts'
 
 interface AdviserOptions {
-  /** Without `/chat/completions` at its end; http or https. */
+  /** Base URL, without `/chat/completions`; http or https. */
   readonly url: string
   readonly model: string
   readonly key: string | undefined
@@ -55,7 +55,7 @@ export class Adviser {
       if (error instanceof SwarmError) throw error
       if (error.name === 'TimeoutError') throw unusable(`no answer within ${timeoutMs} ms`)
       const code = codeOf(error.cause)
-      // The log shows only the reason.
+      // The hint goes into the reason, because the log shows only that.
       throw unusable(
         `it cannot be reached (${code || error.message}). ${connectionHint(code) ?? 'Check adviser.url.'}`,
       )
@@ -115,7 +115,10 @@ type Ask = <Kind extends keyof Exchange>(
   input: Exchange[Kind]['input'],
 ) => Promise<Exchange[Kind]['reply']>
 
-/** Adds a draft to answers for goals without a guide. A failing adviser costs no answer: `note` gets the reason. */
+/**
+ * Adds a draft to answers for goals without a guide. If the adviser fails, the answer is still returned and `note` gets
+ * the reason.
+ */
 export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text: string) => void): Ask {
   if (!adviser) return ask
   const guide = async (input: Exchange['guide']['input']): Promise<Exchange['guide']['reply']> => {

@@ -24,7 +24,7 @@ export interface Head {
   readonly hash: string
 }
 
-/** Before the very first line. */
+/** The head of an empty log. */
 export const ROOT: Head = { seq: 0, hash: '0'.repeat(64) }
 
 /** Greatest length of one field; more belongs in the node's log. UTF-16 units. */
@@ -106,7 +106,7 @@ export async function readAudit(
   const entries: AuditEntry[] = []
   let lines = 0
   let head: Head | undefined
-  /** The first one shows where to look. */
+  /** Only the first fault is reported. */
   let fault: string | undefined
   const files = filesOf(file)
   for (const one of files) {
@@ -118,7 +118,7 @@ export async function readAudit(
         fault ??= `${place} does not have the format of the log`
         continue
       }
-      // Earlier files were removed.
+      // The oldest file may start mid-chain, because older files were rotated out.
       const isCut = one === files[0] && linked.seq > 1
       const why = faultOf(linked, head ?? (isCut ? undefined : ROOT))
       if (why) fault ??= `${place} ${why}`
@@ -148,9 +148,9 @@ async function textOf(file: string): Promise<string> {
   }
 }
 
-/** Size at which a new file is started: some two thousand entries. With the older files 4 MiB. */
+/** Size at which the file is rotated: about 2,000 entries. All files together take 4 MiB. */
 const FILE_BYTES_MAX = 512 * 1024
-/** Lines that may wait for a failing disk. People cause a few per hour. */
+/** Maximum number of lines buffered while the disk fails. Users cause only a few an hour. */
 const PENDING_MAX = 1_000
 
 interface AuditOptions {
@@ -165,7 +165,7 @@ interface AuditOptions {
 
 /** The audit log: events that change who may do what, in order. One process writes it, under its lock. */
 export interface AuditLog {
-  /** Resolves when the event is on disk, or waits for a failing disk: the audit log never stops a node. */
+  /** Resolves when the event is on disk, or buffered if the disk fails: the audit log never blocks a node. */
   record(auditEvent: AuditEvent): Promise<void>
   read(filter: AuditFilter): Promise<AuditPage>
   /** Number and hash of the newest entry, copied to the node's log as a second record. */
@@ -256,7 +256,7 @@ class Writer implements AuditLog {
       try {
         await this.#drain()
       } catch (error) {
-        this.#tell(fileReason(error))
+        this.#setTrouble(fileReason(error))
       }
     })
     return this.#work
@@ -267,7 +267,7 @@ class Writer implements AuditLog {
       const count = this.#pending.length
       await this.#write(Buffer.from(this.#pending.join('')))
       this.#pending.splice(0, count)
-      this.#tell(null)
+      this.#setTrouble(null)
       if (this.#lost === 0) continue
       this.#push({ action: 'audit-lost', actor: 'this node', subject: `${this.#lost} entries` })
       this.#lost = 0
@@ -302,7 +302,7 @@ class Writer implements AuditLog {
     await folder.sync().finally(() => folder.close())
   }
 
-  #tell(trouble: string | null): void {
+  #setTrouble(trouble: string | null): void {
     if (trouble === this.#trouble) return
     this.#trouble = trouble
     this.#options.onTrouble(trouble)
@@ -313,17 +313,17 @@ function ignoreMissing(error: unknown): void {
   if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
 }
 
-/** Audit entries searched; a starting node applies fewer entries of the Raft log again. */
-const LOOKED_AT = 2_000
+/** Audit entries searched for duplicates; a starting node replays fewer Raft entries than this. */
+const SEARCHED_MAX = 2_000
 /** The name of a log entry, as `cluster/leadership/rights.ts` writes it. */
 const ENTRY = /\bentry ([0-9a-z]{1,16}-\d+)$/
 
 /**
- * repeatedIn returns a function that tells whether a change of the swarm is in the audit log already. Other events
- * never are.
+ * repeatedIn returns a function that tells whether a Raft entry is already in the audit log, because a restart applies
+ * entries again. Other events never count as repeated.
  */
 export async function repeatedIn(audit: Pick<AuditLog, 'read'>): Promise<(auditEvent: AuditEvent) => boolean> {
-  const { entries } = await audit.read({ limit: LOOKED_AT })
+  const { entries } = await audit.read({ limit: SEARCHED_MAX })
   const entryOf = ({ detail }: Pick<AuditEvent, 'detail'>): string | undefined => ENTRY.exec(detail ?? '')?.[1]
   const known = new Set(entries.flatMap((entry) => entryOf(entry) ?? []))
   return (auditEvent) => {

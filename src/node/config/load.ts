@@ -56,7 +56,7 @@ function withoutPassword(text: string): string {
   return url.password === '' && url.search === '' ? text : url.href.replaceAll('%28set%29', '(set)')
 }
 
-/** Name of flags as an origin in `Shown`. */
+/** The origin of flags in `Shown`. */
 export const COMMAND_LINE = 'the command line'
 
 /**
@@ -77,7 +77,7 @@ export function loadConfig(sources: readonly Source[]): Loaded {
   if (!parsed.success) {
     const issue = parsed.error.issues[0]
     const key = issue?.path.join('.') ?? ''
-    // An entry of a list was set as part of another key.
+    // The path of a list entry is longer than the key that set the list.
     const setBy = [...origins].find(([set]) => `${key}.`.startsWith(`${set}.`))?.[1]
     throw new SwarmError(
       setBy === COMMAND_LINE ? 'SWARM_USAGE' : 'SWARM_BAD_CONFIG',
@@ -167,8 +167,8 @@ const variableOf = (key: string): string =>
     .toUpperCase()}`
 
 /**
- * Returns variables that are probably misspelt settings. Only a warning: others may use our prefix, as Kubernetes
- * does for a service of our name.
+ * Returns warnings for variables that are probably misspelt settings. They are not errors, because others may use this
+ * prefix: Kubernetes does for a service named mcp-swarm.
  */
 export function misspelt(env: NodeJS.ProcessEnv): readonly string[] {
   const known = [...leafKeys().map(variableOf), ...OTHER_VARIABLES]
@@ -180,20 +180,20 @@ export function misspelt(env: NodeJS.ProcessEnv): readonly string[] {
   })
 }
 
-/** Returns settings with a single one. */
+/** Returns a settings object with one setting. */
 export function settingOf(key: string, value: unknown): Settings {
   const [group = '', leaf] = key.split('.')
   return { [group]: leaf === undefined ? value : { [leaf]: value } }
 }
 
-/** A schema of zod, as far as settings are described by it. */
+/** The parts of a zod schema that describe a setting. */
 interface Described {
   readonly description?: string
   readonly def: { readonly type: string; readonly innerType?: Described }
   readonly shape?: Readonly<Record<string, Described>>
 }
 
-/** Returns the schema of the value itself, which may be optional. */
+/** Unwraps optional and default schemas. */
 const valueIn = (schema: Described): Described => (schema.def.innerType ? valueIn(schema.def.innerType) : schema)
 
 /** Every setting by its dotted name. */
@@ -209,7 +209,10 @@ const GROUPS: ReadonlySet<string> = new Set(Object.keys(Config.shape).filter((ke
 
 export const leafKeys = (): readonly string[] => [...LEAVES.keys()]
 
-/** Converts the text of a variable or an argument to the value of a setting. Text that does not fit stays, for the error. */
+/**
+ * Converts the text of a variable or argument to a setting's type. Other text is returned unchanged, so that validation
+ * reports it.
+ */
 export function readValue(key: string, text: string): unknown {
   const schema = LEAVES.get(key)
   const type = schema && valueIn(schema).def.type
@@ -218,13 +221,10 @@ export function readValue(key: string, text: string): unknown {
   return type === 'number' && /^\d+$/.test(text) ? Number(text) : text
 }
 
-/**
- * Settings that a project's folder may contain: never who is admitted, nor where the node listens, because others
- * write that file.
- */
+/** Settings that a project file may set. They exclude admission and listeners, because others write that file. */
 const PROJECT_KEYS = /^(?:name|role|capture|log\..*)$/
 
-/** Returns the settings of a source by their dotted names. Throws SWARM_BAD_CONFIG for a key that is none. */
+/** Returns a source's settings by their dotted names. Throws SWARM_BAD_CONFIG for an unknown key. */
 function leavesIn({ name, origin, settings }: Source): readonly (readonly [key: string, value: unknown])[] {
   const wrong = (why: string, next: string): SwarmError => new SwarmError('SWARM_BAD_CONFIG', `${name}: ${why}`, next)
   const leaves = Object.entries(settings).flatMap(([key, value]) =>

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { NODE_NAME, NODE_NAME_RULE, VISIBILITIES } from '../../common/index.ts'
 import { ROLES } from '../../cluster/membership/index.ts'
 
-/** Default port for other machines, beside 7700 of the local API. */
+/** Default port of the API for other machines; the local API uses 7700. */
 const PORT = 7743
 
 const LISTEN_RULE =
@@ -143,7 +143,7 @@ export const Config = z.strictObject({
       32,
       'Host names under which other machines reach the API, besides its IP addresses.',
     ),
-    // A higher limit is none; a lower one would disable the key.
+    // The maximum is effectively unlimited; 0 would disable the key.
     readsPerMinute: count(1, 1_000_000, 1_200, 'Read requests that one key can make per minute, MCP included.'),
     writesPerMinute: count(1, 1_000_000, 120, 'Write requests that one key can make per minute, MCP included.'),
   }),

@@ -112,7 +112,7 @@ export class SettingsFile {
   }
 }
 
-/** Throws SWARM_BAD_CONFIG when the text is no valid settings file; `name` is the file in the message. */
+/** Throws SWARM_BAD_CONFIG if the text is not a valid settings file; `name` is the file name for the message. */
 export async function checkSettings(name: string, text: string): Promise<Settings> {
   const settings = await parseYaml(name, text)
   loadConfig([{ origin: 'user', name, settings }])

@@ -2,7 +2,7 @@ import { closeSync, existsSync, fstatSync, openSync, renameSync, writeSync } fro
 import { pino } from 'pino'
 import { withoutKeys } from '../../safety/index.ts'
 
-/** Log text that may wait for space: a full disk causes most messages, and the log is on that disk. Bytes. */
+/** Log text buffered while the disk is full, which is when most messages occur. Bytes. */
 const WAITING_BYTES_MAX = 64 * 1024
 
 /** A log file that is renamed to `.1` (replacing an older one) before it exceeds `bytesMax`. */
@@ -12,7 +12,7 @@ class LogFile {
   #handle: number
   #bytes: number
   #isClosed = false
-  /** Text after the end of the last write. */
+  /** Text that has not been written yet. */
   #waiting: Buffer = Buffer.alloc(0)
 
   constructor(file: string, bytesMax: number) {
@@ -43,7 +43,7 @@ class LogFile {
 
   #flush(): void {
     try {
-      if (this.#bytes + this.#waiting.length > this.#bytesMax && this.#bytes > 0) this.#putAside()
+      if (this.#bytes + this.#waiting.length > this.#bytesMax && this.#bytes > 0) this.#rotate()
       while (this.#waiting.length > 0) {
         const written = writeSync(this.#handle, this.#waiting)
         this.#bytes += written
@@ -55,7 +55,7 @@ class LogFile {
   }
 
   /** The old file stays open until the new one exists, so that its descriptor is not reused. */
-  #putAside(): void {
+  #rotate(): void {
     if (existsSync(this.#file)) renameSync(this.#file, `${this.#file}.1`)
     const handle = openSync(this.#file, 'a', 0o600)
     closeSync(this.#handle)
@@ -98,8 +98,8 @@ export function openLog({ bytesMax, file, heard, level, node }: LogOptions): Log
     out,
   )
   return {
-    write: (at, said, fields) => {
-      const text = withoutKeys(said)
+    write: (at, message, fields) => {
+      const text = withoutKeys(message)
       logger[at](fields ?? {}, text)
       if (logger.isLevelEnabled(at)) heard?.(at, text)
     },
