@@ -1,4 +1,4 @@
-import { isItemId, type ItemId, nodeOf, type Steps, SwarmError } from '../common/index.ts'
+import { isItemId, type ItemId, type NodeId, nodeOf, type Steps, SwarmError } from '../common/index.ts'
 import { folded, type StoredRevision } from '../knowledge/index.ts'
 import { levelOf, toDocument } from '../resolve/index.ts'
 import { readItem } from './item-view.ts'
@@ -55,7 +55,7 @@ export class Collisions {
 
 function* checkItem(node: RequestContext, item: ItemId): Steps<void> {
   const { authors, collisions, now } = node.trust
-  const ownerOf = (author: ReturnType<typeof nodeOf>): string => authors.fact(author, now).owner
+  const ownerOf = (author: NodeId): string => authors.fact(author, now).owner
   try {
     const [head] = yield* node.heads([item])
     const fingerprints = exactFingerprints(head)

@@ -216,10 +216,10 @@ function* write(
 
   const deleted = text === 'deleted'
   const before = present.deleted ? undefined : readItem(present.body)
-  const visibility = visibilityOf(text === 'deleted' ? (before ?? {}) : text.item)
-  const redacted = text === 'deleted' ? [] : text.redacted
+  const visibility = visibilityOf(deleted ? (before ?? {}) : text.item)
+  const redacted = deleted ? [] : text.redacted
   const others = history.others.map(revisionId)
-  const isSame = text === 'deleted' ? present.deleted : before !== undefined && hasSameContent(before, text.item)
+  const isSame = deleted ? present.deleted : before !== undefined && hasSameContent(before, text.item)
   const common = { id, deleted, visibility, redacted }
   if (isSame && !settles)
     return { reply: { ...common, version, changed: false, follows: [], counts: true, others, note: null } }
@@ -227,7 +227,7 @@ function* write(
   const { above, follows } = following(replaces)
   // An unreadable item has no known scope, so its origin decides whether the deletion is private.
   const isPrivate = visibility === 'private' || (deleted && isPrivateOrigin(present.origin))
-  const draft: Draft = { item: id, body: text === 'deleted' ? '' : text.body, deleted, isPrivate, follows, above }
+  const draft: Draft = { item: id, body: deleted ? '' : text.body, deleted, isPrivate, follows, above }
   const { revision, row } = yield* node.record(draft)
   const written = revisionId(revision)
   const standing = node.trust.standing(id)

@@ -194,10 +194,10 @@ export class Engine {
       healthy: (node) => (this.#members.healthOf(node) ?? 'healthy') === 'healthy',
       rights: {
         mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
-        isGuest: (node) => this.#trust.authors.guestSince(node, this.#trust.now) !== undefined,
+        isGuest: (node) => this.guestSince(node) !== undefined,
       },
     })
-    parts.admission?.heedGuests((node) => this.#trust.authors.guestSince(node, this.#trust.now))
+    parts.admission?.heedGuests((node) => this.guestSince(node))
     this.#learned = new LearnedReporter(identity.self, (peer) => this.#nameOf(peer))
     this.#router = new Router({
       self: identity.self,
@@ -818,7 +818,7 @@ export class Engine {
   #route(lateMs: number): void {
     const { state } = this.#coordinator
     const peers = new Set(this.#parts.transport.peers())
-    const drained = new Set(Object.values(state?.roster ?? {}).flatMap((one) => (one.draining ? [one.node] : [])))
+    const drained = new Set(this.#roster.flatMap((one) => (one.draining ? [one.node] : [])))
     const views = this.#members
       .list()
       .filter((one) => !isGone(one))

@@ -116,8 +116,8 @@ export type Request = {
   [Kind in keyof Exchange]: { readonly kind: Kind; readonly input: Exchange[Kind]['input'] }
 }[keyof Exchange]
 
-const TASK_KINDS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
-export const isAboutTasks = (kind: string): boolean => TASK_KINDS.has(kind)
+const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
+export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)
 
 export function* answer(node: RequestContext, kind: keyof Handlers, input: unknown): Steps<unknown> {
   const reply: object = handlers[kind](node, input as never)

@@ -87,6 +87,9 @@ export const shownFields = (
   evidence: evidenceOf(verdict),
 })
 
+export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
+  fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible'
+
 /** answerOf builds the answer to a problem from its best matches, without a receipt. */
 export function answerOf(
   problem: Problem,
@@ -146,7 +149,7 @@ export function answerOf(
   })
   const primary = fixes.length > 0 || isRecognised(problem) ? problem.primary : null
   return {
-    verdict: fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible',
+    verdict: verdictOf(fixes),
     match: fixes[0]?.match ?? 'none',
     problem: primary && {
       tool: primary.tool || null,

@@ -237,7 +237,9 @@ interface NamedMember {
   readonly member?: string
 }
 
-const membersOf = ({ coordinator }: RequestContext): readonly SwarmState['roster'][MemberId][] =>
+export const membersOf = ({
+  coordinator,
+}: Pick<RequestContext, 'coordinator'>): readonly SwarmState['roster'][MemberId][] =>
   Object.values(coordinator.state?.roster ?? {})
 
 const memberNamed = <One extends NamedMember>(name: string, all: readonly One[]): One =>

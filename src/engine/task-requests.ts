@@ -1,6 +1,6 @@
 import { type Done, type ItemId, type NodeId, ok, type Steps } from '../common/index.ts'
 import type { Coordinator } from '../cluster/leadership/index.ts'
-import type { Members } from '../cluster/membership/index.ts'
+import { isGone, type Members } from '../cluster/membership/index.ts'
 import { millisOf } from '../knowledge/index.ts'
 import {
   type NewTask,
@@ -16,6 +16,8 @@ import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
 import type { Answer, Called, Explanation, GuideAnswer, NewTaskRequest } from './exchange.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
+import { verdictOf } from './resolve.ts'
+import { membersOf } from './swarm-requests.ts'
 
 /* Connects the task service to this node's disk, peers and handlers, and answers requests about tasks. */
 
@@ -33,7 +35,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
   const { coordinator, members, queued, request, send } = parts
   const { found, store } = node.tasks
   const isLeaving = (peer: NodeId): boolean =>
-    Object.values(coordinator.state?.roster ?? {}).some((one) => one.node === peer && one.draining)
+    membersOf({ coordinator }).some((one) => one.node === peer && one.draining)
   return new TaskService(
     {
       self: identity.self,
@@ -46,7 +48,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
         here: () => transport.peers(),
         isGone: (peer) => {
           const health = members.healthOf(peer)
-          return health === undefined ? undefined : health === 'dead' || health === 'left'
+          return health && isGone({ health })
         },
         isAnyGone: () => members.list().some(({ health }) => health === 'dead'),
       },
@@ -152,7 +154,7 @@ function withoutWithdrawn({ coordinator, trust }: RequestContext, { at, kind }: 
       const { avoid = [], ...stored } = answer as Answer
       const fixes = stored.fixes.filter(({ id, starter }) => stays(id, starter))
       const avoided = avoid.filter(({ item }) => stays(item))
-      const verdict = fixes.some(({ band }) => band === 'known') ? 'known' : fixes.length > 0 ? 'possible' : 'nothing'
+      const verdict = verdictOf(fixes)
       const match = fixes[0]?.match ?? 'none'
       return { ...stored, verdict, match, fixes, ...(avoided.length > 0 ? { avoid: avoided } : {}) }
     }

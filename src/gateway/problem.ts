@@ -1,8 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { asSwarmError, type ErrorCode, SwarmError } from '../common/index.ts'
-import { UnknownQuestion } from './parts.ts'
-import type { GatewayParts } from './parts.ts'
+import { type GatewayParts, UnknownQuestion } from './parts.ts'
 import { badInput, WrongFields } from './http.ts'
 
 /** Queues are short, so a retry soon succeeds or fails again. Seconds. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ago, asSwarmError, BoundedMap, type Clock, Limiter, type RatePolicy } from '../common/index.ts'
+import { ago, asSwarmError, BoundedMap, type Clock, DAY_MS, Limiter, type RatePolicy } from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
@@ -198,8 +198,8 @@ export class Reports {
     if (!this.#parts.isSharing) {
       if (report === 'runs') return { runs: [] }
       if (report === 'upgrades') return { upgrades: [] }
+      if (report === 'folders') return { box: null }
     }
-    if (report === 'folders' && !this.#parts.isSharing) return { box: null }
     const made = this.own(report, REPORTS[report].input.parse(input), asker)
     // Guests do not learn who works on an error.
     if (this.#parts.isSharing) return isGuest && report === 'asked' ? { ...made, metMs: null, solvedMs: null } : made
@@ -298,7 +298,7 @@ export class Reports {
     const today = dayOf(clock.now())
     // Includes the previous period, which shows whether an error is rising.
     const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers)
-    const { known, own } = capture.repairs(clock.now() - days * 86_400_000)
+    const { known, own } = capture.repairs(clock.now() - days * DAY_MS)
     return {
       errors: counted.map((one) => ({ ...one, days: { ...one.days }, lost: { ...one.lost } })),
       repairs: { known: known.slice(-REPAIRS_MAX), own: own.slice(-REPAIRS_MAX) },

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { type Clock, SwarmError } from '../common/index.ts'
-import type { Answer, Exchange, GuideAnswer } from '../engine/index.ts'
+import { type Answer, type Exchange, type GuideAnswer, verdictOf } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
 
 export type Ask = <Kind extends keyof Exchange>(
@@ -35,8 +35,13 @@ export type Tally = z.output<typeof Tally>
 type Tallies = Record<TrafficKind, Tally>
 
 const tally = (): Tally => ({ asked: 0, known: 0, failed: 0, times: BOUNDS_MS.map(() => 0).concat(0), sumMs: 0 })
-export const tallies = (): Tallies =>
-  ({ resolve: tally(), guide: tally(), share: tally(), outcome: tally(), other: tally() }) satisfies Tallies
+export const tallies = (): Tallies => ({
+  resolve: tally(),
+  guide: tally(),
+  share: tally(),
+  outcome: tally(),
+  other: tally(),
+})
 
 export interface Step {
   /** Start, milliseconds since 1970. */
@@ -136,7 +141,7 @@ const isKind = (kind: string): kind is TrafficKind => (KINDS as readonly string[
 function resultOf(reply: object | undefined): RecentRequest['result'] {
   if (!reply) return 'failed'
   const { fixes, guide } = reply as Partial<Pick<Answer, 'fixes'> & Pick<GuideAnswer, 'guide'>>
-  if (fixes) return fixes.some(({ band }) => band === 'known') ? 'known' : fixes.length > 0 ? 'possible' : 'nothing'
+  if (fixes) return verdictOf(fixes)
   return guide === undefined ? 'done' : guide ? 'known' : 'nothing'
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join } from 'node:path'
-import { asSwarmError, type NodeId, SwarmError } from '../common/index.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { asSwarmError, iso, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { formerKeyFile } from './membership.ts'
@@ -160,7 +161,7 @@ async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean)
       sum.refused += refused + page.damaged
     }
     const { at, node } = manifest
-    return { file, at: new Date(at).toISOString(), node, swarm: manifest.swarm, ...sum, items: engine.status().items }
+    return { file, at: iso(at), node, swarm: manifest.swarm, ...sum, items: engine.status().items }
   } finally {
     await backup.close()
   }
@@ -177,7 +178,7 @@ async function retryOnOverload<T>(ask: () => Promise<T>): Promise<T> {
       return await ask()
     } catch (thrown) {
       if (asSwarmError(thrown).code !== 'SWARM_OVERLOADED' || tried === TRIES) throw thrown
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+      await sleep(PAUSE_MS)
     }
   }
 }
@@ -197,7 +198,7 @@ const notAbsolute = (file: string): SwarmError =>
   )
 
 /** `20261122T201530Z` */
-const stamp = (ms: number): string => new Date(ms).toISOString().replaceAll(/[-:]|\.\d+/g, '')
+const stamp = (ms: number): string => iso(ms).replaceAll(/[-:]|\.\d+/g, '')
 
 const SCHEDULED = /^scheduled-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.backup$/
 
@@ -230,7 +231,7 @@ function namesIn(directory: string): readonly string[] {
 const viewOf = ({ bytes, file, manifest }: MadeBackup): BackupView => ({
   file,
   bytes,
-  at: new Date(manifest.at).toISOString(),
+  at: iso(manifest.at),
   revisions: manifest.revisions,
   items: manifest.items,
   digest: manifest.digest,

@@ -43,7 +43,7 @@ export const noLanKey = ({ api }: Config, name: string): SwarmError =>
     `Create one first: mcp-swarm keys new --name ${name} --label "who uses it"`,
   )
 
-const isWildcard = (host: string): boolean => host === '0.0.0.0' || new Set(['::', '0:0:0:0:0:0:0:0']).has(host)
+const isWildcard = (host: string): boolean => ['0.0.0.0', '::', '0:0:0:0:0:0:0:0'].includes(host)
 
 /** Present names and addresses of this machine. */
 function ownNames(): readonly string[] {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { readFileSync } from 'node:fs'
 import {
   asSwarmError,
+  DAY_MS,
   decodeConsole,
   failed,
   FRAME_BYTES_MAX,
@@ -40,7 +41,6 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024
 /** Leaves room in a frame for the message around a reply. */
 const REPLY_BYTES_MAX = FRAME_BYTES_MAX - 1024
 const TICK_MS = 1_000
-const DAY_MS = 24 * 3_600_000
 
 /** Opens the module `memory`. Returns undefined when it is disabled. */
 export async function openMemory(

@@ -379,7 +379,6 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     role,
     swarm: tag,
     isFresh: () => engine.status().items === 0 && admission.isAlone,
-    remark,
     record: (action, subject, detail) =>
       void audit.record({ action, actor: `node ${identity.self}`, subject, detail }),
   })

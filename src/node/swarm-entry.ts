@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { asSwarmError, type NodeId, readJson } from '../common/index.ts'
+import { asSwarmError, messageOf, type NodeId, readJson } from '../common/index.ts'
 import {
   Admission,
   JOIN_REQUEST_VERSION,
@@ -185,7 +185,7 @@ export class SwarmEntry {
     let stopped = false
     const round = async (): Promise<void> => {
       const done = await this.#round(admission, node).catch((error: unknown) => {
-        this.#logOnce('warn', `could not ask to join: ${error instanceof Error ? error.message : String(error)}`)
+        this.#logOnce('warn', `could not ask to join: ${messageOf(error)}`)
         return false
       })
       this.#isSearching = false

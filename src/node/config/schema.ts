@@ -35,12 +35,10 @@ function isLoopback(host: string): boolean {
 }
 
 /** Refuses URLs with a password, because the node's settings are readable. */
-function isEndpoint(text: string): boolean {
-  const url = URL.canParse(text) ? new URL(text) : undefined
-  return text === '' || (url !== undefined && /^https?:$/.test(url.protocol) && !/[@?#]/.test(text))
-}
+const isEndpoint = (text: string): boolean =>
+  text === '' || (/^https?:$/.test(URL.parse(text)?.protocol ?? '') && !/[@?#]/.test(text))
 const isMemoryUrl = (text: string): boolean =>
-  text === '' || (URL.canParse(text) && /^postgres(?:ql)?:$/.test(new URL(text).protocol))
+  text === '' || /^postgres(?:ql)?:$/.test(URL.parse(text)?.protocol ?? '')
 
 /* Kinds of settings. `about`: the description in the documentation. */
 
