@@ -1,4 +1,4 @@
-import { type Done, type ItemId, type NodeId, ok, type Steps } from '../common/index.ts'
+import { type Done, type ItemId, type NodeId, ok, readJson, type Steps } from '../common/index.ts'
 import type { Coordinator } from '../cluster/leadership/index.ts'
 import { isGone, type Members } from '../cluster/membership/index.ts'
 import { millisOf } from '../knowledge/index.ts'
@@ -76,7 +76,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
           by: asker.slice(owner.length + 1),
           state,
           ...(worker === null ? {} : { node: worker }),
-          ...(answer === null ? {} : { answer: JSON.parse(answer) as unknown }),
+          ...(answer === null ? {} : { answer: readJson(answer) }),
           at: clock.now(),
         })
       },
@@ -129,7 +129,7 @@ interface Reason {
 export type TaskRequestView = Readonly<ReturnType<typeof viewOf>>
 function viewOf(node: RequestContext, task: TaskView) {
   const { answer, asker: _asker, digest: _digest, sealed: _sealed, seen: _seen, ...view } = task
-  const read: unknown = answer === null ? null : JSON.parse(answer)
+  const read: unknown = readJson(answer ?? 'null') ?? null
   return {
     ...view,
     /** The same answer as the direct route for this kind gives; null until the task is done. */

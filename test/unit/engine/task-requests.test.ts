@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { decode, encode } from '../../../src/engine/index.ts'
+import { simulate } from '../../../src/simulation/index.ts'
+
+test('a copy of a task whose answer is not JSON does not stop the node that holds it', () => {
+  const world = simulate({ seed: 7, nodes: 2 }).run(60)
+  const { engine } = world.node('b')
+  assert.ok(engine)
+  const accept = engine.accept.bind(engine)
+  let damaged = 0
+  engine.accept = (input) => {
+    const read = input.kind === 'frame' ? decode(input.frame) : undefined
+    if (input.kind !== 'frame' || !read?.ok || read.value.kind !== 'errand-keep') return accept(input)
+    const copies = read.value.copies.map((copy) => (copy.answer && ++damaged ? { ...copy, answer: '{' } : copy))
+    return accept({ ...input, frame: encode({ kind: 'errand-keep', copies }) })
+  }
+  const asker = { key: 'owner', all: true }
+  const input = { text: 'ENOSPC: no space left on device' }
+  world.wait('a', 'post-request', { kind: 'resolve', input, tokens: null, withinMs: 60_000, name: null, asker })
+  world.run(50)
+  assert.ok(damaged > 0)
+  assert.equal(world.wait('b', 'list-requests', { asker, before: null, limit: 10 }).length, 1)
+})
