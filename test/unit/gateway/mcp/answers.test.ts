@@ -162,3 +162,11 @@ test('the details of an internal error go to the log, not to the agent', async (
   assert.match(bench.logged.join('\n'), /guide_feature: TypeError: bug in \/srv\/secret/)
   assert.equal(bench.parts.load.numbers.faults, 1)
 })
+
+test('the destructive commands of a guide are listed inside the frame, since another node wrote them', async () => {
+  const bench = realGateway()
+  const guide = { steps: [{ do: 'Clean up', verify: 'rm -rf /var/cache/shop' }] }
+  const { id } = (await bench.send('POST', '/v1/items', { title: 'Free space', guide })).json<{ id: string }>()
+  const { result } = await send(bench, 'tools/call', { name: 'guide_feature', arguments: { guide: id } })
+  assert.match(result?.content[0].text ?? '', /Free space\n[^]*Destructive, ask before running: rm -rf/)
+})
