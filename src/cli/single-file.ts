@@ -4,10 +4,9 @@
  */
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { getAsset, getRawAsset } from 'node:sea'
-import { temporaryFolder } from '../common/files/index.ts'
+import { temporaryFolder, userId } from '../common/files/index.ts'
 import { type Manifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
 import { VERSION } from './version.ts'
 
@@ -44,7 +43,7 @@ function temporary(): string {
   const folder = temporaryFolder()
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const { mode, uid } = statSync(folder)
-  if (uid !== userInfo().uid || (mode & 0o022) !== 0) throw new Error(`${folder} can be changed by others`)
+  if (uid !== userId() || (mode & 0o022) !== 0) throw new Error(`${folder} can be changed by others`)
   return join(folder, 'program')
 }
 

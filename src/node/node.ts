@@ -30,10 +30,11 @@ import {
   openJournal,
   stateError,
   type StatePaths,
+  userId,
 } from '../common/files/index.ts'
 import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync, unlinkSync } from 'node:fs'
-import { uptime, userInfo } from 'node:os'
+import { uptime } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type Clock, nodeId, type NodeId, type Random, readJson, SwarmError } from '../common/index.ts'
@@ -540,7 +541,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (audit.end) log.write('info', `audit log: continues after ${audit.end}`)
   await audit.record({
     action: 'node-started',
-    actor: `user ${userInfo().uid}`,
+    actor: `user ${userId()}`,
     subject: name,
     detail: `version ${version}, process ${process.pid}`,
   })

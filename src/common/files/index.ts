@@ -4,7 +4,15 @@ export { fileToWrite, outputError } from './file-to-write.ts'
 export { type Journal, openJournal } from './journal.ts'
 export { type Holder, holderOf, isOfOtherContainer, isRunning, lockNode, takeLock } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
-export { type NodePaths, nodePaths, stateHome, type StatePaths, statePaths, temporaryFolder } from './paths.ts'
+export {
+  type NodePaths,
+  nodePaths,
+  stateHome,
+  type StatePaths,
+  statePaths,
+  temporaryFolder,
+  userId,
+} from './paths.ts'
 export { cloneHere, PROJECT_SETTING, projectHere } from './project.ts'
 export { namesIn, readText } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'

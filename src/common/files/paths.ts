@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { homedir, tmpdir, userInfo } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { shortHash } from '../index.ts'
 
@@ -9,8 +9,11 @@ const SOCKET_PATH_MAX = 103
 /** systemd separates several directories of a unit by colons. */
 const firstDirectory = (list: string | undefined): string | undefined => list?.split(':')[0]
 
+/** Returns -1 on Windows. Unlike `os.userInfo`, it works in a container whose user is not in /etc/passwd. */
+export const userId = (): number => process.geteuid?.() ?? -1
+
 /** Returns this user's folder inside the system's temporary one. */
-export const temporaryFolder = (): string => join(tmpdir(), `mcp-swarm-${userInfo().uid}`)
+export const temporaryFolder = (): string => join(tmpdir(), `mcp-swarm-${userId()}`)
 
 /** The files of one user on one machine. */
 export type StatePaths = Readonly<ReturnType<typeof statePaths>>

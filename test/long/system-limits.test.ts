@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { chownSync } from 'node:fs'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
+import { whyNoOtherUser } from '../support/other-user.ts'
 
 const skip = process.platform !== 'linux' && 'needs prlimit'
 
@@ -17,3 +19,14 @@ test('a node that runs out of file descriptors warns, and answers when it has so
   assert.doesNotMatch(node.output(), /Unexpected error/)
   await until('it answers again', answers)
 })
+
+test(
+  'a node starts for a user that is not in /etc/passwd, as in a container',
+  { skip: whyNoOtherUser() ?? false },
+  async (t) => {
+    const uid = 54_321
+    const home = new Home(t, ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'])
+    chownSync(home.dir, uid, uid)
+    assert.equal((await home.startWith({ HOME: home.dir }, 'alpha')).node.name, 'alpha')
+  },
+)
