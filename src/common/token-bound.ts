@@ -24,7 +24,7 @@ const BLANK_CHARS = 16
 /** Returns the greatest number of tokens that a common vocabulary needs for this text. Linear in the text. */
 export function tokenBound(text: string): number {
   let tokens = 0
-  for (const [chunk] of text.matchAll(CHUNK)) {
+  for (const chunk of text.match(CHUNK) ?? []) {
     const first = chunk.charAt(0)
     if (LETTER_OR_DIGIT.test(first)) tokens += ID.test(chunk) ? Math.ceil(chunk.length / ID_CHARS) : wordTokens(chunk)
     // A single space belongs to the following word.
@@ -39,7 +39,7 @@ export function tokenBound(text: string): number {
 
 function wordTokens(chunk: string): number {
   let tokens = 0
-  for (const [word] of chunk.matchAll(WORD)) {
+  for (const word of chunk.match(WORD) ?? []) {
     const isNumber = word.charCodeAt(0) < 58
     const isCapitals = word.length > 1 && word.charCodeAt(1) < 97
     tokens += Math.ceil(word.length / (isNumber ? DIGITS_CHARS : isCapitals ? CAPITALS_CHARS : WORD_CHARS))
