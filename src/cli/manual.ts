@@ -48,7 +48,7 @@ $ mcp-swarm explain build.log`,
 
 If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Commands, plain settings and the dependencies in build files are shared like other items; a variable only if it is on or off, or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits. Nothing is saved if the cause is unclear. Of each project 50 shared and 50 private fixes are kept; older ones are deleted unless they have helped a colleague or were published. Set capture to ask or off to change this; it needs git.
 
-Flags of run stand before the command.
+Put the flags of run before the command.
 $ mcp-swarm run -- npm test
 …the output of npm test…
 

@@ -68,7 +68,7 @@ interface HookOutput {
   readonly draft?: string | undefined
 }
 
-/** What an agent has seen in its context window. Each subagent has its own. */
+/** Texts that an agent has seen in its context window. Each subagent has its own window. */
 interface Context {
   /** How often each error occurred since its command last succeeded. */
   readonly failures: RecentMap<string, { readonly times: number; readonly command: string | undefined }>

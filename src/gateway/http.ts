@@ -14,7 +14,7 @@ const DEPTH_MAX = 32
 /** Invalid fields named in one refusal. */
 const FIELDS_MAX = 20
 
-/** What is wrong, and where: a JSON pointer into the body, a query parameter, or a line. */
+/** A fault and its place: a JSON pointer into the body, a query parameter, or a line. */
 export type FieldError = { readonly detail: string } & (
   | { readonly pointer: string }
   | { readonly parameter: string }

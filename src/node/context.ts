@@ -2,7 +2,7 @@ import type { Clock } from '../common/index.ts'
 import type { NodePaths, StatePaths } from '../common/files/index.ts'
 import type { Config } from './config/index.ts'
 
-/** What the parts of a node share. */
+/** Values that the parts of a node share. */
 export interface NodeContext {
   readonly config: Readonly<Config>
   readonly name: string

@@ -79,7 +79,7 @@ export type RaftEffect =
   /** This node lost leadership before it could answer the read; retry on the new leader. */
   | { readonly do: 'read-lost'; readonly id: number }
 
-/** What a leader knows about another member. */
+/** A leader's view of another member. */
 export interface RaftPeer {
   readonly member: MemberId
   /** Highest index at which the member's log is known to match the leader's. */

@@ -4,7 +4,7 @@ import { serviceTokens } from './services.ts'
 
 export interface Redacted {
   readonly text: string
-  /** What was removed, by kind, in the order of the table. */
+  /** The removed secrets, by kind, in the order of the table. */
   readonly found: readonly { readonly kind: string; readonly count: number }[]
 }
 

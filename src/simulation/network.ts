@@ -37,7 +37,7 @@ export class SimNetwork {
   /** Called with every frame that a node sends, lost ones included. */
   tap: ((from: NodeId, frame: Uint8Array) => void) | undefined
   unaskedMax = 0
-  /** Whether two nodes admit each other. */
+  /** Returns true if two nodes admit each other. */
   gate: ((a: NodeId, b: NodeId) => boolean) | undefined
 
   constructor(timeline: Timeline, random: Random, faults: Faults) {

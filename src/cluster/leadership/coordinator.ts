@@ -350,7 +350,7 @@ export class Coordinator {
   get leader(): MemberId | null {
     return leaderOf(this.#member, this.#peers)
   }
-  /** What group members report about the group, for a node that is an observer or has no group. */
+  /** The group as its members report it, for a node that is an observer or has no group. */
   get witness(): GroupPosition | null {
     return remoteLeaderView(this.#member, this.#peers)
   }

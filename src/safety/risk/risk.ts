@@ -1,4 +1,4 @@
-/** What a command may do, in ascending order: `network` includes writing, as installs do. */
+/** The risks of a command, in ascending order: `network` includes writing, as installs do. */
 export const RISKS = ['none', 'writes', 'network', 'destructive'] as const
 export type Risk = (typeof RISKS)[number]
 
