@@ -9,47 +9,52 @@ export interface Chosen {
 /** What the caller knows about the run. */
 export interface Run {
   readonly exitCode?: number | undefined
-  /** Lines of the whole text: where in it an error stands. */
+  /** Number of lines in the text; an error's position is measured against it. */
   readonly lines?: number
   readonly steps?: readonly Step[]
-  /** Places of errors that failed no test. */
+  /** Line ranges whose errors failed no test, such as the output of passing tests. */
   readonly noise?: readonly Step[]
 }
 
-/** Bonus of a root cause over the error that wraps it. */
+/** Bonus for a root cause over the error that wraps it. */
 const ROOT_BONUS = 2
-/** Bonus of the last exception, which ended the program. */
+/** Bonus for coming last, since the last exception ended the program. Reversed for compilers. */
 const LAST_BONUS = 1
-/** Bonus of a message that fits the exit code. */
+/** Bonus for a message that fits the exit code. */
 const EXIT_BONUS = 6
-/** Repetitions from which a message is noise. */
+/** A message repeated at least this often is treated as noise. */
 const FLOOD_MIN = 20
-const FLOOD_MALUS_MAX = 5
-const CASCADE_MALUS = 25
-/** Malus of a message that only says that something failed. */
-const SYMPTOM_MALUS = 30
-/** Malus of an unknown tool's message without a name or number, or that ends in a colon. */
-const VAGUE_MALUS = 5
-/** Malus outside the failed steps, in a later failed step, and per doubling of the distance to the end of the step. */
-const ELSEWHERE_MALUS = 60
-const LATER_MALUS = 10
-const DISTANCE_MALUS = 2
-/** Malus of an error that failed no test. */
-const NOISE_MALUS = 30
+const FLOOD_PENALTY_MAX = 5
+const CASCADE_PENALTY = 25
+/** Penalty for a message that only says that something failed. */
+const SYMPTOM_PENALTY = 30
+/** Penalty for an unknown tool's message that has no name or number, or ends in a colon. */
+const VAGUE_PENALTY = 5
+/** Penalty for an error outside the failed steps. */
+const ELSEWHERE_PENALTY = 60
+/** Penalty for an error in a failed step other than the first. */
+const LATER_STEP_PENALTY = 10
+/** Penalty per doubling of the distance to the end of the step, measured in units of `NEAR_LINES`. */
+const DISTANCE_PENALTY = 2
+/** Penalty for an error that failed no test. */
+const NOISE_PENALTY = 30
 const NEAR_LINES = 16
-/** Highest weight of a warning. */
-const WARNING_WEIGHT = 45
+/** Drafts up to this weight are warnings. */
+const WARNING_WEIGHT_MAX = 45
+/** Length of the message prefix that `sameness` compares. */
 const KEY_CHARS = 200
 
 /** Messages that follow from an earlier error. */
 const CASCADE =
   /^(?:current transaction is aborted|cannot continue (?:due to|because of) (?:earlier|previous)|skipped (?:due to|because of) (?:earlier|previous)|aborting due to|too many errors|compilation aborted|dependency (?:failed|job failed)|previous errors? )/i
+/** Messages that report a failure without its cause: `exited with code 1`, `build failed`. */
 const SYMPTOM =
   /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) |exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data)/i
 const SYMPTOM_END = /(?:failures?|failed|expected)[.:]?$/i
 /** A quoted name, a path, a number or an identifier. */
 const SPECIFIC = /['"`\u2018\u201c/\\_]|\w\.\w|[a-z][A-Z]|\d/
-const ENDS: Readonly<Record<number, RegExp>> = {
+/** Typical messages for an exit code: 124 is a timeout, and 128 + n is signal n. */
+const MESSAGES_BY_EXIT_CODE: Readonly<Record<number, RegExp>> = {
   124: /timed? ?out/i,
   126: /permission denied|cannot execute|exec format|not executable|is a directory/i,
   127: /not found|no such file/i,
@@ -61,25 +66,25 @@ const ENDS: Readonly<Record<number, RegExp>> = {
   143: /terminated|SIGTERM/i,
 }
 
-/** Returns a key that repeated drafts share, whatever their numbers. */
+/** Returns a key that is the same for repeats of an error, ignoring numbers in the message. */
 export const sameness = ({ tool, type, code, message }: Draft): string =>
   `${tool}|${type ?? ''}|${code ?? ''}|${message.slice(0, KEY_CHARS).replaceAll(/\d+/g, '0')}`
 
-/** Orders drafts: the primary error first, then by weight. */
+/** Assigns each draft a role and sorts them: the primary error first, then by score, with cascades last. */
 export function choose(
   drafts: readonly Draft[],
   run: Run = {},
   counts: ReadonlyMap<string, number> = new Map(),
 ): Chosen[] {
-  const all = drafts.flatMap((draft) => unfold(draft))
+  const all = drafts.flatMap((draft) => causeChain(draft))
   const lines = Math.max(run.lines ?? 0, drafts.at(-1)?.end ?? 0, 1)
-  const place = places(drafts, run.steps)
+  const positionScore = positionScorer(drafts, run.steps)
   const scored = all.map((chosen) => {
     const { draft } = chosen
     let score = weigh(chosen, draft.start / lines, run)
-    score -= flood(counts.get(sameness(draft)) ?? 1, draft)
-    score += place(draft)
-    if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_MALUS
+    score -= floodPenalty(counts.get(sameness(draft)) ?? 1, draft)
+    score += positionScore(draft)
+    if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_PENALTY
     return { chosen, score }
   })
   const [best] = scored.toSorted((a, b) => b.score - a.score)
@@ -90,22 +95,22 @@ export function choose(
     .toSorted((a, b) => b.score - a.score)
     .map(({ chosen: { draft, role } }): Chosen => {
       const key = sameness(draft)
-      const again = seen.has(key)
+      const isRepeat = seen.has(key)
       seen.add(key)
       if (role !== 'other') return { draft, role }
-      if (again || CASCADE.test(draft.message)) return { draft, role: 'cascade' }
+      if (isRepeat || CASCADE.test(draft.message)) return { draft, role: 'cascade' }
       if (isSymptom(draft)) return { draft, role: 'wrapper' }
-      return { draft, role: draft.weight <= WARNING_WEIGHT ? 'warning' : 'other' }
+      return { draft, role: draft.weight <= WARNING_WEIGHT_MAX ? 'warning' : 'other' }
     })
   // Repetitions would push other errors out of the first few.
-  const isLast = ({ role }: Chosen): number => Number(role === 'cascade')
-  return [{ draft: best.chosen.draft, role: 'primary' }, ...rest.sort((a, b) => isLast(a) - isLast(b))]
+  const cascadesLast = ({ role }: Chosen): number => Number(role === 'cascade')
+  return [{ draft: best.chosen.draft, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
 }
 
 /** Returns an error and its chain of causes. */
-function unfold(draft: Draft): (Chosen & { readonly root: boolean })[] {
+function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
   const chain: Draft[] = []
-  for (let link: Draft | undefined = draft; link !== undefined; link = saysAll(link) ? undefined : link.cause)
+  for (let link: Draft | undefined = draft; link !== undefined; link = explainsCause(link) ? undefined : link.cause)
     chain.push(link)
   return chain.map((link, at) => ({
     draft: link,
@@ -114,42 +119,48 @@ function unfold(draft: Draft): (Chosen & { readonly root: boolean })[] {
   }))
 }
 
-/** Least letters by which an error must say more than its cause to replace it. */
-const MORE_CHARS = 40
-/** Returns whether an error explains its cause: it begins with that message, or names the key that was not found. */
-function saysAll({ cause, message }: Draft): boolean {
-  const [said = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
-  const isRepeated = cause?.type === 'KeyError' ? said.includes(inner) : said.startsWith(inner)
-  return inner !== '' && isRepeated && said.length > inner.length + MORE_CHARS
+/** An error must be this many characters longer than its cause to count as explaining it. */
+const EXPLANATION_CHARS = 40
+/**
+ * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, or names
+ * the key of a `KeyError`.
+ */
+function explainsCause({ cause, message }: Draft): boolean {
+  const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
+  const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
+  return inner !== '' && isRepeated && outer.length > inner.length + EXPLANATION_CHARS
 }
 
 function weigh(chosen: Chosen & { readonly root: boolean }, position: number, { exitCode }: Run): number {
   const { draft } = chosen
   let score = draft.weight
-  // A cause without a message is a signal inside a library: the error around it says what is wrong.
+  // A cause without a message is a library's internal signal; the outer error says what is wrong.
   if (chosen.root) score += draft.message === '' ? -ROOT_BONUS : ROOT_BONUS
   score += draft.firstWins === true ? -LAST_BONUS * position : LAST_BONUS * position
   if (draft.message === '' && draft.type === undefined) score -= 20
-  if (CASCADE.test(draft.message)) score -= CASCADE_MALUS
-  if (isSymptom(draft)) score -= SYMPTOM_MALUS
-  // A heading announces what stands below it.
-  if (draft.by === 'generic' && (!SPECIFIC.test(draft.message) || draft.message.endsWith(':'))) score -= VAGUE_MALUS
-  if (exitCode !== undefined && ENDS[exitCode]?.test(`${draft.type ?? ''} ${draft.message}`) === true)
+  if (CASCADE.test(draft.message)) score -= CASCADE_PENALTY
+  if (isSymptom(draft)) score -= SYMPTOM_PENALTY
+  // A message that ends in a colon is only a heading for the lines below.
+  if (draft.by === 'generic' && (!SPECIFIC.test(draft.message) || draft.message.endsWith(':'))) score -= VAGUE_PENALTY
+  if (
+    exitCode !== undefined &&
+    MESSAGES_BY_EXIT_CODE[exitCode]?.test(`${draft.type ?? ''} ${draft.message}`) === true
+  )
     score += EXIT_BONUS
   return score
 }
 
-/** Returns the malus of a repeated message; compilers repeat theirs for each place. */
-function flood(count: number, { firstWins }: Draft): number {
+/** Returns the penalty for a repeated message. Compilers are exempt: they repeat a message for each location. */
+function floodPenalty(count: number, { firstWins }: Draft): number {
   if (firstWins === true || count < FLOOD_MIN) return 0
-  return Math.min(FLOOD_MALUS_MAX, 1 + Math.log2(count / FLOOD_MIN))
+  return Math.min(FLOOD_PENALTY_MAX, 1 + Math.log2(count / FLOOD_MIN))
 }
 
 /**
- * Scores the place of a draft: the cause is near the end of the first failed step. Errors of one tool count as
- * one block.
+ * Returns a function that scores a draft by its position: the cause is usually near the end of the first failed step.
+ * Within a step, all errors read by tool rules count as one block and share its distance.
  */
-function places(drafts: readonly Draft[], steps: readonly Step[] = []): (draft: Draft) => number {
+function positionScorer(drafts: readonly Draft[], steps: readonly Step[] = []): (draft: Draft) => number {
   if (steps.length === 0) return () => 0
   const stepOf = ({ start }: Draft): Step | undefined =>
     steps.find((step) => start >= step.start && start <= step.exit)
@@ -158,16 +169,17 @@ function places(drafts: readonly Draft[], steps: readonly Step[] = []): (draft: 
   const ends = new Map(drafts.map((draft) => [blockOf(draft), draft.end]))
   return (draft) => {
     const step = stepOf(draft)
-    if (step === undefined) return -ELSEWHERE_MALUS
-    const rest = Math.max(0, step.exit - (ends.get(blockOf(draft)) ?? draft.end))
-    return -DISTANCE_MALUS * Math.log2(1 + rest / NEAR_LINES) - (step === steps[0] ? 0 : LATER_MALUS)
+    if (step === undefined) return -ELSEWHERE_PENALTY
+    const distance = Math.max(0, step.exit - (ends.get(blockOf(draft)) ?? draft.end))
+    return -DISTANCE_PENALTY * Math.log2(1 + distance / NEAR_LINES) - (step === steps[0] ? 0 : LATER_STEP_PENALTY)
   }
 }
 
+/** Returns whether a draft only reports that something failed, without saying why. */
 export function isSymptom({ code, message }: Draft): boolean {
   if (code !== undefined) return false
   const hit = SYMPTOM.exec(message)
-  // "Build failed: no such file": the reason follows.
+  // A message that goes on to give a reason is not a symptom: "Build failed: no such file or directory".
   const reason = hit && /^: (.{16,})/s.exec(message.slice(hit.index + hit[0].length))?.[1]
   return (hit !== null && (!reason || SYMPTOM.test(reason))) || (SYMPTOM_END.test(message) && !SPECIFIC.test(message))
 }
