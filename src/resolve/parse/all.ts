@@ -19,7 +19,7 @@ import { generic } from './generic.ts'
 import { type Reader, readersOf, type Tool, type Wording } from './tool.ts'
 import { traceback } from './traceback.ts'
 
-/** All tools; the first whose rule matches a line reads it, so specific ones come first. */
+/** All tools. The first rule that matches a line wins, so specific tools come first. */
 export const TOOLS: readonly Tool[] = [
   ...javascript,
   ...boxes,
@@ -47,7 +47,7 @@ const READERS: readonly Reader[] = [
 
 const BY_NAME = new Map(TOOLS.flatMap((tool) => tool.names.split(' ').map((name) => [name, tool] as const)))
 
-/** Returns whether two names are one tool, or tools that print each other's errors. */
+/** Returns whether two names refer to the same tool, or to tools that print each other's errors. */
 export function related(a: string, b: string): boolean {
   const [x, y] = [a.toLowerCase(), b.toLowerCase()]
   const [one, other] = [BY_NAME.get(x), BY_NAME.get(y)]
@@ -56,12 +56,13 @@ export function related(a: string, b: string): boolean {
   )
 }
 
-/** Wordings by tool; a family shares them. */
+/** Cache for `wordingOf`. */
 const WORDINGS = new Map<string, readonly Wording[]>()
+/** Returns the wordings of a tool, including those of its family. */
 export function wordingOf(tool: string): readonly Wording[] {
   if (!BY_NAME.has(tool)) return []
-  const known = WORDINGS.get(tool)
-  if (known) return known
+  const cached = WORDINGS.get(tool)
+  if (cached) return cached
   const wording = TOOLS.filter(({ names }) => related(tool, names.split(' ', 1)[0] ?? '')).flatMap(
     (one) => one.wording ?? [],
   )
@@ -69,7 +70,10 @@ export function wordingOf(tool: string): readonly Wording[] {
   return wording
 }
 
-/** The readers whose pattern matches a line, specific ones first. Most lines are read by an early one: the others are not tried. */
+/**
+ * The readers whose pattern matches a line, most specific first. Patterns are tested lazily, because an early reader
+ * handles most lines.
+ */
 export class LineReaders {
   readonly #line: string
   readonly #matching: Reader[] = []

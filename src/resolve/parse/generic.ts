@@ -3,62 +3,68 @@ import type { Step } from '../steps.ts'
 import { STEP } from './exception.ts'
 import { type Reader, shortType, typeAndCode } from './tool.ts'
 
-/** An error that a sentence quotes as code. */
-const SPAN = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
+/** An error quoted in backticks within a sentence. */
+const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 /** Log lines at a quiet level. */
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
   /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
+/** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =
   /^\s*(?:\S{1,200}:\d{1,7} )?(?:Uncaught (?:\(in promise\) )?|Unhandled |error: |ERROR: )?((?:[\w$]+(?:\.|::))*[A-Z][\w$]*(?:Error|Exception|Failure|Fault)|Error(?= \[\w+\]: )|(?:\w+\.){1,6}(?:errors?|exc|exceptions?)\.[A-Z]\w*|(?:[A-Z]\w*::){1,6}[A-Z]\w*)(?: \[(\w+)\])?(?:: | - (?=\S{3}))(.*)$/
-const TYPED_AGAIN = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|Exception)): (?<message>\S.{3,})$/
-/** The same within a line, behind a logger's mark or what was tried. */
+/** A message that itself starts with an error type. */
+const NESTED_TYPE = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|Exception)): (?<message>\S.{3,})$/
+/** An error type in the middle of a line, after a log prefix or a description of the failed action. */
 const TYPED_WITHIN =
   /^.{1,200}?[\s:\])(]((?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{0,80}(?:Error|Exception|Violation)) {0,2}: (\S.{3,})$/
-/** A label alone: the message is the next line. */
+/** A label on its own line; the message is on the next. */
 const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
+/** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
   /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
-/** An error of R, which names the call first. */
-const CALLED = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
-/** Marks that only errors have, of electron-builder and CocoaPods. */
-const LOUD = /^\s*(?:⨯|\[!\])\s+(\S.{8,})$/
-/** A message after a mark: `✘ no token`, `[FAIL] x.md: no title`. */
+/** An R error, which names the call first: `Error in library(x) : message`. */
+const R_ERROR = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
+/** Symbols that electron-builder (`⨯`) and CocoaPods (`[!]`) print before errors. */
+const ERROR_SYMBOL = /^\s*(?:⨯|\[!\])\s+(\S.{8,})$/
+/** A message after a failure symbol: `✘ no token`, `[FAIL] x.md: no title`. */
 const MARKED = /^\s*(?:\[[^\]\n]{1,60}\] ?){0,3}(?:› +)?(?:[✘❌✗⛔]\ufe0f?|\[FAIL(?:ED)?\])\s+(\S.{8,})$/u
+/** A label with up to three words before it: `Template render error: message`. */
 const NAMED_LABEL = /^\s*(?:[A-Za-z][\w.-]{1,24} ){1,3}[Ee]rror: (\S.*)$/
 const WARNING =
   /^\s*(?:[\w./@-]{1,80}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?[:.] (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
-/** The message of an error that a program printed as it holds it: `DbError { code: 42, message: "no such table" }`. */
-const HELD = /\w ?\{.{0,600}?\bmessage: "((?:[^"\\]|\\.){4,400})"/
-/** The reason that a logger adds to its message: `error="no node"`, `{"name": "a", "error": "no node"}`. */
+/** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
+const STRUCT_MESSAGE = /\w ?\{.{0,600}?\bmessage: "((?:[^"\\]|\\.){4,400})"/
+/** The error field of a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */
 const REASON = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"((?:[^"\\]|\\.){8,1500})"/
 /** A property of an object that Node.js printed. */
 const FIELD = /^\s*\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
-/** Words of sentences about a failure. */
+/** Words and phrases that indicate a failure. */
 export const KEYWORD =
   /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires)\b/i
-/** `Error syncing pod`: no label, but the subject. */
+/** "Error" as the first word of a sentence rather than a label: `Error syncing pod`. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
-/** A compiler's message about a place: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title` */
-const PLACED = /^\s*(?:[A-Za-z]:)?[^\s:]{1,300}\.\w{1,8}:\d{1,7}(?::\d{1,7}: (?=[A-Z"])|(?::\d{1,7})? error )(.{9,})$/
-/** A place in a source file, beside the message or alone above it: a compiler's, whose first error is the one to fix. */
-const BESIDE = /\.\w{1,8}:\d{1,7}:\d{1,7}(?::|\b)/
-const PLACE_ALONE = /^\S{1,300}\.\w{1,8}:\d{1,7}:\d{1,7}:$/
+/** A compiler message after a location: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title`. */
+const LOCATED =
+  /^\s*(?:[A-Za-z]:)?[^\s:]{1,300}\.\w{1,8}:\d{1,7}(?::\d{1,7}: (?=[A-Z"])|(?::\d{1,7})? error )(.{9,})$/
+/** A source location in or above the message. Indicates a compiler, whose first error is the one to fix. */
+const LOCATION = /\.\w{1,8}:\d{1,7}:\d{1,7}(?::|\b)/
+const LOCATION_ALONE = /^\S{1,300}\.\w{1,8}:\d{1,7}:\d{1,7}:$/
+/** The Unix convention: `program: message`. */
 const PLAIN = /^\s*(?<who>[\w./@-]{1,60}): (?<message>.{3,400})$/
 
 /** Lines that package managers, CI services and prompts print around a program's output. */
-const ANNOUNCED =
+const RUNNER_OUTPUT =
   /^(?:> \S{1,100}@\d\S* \S|PS [A-Z]:\\[^>\n]{0,200}> ?|[A-Z]:\\[^>\n]{0,200}>|[❯➜] |[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\[\+\] Running |HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new |Prepare all required actions|Cache (?:is )?not found|Starting a Gradle Daemon|Calculating task graph |> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|\$ \S|\+ \S|\[Pipeline\]|Started by user|Running on |Run \S|#!\/|Task {2,}:|Generating script|={10}|Starting Command|Finished: |CircleCI received|Use --(?:sandbox_debug|verbose_failures)|INFO: |(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|\d+ actionable tasks?|\* Try:|\* What went wrong|> (?:Run with --|Task :|Process )|Executing "|[})]|\/\/ stage|\[?End of|Exited with|—{6}|Started |Attaching to|platform \w{1,20} -- Python |rootdir: |plugins: |asyncio: mode=| => |npm (?:error|ERR!)|[Oo]pen(?:jdk|JDK) |Hint: run the command|\(\d+ failures?\)$|-{6,}|#\d{1,4} \[)/
 
-/** Starts of sentences that explain an error. */
-const EXPLAINS =
+/** Openings of sentences that explain an error or give advice. */
+const ADVICE =
   /^(?:In case |This (?:usually |often |can |may |might )?(?:happen|occur|mean|is (?:likely|probably|usually|because))|The reason|For more |Note that |Please |See |Make sure |Ensure |Check |Try |You (?:can|may|might|need|should|must) |If you )/
-/** Quoted source, frames, and the file names above the errors of a bundler. */
+/** Source excerpts, stack frames, and the file names that a bundler prints above its errors. */
 const FRAME =
   /^\s*(?:\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
 const LONG_LINE_CHARS = 2000
@@ -69,13 +75,13 @@ export const KEYWORD_WEIGHT = 50
 export const generic: Reader = {
   pattern: /(?:)/,
   read(lines, at) {
-    // What failed stands first; the policy or the row that is quoted behind it may be of any length.
+    // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
     const line = (lines[at] ?? '').slice(0, LONG_LINE_CHARS)
     if (isNoise(line) || FRAME.test(line)) return undefined
     const draft = (message: string, weight: number, more: Partial<Draft> = {}): Draft => ({
       by: 'generic',
       tool: '',
-      message: bareOf(message),
+      message: stripBoilerplate(message),
       weight,
       start: at,
       end: at + 1,
@@ -87,121 +93,125 @@ export const generic: Reader = {
       let [start, end] = [at, at + 1]
       while (isField(start - 1)) start--
       while (isField(end)) end++
-      const printed = KEYWORD.test(line) ? printedIn(lines.slice(start, end)) : undefined
+      const printed = KEYWORD.test(line) ? printedObject(lines.slice(start, end)) : undefined
       return printed && line.includes(printed.message)
         ? { ...draft('', KEYWORD_WEIGHT - 2, printed), start, end }
         : undefined
     }
-    const quoted = SPAN.exec(line)?.[1]
+    const quoted = INLINE_CODE.exec(line)?.[1]
     if (quoted !== undefined && KEYWORD.test(quoted)) return draft(quoted, KEYWORD_WEIGHT + 8)
     const typed = TYPED.exec(line)
-    // Thrown for another error, it repeats that one.
-    const { message = '', type: name } = TYPED_AGAIN.exec(typed?.[3] ?? '')?.groups ?? {
+    // A wrapping exception repeats the inner one, which is the one to keep: `RuntimeError: ValueError: message`.
+    const { message = '', type: name } = NESTED_TYPE.exec(typed?.[3] ?? '')?.groups ?? {
       message: typed?.[3],
       type: typed?.[1],
     }
     const below =
       message.endsWith(':') && /^\s+\S/.test(lines[at + 1] ?? '') ? ` ${(lines[at + 1] ?? '').trim()}` : ''
     if (typed) return draft(message + below, 84, typeAndCode(name ?? '', typed[2]))
-    const [, type, said = ''] = TYPED_WITHIN.exec(line) ?? []
-    if (type !== undefined) return draft(said, 82, { type: shortType(type) })
+    const [, type, detail = ''] = TYPED_WITHIN.exec(line) ?? []
+    if (type !== undefined) return draft(detail, 82, { type: shortType(type) })
     const next = (lines[at + 1] ?? '').trim()
     if (LABEL_ALONE.test(line) && next.length > 8 && !/error/i.test(next)) return draft(next, 70, { end: at + 2 })
-    const called = CALLED.exec(line)
-    if (called) return called[1] ? draft(called[1], 78) : draft(next.replace(/^! /, ''), 78, { end: at + 2 })
-    const loud = KEYWORD.test(line) ? LOUD.exec(line) : null
-    if (loud) return draft(loud[1] ?? '', 80)
+    const rError = R_ERROR.exec(line)
+    if (rError) return rError[1] ? draft(rError[1], 78) : draft(next.replace(/^! /, ''), 78, { end: at + 2 })
+    const flagged = KEYWORD.test(line) ? ERROR_SYMBOL.exec(line) : null
+    if (flagged) return draft(flagged[1] ?? '', 80)
     const warning = WARNING.exec(line)
-    if (warning) return EXPLAINS.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', 28)
+    if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', 28)
     const reason = REASON.exec(line)?.[1]
     if (reason !== undefined) return draft(reason.replaceAll(/\\n/g, ' ').replaceAll('\\"', '"').trim(), 76)
     const labelled = LABELLED.exec(line)
     if (labelled && (labelled[1] ?? '').length > 2) {
       const message = INNER.exec(labelled[1] ?? '')?.[1] ?? labelled[1] ?? ''
-      // A heading: what is wrong stands below it.
+      // A heading gets a low weight, because the actual error follows it.
       return draft(message, isHeading(message) && next === '' ? KEYWORD_WEIGHT - 6 : 76, {
-        firstWins: BESIDE.test(line) || PLACE_ALONE.test(lines[at - 1] ?? ''),
+        firstWins: LOCATION.test(line) || LOCATION_ALONE.test(lines[at - 1] ?? ''),
       })
     }
     const inner = NAMED_LABEL.exec(line) ?? INNER.exec(line)
     if (inner) return draft(inner[1] ?? '', 76)
-    const held = HELD.exec(line)
-    if (held) return draft((held[1] ?? '').replaceAll('\\"', '"'), 76)
-    const placed = PLACED.exec(line)
-    if (placed) return draft(placed[1] ?? '', KEYWORD_WEIGHT + 6, { firstWins: true })
+    const struct = STRUCT_MESSAGE.exec(line)
+    if (struct) return draft((struct[1] ?? '').replaceAll('\\"', '"'), 76)
+    const located = LOCATED.exec(line)
+    if (located) return draft(located[1] ?? '', KEYWORD_WEIGHT + 6, { firstWins: true })
     const marked = MARKED.exec(line)
     if (marked) return draft(marked[1] ?? '', KEYWORD_WEIGHT + 4)
     if (!KEYWORD.test(line) && !SENTENCE.test(line)) return undefined
     const plain = PLAIN.exec(line)?.groups
-    if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: program(plain['who'] ?? '') })
-    if (STEP.test(bareOf(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)
-    return draft(line.trim(), /^\s/.test(line) || EXPLAINS.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT)
+    if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: programName(plain['who'] ?? '') })
+    if (STEP.test(stripBoilerplate(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)
+    return draft(line.trim(), /^\s/.test(line) || ADVICE.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT)
   },
 }
 
-/** Places of a browser's console, marks and labels before a message. */
-const MARK =
+/** Decoration before a message: browser console locations, progress bars, symbols and labels. */
+const DECORATION =
   /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
-/** Words of a program before the error of another one that it repeats. */
-const ANNOUNCES =
+/** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
+const PREAMBLE =
   /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):) *(?=\S)/i
-/** The end of an object, or the type or state after the message. */
-const CLOSES = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
-/** The answer of a service, printed whole: `400 - {'error': {'message': 'no such model'}}`. */
+/** Text after a message: an opening brace, or the type or SQLSTATE in parentheses. */
+const TRAILER = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
+/** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */
 const BODY = /\{.{0,300}?["']message["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
-/** Least letters by which the reason identifies the problem. */
-const REASON_CHARS = 34
-/** Returns a message without what another program put around it. */
-function bareOf(message: string): string {
-  const said = (BODY.exec(message)?.[2] ?? message).replace(MARK, '').replace(CLOSES, '')
-  const reason = said.replace(ANNOUNCES, '')
-  if (reason !== said && reason.length >= REASON_CHARS) return bareOf(reason)
-  return said || message
+/** Minimum length at which a reason identifies the problem without its preamble. */
+const REASON_CHARS_MIN = 34
+/** Strips the text that another program added around a message. */
+function stripBoilerplate(message: string): string {
+  const stripped = (BODY.exec(message)?.[2] ?? message).replace(DECORATION, '').replace(TRAILER, '')
+  const reason = stripped.replace(PREAMBLE, '')
+  if (reason !== stripped && reason.length >= REASON_CHARS_MIN) return stripBoilerplate(reason)
+  return stripped || message
 }
 
-/** Returns whether a message announces what stands below; after a sentence of its own it has said what is wrong. */
+/** Returns whether a message only introduces the lines below: it ends in a colon and has no full sentence before. */
 export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(message)
 
-const program = (who: string): string =>
-  /^[a-z][\w-]{1,20}$/.test(who) &&
-  !/^(?:message|msg|name|code|reason|detail|cause|info|status|result|output)$/.test(who)
-    ? who
+const programName = (prefix: string): string =>
+  /^[a-z][\w-]{1,20}$/.test(prefix) &&
+  !/^(?:message|msg|name|code|reason|detail|cause|info|status|result|output)$/.test(prefix)
+    ? prefix
     : ''
 
-/** Statistics and native frames that V8 prints at a crash. They differ each time. */
-const DUMPED =
+/** Statistics and native frames that V8 prints when it crashes. They differ on every run. */
+const CRASH_DUMP =
   /^(?:<--- |----- Native stack trace| ?\d{1,3}: 0x[\da-f]| ?\S{0,20}\[\d{1,8}:0x[\da-f]{1,16}\] {1,12}\d)/
 
 /** Returns whether a line is progress, a passing test, a quiet log line or a dump. */
-export const isNoise = (line: string): boolean => [PASSING, QUIET, ANNOUNCED, DUMPED].some((form) => form.test(line))
+export const isNoise = (line: string): boolean =>
+  [PASSING, QUIET, RUNNER_OUTPUT, CRASH_DUMP].some((form) => form.test(line))
 
 const WHOLE_CHARS_MAX = 600
-/** Nothing, or a level without a message. */
+/** A blank line, or a log level without a message. */
 const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
 /** An error quoted in a sentence. */
 const QUOTED = /(?:^|[\s"'`(])(?:[\w$]+\.){0,6}([A-Z]\w{1,60}(?:Error|Exception)): ([^"\n]{4,})/
 const EMBEDDED_LINES_MAX = 12
 
-/** Four words or more, but not the result of a comparison, which also ends with exit code 1. */
+/** At least four words. Excludes the output of `diff` and `cmp`, which exit with code 1 when files merely differ. */
 const COMPLAINT = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
 
-/** Takes a short text without an error as the message itself. A sentence of a command that failed is an error. */
+/**
+ * Uses a short text with no recognized error as the message. If the command failed and the text is a sentence, it
+ * counts as an error.
+ */
 export function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: boolean): Draft | undefined {
   if (lines.length <= EMBEDDED_LINES_MAX) {
     const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
-    const embedded = message === undefined ? printedIn(lines) : { type, message }
+    const embedded = message === undefined ? printedObject(lines) : { type, message }
     if (embedded) return { by: 'generic', tool: '', weight: 60, start: 0, end: lines.length, ...embedded }
   }
   const wrapped = new Set(
     wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
   )
-  const full = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && !isNoise(line))
-  if (full.length === 0 || full.length > 6) return undefined
-  const text = full.join('\n').slice(0, WHOLE_CHARS_MAX)
+  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && !isNoise(line))
+  if (content.length === 0 || content.length > 6) return undefined
+  const text = content.join('\n').slice(0, WHOLE_CHARS_MAX)
   const plain = PLAIN.exec(text)?.groups
   const message = plain?.['message'] ?? text
   const by = hasFailed && COMPLAINT.test(text) ? 'generic' : 'whole'
-  return { by, tool: program(plain?.['who'] ?? ''), message, weight: 30, start: 0, end: lines.length }
+  return { by, tool: programName(plain?.['who'] ?? ''), message, weight: 30, start: 0, end: lines.length }
 }
 
 /** Lines taken from the end of a step. */
@@ -210,20 +220,20 @@ const LAST_LINES = 3
 /** Returns the last lines of a step that failed without an error message. */
 export function lastWords(lines: readonly string[], { exit, start }: Step): Draft | undefined {
   let from = exit
-  const said: string[] = []
-  for (let at = exit - 1; at > start && at >= exit - 4 * LAST_LINES && said.length < LAST_LINES; at--) {
+  const tail: string[] = []
+  for (let at = exit - 1; at > start && at >= exit - 4 * LAST_LINES && tail.length < LAST_LINES; at--) {
     const line = lines[at] ?? ''
     if (line.trim() === '' || isNoise(line) || line.startsWith('##[')) continue
-    said.unshift(line.trim())
+    tail.unshift(line.trim())
     from = at
   }
-  if (said.length === 0) return undefined
-  const message = said.join('\n').slice(0, WHOLE_CHARS_MAX)
+  if (tail.length === 0) return undefined
+  const message = tail.join('\n').slice(0, WHOLE_CHARS_MAX)
   return { by: 'generic', tool: '', message, weight: KEYWORD_WEIGHT - 4, start: from, end: exit }
 }
 
 /** Reads an error that was printed as an object. */
-function printedIn(lines: readonly string[]): Pick<Draft, 'code' | 'message' | 'type'> | undefined {
+function printedObject(lines: readonly string[]): Pick<Draft, 'code' | 'message' | 'type'> | undefined {
   const fields = new Map(
     lines.flatMap((line) => {
       const hit = PROPERTY.exec(line)

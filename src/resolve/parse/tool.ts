@@ -1,43 +1,42 @@
 import type { Draft } from '../occurrence.ts'
 
-/** Completes a draft from the lines around; returns undefined when it is no error of this tool. */
+/** Completes a draft from the surrounding lines; returns undefined if the line is not this tool's error after all. */
 export type More = (draft: Draft, lines: readonly string[], at: number) => Draft | undefined
 /**
- * A pattern of an error line. Its named groups fill the draft: message, type, code, operation, tool, file, line.
- * With a text as second element, that text is the message, with `$<name>` for groups; with a function, it
- * completes the draft.
+ * A pattern for an error line. Its named groups fill the draft: message, type, code, operation, tool, file, line. An
+ * optional second element is a message template, with `$<name>` for groups, or a function that completes the draft.
  */
 export type Rule = RegExp | readonly [pattern: RegExp, more: string | More]
 
-/** A tool and its errors. To add one, write such a record, list it in `all.ts`, and add its output to the fixtures. */
+/** A tool and its errors. To add one, write a record, list it in `all.ts`, and add its output to the fixtures. */
 export interface Tool {
-  /** Its name, then other names and programs that print the same errors. */
+  /** Space-separated: the tool's name, then aliases and programs that print the same errors. */
   readonly names: string
   /** Tools of one family print each other's errors. */
   readonly family?: string
   readonly language?: string
-  /** The first of several errors is the one to fix. */
+  /** True if the first of several errors is the one to fix. */
   readonly isCompiler?: true
-  /** Its programs that print only their own errors, never those of another tool. */
+  /** Space-separated programs that print only their own errors, never those of another tool. */
   readonly standalone?: string
-  /** Subcommands with which these run other programs after all. */
+  /** Subcommands with which a standalone program does run other programs, such as `npm run`. */
   readonly runsOthers?: string
   /** Lines that name the version of a program; `<V>` stands for the version. */
   readonly versions?: Readonly<Record<string, RegExp>>
   readonly errors?: readonly Rule[]
-  /** Errors that say less than those of other tools. */
+  /** Less informative errors, which rank below the `errors` of any tool. */
   readonly weak?: readonly Rule[]
   readonly warnings?: readonly Rule[]
   /** Lines that only say that another tool failed. */
   readonly wrappers?: readonly Rule[]
-  /** Parts of its messages that are removed: places and prefixes. */
+  /** Text to strip from messages, such as locations and prefixes. */
   readonly aside?: RegExp
-  /** Replacements that put names into quotes, and unify wordings of one error. */
+  /** Replacements that quote names and normalize different wordings of the same error. */
   readonly wording?: readonly Wording[]
 }
 export type Wording = readonly [pattern: RegExp, replacement: string]
 
-/** Weights by kind of rule; errors with a stack have 95, unknown tools at most 84. */
+/** Weights by kind of rule. For comparison, errors with a stack weigh 95, and those of unknown tools at most 84. */
 const WEIGHTS = { errors: 90, weak: 60, warnings: 34, wrappers: 15 } as const
 export const WARNING_WEIGHT = WEIGHTS.warnings
 
@@ -49,22 +48,22 @@ export interface Reader {
 export const readersOf = (tool: Tool): readonly Reader[] =>
   (['wrappers', 'errors', 'weak', 'warnings'] as const).flatMap((kind) =>
     (tool[kind] ?? []).map((rule) => {
-      const [given, more] = rule instanceof RegExp ? [rule, undefined] : rule
-      const pattern = anchored(given)
+      const [unanchored, more] = rule instanceof RegExp ? [rule, undefined] : rule
+      const pattern = anchored(unanchored)
       return {
         pattern,
         read(lines, at) {
           const hit = pattern.exec(lines[at] ?? '')
           if (!hit) return undefined
           const { line, message = '', tool: name = nameOf(tool), ...fields } = hit.groups ?? {}
-          const said = typeof more === 'string' ? filled(more, hit.groups ?? {}) : message
+          const text = typeof more === 'string' ? interpolate(more, hit.groups ?? {}) : message
           const draft: Draft = {
             by: 'tool',
             tool: name,
             language: tool.language,
             ...fields,
             ...(line === undefined ? {} : { line: Number(line) }),
-            message: (tool.aside ? said.replaceAll(tool.aside, '') : said).trim(),
+            message: (tool.aside ? text.replaceAll(tool.aside, '') : text).trim(),
             weight: WEIGHTS[kind],
             wrapper: kind === 'wrappers',
             firstWins: tool.isCompiler ?? false,
@@ -84,7 +83,7 @@ const START_MAX = 300
 
 export const nameOf = ({ names }: Tool): string => names.split(' ', 1)[0] ?? ''
 
-const filled = (text: string, groups: Readonly<Record<string, string | undefined>>): string =>
+const interpolate = (text: string, groups: Readonly<Record<string, string | undefined>>): string =>
   text.replaceAll(/\$<(\w+)>/g, (_, name: string) => groups[name] ?? '')
 
 /** Lines that belong to the error above. */
@@ -97,14 +96,14 @@ function detailsEnd(lines: readonly string[], from: number): number {
   return end
 }
 
-/** Returns the line after the last consecutive one that `belongs` matches. */
+/** Returns the index after the run of at most `max` lines, starting at `from`, that match `belongs`. */
 export function endOf(lines: readonly string[], from: number, belongs: RegExp, max: number): number {
   let end = from
   while (end < Math.min(lines.length, from + max) && belongs.test(lines[end] ?? '')) end += 1
   return end
 }
 
-/** Returns the first match of `pattern` in `max` lines from `from` on. */
+/** Returns the first match of `pattern` in the `max` lines starting at `from`. */
 export function findBelow(
   lines: readonly string[],
   from: number,
@@ -118,7 +117,7 @@ export function findBelow(
   return undefined
 }
 
-/** Adds the lines below to a message that ends with a colon. */
+/** Appends the following lines to an unfinished message: one that ends in `:`, `[` or "imports". */
 export const continued: More = (draft, lines, at) => {
   let { message } = draft
   let next = at + 1
@@ -129,7 +128,7 @@ export const continued: More = (draft, lines, at) => {
   return { ...draft, message, end: Math.max(draft.end, next) }
 }
 
-/** Reads `Error [ERR_X]`, whose brackets hold its code, and `DOMException [TimeoutError]`, whose brackets hold its name. */
+/** Interprets the label in brackets: a code in `Error [ERR_X]`, the actual type in `DOMException [TimeoutError]`. */
 export function typeAndCode(type: string, label = ''): Pick<Draft, 'code' | 'type'> {
   const isCode = /^[A-Z][A-Z0-9_]+$/.test(label)
   return { type: label === '' || isCode ? shortType(type) : label, code: isCode ? label : undefined }
