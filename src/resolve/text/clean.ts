@@ -10,37 +10,38 @@ import { translated } from './translated.ts'
 
 /** Text without escapes and log prefixes. */
 export interface Cleaned {
-  /** Lines of a quiet level begin with `INFO `. */
+  /** The cleaned lines; those logged at a quiet level begin with `INFO `. */
   readonly lines: string[]
-  /** What the logger said of each line; all empty when it said the same of all. */
+  /** Log level of each line; all empty if every line has the same level. */
   readonly levels: Loudness[]
-  /** The line of the input, from 0, at which each begins. */
+  /** Zero-based input line at which each cleaned line begins. */
   readonly origins: readonly number[]
-  /** What was peeled off, outermost first, e.g. `['compose', 'json']`. */
+  /** The layers that were removed, outermost first, e.g. `['compose', 'json']`. */
   readonly layers: readonly string[]
   /** True when a part in the middle was left out. */
   readonly cut: boolean
 }
 
-// Every alternative either ends at a fixed set or is optional, so that no start is read twice: linear.
+// ANSI escape sequences. Matching is linear: each alternative stops at a fixed set of characters or has an optional
+// terminator.
 const ESCAPES =
   // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
   /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)?|[PX^_][^\x1b\n]*(?:\x1b\\)?|[()*+][0-9A-Za-z]|[ -/]*[0-~])|\x9b[0-?]*[ -/]*[@-~]/g
-/** A colour whose escape character was made visible, as `gh run view`, JSON and TeamCity do, or was lost when the text was copied. */
-const SHOWN_COLOUR =
+/** A colour code whose escape character was spelled out (`^[[31m` in `gh run view`, JSON, TeamCity) or lost. */
+const LITERAL_COLOUR =
   /(?:\^\[|[←␛\ufffd]|\\(?:u001[bB]|x1[bB]|033)|\|0x001[bB]\|)?\[\d{1,2}(?:;\d{1,3}){0,9}m(?!\]| ?\d{1,2}s\b)/g
-/** The end of such a colour: without one, `[5m` is text. */
-const SHOWN_RESET = /\[(?:0|39)m/
-// A cursor sent to the first column starts the line anew, as a carriage return does.
+/** The code that resets such a colour. In a text without one, `[5m` is ordinary text. */
+const LITERAL_RESET = /\[(?:0|39)m/
+// Moving the cursor to the first column restarts the line, like a carriage return.
 // oxlint-disable-next-line no-control-regex -- as above
 const COLUMN_ONE = /\x1b\[[01]?G/g
 // oxlint-disable-next-line no-control-regex -- as above
 const CONTROLS = /[\x00-\x07\x0b\x0c\x0e-\x1f\x7f-\x9f\ufeff\u200b]/g
-/** Signs that change a line on a terminal. */
+/** Characters that `renderLine` handles: controls, invisible characters, Braille spinners and surrogates. */
 // oxlint-disable-next-line no-control-regex -- as above
-const ODD = /[\x00-\x08\x0b-\x1f\x7f-\x9f\ufeff\u200b\u2801-\u28ff\ud800-\udfff]/
-/** The start of a Markdown fence or a CI section. */
-const MARKED = /^\s*[`~s#:]/
+const NEEDS_RENDERING = /[\x00-\x08\x0b-\x1f\x7f-\x9f\ufeff\u200b\u2801-\u28ff\ud800-\udfff]/
+/** A cheap check for lines that may be a Markdown fence or a CI section marker. */
+const MARKUP_START = /^\s*[`~s#:]/
 const SPINNER = /^[\u2801-\u28ff]+\s?/
 const FENCE = /^\s*(?:```|~~~)[\w+.-]*\s*$/
 const SECTION =
@@ -48,12 +49,12 @@ const SECTION =
 
 /** Removes everything that terminals, loggers and collectors add. Never throws. */
 export function clean(input: string): Cleaned {
-  const gap = middleOf(input)
+  const gap = gapToCut(input)
   const cut = gap !== undefined
-  let marked = settleAll(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
+  let marked = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
   if (cut) {
-    const head = newlines(input, 0, gap.from)
-    const missing = newlines(input, gap.from, gap.to) - 1
+    const head = countNewlines(input, 0, gap.from)
+    const missing = countNewlines(input, gap.from, gap.to) - 1
     marked = { ...marked, origins: marked.origins.map((at) => (at > head ? at + missing : at)) }
   }
   const layers: string[] = []
@@ -64,14 +65,14 @@ export function clean(input: string): Cleaned {
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break
     layers.push(peeled.layer)
-    // Escapes inside a record only show now.
-    marked = records ? resettle(records) : peeled
+    // Escape sequences inside a record only appear once it is unpacked.
+    marked = records ? renderRecords(records) : peeled
   }
-  return { ...loud(dedent(marked)), layers, cut }
+  return { ...markQuietLines(dedent(marked)), layers, cut }
 }
 
-/** Leaves out the middle of a text that is too long. */
-function middleOf(text: string): { readonly from: number; readonly to: number } | undefined {
+/** Returns the range to cut from the middle of an overlong text; undefined if the text fits. */
+function gapToCut(text: string): { readonly from: number; readonly to: number } | undefined {
   const isLong = text.length > INPUT_BYTES_MAX
   let from = -1
   for (let line = 0; line < HEAD_LINES; line++) {
@@ -88,63 +89,63 @@ function middleOf(text: string): { readonly from: number; readonly to: number } 
   }
 }
 
-function newlines(text: string, from: number, to: number): number {
+function countNewlines(text: string, from: number, to: number): number {
   let count = 0
   for (let at = text.indexOf('\n', from); at >= 0 && at < to; at = text.indexOf('\n', at + 1)) count += 1
   return count
 }
 
-function resettle({ lines, ...rest }: Marked): Marked {
-  const settled = lines.map((line) => (PLAIN.test(line) ? line.trimEnd() : settle(unescaped(line), false)))
-  return { lines: settled, ...rest }
+function renderRecords({ lines, ...rest }: Marked): Marked {
+  const rendered = lines.map((line) => (PLAIN.test(line) ? line.trimEnd() : renderLine(stripEscapes(line), false)))
+  return { lines: rendered, ...rest }
 }
 
-// oxlint-disable-next-line no-control-regex -- what settling would change
+// oxlint-disable-next-line no-control-regex -- matches lines that need no rendering
 const PLAIN = /^[\x20-\x7e\xa0-\ud7ff\t]*$/
 
-/** Marks quiet lines, unless all lines have one level. */
-function loud({ lines, levels, origins }: Marked): Omit<Cleaned, 'layers' | 'cut'> {
-  const said = new Set<Loudness>()
-  for (const [at, line] of lines.entries()) if (line.trim() !== '') said.add(levels[at] ?? '')
+/** Marks quiet lines, truncates long ones and blanks out fences. Clears the levels if all lines have the same one. */
+function markQuietLines({ lines, levels, origins }: Marked): Omit<Cleaned, 'layers' | 'cut'> {
+  const distinctLevels = new Set<Loudness>()
+  for (const [at, line] of lines.entries()) if (line.trim() !== '') distinctLevels.add(levels[at] ?? '')
   return {
     lines: lines.map((line, at) => {
       const short = FENCE.test(line) ? '' : line.slice(0, LINE_CHARS_MAX)
       return levels[at] === 'quiet' && short.trim() !== '' ? quiet(short) : short
     }),
-    levels: said.size > 1 ? [...levels] : lines.map(() => ''),
+    levels: distinctLevels.size > 1 ? [...levels] : lines.map(() => ''),
     origins,
   }
 }
 
 /** Splits a text into lines and removes escapes and fences. */
-function settleAll(input: string): Marked {
-  const ended = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
-  const rows = (ended.includes('\n') ? ended : ended.replaceAll('\r', '\n')).split('\n')
+function renderLines(input: string): Marked {
+  const normalized = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
+  const rows = (normalized.includes('\n') ? normalized : normalized.replaceAll('\r', '\n')).split('\n')
   const placed = unwrapPowershell({ lines: rows, origins: rows.map((_, at) => at) })
-  // Pasted from a web page or a chat, spaces come as no-break spaces.
-  const text = repaired(unescaped(placed.lines.join('\n'))).replaceAll(/[\u00a0\u2007\u202f]/g, ' ')
+  // Text pasted from a web page or a chat often has no-break spaces.
+  const text = repaired(stripEscapes(placed.lines.join('\n'))).replaceAll(/[\u00a0\u2007\u202f]/g, ' ')
   const boxed = text.includes('╷')
-  const isPlain = !boxed && !ODD.test(text)
+  const isPlain = !boxed && !NEEDS_RENDERING.test(text)
   const lines: string[] = []
   const origins: number[] = []
   const joined = rejoin({ ...placed, lines: translated(text).split('\n') })
   for (const [at, raw] of joined.lines.entries()) {
-    const line = isPlain ? raw.trimEnd() : settle(raw, boxed)
-    if (MARKED.test(line) && (FENCE.test(line) || SECTION.test(line))) continue
+    const line = isPlain ? raw.trimEnd() : renderLine(raw, boxed)
+    if (MARKUP_START.test(line) && (FENCE.test(line) || SECTION.test(line))) continue
     lines.push(line)
     origins.push(joined.origins[at] ?? 0)
   }
   return { lines, levels: lines.map(() => ''), origins }
 }
 
-function unescaped(text: string): string {
+function stripEscapes(text: string): string {
   const hasEscapes = text.includes('\u001b') || text.includes('\u009b')
   const bare = hasEscapes ? text.replaceAll(COLUMN_ONE, '\r').replaceAll(ESCAPES, '') : text
-  return SHOWN_RESET.test(bare) ? bare.replaceAll(SHOWN_COLOUR, '') : bare
+  return LITERAL_RESET.test(bare) ? bare.replaceAll(LITERAL_COLOUR, '') : bare
 }
 
 /** Returns a line as a terminal shows it, after carriage returns and backspaces. */
-function settle(raw: string, boxed: boolean): string {
+function renderLine(raw: string, boxed: boolean): string {
   let line = raw
   if (line.includes('\r')) line = lastWritten(line)
   if (line.includes('\b')) line = applyBackspaces(line)

@@ -1,4 +1,4 @@
-/** Characters 0x80 to 0xff of the Windows code pages in which UTF-8 is misread. */
+/** Characters 0x80 to 0xff of the Windows code pages that UTF-8 is often misread as: 437, 850 and 1252. */
 const CODE_PAGES: readonly string[] = [
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0',
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0',
@@ -10,11 +10,11 @@ const BYTES = CODE_PAGES.map((page) => new Map(Array.from(page, (char, at) => [c
 const GARBLED = /[┬├ΓÔ≡∩´ÂÃâðï\u00ad][\u0080-\uffff]{1,200}/g
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** Restores UTF-8 that was read in a Windows code page: `ÔùÅ` becomes a bullet. Linear. */
+/** Repairs mojibake, UTF-8 that was decoded with a Windows code page: `ÔùÅ` becomes `●`. Runs in linear time. */
 export const repaired = (text: string): string =>
   text.replaceAll(GARBLED, (run) => {
     for (const page of BYTES) {
-      // What does not go on as UTF-8 does is not tried: a failed attempt costs much.
+      // A failed decode is expensive, so first check that the second byte is a UTF-8 continuation byte.
       if (((page.get(run.charAt(1)) ?? 0) & 0xc0) !== 0x80) continue
       const bytes = Array.from(run, (char) => page.get(char))
       if (bytes.includes(undefined)) continue

@@ -1,7 +1,7 @@
 /** Log level of a line: `quiet` lines are never errors, `''` is unknown. */
 export type Loudness = '' | 'quiet' | 'warn' | 'error'
 
-/** Lines with their line numbers in the input, from 0. */
+/** Lines with their zero-based line numbers in the input. */
 export interface Placed {
   readonly lines: readonly string[]
   readonly origins: readonly number[]
@@ -18,7 +18,7 @@ const WARN = /^(?:warn|warning|wrn|w)$/i
 /** Highest quiet level and highest warning level of pino and bunyan. */
 const QUIET_MAX = 30
 const WARN_MAX = 40
-/** Levels of syslog, where lower is more severe. */
+/** Syslog levels, where lower is more severe. */
 const SYSLOG_ERROR_MAX = 3
 const SYSLOG_WARN = 4
 
@@ -29,13 +29,13 @@ export function loudness(word: string | undefined): Loudness {
   return WARN.test(plain) ? 'warn' : 'error'
 }
 
-/** Reads a level of pino or bunyan, or of syslog when it has one digit. */
+/** Reads a numeric level: syslog if it has one digit, otherwise pino or bunyan. */
 export function numericLoudness(level: number): Loudness {
   if (level < 10) return level <= SYSLOG_ERROR_MAX ? 'error' : level === SYSLOG_WARN ? 'warn' : 'quiet'
   if (level <= QUIET_MAX) return 'quiet'
   return level <= WARN_MAX ? 'warn' : 'error'
 }
 
-/** Names of levels before a message. */
+/** Level names as they appear before a message. */
 export const LEVEL =
   '(?:TRACE|DEBUG|INFO|INFORMATION|NOTICE|WARN|WARNING|ERROR|ERR|SEVERE|FATAL|CRITICAL|CRIT|ALERT|EMERGENCY|PANIC|LOG|VERBOSE|FINE|CONFIG|TRC|DBG|INF|WRN|FTL|trace|debug|info|notice|warn|warning|error|fatal|critical|crit|alert|emerg)'

@@ -2,30 +2,31 @@ import type { Placed } from './log-level.ts'
 
 /** Line that Windows PowerShell prints below each error. */
 const CATEGORY = /^\s*\+ CategoryInfo\b/
+/** First row of an error: `npm : message`. */
 const HEAD = /^[\w.\\/:~-]{1,160} :(?: |$)/
 const QUOTED_COMMAND = /^\s*\+ /
-/** Starts of rows that do not continue the full row above: indented ones, causes and places. */
+/** Rows that start a new line even after a full-width row: indented rows, inner exceptions, log levels, locations. */
 const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] |\S{1,200}:\d+:)/
-/** End of a row within a path. */
+/** A row that ends in the middle of a path. */
 const PATH_CUT = /[\\/][^\s:]*$/
-/** Longest block above and below that line. */
+/** Maximum number of rows in an error block above and below the `CategoryInfo` line. */
 const HEAD_LINES_MAX = 60
 const TAIL_LINES_MAX = 24
 /** Columns by which full rows may differ in length. */
 const SLACK = 4
 
 /**
- * Joins rows that Windows PowerShell wrapped when errors were redirected into a file, and removes the block that
- * it adds.
+ * Rejoins rows that Windows PowerShell wrapped when errors were redirected to a file, and removes the error block
+ * that it adds to a native program's output.
  */
 export function unwrapPowershell(text: Placed): Placed {
   const { lines, origins } = text
   if (!lines.some((line) => CATEGORY.test(line))) return text
   const out: string[] = []
-  const from: number[] = []
+  const outOrigins: number[] = []
   const copy = (start: number, end: number, width = 0): void => {
     for (let at = start; at < end; at++) {
-      from.push(origins[at] ?? 0)
+      outOrigins.push(origins[at] ?? 0)
       let row = lines[at] ?? ''
       while (at + 1 < end && isWrapped(lines[at] ?? '', lines[at + 1] ?? '', width)) row += lines[++at] ?? ''
       out.push(row)
@@ -37,22 +38,22 @@ export function unwrapPowershell(text: Placed): Placed {
     if (!CATEGORY.test(lines[at] ?? '')) continue
     const block = blockAround(lines, at, done)
     copy(done, block.start, width)
-    // The row after the block is a single blank, unless blanks at the end of rows are lost.
+    // The row after the block is a single space, unless trailing whitespace was stripped.
     width = widthOf(lines.slice(block.start, block.place > block.start + 1 ? block.end + 1 : block.end))
     const message = out.length
     copy(block.start, block.place, width)
-    // A message of several rows is one line, also when its width is lost.
+    // The message becomes one line even when the wrap width is unknown.
     out.splice(message, out.length - message, out.slice(message).join(' '))
-    from.splice(message + 1)
+    outOrigins.splice(message + 1)
     if (block.native) out[message] = (out[message] ?? '').replace(HEAD, '')
     else copy(block.place, block.end)
     done = block.end
   }
   copy(done, lines.length, width)
-  return { lines: out, origins: from }
+  return { lines: out, origins: outOrigins }
 }
 
-/** Returns the width at which rows were wrapped; 0 when they were not, or were broken between words whose blanks are gone. */
+/** Returns the width at which rows were wrapped; 0 if they were not, or if trimmed trailing spaces hide it. */
 function widthOf(rows: readonly string[]): number {
   const width = Math.max(...rows.map(({ length }) => length))
   return rows.some((row) => row.endsWith(' ')) || rows.filter(({ length }) => length === width).length > 1 ? width : 0
@@ -60,10 +61,10 @@ function widthOf(rows: readonly string[]): number {
 
 interface Block {
   readonly start: number
-  /** The row that says where, above the quoted command. */
+  /** The `At line:1 char:1` row above the quoted command. */
   readonly place: number
   readonly end: number
-  /** True when a program wrote the message, not PowerShell. */
+  /** True if a native program wrote the message, rather than PowerShell. */
   readonly native: boolean
 }
 
@@ -72,7 +73,7 @@ function blockAround(lines: readonly string[], category: number, done: number): 
   while (start > Math.max(done, category - HEAD_LINES_MAX) && !HEAD.test(lines[start] ?? '')) start -= 1
   let command = start
   while (command < category && !QUOTED_COMMAND.test(lines[command] ?? '')) command += 1
-  // In a narrow window the place takes several rows.
+  // In a narrow window the location spans several rows.
   const at = lines.slice(start + 1, command).findLastIndex((row) => row.startsWith('At '))
   const place = at < 0 ? Math.max(start + 1, command - 1) : start + 1 + at
   let end = category

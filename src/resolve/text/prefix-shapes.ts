@@ -1,15 +1,15 @@
 import { LEVEL } from './log-level.ts'
 
 /**
- * A prefix that a log collector or logger puts before each line. Named groups: `level`, and `source` where
- * several programs write in turns. Every pattern is anchored and bounded.
+ * A prefix that a log collector or logger puts before each line. Named groups: `level`, and `source` when the output
+ * of several programs is interleaved. Every pattern is anchored and bounded.
  */
 export interface Shape {
   readonly layer: string
   readonly pattern: RegExp
   /**
-   * True when only collectors write it: it is removed from any line. Others must be on most lines. `line`: it
-   * marks single lines.
+   * True if only collectors and loggers write this prefix, so it is safe to remove from any line. Other prefixes must
+   * appear on most lines. `'line'` is for a prefix that marks individual lines.
    */
   readonly unique?: boolean | 'line'
   /** Lines that match the pattern but are content. */
@@ -24,8 +24,8 @@ const ZONE = String.raw`(?: ?(?:Z|UTC|GMT|[+-]\d\d:?\d\d))?`
 const STAMP = `${DAY}[T ]${CLOCK}${ZONE}`
 const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)'
 const WEEKDAY = '(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)'
-/** A level before a message; not PostgreSQL's `ERROR:  ` and not a program's own `error:`. */
-const SAID = String.raw`(?<level>${LEVEL})(?![\w[]|:  |(?<=[a-z]):|(?<=(?:FATAL|fatal)) (?:ERROR|error))`
+/** A log level before a message. Excludes PostgreSQL's `ERROR:  ` and a program's own `error:`. */
+const LOG_LEVEL = String.raw`(?<level>${LEVEL})(?![\w[]|:  |(?<=[a-z]):|(?<=(?:FATAL|fatal)) (?:ERROR|error))`
 const SCRIPTS =
   '(?:pre|post)?(?:build|test|lint|dev|start|serve|check|type-?check|compile|prepare|install|publish|ci|e2e|deploy|format|watch|generate|migrate)'
 
@@ -40,9 +40,9 @@ const unique = (layer: string, pattern: string, more: Partial<Shape> = {}): Shap
 /** All shapes: collectors before loggers, longer before shorter ones. */
 export const SHAPES: readonly Shape[] = [
   shape('quote', '^> ?', { not: /^> (?:[@\w./-]+@\d|Task :|nx run )/ }),
-  // What a server such as Heroku's prints while it builds what was pushed.
+  // Build output that a server such as Heroku's sends back during `git push`.
   unique('push', 'remote: (?: {7}|(?=-{5}> | !))'),
-  // Rows of a table end as they begin.
+  // A line that also ends in a bar is a table row.
   shape('quote', String.raw`^\|(?: |$)`, { not: /^\|.{1,400}\|\s*$/ }),
   unique('flutter', String.raw`\[(?: {5,9}| {1,7}\+\d{1,6} ms)\] ?`),
   unique('npm-debug', String.raw`\d{1,6} (?<level>silly|verbose|info|http|timing|notice|warn|error) (?!in [\d.]+s)`),
@@ -59,11 +59,11 @@ export const SHAPES: readonly Shape[] = [
     'syslog',
     String.raw`<\d{1,3}>1 \S{1,40} \S{1,80} (?<source>\S{1,80}) \S{1,40} \S{1,40} (?:-|\[[^\]\n]{0,200}\]) ?`,
   ),
-  // The number of the copy makes it a container's; a bare word before a bar may be a table.
+  // The replica number (`web-1 | `) identifies a container; a bare word before a bar could be a table cell.
   unique('compose', String.raw`(?<source>[A-Za-z][\w.-]{0,80}[-_]\d{1,3})\s*\| ?`, { not: /^LL? *\|/ }),
   shape('compose', String.raw`^(?<source>[A-Za-z][\w.-]{0,80})\s*\| ?`, { not: /^LL? *\|/ }),
   shape('pm2', String.raw`^(?<source>\d{1,3}\|[\w.-]{1,60})\s*\| ?`),
-  // Steps of a build that are not timed stand between: `#8 [4/5] RUN npm ci`.
+  // Timed lines (`#8 1.234 `) are mixed with step headings, which have no time: `#8 [4/5] RUN npm ci`.
   unique('buildkit', String.raw`#(?<source>\d{1,4}) \d{1,6}\.\d{1,3} ?`),
   shape('buildkit', String.raw`^#\d{1,4} (?:\d+\.\d{1,3} ?|\[[^\]\d]{0,40}\d{1,4}\/\d{1,4}\] )?`),
   unique('buildkit', String.raw`(?:\d\.\d{3}|\d\d\.\d\d|\d{3,4}\.\d|\d\d\.\d{3})(?: (?= *[^\s\d]*[A-Za-z×│╰])|$)`, {
@@ -93,24 +93,27 @@ export const SHAPES: readonly Shape[] = [
 
 function loggers(): Shape[] {
   const thread = String.raw`(?: +\[(?!${LEVEL}\])[^\]\n]{1,60}\]){0,2}`
-  /** Thread and name after the level, which a dash or colon of their own sets off from the message. */
+  /** Thread and logger name after the level, separated from the message by a dash or colon: ` [main] com.a.App -`. */
   const name = String.raw`(?:(?: \[[\w. :/#-]{1,60}\])? +[\w.$-]{1,100}(?<!Error|Exception) +(?:-{1,2}|:)(?= |$))?`
   return [
-    unique('logger', String.raw`${STAMP} +${SAID} +\d{1,7} --- (?:\[[^\]\n]{0,60}\] ?){1,3}[\w.$/[\]-]{1,100} *: ?`),
-    unique('logger', String.raw`\[${STAMP}\] \{[\w.]{1,80}:\d{1,6}\} ${SAID} - ?`),
-    unique('logger', String.raw`[A-Z], \[${STAMP}(?: #\d+)?\] +${SAID} -- [^:\n]{0,60}: ?`),
-    unique('logger', String.raw`\[${STAMP}: ${SAID}\/[\w-]{1,60}\] ?`),
-    unique('logger', String.raw`\[${STAMP} +${SAID} +[\w:.]{1,100}\] ?`),
+    unique(
+      'logger',
+      String.raw`${STAMP} +${LOG_LEVEL} +\d{1,7} --- (?:\[[^\]\n]{0,60}\] ?){1,3}[\w.$/[\]-]{1,100} *: ?`,
+    ),
+    unique('logger', String.raw`\[${STAMP}\] \{[\w.]{1,80}:\d{1,6}\} ${LOG_LEVEL} - ?`),
+    unique('logger', String.raw`[A-Z], \[${STAMP}(?: #\d+)?\] +${LOG_LEVEL} -- [^:\n]{0,60}: ?`),
+    unique('logger', String.raw`\[${STAMP}: ${LOG_LEVEL}\/[\w-]{1,60}\] ?`),
+    unique('logger', String.raw`\[${STAMP} +${LOG_LEVEL} +[\w:.]{1,100}\] ?`),
     unique('logger', String.raw`\[${STAMP}\] [\w-]{1,40}\.(?<level>[A-Z]{4,9}): `, {
       after: / (?:\{"[^\n]{0,2000}\}|\[\]) (?:\{"[^\n]{0,400}\}|\[\])$/,
     }),
-    unique('logger', String.raw`${STAMP} \| ${SAID} *\| [\w.<>:$-]{1,120} - `),
-    unique('logger', String.raw`${STAMP} - [\w.$/-]{1,80} - ${SAID} - `),
+    unique('logger', String.raw`${STAMP} \| ${LOG_LEVEL} *\| [\w.<>:$-]{1,120} - `),
+    unique('logger', String.raw`${STAMP} - [\w.$/-]{1,80} - ${LOG_LEVEL} - `),
     unique('logger', String.raw`${STAMP} \[(?<level>[a-z]{4,9}) *\] (?:\d{1,9}#\d{1,9}: (?:\*\d{1,12} )?)?`),
-    unique('logger', String.raw`\[?${STAMP}\]? \[\d{1,7}\] \[${SAID}\] `),
-    unique('logger', String.raw`${STAMP} +${SAID} (?:[\w:]{1,60}\{[^}\n]{0,200}\}:? ?){0,3}\w+(?:::\w+){1,8}: `),
-    unique('logger', String.raw`${STAMP}(?: \[id=\d{1,9}\])?\t${SAID}\t(?:\S{1,160}(?:\t|: )){0,2}`),
-    unique('logger', String.raw`${STAMP}\t(?:[\w-]{36}|undefined)\t${SAID}\t`),
+    unique('logger', String.raw`\[?${STAMP}\]? \[\d{1,7}\] \[${LOG_LEVEL}\] `),
+    unique('logger', String.raw`${STAMP} +${LOG_LEVEL} (?:[\w:]{1,60}\{[^}\n]{0,200}\}:? ?){0,3}\w+(?:::\w+){1,8}: `),
+    unique('logger', String.raw`${STAMP}(?: \[id=\d{1,9}\])?\t${LOG_LEVEL}\t(?:\S{1,160}(?:\t|: )){0,2}`),
+    unique('logger', String.raw`${STAMP}\t(?:[\w-]{36}|undefined)\t${LOG_LEVEL}\t`),
     unique(
       'chromium',
       String.raw`\[(?:\d{1,9}:){1,2}\d{4}\/\d{6}(?:\.\d{1,6})?:(?<level>[A-Z]{4,7})\d?:[\w./-]{1,200}(?:\(\d{1,6}\)|:\d{1,6})\] ?`,
@@ -124,9 +127,12 @@ function loggers(): Shape[] {
       String.raw`\[${WEEKDAY} ${MONTH} \d\d ${CLOCK} \d{4}\] \[(?:\w{1,30}:)?(?<level>\w{1,10})\] (?:\[pid [^\]\n]{1,60}\] )?(?:\[client [^\]\n]{1,60}\] )?(?:AH\d{5}: )?`,
     ),
     unique('logger', String.raw`\[\d\d-${MONTH}-\d{4} ${CLOCK} [A-Z][\w/]{1,40}\] `),
-    unique('logger', String.raw`\d\d-${MONTH}-\d{4} ${CLOCK} ${SAID}(?: \[[^\]\n]{1,60}\])?(?: [\w.$]{1,160})? `),
+    unique(
+      'logger',
+      String.raw`\d\d-${MONTH}-\d{4} ${CLOCK} ${LOG_LEVEL}(?: \[[^\]\n]{1,60}\])?(?: [\w.$]{1,160})? `,
+    ),
     unique('logger', String.raw`\d{1,7}:[XCSM] \d\d ${MONTH} \d{4} ${CLOCK} (?<level>[-.*#]) `),
-    unique('logger', String.raw`\[Nest\] \d{1,7} +- [\d/., :-]{8,30}(?:[AP]M)? +${SAID} (?:\[[\w ]{1,60}\] )?`),
+    unique('logger', String.raw`\[Nest\] \d{1,7} +- [\d/., :-]{8,30}(?:[AP]M)? +${LOG_LEVEL} (?:\[[\w ]{1,60}\] )?`),
     unique('logger', String.raw`\[?${CLOCK} (?<level>[A-Z]{3})\] `),
     unique(
       'logger',
@@ -134,8 +140,8 @@ function loggers(): Shape[] {
     ),
     unique('logger', String.raw`\d\d-\d\d ${CLOCK} +\d{1,7} +\d{1,7} (?<level>[VDIWEF]) [\w.$:/-]{1,60} *: ?`),
     unique('logger', String.raw`(?<level>[VDIWEF])\/[\w.$-]{1,60} *\( *\d{1,7}\): ?`),
-    // A level in brackets stays: build tools print their own that way.
-    unique('logger', String.raw`\[?${STAMP}\]?:?(?:${thread} +${SAID}:?)?${name}(?: |$|(?=\[))`),
+    // A level in brackets is kept, because build tools label their own errors that way.
+    unique('logger', String.raw`\[?${STAMP}\]?:?(?:${thread} +${LOG_LEVEL}:?)?${name}(?: |$|(?=\[))`),
     shape('clock', String.raw`^\[?\d\d:\d\d:\d\d(?:[.,]\d{1,6})?\]?:? `),
     unique('clock', String.raw`(?:\d{1,2}:\d\d:\d\d [AP]M|\[\d\d:\d\d:\d\d\]) (?=\[|\w+:)`, { unique: 'line' }),
     unique('logger', String.raw`\d{1,2}:\d\d[AP]M (?<level>[A-Z]{3}) `),

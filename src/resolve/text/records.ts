@@ -26,28 +26,28 @@ const STAMPS = [
 const EXPORTED = /^\s+"(?:text|message|msg|log|line)": (".*"),?$/
 const EXPORTED_MIN = 3
 
-/** Unpacks an indented JSON list of log records, as services export it. */
+/** Unpacks a pretty-printed JSON array of log records, as logging services export it. */
 export function unwrapExport(text: Marked): Peeled | undefined {
   const { lines, origins } = text
   if (lines[0] !== '[' || lines.findLast((line) => line !== '') !== ']') return undefined
-  const said = lines.flatMap((line, at) => {
+  const entries = lines.flatMap((line, at) => {
     const value = EXPORTED.exec(line)?.[1]
     return value === undefined
       ? []
-      : parsed(value)
+      : parseString(value)
           .split('\n')
           .map((part) => [part, origins[at] ?? 0] as const)
   })
-  if (said.length < EXPORTED_MIN) return undefined
+  if (entries.length < EXPORTED_MIN) return undefined
   return {
     layer: 'export',
-    lines: said.map(([line]) => line),
-    levels: said.map(() => ''),
-    origins: said.map(([, at]) => at),
+    lines: entries.map(([line]) => line),
+    levels: entries.map(() => ''),
+    origins: entries.map(([, at]) => at),
   }
 }
 
-function parsed(value: string): string {
+function parseString(value: string): string {
   try {
     return String(JSON.parse(value))
   } catch {
@@ -56,55 +56,56 @@ function parsed(value: string): string {
 }
 
 /**
- * Unpacks log records (JSON of pino, bunyan, zap, winston, logstash, journald, Docker; logfmt; TeamCity) into
- * the text that the program would have printed. JSON without level or time counts only when most lines have it.
+ * Unpacks log records (JSON from pino, bunyan, zap, winston, logstash, journald or Docker; logfmt; TeamCity) into the
+ * text that the program would have printed. JSON without a level or timestamp counts as a record only when most lines
+ * look like records.
  */
 export function unwrapRecords({ lines, levels, origins }: Marked): Peeled | undefined {
-  let full = 0
+  let nonBlank = 0
   let likely = 0
   for (const line of lines) {
     if (line === '') continue
-    full += 1
-    if (isLikely(line)) likely += 1
+    nonBlank += 1
+    if (looksLikeRecord(line)) likely += 1
   }
   if (likely === 0) return undefined
-  const most = likely >= full * SHARE_MIN
+  const isMostlyRecords = likely >= nonBlank * SHARE_MIN
   const out: string[] = []
-  const said: Loudness[] = []
-  const from: number[] = []
-  let known = 0
+  const outLevels: Loudness[] = []
+  const outOrigins: number[] = []
+  let unpacked = 0
   for (const [at, line] of lines.entries()) {
-    const fields = isLikely(line) ? fieldsOf(line, most) : undefined
-    if (fields !== undefined) known += 1
-    // Who asks about one record asks about what it says, at whatever level.
-    const level = (full > 1 && fields && levelOf(fields)) || (levels[at] ?? '')
-    for (const part of fields === undefined ? [line] : printed(fields)) {
+    const fields = looksLikeRecord(line) ? fieldsOf(line, isMostlyRecords) : undefined
+    if (fields !== undefined) unpacked += 1
+    // The level of a lone record is ignored: the user is asking about its message, even at a quiet level.
+    const level = (nonBlank > 1 && fields && levelOf(fields)) || (levels[at] ?? '')
+    for (const part of fields === undefined ? [line] : linesOf(fields)) {
       out.push(part)
-      said.push(level)
-      from.push(origins[at] ?? 0)
+      outLevels.push(level)
+      outOrigins.push(origins[at] ?? 0)
     }
   }
-  return known === 0 ? undefined : { layer: 'json', lines: out, levels: said, origins: from }
+  return unpacked === 0 ? undefined : { layer: 'json', lines: out, levels: outLevels, origins: outOrigins }
 }
 
-const isLikely = (line: string): boolean =>
+const looksLikeRecord = (line: string): boolean =>
   line.startsWith('{') ? line.startsWith('{"') && line.endsWith('}') : logfmtOrTeamcity(line)
 
 const logfmtOrTeamcity = (line: string): boolean =>
   line.startsWith('##teamcity[') || (/^[a-z@]\w{0,30}=/.test(line) && / ?(?:level|lvl)=/.test(line))
 
-function fieldsOf(line: string, most: boolean): Fields | undefined {
+function fieldsOf(line: string, isMostlyRecords: boolean): Fields | undefined {
   if (line.startsWith('##teamcity[')) return teamcityFields(line)
-  return line.startsWith('{') ? jsonFields(line, most) : logfmtFields(line)
+  return line.startsWith('{') ? jsonFields(line, isMostlyRecords) : logfmtFields(line)
 }
 
-function jsonFields(line: string, most: boolean): Fields | undefined {
+function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined {
   if (line.length > JSON_LINE_CHARS_MAX) return undefined
   try {
     const value: unknown = JSON.parse(line)
     if (!isFields(value)) return undefined
     const has = (names: readonly string[]): boolean => names.some((name) => name in value)
-    return (has(MESSAGES) || has(ERRORS)) && (most || has(LEVELS) || has(STAMPS)) ? value : undefined
+    return (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS)) ? value : undefined
   } catch {
     return undefined
   }
@@ -119,7 +120,7 @@ const first = (fields: Fields, names: readonly string[]): unknown =>
 
 function levelOf(fields: Fields): Loudness {
   const level = givenLevel(fields)
-  // "reconcile" at level info, and the reason why it did not work beside it.
+  // An info record can still carry a failure: `level=info msg=reconcile err="no such host"`.
   return level === 'quiet' && text(first(fields, ERRORS)).trim().includes(' ') ? 'error' : level
 }
 
@@ -130,8 +131,8 @@ function givenLevel(fields: Fields): Loudness {
   return /^\d$/.test(word) ? numericLoudness(Number(word)) : loudness(word)
 }
 
-/** Returns the stack of a record, else type and message, else its message. */
-function printed(fields: Fields): string[] {
+/** Returns the lines of a record: its stack if it has one, else its error's type and message, else its message. */
+function linesOf(fields: Fields): string[] {
   return messageOf(fields)
     .replace(/\n$/, '')
     .split('\n')
@@ -152,10 +153,10 @@ function messageOf(fields: Fields): string {
   return `${stack === '' ? head : stack}${code === '' ? '' : ` {\n  code: '${code}'\n}`}`
 }
 
-/** Pairs read per line. */
+/** Maximum number of key-value pairs read per line. */
 const PAIRS_MAX = 40
 
-/** Parses `time=... level=error msg="..."`, as slog, logrus and Heroku write it. Linear. */
+/** Parses `time=... level=error msg="..."`, as slog, logrus and Heroku write it. Runs in linear time. */
 function logfmtFields(line: string): Readonly<Record<string, string>> | undefined {
   const fields: Record<string, string> = {}
   let at = 0
@@ -193,12 +194,12 @@ function unquoted(value: string): string {
   }
 }
 
-/** Attributes read per message. */
+/** Maximum number of attributes read per TeamCity message. */
 const ATTRIBUTES_MAX = 12
 
 const ATTRIBUTE = /(?<![\w.])([\w.]{1,40})='((?:[^'|]|\|.){0,8000})'/g
 const ESCAPE = /\|(?:0x([0-9a-fA-F]{4})|(.))/g
-const NAMED: Readonly<Record<string, string>> = { n: '\n', r: '', x: '\u0085', l: '\u2028', p: '\u2029' }
+const ESCAPED_CHARS: Readonly<Record<string, string>> = { n: '\n', r: '', x: '\u0085', l: '\u2028', p: '\u2029' }
 
 /** Parses `##teamcity[message text='...' status='ERROR']` into a log record. */
 function teamcityFields(line: string): Readonly<Record<string, string>> | undefined {
@@ -208,16 +209,16 @@ function teamcityFields(line: string): Readonly<Record<string, string>> | undefi
   let count = 0
   for (const [, name, value] of line.matchAll(ATTRIBUTE)) {
     if (count++ >= ATTRIBUTES_MAX) break
-    values[name ?? ''] = plainText(value ?? '')
+    values[name ?? ''] = unescapeTeamcity(value ?? '')
   }
-  const said = [values['text'], values['message'], values['errorDetails'], values['details'], values['description']]
-  const isLoud = kind === 'testFailed' || kind === 'buildProblem' || kind === 'message'
-  const text = isLoud ? said.filter((part) => part !== undefined && part !== '').join('\n') : ''
-  const status = values['status'] === 'NORMAL' ? 'info' : (values['status'] ?? (isLoud ? 'error' : 'info'))
+  const parts = [values['text'], values['message'], values['errorDetails'], values['details'], values['description']]
+  const hasMessage = kind === 'testFailed' || kind === 'buildProblem' || kind === 'message'
+  const text = hasMessage ? parts.filter((part) => part !== undefined && part !== '').join('\n') : ''
+  const status = values['status'] === 'NORMAL' ? 'info' : (values['status'] ?? (hasMessage ? 'error' : 'info'))
   return { msg: text, level: text === '' ? '' : status }
 }
 
-const plainText = (value: string): string =>
+const unescapeTeamcity = (value: string): string =>
   value.replaceAll(ESCAPE, (_, hex: string | undefined, char: string | undefined) =>
-    hex === undefined ? (NAMED[char ?? ''] ?? char ?? '') : String.fromCharCode(Number.parseInt(hex, 16)),
+    hex === undefined ? (ESCAPED_CHARS[char ?? ''] ?? char ?? '') : String.fromCharCode(Number.parseInt(hex, 16)),
   )

@@ -1,12 +1,12 @@
 import type { Placed } from './log-level.ts'
 
-/** Widths of terminals, in columns. */
+/** Range of plausible terminal widths, in columns. */
 const WIDTH_MIN = 60
 const WIDTH_MAX = 320
-/** Widths for which one full line is enough. */
-const USUAL = new Set([80, 100, 120, 132, 140, 160])
-/** Drawn lines, which end at the width by themselves. */
-const RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$)/
+/** Widths so common that a single full-width row is enough evidence of wrapping. */
+const COMMON_WIDTHS = new Set([80, 100, 120, 132, 140, 160])
+/** Horizontal rules, which fill the width without being wrapped. */
+const HORIZONTAL_RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$)/
 /** Rows of a table. */
 const TABLE = /\S {3,}\S.* {3,}\S/
 /** Starts of lines that do not continue the row above. */
@@ -19,26 +19,33 @@ export function rejoin(text: Placed): Placed {
   let width = 0
   for (const line of lines) {
     if (line.length > WIDTH_MAX) return text
-    if (line.length > width && !RULE.test(line)) width = line.length
+    if (line.length > width && !HORIZONTAL_RULE.test(line)) width = line.length
   }
   if (width < WIDTH_MIN) return text
-  const runsOn = (at: number): boolean => {
+  const isWrapped = (at: number): boolean => {
     const line = lines[at] ?? ''
     const next = lines[at + 1]
-    return line.length === width && !RULE.test(line) && !TABLE.test(line) && next !== undefined && !isOwn(line, next)
+    return (
+      line.length === width &&
+      !HORIZONTAL_RULE.test(line) &&
+      !TABLE.test(line) &&
+      next !== undefined &&
+      !startsNewLine(line, next)
+    )
   }
-  const full = lines.flatMap((_, at) => (runsOn(at) ? [at] : []))
-  if (full.length === 0 || (full.length === 1 && !USUAL.has(width))) return text
+  const wrapped = lines.flatMap((_, at) => (isWrapped(at) ? [at] : []))
+  if (wrapped.length === 0 || (wrapped.length === 1 && !COMMON_WIDTHS.has(width))) return text
   const out: string[] = []
-  const from: number[] = []
+  const outOrigins: number[] = []
   for (let at = 0; at < lines.length; at++) {
     let row = lines[at] ?? ''
-    from.push(origins[at] ?? 0)
-    while (runsOn(at)) row += lines[++at] ?? ''
+    outOrigins.push(origins[at] ?? 0)
+    while (isWrapped(at)) row += lines[++at] ?? ''
     out.push(row)
   }
-  return { lines: out, origins: from }
+  return { lines: out, origins: outOrigins }
 }
 
-/** A row that begins like the one above has a prefix, and is a line of its own. */
-const isOwn = (row: string, next: string): boolean => OWN_LINE.test(next) || next.slice(0, 3) === row.slice(0, 3)
+/** Returns whether `next` is a line of its own. Two rows that start alike are taken to share a log prefix. */
+const startsNewLine = (row: string, next: string): boolean =>
+  OWN_LINE.test(next) || next.slice(0, 3) === row.slice(0, 3)

@@ -1,6 +1,6 @@
 /**
- * Reasons of the operating system and the shell, as glibc and bash print them in other languages. Fixes are shared
- * with the English words.
+ * Operating system and shell error messages, as glibc and bash print them in other languages. Fixes are shared under
+ * the English wording.
  */
 const REASONS: Readonly<Record<string, string>> = {
   'No such file or directory':
@@ -19,16 +19,16 @@ const REASONS: Readonly<Record<string, string>> = {
 const ENGLISH = Object.keys(REASONS)
 const ALL = new RegExp(
   Object.values(REASONS)
-    .map((said) => `(${said})`)
+    .map((translations) => `(${translations})`)
     .join('|'),
   'g',
 )
 
-/** Longer texts are logs of CI services, which speak English. UTF-16 units. */
+/** Longer texts are not translated: they are CI logs, which are in English. UTF-16 units. */
 const CHARS_MAX = 200_000
 
-/** Returns a text with these reasons in English. */
+/** Replaces localized system error messages with their English originals. */
 export const translated = (text: string): string =>
   text.length > CHARS_MAX
     ? text
-    : text.replaceAll(ALL, (said: string, ...groups: unknown[]) => ENGLISH[groups.indexOf(said)] ?? said)
+    : text.replaceAll(ALL, (match: string, ...groups: unknown[]) => ENGLISH[groups.indexOf(match)] ?? match)
