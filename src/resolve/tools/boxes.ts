@@ -1,7 +1,7 @@
 import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
-/** Reads a chain of `  × what`, `  ├─▶ because`, `  ╰─▶ because of this`, whose last link is the root cause. */
-const linked: More = (draft, lines, at) => {
+/** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
+const readArrowChain: More = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^\s{0,40}(?:[│├╰|`]|$)|^\s{3,}(?!help: |note: |hint: )\S/, 60)
   const block = lines.slice(at + 1, end)
   const stop = block.findIndex(
@@ -10,11 +10,12 @@ const linked: More = (draft, lines, at) => {
   const links = [draft.message]
   for (const line of stop < 0 ? block : block.slice(0, stop)) {
     const link = /^\s{0,40}(?:├─▶|╰─▶|\|->|`->|├─>|╰─>) (?: {1,4}[×x] )?(.{1,600})$/.exec(line)?.[1]
-    const more = /^\s{0,40}(?:[│|] {1,40}| {2})([^\s│|].{0,600})$/.exec(line)?.[1]
+    const continuation = /^\s{0,40}(?:[│|] {1,40}| {2})([^\s│|].{0,600})$/.exec(line)?.[1]
     const last = links.at(-1) ?? ''
     if (link !== undefined) links.push(link)
-    // Goes on where the line before it was broken: a word cut in two has no blank.
-    else if (more !== undefined) links[links.length - 1] = `${last}${/[/-]$/.test(last) ? '' : ' '}${more}`
+    // Continues a wrapped line. No space is added after a break at `/` or `-`.
+    else if (continuation !== undefined)
+      links[links.length - 1] = `${last}${/[/-]$/.test(last) ? '' : ' '}${continuation}`
   }
   const place = findBelow(lines, at + 1, /^\s{0,40}(?:,-|╭─)+\[\s?([^\s\]]{1,300}?):(\d{1,7}):\d{1,7}\s?\]/, 60)
   const above = lines.slice(Math.max(0, at - 2), at).findLast((line) => line !== '') ?? ''
@@ -22,9 +23,9 @@ const linked: More = (draft, lines, at) => {
     /^(?:Error: )?((?:ERR_PNPM_|[A-Z]{2,8}_)[A-Z0-9_]{2,60}|[a-z][\w-]{1,40}(?:::[\w-]{1,60}){1,4})\s*$/.exec(
       above,
     )?.[1]
-  const isNamed = code !== undefined || lines[at]?.startsWith('Error: ') || /^Error: [a-z-]+$/.test(above)
-  if (links.length === 1 && !place && !isNamed) return undefined
-  // oxlint names its rule, `eslint(no-debugger): `, and has a summary below a syntax error.
+  const isLabelled = code !== undefined || lines[at]?.startsWith('Error: ') || /^Error: [a-z-]+$/.test(above)
+  if (links.length === 1 && !place && !isLabelled) return undefined
+  // oxlint names the rule, as in `eslint(no-debugger): `, and prints a summary below a syntax error.
   const isOxlint =
     /^[a-z][\w-]{1,40}\([\w/-]{1,60}\): /.test(draft.message) ||
     findBelow(lines, at + 1, /^Found \d+ warnings? and \d+ errors?\.$/, 12)
@@ -49,55 +50,55 @@ const linked: More = (draft, lines, at) => {
   }
 }
 
-/** Reads `error: what`, `  cause: because`, `  cause: because of this`, as uv prints it. */
-const caused: More = (draft, lines, at) => {
+/** Reads uv's chain of `error: message`, `  cause: cause`, `  cause: root cause`. */
+const readCauseList: More = (draft, lines, at) => {
   if (!lines[at + 1]?.startsWith('  cause: ')) return undefined
   const end = endOf(lines, at + 1, /^ {2}cause: |^ {3,}\S/, 60)
   const block = lines.slice(at + 1, end)
   const root = block.slice(block.findLastIndex((line) => line.startsWith('  cause: ')))
-  // A parser quotes the source, and says below it what is wrong.
-  const said = root.filter((line) => !/^[\s\d]+\|/.test(line)).map((line) => line.replace(/^ {2}cause:/, '').trim())
-  const message = said.join(' ').slice(0, 600)
-  // The reason of the operating system does not say what was tried.
+  // A parse error quotes the source first and explains the problem below it.
+  const parts = root.filter((line) => !/^[\s\d]+\|/.test(line)).map((line) => line.replace(/^ {2}cause:/, '').trim())
+  const message = parts.join(' ').slice(0, 600)
+  // An OS error alone does not say which operation failed, so another rule reads the first line instead.
   return /\(os error \d+\)$/.test(message) ? undefined : { ...draft, message, end }
 }
 
-/** Reads an error of Terraform: a title, a place, the source, and an explanation. */
-const titled: More = (draft, lines, at) => {
-  const view = (line: string): string => line.replace(/^[│╷╵] ?/, '')
+/** Reads a Terraform error: title, location, source excerpt and explanation. */
+const readTerraformError: More = (draft, lines, at) => {
+  const unboxed = (line: string): string => line.replace(/^[│╷╵] ?/, '')
   const end = endOf(lines, at + 1, /^(?!│? ?(?:Error|Warning): |exit status|╵|For more help)/, 60)
-  const below = lines.slice(at + 1, end).map(view)
+  const below = lines.slice(at + 1, end).map(unboxed)
   const place = below
     .map((line) => /^\s{2,4}(?:on|with) (\S{1,200})(?: line (\d{1,6})|,)/.exec(line))
     .find((hit) => hit !== null)
-  const said = below.filter((line) => !/^\s{2,4}(?:on|with) \S|^\s{1,8}\d{1,6}: |^\s+[├│]/.test(line))
-  const from = said.findIndex((line) => line.trim() !== '')
-  const to = said.findIndex((line, row) => row > from && line.trim() === '')
-  // One paragraph says it; what follows is advice.
-  const words =
+  const explanation = below.filter((line) => !/^\s{2,4}(?:on|with) \S|^\s{1,8}\d{1,6}: |^\s+[├│]/.test(line))
+  const from = explanation.findIndex((line) => line.trim() !== '')
+  const to = explanation.findIndex((line, row) => row > from && line.trim() === '')
+  // The first paragraph explains the error; the rest is advice.
+  const paragraph =
     from < 0
       ? ''
-      : said
+      : explanation
           .slice(from, to < 0 ? undefined : to)
           .map((line) => line.trim())
           .join(' ')
-  // `Error: message` alone is printed by many programs.
-  const isOwn =
+  // Many programs print `Error: message`, so more evidence of Terraform is needed.
+  const isTerraform =
     place ||
     /Terraform|OpenTofu|state lock|^Backend |^Module not installed|^Inconsistent dependency|^Initialization required/.test(
       draft.message,
     )
   const isLikely =
     from === 1 &&
-    /^[^#]/.test(words) &&
+    /^[^#]/.test(paragraph) &&
     /^(?:Failed to |Error |Unsupported |Invalid |Required |No |Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(
       draft.message,
     )
-  if (!isOwn && !isLikely) return undefined
-  const first = /^.{10,400}?[.!:](?= [A-Z]|$)/.exec(words)?.[0] ?? words.slice(0, 400)
+  if (!isTerraform && !isLikely) return undefined
+  const firstSentence = /^.{10,400}?[.!:](?= [A-Z]|$)/.exec(paragraph)?.[0] ?? paragraph.slice(0, 400)
   return {
     ...draft,
-    message: /^$|:$/.test(first) ? draft.message : `${draft.message}: ${first}`,
+    message: /^$|:$/.test(firstSentence) ? draft.message : `${draft.message}: ${firstSentence}`,
     ...(place?.[2] === undefined ? {} : { file: place[1], line: Number(place[2]) }),
     weight: draft.message.startsWith('Terraform encountered problems') ? 40 : 90,
     end,
@@ -108,7 +109,7 @@ const LABEL =
   /^(?:E\d{3}|\d{3}|notarget|notsup|ERESOLVE|enoent|peer|nospc|engine|network|audit|JSON\.parse|EINVALIDPACKAGENAME)\b\s*/
 const SKIP =
   /^(?:errno|syscall|path|dest|file|cwd|command|code|signal|workspace|location|stack|host|port|hostname)\b|^A complete log|^\s*$|^Lifecycle script|^in workspace|^at location/
-/** Errors of other programs that npm quotes, the most specific first. */
+/** Other programs' errors that npm quotes, most specific first. */
 const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
   ['gcc', /^\S{1,300}:\d+:\d+: (?:fatal )?error: (.{3,400})$/],
   [
@@ -122,29 +123,29 @@ const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
 ]
 
 /** Reads a block of `npm error` or `npm ERR!` lines as one error. */
-const block: More = (draft, lines, at) => {
+const readNpmBlock: More = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^\s*npm |^\s*$/, 200)
   const messages = lines
     .slice(at, end)
     .flatMap((line) => /^\s*npm (?:error|ERR!)(?: (.*)|$)/.exec(line)?.[1]?.trim() ?? [])
-    // Pasted as one line, the message stands beside its code.
+    // When the block is pasted as one line, the message follows the code.
     .flatMap((line) => /^(code E[A-Z\d]+) (\S.*)/.exec(line)?.slice(1) ?? line)
   const codes = messages.flatMap((line, row) => (/^code\s+\S+$/.test(line) ? [row] : []))
   // The next failure begins with its code.
-  const own = messages.slice(
+  const firstFailure = messages.slice(
     0,
     codes.find((row) => row > (codes[0] ?? 0) && messages[row] !== messages[codes[0] ?? 0]),
   )
-  const code = own[codes[0] ?? -1]?.replace(/^code\s+/, '')
-  const said = own.filter((line) => !SKIP.test(line))
-  const [message = ''] = said
+  const code = firstFailure[codes[0] ?? -1]?.replace(/^code\s+/, '')
+  const details = firstFailure.filter((line) => !SKIP.test(line))
+  const [message = ''] = details
     .map((line) => line.replace(LABEL, '').replace(/ while parsing ['"].*$/s, ''))
     .filter((line) => line !== '')
   const found = { ...draft, message, end }
-  // npm repeats the exit code of what it ran: the reason stands above.
+  // npm only repeats the exit code of the script it ran; the cause is in that script's output.
   if (/^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '') || (code === undefined && message === '')) {
     const quoted = QUOTED.flatMap(([tool, pattern]) =>
-      said.flatMap(
+      details.flatMap(
         (line) =>
           pattern
             .exec(line)
@@ -154,7 +155,7 @@ const block: More = (draft, lines, at) => {
     )[0]
     return { ...found, message: message || 'Lifecycle script failed', weight: 30, wrapper: true, cause: quoted }
   }
-  const operation = own.map((line) => /^syscall\s+(\w+)/.exec(line)?.[1]).find((one) => one !== undefined)
+  const operation = firstFailure.map((line) => /^syscall\s+(\w+)/.exec(line)?.[1]).find((one) => one !== undefined)
   return { ...found, code, operation, weight: code === undefined ? 82 : 90 }
 }
 
@@ -168,7 +169,7 @@ export const boxes: readonly Tool[] = [
     versions: { npm: /\bnpm(?:@|\/| version )<V>/ },
     family: 'javascript',
     language: 'javascript',
-    errors: [[/^\s*npm (?:error|ERR!)/, block]],
+    errors: [[/^\s*npm (?:error|ERR!)/, readNpmBlock]],
   },
   {
     names: 'uv pnpm swc oxlint',
@@ -176,9 +177,9 @@ export const boxes: readonly Tool[] = [
     errors: [
       [
         /^(?:\s{0,6}×|\s{1,8}x|Error: {3}[×x]) (?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
-        linked,
+        readArrowChain,
       ],
-      [/^error: \S/, caused],
+      [/^error: \S/, readCauseList],
     ],
   },
   {
@@ -189,7 +190,7 @@ export const boxes: readonly Tool[] = [
     isCompiler: true,
     errors: [
       [/^(?:Terraform|OpenTofu) has no command named (?<name>"[^"]{1,80}")/, 'there is no command named $<name>'],
-      [/^(?:[│╷╵>] ?)?Error: (?<message>.{3,300})$/, titled],
+      [/^(?:[│╷╵>] ?)?Error: (?<message>.{3,300})$/, readTerraformError],
     ],
   },
 ]

@@ -1,17 +1,17 @@
 import { continued, type More, type Tool } from '../parse/tool.ts'
 
-/** Reads the message from the JSON result of a task. */
-const result: More = (draft, lines, at) => {
+/** Reads the message from the JSON result of an Ansible task. */
+const readTaskResult: More = (draft, lines, at) => {
   const text = lines.slice(at, at + 40).join('\n')
-  const said = ['msg', 'stderr', 'module_stderr', 'reason'].flatMap((field) => {
+  const candidates = ['msg', 'stderr', 'module_stderr', 'reason'].flatMap((field) => {
     const value = new RegExp(`"${field}": "((?:[^"\\\\\\n]|\\\\.){1,2000})`).exec(text)?.[1]?.replaceAll('\\"', '"')
     return value?.split(/\\[nrt]/).find((line) => line.trim() !== '') ?? []
   })
-  const message = said.find((one) => !/^(?:non-zero return code|MODULE FAILURE|All items completed)/.test(one))
-  return { ...draft, message: message ?? said[0] ?? draft.message }
+  const message = candidates.find((one) => !/^(?:non-zero return code|MODULE FAILURE|All items completed)/.test(one))
+  return { ...draft, message: message ?? candidates[0] ?? draft.message }
 }
 
-/** Command-line tools of cloud providers, and Ansible. */
+/** Cloud provider CLIs and Ansible. */
 export const clouds: readonly Tool[] = [
   {
     names: 'aws',
@@ -20,7 +20,7 @@ export const clouds: readonly Tool[] = [
       /(?:^|: )(?<message>(?:Unable to locate credentials|Could not connect to the endpoint URL|Partial credentials found|You must specify a region|The config profile \(.{1,80}\) could not|Error loading SSO Token|Error when retrieving token from sso: Token has expired|The SSO session|Could not load credentials from any providers).{0,300})/,
     ],
   },
-  // `ERROR: (gcloud.compute.instances.create) message`: the command in parentheses; az puts its code there.
+  // `ERROR: (gcloud.compute.instances.create) message`: gcloud puts the command in parentheses, az the error code.
   {
     names: 'gcloud',
     errors: [
@@ -42,7 +42,7 @@ export const clouds: readonly Tool[] = [
     errors: [
       [
         /^(?:fatal|failed): \[[^\]\n]{1,200}\](?: \([^\n]{1,300}?\))?: (?:(?<type>FAILED|UNREACHABLE)! )?=> (?<message>.*)$/,
-        result,
+        readTaskResult,
       ],
       /^(?:ERROR! |\[ERROR\]: )(?<message>(?!Task failed: Module failed|- ).{3,600})/,
     ],

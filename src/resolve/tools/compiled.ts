@@ -5,8 +5,8 @@ import type { Draft } from '../occurrence.ts'
 const LINT = /#!?\[(?:warn|deny|allow|forbid|expect)\((clippy::[\w:]+)\)\]|-[DWF] (clippy::[\w-]+)/
 const rust = { family: 'rust', language: 'rust', isCompiler: true } as const
 
-/** Reads the place and the lint from the lines below a diagnostic. */
-const diagnosed: More = (draft, lines, at) => {
+/** Reads the location and the lint name from the lines below a diagnostic. */
+const readDiagnostic: More = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^(?!##\[|(?:error|warning)\b)./, 120)
   const below = lines.slice(at + 1, end)
   const place = findBelow(lines, at + 1, /^\s*--> (\S.*?):(\d+):\d+$/, Math.min(5, end - at - 1))
@@ -17,8 +17,8 @@ const diagnosed: More = (draft, lines, at) => {
   )
   const lint = (hit?.[1] ?? hit?.[2])?.replaceAll('-', '_')
   const tool = lint === undefined && !draft.code?.startsWith('clippy') ? 'rustc' : 'clippy'
-  // What the linker said stands in a note.
-  const link = draft.message.startsWith('linking with ')
+  // The linker's own error is in a note.
+  const linkerError = draft.message.startsWith('linking with ')
     ? findBelow(
         lines,
         at + 1,
@@ -26,8 +26,8 @@ const diagnosed: More = (draft, lines, at) => {
         end - at,
       )
     : null
-  const cause: Draft | undefined = link
-    ? { ...draft, tool: 'ld', language: 'c', message: link[1] ?? '', weight: 94 }
+  const cause: Draft | undefined = linkerError
+    ? { ...draft, tool: 'ld', language: 'c', message: linkerError[1] ?? '', weight: 94 }
     : undefined
   return {
     ...draft,
@@ -41,47 +41,50 @@ const diagnosed: More = (draft, lines, at) => {
 }
 
 /** Reads a chain of `Caused by:`, whose last reason is the root cause. */
-const chained: More = (draft, lines, at) => {
+const readCauseChain: More = (draft, lines, at) => {
   let end = at + 1
   let [message, start]: [string | undefined, number] = [undefined, at]
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
     const isReason = /^\s*Caused by:$/.test(lines[next] ?? '') || /^\s*thread '.*panicked at /.test(lines[next] ?? '')
-    // Long messages of panics begin with an empty line.
-    const said = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
-    const reason = isReason ? (said ?? '').trim().replace(/^\d{1,3}: /, '') : ''
+    // Long panic messages begin with an empty line.
+    const firstLine = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
+    const reason = isReason ? (firstLine ?? '').trim().replace(/^\d{1,3}: /, '') : ''
     if (reason === '' || reason.startsWith("process didn't exit successfully")) continue
     message = reason
     start = next + 1
     end = next + 2
   }
   if (message === undefined && draft.message.startsWith('failed to run custom build command'))
-    [message, start, end] = lastSaid(lines, at)
+    [message, start, end] = lastBuildScriptLine(lines, at)
   const panic =
     message === undefined
       ? undefined
       : findBelow(lines, at + 1, /^\s*thread '.*panicked at (\S.*?):(\d+):\d+:?$/, end - at - 1)
   const place = panic ? { tool: 'rust', type: 'panic', file: panic[1], line: Number(panic[2]) } : {}
   return message === undefined
-    ? OWN.test(draft.message)
+    ? CARGO_MESSAGE.test(draft.message)
       ? draft
       : undefined
     : { ...draft, end, cause: { ...draft, ...place, message, weight: 90, start, end } }
 }
-/** Returns the last words of a build script, which cargo prints below `--- stdout` and `--- stderr`. */
-function lastSaid(lines: readonly string[], at: number): [message: string | undefined, start: number, end: number] {
+/** Returns the last message of a build script, whose output cargo prints below `--- stdout` and `--- stderr`. */
+function lastBuildScriptLine(
+  lines: readonly string[],
+  at: number,
+): [message: string | undefined, start: number, end: number] {
   const from = lines.findIndex((line, row) => row > at && row < at + 8 && /^\s*--- std(?:out|err)$/.test(line))
   const end = from < 0 ? at : endOf(lines, from, /^(?!(?:warning|error): )/, 400)
   const last = lines.slice(from, end).findLastIndex((line) => /^\s*(?!cargo:|--- |note: )[^=\s]+ \S/.test(line))
-  // Before Rust 1.73 the message stood on the same line.
-  const said = lines[from + last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
-  return from < 0 || last < 0 ? [undefined, at, at + 1] : [said, from + last, from + last + 1]
+  // Before Rust 1.73 the message was on the same line as "panicked at".
+  const text = lines[from + last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
+  return from < 0 || last < 0 ? [undefined, at, at + 1] : [text, from + last, from + last + 1]
 }
-/** Errors of cargo and rustup without a chain. */
-const OWN =
+/** Messages that are recognizable as cargo's or rustup's even without a `Caused by:` chain. */
+const CARGO_MESSAGE =
   /^(?:failed to (?:run custom|parse|select|load|get |download|fetch|verify|read|resolve|open|update)|no matching package|package `|the (?:lock file|package|manifest|option `)|feature |invalid (?:character|type|table|key)|could not (?:find `|execute|parse|load)|no (?:bin|example|test|targets?|override|matching|packages?) |cannot (?:find|specify|install|update)|toolchain '|component '|target '|found a virtual|manifest path|duplicate key|package ID|two packages|rustc \S+ is not supported|checksum for|cyclic package)/
 
-/** Reads a panic or fatal error of Go with its stack. */
-const stopped: More = (draft, lines, at) => {
+/** Reads a Go panic or fatal error with its stack. */
+const readGoPanic: More = (draft, lines, at) => {
   const end = endOf(
     lines,
     at + 1,
@@ -93,7 +96,7 @@ const stopped: More = (draft, lines, at) => {
   return isDump || type === 'panic' ? { ...draft, type, weight: 95, end } : undefined
 }
 /** Returns whether the test that printed a line passed. */
-const isPassed = (lines: readonly string[], at: number): boolean => {
+const isFromPassingTest = (lines: readonly string[], at: number): boolean => {
   const above = lines
     .slice(Math.max(0, at - 30), at)
     .findLast((line) => /^\s*--- (?:PASS|FAIL|SKIP)|^=== (?:RUN|NAME|CONT) /.test(line))
@@ -136,9 +139,9 @@ export const compiled: readonly Tool[] = [
       ],
       [
         /^\s*error(?:\[(?<code>[A-Z]?\w+(?:::\w+)*)\])?: (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).*)$/,
-        diagnosed,
+        readDiagnostic,
       ],
-      // A `Result` that came out of main, as `{:?}` prints it.
+      // An `Err` returned from `main`, printed with `{:?}`.
       [
         /^Error: (?:(?<type>[A-Z]\w*) \{ .*?\bmessage: "(?<message>.*?)" \}|"(?<message>.*)")$/,
         (draft, lines, at) => ({
@@ -157,7 +160,7 @@ export const compiled: readonly Tool[] = [
       [/^Diff in (?<file>\S{1,300}\.rs)(?::| at line )(?<line>\d{1,7}):$/, 'Diff in $<file>'],
       [
         /^(?:error|Error): (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).+)$/,
-        chained,
+        readCauseChain,
       ],
     ],
   },
@@ -167,8 +170,8 @@ export const compiled: readonly Tool[] = [
     language: 'go',
     isCompiler: true,
     errors: [
-      [/^\s*panic: (?<message>.*?)(?: \[recovered(?:, repanicked)?\])?$/, stopped],
-      [/^fatal error: (?<message>.*)$/, stopped],
+      [/^\s*panic: (?<message>.*?)(?: \[recovered(?:, repanicked)?\])?$/, readGoPanic],
+      [/^fatal error: (?<message>.*)$/, readGoPanic],
       [
         /^WARNING: DATA RACE$/,
         (draft, lines, at) => ({
@@ -179,14 +182,15 @@ export const compiled: readonly Tool[] = [
           end: endOf(lines, at + 1, /^(?!={10})/, 80),
         }),
       ],
-      // The compiler gives the column, tests are indented: what has neither is a line that a program logged.
+      // Compiler errors have a column and test failures are indented; a line with neither is just a program's log
+      // output.
       [
         /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \(truncated\))?$/,
         (draft, lines, at) => continued({ ...draft, firstWins: true }, lines, at),
       ],
       [
         /^\s+(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}): (?<message>.+)$/,
-        (draft, lines, at) => ({ ...draft, firstWins: true, weight: isPassed(lines, at) ? 0 : 90 }),
+        (draft, lines, at) => ({ ...draft, firstWins: true, weight: isFromPassingTest(lines, at) ? 0 : 90 }),
       ],
       [
         /^go: (?<message>(?!finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
@@ -201,7 +205,7 @@ export const compiled: readonly Tool[] = [
       /^(?<message>(?:no Go files in|pattern \S{1,200}: |build constraints exclude all|no required module provides|cannot find (?:package|module|main)|package \S{1,200}(?: is not in|:| provided)|found packages|missing go\.sum|verifying \S{1,200}: |ambiguous import).*)$/,
       /^\s+imports \S{1,300}: (?<message>import .*)$/,
     ],
-    // The compiler puts no name into quotes.
+    // The Go compiler does not quote names.
     wording: [
       [/^(undefined: |declared (?:and|but) not used: )(\S{1,200})$/, "$1'$2'"],
       [/^(\S{1,200}) declared (?:and|but) not used$/, "declared and not used: '$1'"],

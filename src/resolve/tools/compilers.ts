@@ -1,6 +1,6 @@
 import { endOf, findBelow, type More, type Tool, type Wording } from '../parse/tool.ts'
 
-/** Compilers by the extension of the file, with the language. */
+/** Compiler and language by file extension. */
 const COMPILERS: Readonly<Record<string, readonly [tool: string, language: string]>> = {
   java: ['javac', 'java'],
   kt: ['kotlinc', 'kotlin'],
@@ -13,21 +13,21 @@ const COMPILERS: Readonly<Record<string, readonly [tool: string, language: strin
   m: ['clang', 'objective-c'],
 }
 const CPP = /\.(?:cc|cpp|cxx|c\+\+|hh|hpp|hxx|ipp|tpp)$|\/c\+\+\//
-const OTHERS = /\.(?:pyi?|[cm]?[jt]sx?|vue|svelte|rs|go|rb|php|pl|exs?|erl)$/
+const OTHER_LANGUAGES = /\.(?:pyi?|[cm]?[jt]sx?|vue|svelte|rs|go|rb|php|pl|exs?|erl)$/
 const PLACE = String.raw`^\s*(?:e: |\[(?:error|ERROR)\] |(?::[\w-]{1,60}){1,6}(?=\/))?(?<file>(?:\/?[A-Za-z]:)?[^\s:(][^:\n(]{0,300}):(?<line>\d{1,7})(?::\d{1,6})?: `
-const SAID = String.raw`(?<message>(?!runtime error).*?)(?: \[(?<code>-W[\w=+,-]{1,120})\])?$`
+const MESSAGE = String.raw`(?<message>(?!runtime error).*?)(?: \[(?<code>-W[\w=+,-]{1,120})\])?$`
 
-/** Includes the source, carets and notes below a diagnostic. */
-const compiled: More = (draft, lines, at) => {
+/** Identifies the compiler, and extends a diagnostic over the source excerpt and carets below it. */
+const readDiagnostic: More = (draft, lines, at) => {
   const { code, file = '', message } = draft
-  if (OTHERS.test(file)) return undefined
-  const ending = /\.(\w{1,6})$/.exec(file)?.[1]?.toLowerCase() ?? ''
+  if (OTHER_LANGUAGES.test(file)) return undefined
+  const extension = /\.(\w{1,6})$/.exec(file)?.[1]?.toLowerCase() ?? ''
   const isClang =
     findBelow(lines, at + 1, /^\d{1,6} (?:errors?|warnings?)(?: and \d{1,6} \w+)? generated\b/, 80) !== undefined
   const [tool, language] =
-    COMPILERS[ending] ?? (CPP.test(file) ? [isClang ? 'clang++' : 'g++', 'c++'] : [isClang ? 'clang' : 'gcc', 'c'])
+    COMPILERS[extension] ?? (CPP.test(file) ? [isClang ? 'clang++' : 'g++', 'c++'] : [isClang ? 'clang' : 'gcc', 'c'])
   const end = endOf(lines, at + 1, /^\s+\S|^[^\s:]+ [^:]*$/, 14)
-  // javac names what it looked for on a line of its own.
+  // javac prints the missing symbol on a separate line.
   const symbol =
     message === 'cannot find symbol' ? findBelow(lines, at + 1, /^\s+symbol: {1,4}(\S.{0,300})$/, 5)?.[1] : undefined
   return {
@@ -40,12 +40,13 @@ const compiled: More = (draft, lines, at) => {
   }
 }
 
-const MICROSOFT = String.raw`^\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
-const PROJECT = String.raw`(?: \[[^\]\n]{1,400}\])?$`
-const DOTNET = '(?:CS|MSB|NU|NETSDK|FS|BC|CA|IDE|RZ|IL|MC|XA)\\d{4,5}'
+/** The start of an MSBuild diagnostic: `1>Cart.cs(12,5): ` or `CSC : `. */
+const MSBUILD_LOCATION = String.raw`^\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
+const PROJECT_SUFFIX = String.raw`(?: \[[^\]\n]{1,400}\])?$`
+const DOTNET_CODE = '(?:CS|MSB|NU|NETSDK|FS|BC|CA|IDE|RZ|IL|MC|XA)\\d{4,5}'
 
-/** One wording for the same error of gcc, clang and linkers. */
-const c: readonly Wording[] = [
+/** Normalizes the different wordings that gcc, clang and linkers use for the same error. */
+const C_WORDING: readonly Wording[] = [
   [/[‘’`](?=[^‘’'`\n]{0,300}[’'])|’/g, "'"],
   [/ ?(?:\{aka [^}\n]{1,300}\}|\(aka [^)\n]{1,300}\))/g, ''],
   [
@@ -74,18 +75,18 @@ export const compilers: readonly Tool[] = [
     isCompiler: true,
     errors: [
       [
-        new RegExp(`${MICROSOFT}error (?<code>${DOTNET}) ?: (?<message>.*?)${PROJECT}`),
+        new RegExp(`${MSBUILD_LOCATION}error (?<code>${DOTNET_CODE}) ?: (?<message>.*?)${PROJECT_SUFFIX}`),
         (draft) => ({ ...draft, weight: /^MSB(?:3073|3721|4181|8066)$/.test(draft.code ?? '') ? 40 : 92 }),
       ],
-      // A row of the error list of Visual Studio, copied.
-      new RegExp(`^Error\\t(?<code>${DOTNET})\\t(?<message>[^\\t]{3,2000})`),
+      // A row copied from Visual Studio's Error List.
+      new RegExp(`^Error\\t(?<code>${DOTNET_CODE})\\t(?<message>[^\\t]{3,2000})`),
       [
         /^\s+Error Message:$/,
         (draft, lines, at) => ({ ...draft, type: 'assertion', message: (lines[at + 1] ?? '').trim(), end: at + 2 }),
       ],
       /^(?<message>(?:Could not execute because the|Couldn't find a project|It was not possible to find any installed|Process terminated\.|Stack overflow\.).*)$/,
       /^(?<message>The framework '[\w.]{1,80}', version '[^'\n]{1,40}').*/,
-      // Since .NET 6 the framework stands below.
+      // Since .NET 6, the required framework is named on a later line.
       [
         /^(?:Message: )?(?<message>You must install (?:or update )?\.NET.*)$/,
         (draft, lines, at) => {
@@ -94,14 +95,18 @@ export const compilers: readonly Tool[] = [
         },
       ],
     ],
-    warnings: [new RegExp(`${MICROSOFT}warning (?<code>${DOTNET}) ?: (?<message>.*?)${PROJECT}`)],
+    warnings: [new RegExp(`${MSBUILD_LOCATION}warning (?<code>${DOTNET_CODE}) ?: (?<message>.*?)${PROJECT_SUFFIX}`)],
   },
   {
     names: 'msvc cl link',
     family: 'c',
     language: 'c++',
     isCompiler: true,
-    errors: [new RegExp(`${MICROSOFT}(?:fatal )?error (?<code>(?:C|LNK|D|RC)\\d{4}): (?<message>.*?)${PROJECT}`)],
+    errors: [
+      new RegExp(
+        `${MSBUILD_LOCATION}(?:fatal )?error (?<code>(?:C|LNK|D|RC)\\d{4}): (?<message>.*?)${PROJECT_SUFFIX}`,
+      ),
+    ],
   },
   {
     names: 'gcc g++ clang clang++ cc swiftc',
@@ -113,18 +118,18 @@ export const compilers: readonly Tool[] = [
     family: 'c',
     isCompiler: true,
     errors: [
-      [new RegExp(`${PLACE}(?:fatal error|error|Error|Fatal error): ${SAID}`), compiled],
+      [new RegExp(`${PLACE}(?:fatal error|error|Error|Fatal error): ${MESSAGE}`), readDiagnostic],
       [
         /^e: (?:file:\/\/(?:\/(?=[A-Z]:))?)?(?<file>[^\n(]{1,300}\.kts?): ?\(?(?<line>\d{1,7})[:,] ?\d{1,6}\)?:? (?<message>.*)$/,
-        compiled,
+        readDiagnostic,
       ],
-      // As xcpretty and xcbeautify print them.
-      [/^❌ {1,2}(?<file>\/[^:\n]{1,300}):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/, compiled],
-      // The driver itself: `gcc: error: unrecognized command-line option`.
+      // The format of xcpretty and xcbeautify.
+      [/^❌ {1,2}(?<file>\/[^:\n]{1,300}):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/, readDiagnostic],
+      // The compiler driver's own errors: `gcc: error: unrecognized command-line option`.
       /^(?:\S{0,200}\/)?(?:cc1(?:plus)?|(?<tool>gcc|g\+\+|c\+\+|cc|clang\+\+|clang|nvcc|gfortran)(?:-\d{1,2})?(?:\.exe)?): (?:fatal )?error: (?<message>(?!linker command failed).*)$/,
     ],
-    warnings: [[new RegExp(`${PLACE}(?:warning|Warning): ${SAID}`), compiled]],
-    wording: c,
+    warnings: [[new RegExp(`${PLACE}(?:warning|Warning): ${MESSAGE}`), readDiagnostic]],
+    wording: C_WORDING,
   },
   {
     names: 'latex pdflatex xelatex lualatex latexmk',

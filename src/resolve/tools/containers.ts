@@ -42,7 +42,7 @@ export const containers: readonly Tool[] = [
       [
         /^(?:#\d{1,4} )?(?:ERROR: |error: )?(?<message>failed to solve.{3,800})/,
         (draft, lines, at) => {
-          // BuildKit shows the place in the Dockerfile above its last line.
+          // BuildKit prints the location (`Dockerfile:12`) above its final error line.
           const place = findBelow(lines, Math.max(0, at - 30), /^(\S{1,200}):(\d{1,6})$/, Math.min(at, 30))
           return place ? { ...draft, file: place[1], line: Number(place[2]) } : draft
         },
@@ -60,7 +60,7 @@ export const containers: readonly Tool[] = [
     errors: [
       /^(?:Error: )?(?:(?:INSTALLATION|UPGRADE) FAILED: )?(?:template|parse error at|execution error at)(?:: | \()(?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,7})?\)?:? (?:executing "[^"]{1,300}" at <.{1,200}?>: )?(?<message>.{3,600})/,
       [
-        // Since version 4 the place, the expression and the reason have a line each.
+        // Since Helm 4, the location, the expression and the reason are on separate lines.
         /^(?:Error: (?:\w+ FAILED: )?|\[ERROR\] templates\/: )(?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,7}$/,
         (draft, lines, at) => {
           const reason =
@@ -95,7 +95,8 @@ export const containers: readonly Tool[] = [
       ],
       /^error: (?<message>(?:error (?:parsing|validating|converting|executing|reading|loading|when|upgrading)|unable to (?:recognize|read|upgrade|forward|load|find|decode|match|connect|retrieve)|resource mapping not found|no matches for kind|the server doesn't have|Required resource not|the path "|no objects passed|no current context|must specify|timed out waiting|You must (?:provide|specify|be logged)|exactly one|one or more|a container name must be|container \S{1,80} (?:is not valid|not found)|cannot (?:exec|attach|delete|set|use)|pod\b|pods? "|deployment "|arguments in resource|there is no need|no kind "|stat \S|selector|expected '|TYPE\/NAME|source and destination|lost connection|Internal error|'[\w./=-]{1,80}' already has a value|accumulating resources|at least one).{0,600})/,
       [
-        // Since 1.21 the type comes first; before, age, count and sender stood before it.
+        // A row of an event table. Since 1.21 the type comes first; older versions put age, count and source before
+        // it.
         /^(?:[\s*]{0,40}|.{1,300}?(?: {2}|\t))Warning[ \t]{1,20}(?<type>[A-Z]\w{2,40})[ \t]{1,20}(?:\S[^\t]{0,60}?(?: {2,}|\t+)){0,2}(?:Error syncing pod, skipping: )?(?<message>\S.{3,600})/,
         // Another event says why the container is in this state.
         (draft) => (/^(?:Error: \w+$|Back-off )/.test(draft.message) ? { ...draft, weight: 60 } : draft),

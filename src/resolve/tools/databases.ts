@@ -3,7 +3,7 @@ import type { More, Tool } from '../parse/tool.ts'
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
 /** Removes the level that a client repeats, and the position in the statement. */
-const known: More = (draft) => ({
+const stripLevelAndPosition: More = (draft) => ({
   ...draft,
   message: draft.message.replace(/^(?:FATAL|ERROR): {2}| at character \d+$/g, ''),
 })
@@ -28,7 +28,7 @@ export const databases: readonly Tool[] = [
     standalone: 'sqlite3',
     family: 'sql',
     language: 'sql',
-    // Where, not what.
+    // The phase and the numeric result code do not describe the problem.
     aside: /^(?:in prepare, |stepping, )| \(\d{1,4}\)$/g,
     errors: [
       /^(?:(?:Parse|Runtime) error(?: near line (?<line>\d{1,7}))?: |Error: (?:near line \d{1,7}: )?)(?<message>(?:in prepare, |stepping, )?(?:no such (?:table|column|function|module|index|savepoint|collation|trigger|view|window|vfs)|near "|UNIQUE|NOT NULL|FOREIGN KEY|CHECK|table |unable to open|database (?:is locked|disk image|or disk|table is|schema )|file is |attempt to write|incomplete input|datatype|disk I\/O|too many|unrecognized token|wrong number|ambiguous column|duplicate column|row value|sub-select|malformed|index |misuse|cannot |view |\d+ values for|foreign key|UPSERT|no tables|syntax|sqlite).{0,400})/,
@@ -73,9 +73,12 @@ export const databases: readonly Tool[] = [
     errors: [
       [
         /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: )?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
-        known,
+        stripLevelAndPosition,
       ],
-      [new RegExp(`${PSQL}(?:ERROR|FATAL|PANIC): {2}(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`), known],
+      [
+        new RegExp(`${PSQL}(?:ERROR|FATAL|PANIC): {2}(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`),
+        stripLevelAndPosition,
+      ],
       [
         /^(?:"root" execution of the PostgreSQL server is not permitted|(?:pg_ctl|initdb|postgres)(?:: error)?: cannot be run as root)/,
         'PostgreSQL cannot be run as root',

@@ -1,7 +1,7 @@
 import type { Tool } from '../parse/tool.ts'
 
-/** Messages of git after `error: `, a label that other programs use too. */
-const OWN =
+/** Messages that identify git after `error: `, a label that other programs use too. */
+const GIT_MESSAGES =
   'pathspec |did you mean `|src refspec |could not (?:lock config|delete reference)|cannot (?:rebase|pull|lock ref|cherry-pick|revert|stash|spawn|overwrite|update|delete|run|apply|open)|Cannot delete branch|Your local changes to|The following untracked working|Entry .*(?:overwritten|uptodate)|(?:Merging|Committing|Pulling|Cherry-picking|Reverting|Rebasing) is not possible|You have (?:not concluded|unstaged|unmerged)|commit .* is a merge|(?:corrupt )?patch |.*: (?:patch does not apply|already exists in|does not match index)|(?:remote|branch|tag) .*(?:not found|already exists)|No such remote|[Tt]he branch .* is not fully merged|unable to (?:create|write|unlink|read|resolve|delete|push|access)|object file|loose object|bad (?:index|config|ref|tree|object)|RPC failed|server certificate|unknown (?:option|switch) `|gpg failed to sign|you need to resolve|invalid key|dst ref|insufficient permission|submodule |the following files? ha|failed to (?:execute prompt|delete)'
 
 /** git and its servers. */
@@ -14,7 +14,7 @@ export const git: readonly Tool[] = [
     family: 'ssh',
     errors: [
       /^(?<message>CONFLICT \(.*)$/,
-      // The server says why it refuses; git only that it was refused.
+      // The server gives the reason for a rejection; git only reports that it happened.
       [
         /^remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must )\b.{0,300})$/,
         (draft) => ({ ...draft, weight: 91 }),
@@ -34,7 +34,7 @@ export const git: readonly Tool[] = [
       [/^git: '(?<name>[^']{1,100})' is not a git command/, "is not a git command: '$<name>'"],
       // Ansible prints `fatal: [host]: FAILED!`.
       /^fatal: (?<message>(?!\[|Could not read from remote|Exiting because|early EOF|fetch-pack|index-pack|[Tt]he remote end|clone of).{3,600})/,
-      new RegExp(`^error: (?<message>(?:${OWN}).{0,400})`),
+      new RegExp(`^error: (?<message>(?:${GIT_MESSAGES}).{0,400})`),
     ],
     wrappers: [
       /^(?:error: |fatal: )?(?<message>(?:failed to push some refs|Could not read from remote|Exiting because of|Automatic merge failed|could not apply [0-9a-f]+|clone of .* into submodule path|early EOF|fetch-pack: |index-pack failed|[Tt]he remote end hung up|Failed to clone|could not fetch ).*)$/,

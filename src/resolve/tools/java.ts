@@ -3,18 +3,18 @@ import { endOf, findBelow, type More, type Tool, type Wording } from '../parse/t
 
 const java = { family: 'java', language: 'java' } as const
 
-/** Reads the chain of reasons below "What went wrong". */
-const wentWrong: More = (draft, lines, at) => {
+/** Reads the chain of reasons below Gradle's "What went wrong". */
+const readWhatWentWrong: More = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^(?!\* |BUILD FAILED|={10})/, 40)
-  const said = lines.slice(at + 1, end).filter((line) => line.trim() !== '')
-  const reasons = said.flatMap((line, row) => {
+  const block = lines.slice(at + 1, end).filter((line) => line.trim() !== '')
+  const reasons = block.flatMap((line, row) => {
     const reason = row === 0 ? line : /^\s*> (.*)$/.exec(line)?.[1]
     if (reason === undefined) return []
-    // "startup failed:" and the like: what failed stands indented below; after "like so:" an example does.
-    const below = /:$| failed$/.test(reason) && !EXAMPLE.test(reason) ? explained(said.slice(row + 1)) : undefined
+    // After "startup failed:" and the like, the detail is indented below. After "like so:" it is only an example.
+    const below = /:$| failed$/.test(reason) && !EXAMPLE.test(reason) ? detailBelow(block.slice(row + 1)) : undefined
     return [below ?? reason.trim()]
   })
-  const telling = reasons.findLast((reason) => !STEP.test(reason))
+  const rootCause = reasons.findLast((reason) => !STEP.test(reason))
   const place = findBelow(
     lines,
     Math.max(0, at - 4),
@@ -22,21 +22,21 @@ const wentWrong: More = (draft, lines, at) => {
     Math.min(at, 4),
   )
   const found = { ...draft, ...(place ? { file: place[1], line: Number(place[2]) } : {}), end }
-  return telling === undefined
+  return rootCause === undefined
     ? { ...found, message: reasons.at(-1) ?? '', weight: 30, wrapper: true }
     : {
         ...found,
-        ...(/^(?:\w+\.)+(?<type>\w+(?:Error|Exception)): (?<message>.+)$/s.exec(telling)?.groups ?? {
-          message: telling,
+        ...(/^(?:\w+\.)+(?<type>\w+(?:Error|Exception)): (?<message>.+)$/s.exec(rootCause)?.groups ?? {
+          message: rootCause,
         }),
       }
 }
-/** Returns what stands below a reason: behind a caret, or behind the place. */
-function explained(lines: readonly string[]): string | undefined {
+/** Returns the detail below a reason: the text after a caret, or else the next line without its location. */
+function detailBelow(lines: readonly string[]): string | undefined {
   const [next = ''] = lines
-  const marked = lines.slice(0, 20).map((line) => /^\s*\^ (?!.* is deprecated)(.+)$/.exec(line)?.[1])
+  const afterCarets = lines.slice(0, 20).map((line) => /^\s*\^ (?!.* is deprecated)(.+)$/.exec(line)?.[1])
   return (
-    marked.find((one) => one !== undefined) ??
+    afterCarets.find((one) => one !== undefined) ??
     (/^\s+(?!>)\S/.test(next) ? next.trim().replace(/^.{0,300}?:(?: |(?=\d))\d+: (?:error: )?/, '') : undefined)
   )
 }
@@ -53,8 +53,8 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
     )
 
 /** Reads the message of a failed goal, also from the lines below it. */
-const goal: More = (draft, lines, at) => {
-  const [, ran, said = draft.message] =
+const readFailedGoal: More = (draft, lines, at) => {
+  const [, failedGoal, reason = draft.message] =
     /^Failed to execute goal (?:(\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: (.*)$/.exec(
       draft.message,
     ) ?? []
@@ -63,40 +63,42 @@ const goal: More = (draft, lines, at) => {
     /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b|^\s+at /.test(draft.message)
   )
     return undefined
-  let message = said.replace(/ -> \[Help \d+\]$/, '').trim()
-  // What a plugin says in several lines stands below an empty label.
-  const goesOn = message === '' ? /(?:)/ : /[:[]$/
-  for (let next = at + 1; next < at + 5 && goesOn.test(message); next++) {
+  let message = reason.replace(/ -> \[Help \d+\]$/, '').trim()
+  // A plugin's multi-line message starts below an empty `[ERROR]` label.
+  const unfinished = message === '' ? /(?:)/ : /[:[]$/
+  for (let next = at + 1; next < at + 5 && unfinished.test(message); next++) {
     const line = (lines[next] ?? '').trim()
     if (/^\[[A-Z]+\]|^at /.test(line) || (line === '' && message !== '')) break
     message = `${message} ${line}`.trim()
   }
   if (message === '') return undefined
-  const isHollow =
+  const isSummary =
     /^(?:Compilation failure|There (?:are|were) test failures|Some Enforcer rules have failed|Failed to execute goal|Failed tests)/.test(
       message,
     )
   const type = findBelow(lines, at, /\[Help 1\] https?:\/\/\S{1,200}\/(\w+Exception)$/, 40)?.[1]
   return {
     ...draft,
-    // What could not be had was a plugin, a dependency or a parent: the reason is one.
+    // Drops unhelpful types: a download fails for the same reason whether it is a plugin, a dependency or a parent
+    // POM, and the Mojo types are generic.
+    // POM, and the Mojo types are generic.
     type: /^(?:Mojo(?:Execution|Failure)Exception|\w*ResolutionException)$/.test(type ?? '') ? undefined : type,
     operation:
-      ran
+      failedGoal
         ?.split(':')
         .filter((part) => !/^[\d.]+|\./.test(part))
         .join(':') || undefined,
     message,
-    // The rule stands above, or was cut off: then this says more than the warnings that are left.
-    weight: message.startsWith('Some Enforcer rules have failed') ? 62 : isHollow ? 32 : 89,
-    wrapper: isHollow,
+    // The failed Enforcer rule is printed above. If it was cut off, this line must outrank the remaining warnings.
+    weight: message.startsWith('Some Enforcer rules have failed') ? 62 : isSummary ? 32 : 89,
+    wrapper: isSummary,
     end: at + 1,
   }
 }
 /** Summaries, headings and help. */
 const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
 
-/** Puts the names that javac, kotlinc and the JVM print into quotes. */
+/** Quotes the names in messages from javac, kotlinc and the JVM. */
 const WORDING: readonly Wording[] = [
   [/^(?:error: )?';' expected$/, 'expected semicolon'],
   [/(incompatible types: )([^':;\n]{1,160}?) (cannot be converted to )([^':;\n]{1,160})$/, "$1'$2' $3'$4'"],
@@ -132,10 +134,10 @@ export const jvm: readonly Tool[] = [
         (draft, lines, at) => {
           const from = lines.findIndex((line, next) => next > at && next < at + 8 && line === 'Description:') + 1
           const end = endOf(lines, from, /^(?!Action:)/, 12)
-          const said = lines.slice(from, end).filter((line) => line !== '')
+          const rows = lines.slice(from, end).filter((line) => line !== '')
           return from === 0
             ? undefined
-            : { ...draft, tool: 'spring', message: said.slice(0, 3).join(' '), weight: 96, end }
+            : { ...draft, tool: 'spring', message: rows.slice(0, 3).join(' '), weight: 96, end }
         },
       ],
     ],
@@ -144,13 +146,13 @@ export const jvm: readonly Tool[] = [
     ...java,
     names: 'gradle gradlew kotlin scala',
     versions: { gradle: /^(?:Welcome to )?Gradle <V>/ },
-    errors: [[/^\* What went wrong:$/, wentWrong]],
+    errors: [[/^\* What went wrong:$/, readWhatWentWrong]],
     // A failed test whose exception has no message.
     weak: [[/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, 'test failed: $<message>']],
     // The arguments differ in every build script.
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [
-      // All that is left when only the standard output was kept: it says more than a warning.
+      // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
       [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 46 })],
     ],
   },
@@ -180,18 +182,18 @@ export const jvm: readonly Tool[] = [
         new RegExp(
           String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\](?: |$)(?<message>(?!\[ERROR\]|${SUMMARY}|\S{1,300} .*<<< (?:FAILURE|ERROR)!).*)$`,
         ),
-        goal,
+        readFailedGoal,
       ],
     ],
     wrappers: [
-      // Headings and help say less than any other line.
+      // Headings and help text rank below every other line.
       [
         new RegExp(String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<message>(?:${SUMMARY}|\S{1,300} .*<<<).*)$`),
         (draft) => ({ ...draft, weight: 1 }),
       ],
     ],
     wording: [
-      // Maven strings its reasons together: the last one says what to do, the first only what it was needed for.
+      // Maven chains its reasons. The last is the actionable one; the first only says what needed the artifact.
       [
         /^.{0,400}?(?:Could not resolve dependencies|or one of its dependencies could not be resolved|Non-resolvable (?:parent|import) POM|Failed to read artifact descriptor)\b.{0,600}?: (?=(?:The following artifacts|Cannot access|Could not find artifact|Could not transfer|Failed to collect|Failure to find|Failed to read))/,
         '',

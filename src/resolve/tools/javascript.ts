@@ -2,10 +2,10 @@ import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
-const RULE = String.raw`(?:\s{2,}(?<code>[@\w-]{1,60}(?:\/[\w-]{1,80}){0,3}))?`
+const RULE_NAME = String.raw`(?:\s{2,}(?<code>[@\w-]{1,60}(?:\/[\w-]{1,80}){0,3}))?`
 
-/** Reads the place above the error: `ERROR in ./src/a.js 1:0-20`, or `./app/page.js:1:1`. */
-const above: More = (draft, lines, at) => {
+/** Reads the location above the error: `ERROR in ./src/a.js 1:0-20`, or `./app/page.js:1:1`. */
+const readLocationAbove: More = (draft, lines, at) => {
   const place = findBelow(
     lines,
     Math.max(0, at - 2),
@@ -14,8 +14,8 @@ const above: More = (draft, lines, at) => {
   )
   return place ? { ...draft, file: place[1], line: Number(place[2] ?? 0) || undefined } : draft
 }
-/** Reads the file name above the rows of its findings. */
-const inFile: More = (draft, lines, at) => {
+/** Reads the file name that ESLint prints above its list of problems. */
+const readFileHeading: More = (draft, lines, at) => {
   const head = lines.slice(Math.max(0, at - 300), at).findLast((line) => /^\S/.test(line))
   return {
     ...draft,
@@ -24,31 +24,31 @@ const inFile: More = (draft, lines, at) => {
     end: at + 1,
   }
 }
-/** Reads the message below a drawn line: `×` marks an error, `!` a warning. */
-const belowRule: More = (draft, lines, at) => {
-  const said = findBelow(lines, at + 1, /^\s{0,40}([×x✖!⚠])\s{1,2}(\S.{2,600})/, 5)
+/** Reads the message below Biome's horizontal rule: `×` marks an error, `!` a warning. */
+const readBiomeMessage: More = (draft, lines, at) => {
+  const hit = findBelow(lines, at + 1, /^\s{0,40}([×x✖!⚠])\s{1,2}(\S.{2,600})/, 5)
   return (
-    said && {
+    hit && {
       ...draft,
-      message: said[2] ?? '',
-      weight: /[!⚠]/.test(said[1] ?? '') ? WARNING_WEIGHT : draft.weight,
+      message: hit[2] ?? '',
+      weight: /[!⚠]/.test(hit[1] ?? '') ? WARNING_WEIGHT : draft.weight,
       end: at + 3,
     }
   )
 }
-/** Reads the reason below `Oops!` and the version. */
-const oops: More = (draft, lines, at) => {
+/** Reads the reason below ESLint's `Oops!` and version lines. */
+const readEslintCrash: More = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && line !== '' && !/^ESLint: v?\d/.test(line))
   const message = lines[next] ?? ''
   return next < 0 || /^\s+at /.test(lines[next + 1] ?? '') ? undefined : { ...draft, message, end: next + 1 }
 }
-/** Reads the reason below a heading of Nx that gives none. */
-const headed: More = (draft, lines, at) =>
+/** Reads the reason below Nx's "Failed to process project graph" heading. */
+const readNxReason: More = (draft, lines, at) =>
   draft.message.startsWith('Failed to process project graph')
     ? { ...draft, message: findBelow(lines, at + 1, /\S.{0,600}/, 3)?.[0] ?? draft.message, end: at + 3 }
     : draft
-/** Reads a thrown value that is no `Error`. */
-const thrown: More = (draft, lines, at) => {
+/** Reads a thrown value that is not an `Error`. */
+const readThrownValue: More = (draft, lines, at) => {
   const caret = lines.slice(Math.max(0, at - 24), at).findLastIndex((line) => /^\s{0,40}\^+$/.test(line))
   const text = lines
     .slice(Math.max(0, at - 24), at)
@@ -61,13 +61,13 @@ const thrown: More = (draft, lines, at) => {
     ? undefined
     : { ...draft, type: 'thrown', message: value('message') ?? text.slice(0, 600), code: value('code') }
 }
-/** Reads a failure of Jest without a stack. */
-const bullet: More = (draft, lines, at) => {
+/** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
+const readJestFailure: More = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
   const message = (lines[next] ?? '').trim().replace(/ \/\/ [\w. ]{1,60}$/, '')
   if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
-  // Jest's own advice: the error it is about stands below it, with its stack.
+  // This message is only Jest's advice; the actual error follows it, with a stack.
   const weight = message.startsWith('Jest encountered an unexpected') ? 70 : 94
   return {
     ...draft,
@@ -99,8 +99,11 @@ export const javascript: readonly Tool[] = [
     standalone: 'eslint',
     versions: { eslint: /^ESLint: <V>/ },
     errors: [
-      [new RegExp(String.raw`^\s*(?<line>\d{1,7}):\d{1,7}\s+(?:error|✖)\s+(?<message>\S.{0,800}?)${RULE}$`), inFile],
-      [/^Oops! Something went wrong! :\($/, oops],
+      [
+        new RegExp(String.raw`^\s*(?<line>\d{1,7}):\d{1,7}\s+(?:error|✖)\s+(?<message>\S.{0,800}?)${RULE_NAME}$`),
+        readFileHeading,
+      ],
+      [/^Oops! Something went wrong! :\($/, readEslintCrash],
       /^(?:Error: )?(?<message>(?:ESLint couldn't (?:find|determine)|Invalid option '--|No files matching the pattern|ESLint configuration in .{1,200} is invalid|Failed to load (?:plugin|parser|config) ').{0,400})/,
     ],
   },
@@ -120,7 +123,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       [
         /^(?<file>[^\s:]{1,300})(?::(?<line>\d{1,7}):\d{1,7})? (?<code>(?:lint|assist|suppressions|fs|parse|format|syntax|configuration|organizeImports|deserialize|internalError)[\w/]{0,80})(?: {2}FIXABLE)? +━{3,}/,
-        belowRule,
+        readBiomeMessage,
       ],
     ],
   },
@@ -129,14 +132,14 @@ export const javascript: readonly Tool[] = [
     names: 'jest mocha ava tap playwright',
     errors: [
       /^\s*(?:● {2})?(?<message>No tests? (?:files )?found, exiting with code 1|process\.exit called with .{1,20})/,
-      [/^\s*● (?!Console|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/, bullet],
+      [/^\s*● (?!Console|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/, readJestFailure],
     ],
   },
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
   {
     ...compiler,
     names: 'node:test',
-    // The block in YAML below `not ok`.
+    // The YAML block below `not ok`.
     errors: [
       [
         /^\s+error: (?:'(?<message>.{3,400})'|\|-)$/,
@@ -166,7 +169,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       [
         /^\s{0,40}(?:> )?(?:⨯ )?\[?(?:Error: )?(?:> )?(?<message>(?:Type error: |You're importing a |Couldn't find any `|Could not find a production build|Invalid next\.config|.{0,120} is not a valid (?:Page|Route) export|Page ".{1,200}" (?:is missing|has an invalid)).{0,500})/,
-        above,
+        readLocationAbove,
       ],
     ],
   },
@@ -177,12 +180,16 @@ export const javascript: readonly Tool[] = [
       [
         /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: )?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
         (draft, lines, at) => {
-          // What failed inside a loader is said on the next line; what webpack tried is listed by the dozen.
+          // A loader's own error is on the next line. The dozens of paths that webpack tried are part of this error.
           const inner = draft.message.startsWith('Module build failed')
             ? /^(?:\w{0,40}Error: |(?!ERROR|at )[A-Z]).{3,400}/.exec(lines[at + 1] ?? '')?.[0]
             : undefined
           const message = inner ? `Module build failed: ${inner}` : draft.message
-          return above({ ...draft, message, end: endOf(lines, at + 1, /^(?!ERROR in |webpack \d)./, 40) }, lines, at)
+          return readLocationAbove(
+            { ...draft, message, end: endOf(lines, at + 1, /^(?!ERROR in |webpack \d)./, 40) },
+            lines,
+            at,
+          )
         },
       ],
     ],
@@ -194,7 +201,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       [/(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/, '$<message>'],
       /^(?:\s*FATAL ERROR: |# Fatal error in )(?<message>.{3,300})$/,
-      [/--trace-uncaught|^Node\.js v\d/, thrown],
+      [/--trace-uncaught|^Node\.js v\d/, readThrownValue],
     ],
     warnings: [/^\(node:\d+\) (?:\[(?<code>DEP\d{4})\] )?(?<type>\w*Warning): (?<message>.*)$/],
   },
@@ -221,7 +228,7 @@ export const javascript: readonly Tool[] = [
     names: 'nx lerna',
     errors: [/^(?<tool>lerna) ERR! (?<code>E[A-Z]{3,30}) (?<message>\S.{3,600})/],
     weak: [
-      [/^ ?(?:> {1,2})?NX {3}(?!Running|Ran |Success|Generating|Falling)(?<message>\S.{3,600})/, headed],
+      [/^ ?(?:> {1,2})?NX {3}(?!Running|Ran |Success|Generating|Falling)(?<message>\S.{3,600})/, readNxReason],
       /^(?:lerna )?ERR! [a-z-]{3,30} (?<message>[A-Z].{8,600})/,
     ],
   },

@@ -1,12 +1,12 @@
 import { continued, type More, type Tool } from '../parse/tool.ts'
 
-/** Reads the indented message below the command's name. */
-const indented: More = (draft, lines, at) => {
+/** Reads the indented message below `CMake Error at CMakeLists.txt:3 (find_package):`. */
+const readCmakeMessage: More = (draft, lines, at) => {
   const rest = lines.slice(at + 1, at + 13)
   const end = rest.findIndex((line) => /^\s*(?:--|See also|CMake (?:Error|Warning)\b.*:) |^\S/.test(line))
   const below = end < 0 ? rest : rest.slice(0, end)
   const message = [draft.message, ...below.map((line) => line.trim())].filter((line) => line !== '').join(' ')
-  // What follows from an error above.
+  // This message is a consequence of an earlier error.
   const weight = /^CMAKE_\w+ not set, after/.test(message) ? 40 : 90
   return continued({ ...draft, message, weight, end: at + 1 + below.length }, lines, at + below.length)
 }
@@ -69,7 +69,7 @@ export const native: readonly Tool[] = [
     errors: [
       [
         /^\s{0,12}CMake (?:Fatal )?Error(?: at (?<file>[^:\n]{1,300}):(?<line>\d+))?(?: \((?<operation>\w+)\))?: ?(?<message>.*)$/,
-        indented,
+        readCmakeMessage,
       ],
     ],
   },

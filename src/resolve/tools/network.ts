@@ -37,7 +37,7 @@ export const network: readonly Tool[] = [
     names: 'openssl',
     standalone: 'openssl',
     isCompiler: true,
-    // The stack of them begins with the reason, except that asking the stores in turn is said first and says nothing.
+    // OpenSSL's error stack starts with the cause, except for two uninformative errors from probing its stores.
     errors: [
       /^[0-9A-F]{8,20}:error:(?!1608010C|16000069)(?<code>[0-9A-F]{8}):(?<message>[^:]*:[^:]*:[^:]*):/,
       /^(?:(?:error )?(?<code>\d{1,3}) at \d{1,2} depth lookup: ?|verify error:num=(?:\d{1,3}):)(?<message>.{3,120})/,

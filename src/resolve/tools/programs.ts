@@ -1,22 +1,23 @@
 import type { More, Tool } from '../parse/tool.ts'
 
-/** A program's usage: `Usage: docker run [OPTIONS]`, `See 'kubectl get --help'`. */
+/** A usage line or help hint: `Usage: docker run [OPTIONS]`, `See 'kubectl get --help'`. */
 const USAGE =
   /^(?:\s*(?:usage|Usage|USAGE):?\s+|(?:See|Try|Run|For more information.{0,20}try) ['"`])(?:\.{0,2}\/)?(?:[\w./-]{1,120}\/)?([a-z][\w-]{1,30})\b/
-const whose: More = (draft, lines, at) => {
+/** Takes the program's name from a nearby usage line. */
+const readProgramName: More = (draft, lines, at) => {
   const around = [...lines.slice(at + 1, at + 12), ...lines.slice(Math.max(0, at - 12), at).toReversed()]
   const tool = around.map((line) => USAGE.exec(line)?.[1]).find((one) => one !== undefined)
   return { ...draft, tool: draft.tool || tool || '', weight: 84 }
 }
 
-/** Usage errors of argparse, click, cobra, clap and getopt; CI services. */
+/** Usage errors from argparse, click, cobra, clap and getopt, and failure summaries from CI services. */
 export const programs: readonly Tool[] = [
   {
     names: '',
     errors: [
       [
         /^(?:(?:Usage )?Error: |error: )?(?<message>(?:No such (?:option|command)|Missing (?:argument|option|command)|Got unexpected extra|[Uu]nknown (?:flag|shorthand flag|option|command)\b|required flag|flag needs an argument|unexpected argument|unrecognized subcommand|the following required arguments|Found argument).{0,400})/,
-        whose,
+        readProgramName,
       ],
     ],
   },

@@ -6,8 +6,8 @@ const PLACE = String.raw`^\s{0,40}(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}\.pyi?):(?<
 const TYPED =
   /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)): )?(?<message>.*)$/
 
-/** Reads a code that wrapped to a later line. */
-const coded: More = (draft, lines, at) => {
+/** Reads an error code, such as `[arg-type]`, that wrapped onto a later line. */
+const readWrappedCode: More = (draft, lines, at) => {
   if (draft.code !== undefined) return draft
   const next =
     at +
@@ -23,32 +23,32 @@ const coded: More = (draft, lines, at) => {
         end: next + 1,
       }
 }
-/** Reads consecutive `E` lines of pytest as one error. */
-const marked: More = (draft, lines, at) => {
+/** Reads pytest's consecutive `E` lines as one error. */
+const readPytestError: More = (draft, lines, at) => {
   const end = endOf(lines, at, /^E(?: {2,}|$)/, 60)
-  const said = lines.slice(at, end).map((line) => line.replace(/^E {2,}/, ''))
-  const head = (said[0] ?? '').startsWith('File "')
-    ? (said.findLast((line) => /^\w+Error: /.test(line)) ?? '')
-    : (said[0] ?? '')
+  const texts = lines.slice(at, end).map((line) => line.replace(/^E {2,}/, ''))
+  const head = (texts[0] ?? '').startsWith('File "')
+    ? (texts.findLast((line) => /^\w+Error: /.test(line)) ?? '')
+    : (texts[0] ?? '')
   const { message = head, type } = TYPED.exec(head)?.groups ?? {}
-  const source = /^File "([^"\n]{1,300})", line (\d{1,7})/.exec(said[0] ?? '')
+  const source = /^File "([^"\n]{1,300})", line (\d{1,7})/.exec(texts[0] ?? '')
   return {
     ...draft,
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
-    message: message.endsWith(':') && head === said[0] ? `${message} ${said[1] ?? ''}`.trim() : message,
+    message: message.endsWith(':') && head === texts[0] ? `${message} ${texts[1] ?? ''}`.trim() : message,
     ...(source ? { file: source[1], line: Number(source[2]) } : {}),
     end,
   }
 }
-/** Reads a message that pytest's summary cuts short from the report above. */
-const uncut: More = (draft, lines, at) => {
+/** Restores a message that pytest's summary truncated with `...`, using the full report above. */
+const restoreTruncated: More = (draft, lines, at) => {
   if (!draft.message.endsWith('...')) return draft
   const start = draft.message.slice(0, -3)
   const whole = lines.slice(Math.max(0, at - 100), at).find((line) => line.startsWith(start))
   return { ...draft, message: whole ?? draft.message }
 }
 
-/** Linters, test runners and package managers of Python; `traceback.ts` reads tracebacks. */
+/** Python linters, test runners and package managers; `traceback.ts` reads tracebacks. */
 export const python: readonly Tool[] = [
   {
     ...py,
@@ -97,7 +97,10 @@ export const python: readonly Tool[] = [
     names: 'mypy',
     standalone: 'mypy',
     errors: [
-      [new RegExp(`${PLACE}(?:\\d+:)? error: (?<message>.*?)(?:\\s+\\[(?<code>[a-z][\\w-]{1,40})\\])?$`), coded],
+      [
+        new RegExp(`${PLACE}(?:\\d+:)? error: (?<message>.*?)(?:\\s+\\[(?<code>[a-z][\\w-]{1,40})\\])?$`),
+        readWrappedCode,
+      ],
     ],
   },
   {
@@ -107,7 +110,7 @@ export const python: readonly Tool[] = [
     errors: [
       [
         /^\s{0,40}(?<file>\S{1,300}\.pyi?):(?<line>\d{1,7}):\d{1,7} - error: (?<message>.{3,600}?)(?: \((?<code>report\w{3,60})\))?$/,
-        coded,
+        readWrappedCode,
       ],
     ],
   },
@@ -164,7 +167,7 @@ export const python: readonly Tool[] = [
     ...py,
     names: 'pytest',
     errors: [
-      [/^E {2,}\S/, marked],
+      [/^E {2,}\S/, readPytestError],
       /^\s{0,40}(?<message>import file mismatch):?$/,
       /^(?:(?:python\S{0,8} -m )?pytest|__main__\.py): error: (?<message>.{3,300})/,
       /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|Error|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing|Invalid).{0,300})/,
@@ -173,7 +176,7 @@ export const python: readonly Tool[] = [
     weak: [
       [
         /^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - (?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
-        uncut,
+        restoreTruncated,
       ],
     ],
   },
@@ -182,7 +185,7 @@ export const python: readonly Tool[] = [
     names: 'python python3 unittest tox pipenv',
     versions: { python: /\bPython <V>\b|\/python<V>\// },
     errors: [
-      // What `-m` says without a traceback is the same problem as with one.
+      // `python -m` reports a missing module without a traceback, but it is the same problem as a failed import.
       [
         /^\S{0,200}python[\d.]{0,6}(?:\.exe)?: No module named '?(?<name>[\w.-]{1,120})'?/,
         (draft, lines, at) => ({
@@ -192,7 +195,7 @@ export const python: readonly Tool[] = [
         }),
       ],
       /^\S{0,200}python[\d.]{0,6}(?:\.exe)?: (?<message>(?:can't open file|can't find|Error while finding module).{0,300})/,
-      // Without a traceback, below the file and the source.
+      // A syntax error can come without a traceback, below a `File "a.py"` line and a source excerpt.
       [
         /^\s*(?<type>(?:Syntax|Indentation|Tab)Error): (?<message>.*)$/,
         (draft, lines, at) => {

@@ -4,20 +4,20 @@ import { continued, endOf, findBelow, type More, shortType, type Tool } from '..
 const TYPED =
   /^\s*(?<type>(?:[A-Z]\w*(?:::|\\))*\w*(?:Error|Exception|NotFound|Invalid|Missing|NotEstablished)|(?:[A-Z]\w*::){1,6}[A-Z]\w*): ?(?<message>.*)$/
 
-/** Reads an exception of Ruby with its stack and its cause. */
-const raised: More = (draft, lines, at) => {
-  const below = endOf(lines, at + 1, /^\s|^$/, 10)
+/** Reads a Ruby exception with its stack and cause. */
+const readRubyException: More = (draft, lines, at) => {
+  const indentedEnd = endOf(lines, at + 1, /^\s|^$/, 10)
   const end = endOf(lines, at + 1, /^\s+(?:\d+: )?from |^\s*$|^\s+\S/, SPAN_LINES_MAX)
   const next = endOf(lines, at + 1, /^\s+(?:\d+: )?from /, SPAN_LINES_MAX)
-  const cause = next > at + 1 ? HEAD.exec(lines[next] ?? '')?.groups : undefined
+  const cause = next > at + 1 ? RUBY_EXCEPTION.exec(lines[next] ?? '')?.groups : undefined
   const type =
     draft.type ??
     /\(([A-Z]\w*(?:::\w+)*)\)$/.exec(lines[at + 1] ?? '')?.[1] ??
     (/syntax error|unexpected /.test(draft.message) ? 'SyntaxError' : undefined)
-  if (type === undefined && below === at + 1) return undefined
+  if (type === undefined && indentedEnd === at + 1) return undefined
   const found = {
     ...draft,
-    // Since 3.4 the reason stands below the quoted source.
+    // Since Ruby 3.4, the reason follows the source excerpt.
     message: /^syntax errors? found$/.test(draft.message)
       ? (findBelow(lines, at + 1, /^\s+\| +\^~* (\S.*)/, 12)?.[1] ?? draft.message)
       : draft.message,
@@ -41,20 +41,21 @@ const raised: More = (draft, lines, at) => {
       }
     : found
 }
-const HEAD =
+/** First line of a Ruby exception: `app.rb:3:in 'run': message (ArgumentError)`. */
+const RUBY_EXCEPTION =
   /^\s*(?<file>(?:<internal:|[A-Z]:)?[^\s:][^:\n]{0,300}):(?<line>\d{1,7}):in [`'][^'\n]{1,200}': (?<message>.*?)(?: \((?<type>[A-Z][\w:]*)\))?$/
 
-/** Reads type and message from the next line. */
-const below: More = (draft, lines, at) => {
-  // Source of several lines begins below the label, and ends before an empty line.
+/** Reads the type and message from the lines below a heading. */
+const readMessageBelow: More = (draft, lines, at) => {
+  // RSpec prints a multi-line source excerpt below the label, up to the next empty line.
   const from = (lines[at] ?? '').endsWith('/Error:') ? lines.indexOf('', at) : at
   const next = lines.findIndex(
     (line, row) =>
       row > from && row < from + 14 && line.trim() !== '' && !/^T#|^\s*\^|^\s*# |^\w+#\w+.*:$/.test(line),
   )
-  const said = (lines[next] ?? '').trim()
-  const { message = said, type } = TYPED.exec(said)?.groups ?? {}
-  if (next < 0 || said.startsWith('Command failed with status')) return undefined
+  const text = (lines[next] ?? '').trim()
+  const { message = text, type } = TYPED.exec(text)?.groups ?? {}
+  if (next < 0 || text.startsWith('Command failed with status')) return undefined
   // RSpec has the type on a line of its own.
   if (type !== undefined && message === '')
     return { ...draft, type: shortType(type), message: (lines[next + 1] ?? '').trim(), end: next + 2 }
@@ -68,8 +69,8 @@ const below: More = (draft, lines, at) => {
   }
 }
 
-/** Reads an uncaught exception of PHP with its stack. */
-const uncaught: More = (draft, lines, at) => ({
+/** Reads an uncaught PHP exception with its stack. */
+const readPhpException: More = (draft, lines, at) => ({
   ...draft,
   type: shortType(draft.type ?? ''),
   weight: 94,
@@ -79,7 +80,7 @@ const uncaught: More = (draft, lines, at) => ({
 const php = { family: 'php', language: 'php' } as const
 const ruby = { family: 'ruby', language: 'ruby' } as const
 const beam = { family: 'beam', language: 'elixir' } as const
-const IN = String.raw`(?: in (?<file>(?:\/|[A-Za-z]:|phar:)\S{0,300}?|\S{1,200}\.(?:php|phtml|inc))(?: on line |:)(?<line>\d{1,7}))`
+const PHP_LOCATION = String.raw`(?: in (?<file>(?:\/|[A-Za-z]:|phar:)\S{0,300}?|\S{1,200}\.(?:php|phtml|inc))(?: on line |:)(?<line>\d{1,7}))`
 
 /** PHP, Ruby, Elixir, Erlang and Perl. */
 export const scripts: readonly Tool[] = [
@@ -91,24 +92,24 @@ export const scripts: readonly Tool[] = [
     errors: [
       [
         new RegExp(
-          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*)(?:(?:: |' with message ')(?<message>.*?)'?)?${IN}?$`,
+          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*)(?:(?:: |' with message ')(?<message>.*?)'?)?${PHP_LOCATION}?$`,
         ),
-        uncaught,
+        readPhpException,
       ],
       [
         new RegExp(
-          String.raw`^\s*(?:PHP )?(?<type>Fatal error|Parse error|Core error|Compile error): {1,2}(?<message>.*?)${IN}$`,
+          String.raw`^\s*(?:PHP )?(?<type>Fatal error|Parse error|Core error|Compile error): {1,2}(?<message>.*?)${PHP_LOCATION}$`,
         ),
         (draft) => ({ ...draft, weight: 94 }),
       ],
-      [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, below],
+      [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, readMessageBelow],
       // Pest and Laravel name the test and the type; the message is the next line.
       [
         /^\s*FAILED {2}[\w\\]{3,200} > .{1,300}?(?: {2,}(?<type>[A-Z]\w{2,80}))?$/,
         (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').trim(), firstWins: true, end: at + 2 }),
       ],
     ],
-    weak: [new RegExp(String.raw`^\s*(?:PHP )?(?<type>Warning|Notice): {1,2}(?<message>.*?)${IN}$`)],
+    weak: [new RegExp(String.raw`^\s*(?:PHP )?(?<type>Warning|Notice): {1,2}(?<message>.*?)${PHP_LOCATION}$`)],
     wording: [[/(?<!['"\w$])((?:[\w\\]{1,200}::)?\$\w{1,80})/g, "'$1'"]],
   },
   {
@@ -118,7 +119,7 @@ export const scripts: readonly Tool[] = [
       [
         /^\s*Problem 1$/,
         (draft, lines, at) => {
-          // What is locked or can be had only explains; what is missing or cannot be had is behind an arrow.
+          // Lines about locked or satisfiable packages are only context; the cause is the first other line.
           const reasons = lines
             .slice(at + 1, endOf(lines, at + 1, /^\s+- .{10,}$/, 40))
             .map((line) => line.replace(/^\s+- /, ''))
@@ -132,35 +133,35 @@ export const scripts: readonly Tool[] = [
         (draft, lines, at) => {
           const end = endOf(lines, at + 1, /^\s|^$/, 12)
           const rows = lines.slice(at + 1, end).filter((line) => !/^\s*(?:\[[\w\\]+\])?$/.test(line))
-          // On a narrow screen the box cuts words; blanks at the end of a row are lost.
+          // In a narrow terminal the box wraps in mid-word. Padding restores the trailing spaces that were trimmed.
           const width = Math.max(...rows.map(({ length }) => length))
-          const isCut = rows.filter(({ length }) => length === width).length > 1
+          const isWrapped = rows.filter(({ length }) => length === width).length > 1
           const message = rows
-            .slice(0, isCut ? 5 : 3)
-            .map((line) => line.slice(2).padEnd(isCut ? width - 2 : width))
+            .slice(0, isWrapped ? 5 : 3)
+            .map((line) => line.slice(2).padEnd(isWrapped ? width - 2 : width))
             .join('')
             .replaceAll(/\s+/g, ' ')
             .trim()
-          const isOwn = /^(?:Json|Remote|Curl|Locker|Installer|File|Process|Git|Root|Array)\w+\.php$/.test(
+          const isComposer = /^(?:Json|Remote|Curl|Locker|Installer|File|Process|Git|Root|Array)\w+\.php$/.test(
             draft.file ?? '',
           )
-          return message === '' ? undefined : { ...draft, tool: isOwn ? 'composer' : 'php', message, end }
+          return message === '' ? undefined : { ...draft, tool: isComposer ? 'composer' : 'php', message, end }
         },
       ],
       /^\s*(?:- |\[\w+\] )?(?<message>(?:Composer could not find|Required package .{1,200} is not present in the lock|The requested package|Could not find (?:a matching version of )?package|Root composer\.json requires|The lock file is not up to date|Your Composer dependencies require).*)$/,
     ],
-    // Which package needs the extension decides nothing.
+    // The fix is the same whichever package needs the extension.
     wording: [[/^\S+ \S+ requires ext-([\w-]{1,40}) .*missing from your system.*$/, "PHP extension '$1' is missing"]],
   },
   {
     ...ruby,
     names: 'rspec',
-    errors: [[/^\s*Failure\/Error:(?: |$)/, below]],
+    errors: [[/^\s*Failure\/Error:(?: |$)/, readMessageBelow]],
   },
   {
     ...ruby,
     names: 'rake',
-    errors: [[/^(?:rake|rails|bin\/rails|cap) aborted!$/, below]],
+    errors: [[/^(?:rake|rails|bin\/rails|cap) aborted!$/, readMessageBelow]],
   },
   {
     ...ruby,
@@ -187,13 +188,15 @@ export const scripts: readonly Tool[] = [
     names: 'ruby rails minitest',
     versions: { ruby: /^ruby <V>|\/ruby\/<V>\// },
     errors: [
-      [HEAD, raised],
+      [RUBY_EXCEPTION, readRubyException],
       [
         /^(?<file>\S.{0,300}?\.rb|-e|\S{0,200}Rakefile):(?<line>\d{1,7}): (?<message>(?!warning).*?)(?: \((?<type>[A-Z][\w:]*)\))?$/,
         (draft, lines, at) =>
-          (draft.type ?? /syntax error|unexpected /.exec(draft.message)) ? raised(draft, lines, at) : undefined,
+          (draft.type ?? /syntax error|unexpected /.exec(draft.message))
+            ? readRubyException(draft, lines, at)
+            : undefined,
       ],
-      [/^ {1,4}\d{1,6}\) (?:Failure|Error):$/, below],
+      [/^ {1,4}\d{1,6}\) (?:Failure|Error):$/, readMessageBelow],
       [
         /^(?<type>(?:[A-Z]\w*::)*[A-Z]\w*(?:Error|Exception|NotFound|Invalid|Missing|NotUnique|NotSaved|Mismatch|Timeout)|(?:[A-Z]\w*::){1,6}[A-Z]\w*) \((?<message>.*)\):?$/,
         (draft) => ({ ...draft, type: shortType(draft.type ?? '') }),
@@ -206,7 +209,7 @@ export const scripts: readonly Tool[] = [
             : undefined,
       ],
     ],
-    // The receiver is written in a new way since 3.4, and holds an address before.
+    // Ruby 3.4 changed how the receiver is printed; older versions add its class.
     wording: [
       [/ for (?:nil:NilClass|nil)$/, " for 'nil'"],
       [/ for (?:main:Object|main)$/, ' for main'],
@@ -251,7 +254,7 @@ export const scripts: readonly Tool[] = [
     versions: { perl: /This is perl \d, version \d+, subversion \d+ \(<V>\)/ },
     language: 'perl',
     isCompiler: true,
-    // The folders it looked in differ on every machine.
+    // The directories in `@INC` differ on every machine.
     aside: / \(@INC (?:contains|entries checked):.*$| \(you may need to install the .* module\)/g,
     errors: [
       [/^Can't open perl script "(?<file>[^"\n]{1,300})": (?<why>.*)$/, "Can't open perl script: $<why>"],

@@ -1,7 +1,7 @@
 import { KEYWORD } from '../parse/generic.ts'
 import { findBelow, type More, type Tool } from '../parse/tool.ts'
 
-/** Messages of a shell when a signal ended a program. */
+/** Messages that a shell prints when a signal ends a program. */
 const SIGNALS: Readonly<Record<string, string>> = {
   Killed: 'SIGKILL',
   'Segmentation fault': 'SIGSEGV',
@@ -11,7 +11,7 @@ const SIGNALS: Readonly<Record<string, string>> = {
   'Floating point exception': 'SIGFPE',
   'Illegal instruction': 'SIGILL',
 }
-/** Meaning of exit codes; 128 and the number of a signal. */
+/** Meanings of exit codes; 128 + n means signal n. */
 const CODES: Readonly<Record<string, string>> = {
   126: 'not executable',
   127: 'command not found',
@@ -21,8 +21,8 @@ const CODES: Readonly<Record<string, string>> = {
   143: 'SIGTERM',
 }
 
-/** Reads type, code and place from the lines below: `+ FullyQualifiedErrorId : PathNotFound,...`. */
-const identified: More = (draft, lines, at) => {
+/** Reads the type, code and location from the lines below: `+ FullyQualifiedErrorId : PathNotFound,...`. */
+const readPowershellDetails: More = (draft, lines, at) => {
   const place = findBelow(lines, at + 1, /^At (\S{1,300}):(\d{1,7}) char:\d+$/, 14)
   const type = findBelow(lines, at + 1, /^\s{0,40}\+ CategoryInfo\s+: (\w{3,60}): /, 14)?.[1]
   const code = findBelow(lines, at + 1, /^\s{0,40}\+ FullyQualifiedErrorId : ([\w.]{3,120})/, 14)?.[1]
@@ -36,14 +36,14 @@ const PROGRAMS = new Set(
     ' ',
   ),
 )
-/** Further words in errors of GNU programs. */
-const FAULT =
+/** Words besides `KEYWORD` that indicate an error from a GNU program. */
+const GNU_KEYWORD =
   /error|\bnot\b|operand|only |expects?\b|extra |range|overwrite|same file|itself|must |too |bad |exists|Is a |looks like/i
-/** Messages that report no error of their own. */
-const HARMLESS =
+/** Follow-up messages, warnings and usage hints, which are not errors in themselves. */
+const SECONDARY =
   /^(?:Exiting with failure|Error is not recoverable|Child returned|Error exit delayed|connection unexpectedly|Removing leading|WARNING: |warning: |[Tt]ry |option may|file changed as we read it|see |[Uu]sage)/
 
-/** Programs that start another one, and do not find it. */
+/** A launcher that cannot find the program to run: `sudo: foo: command not found`. */
 const NOT_STARTED =
   /^(?:sudo|xargs|(?:timeout|nohup): failed to run command):? ['‘]?(?<name>[\w.+-]{1,80})['’]?: (?:command not found|No such file or directory)$/
 
@@ -57,14 +57,14 @@ export const shells: readonly Tool[] = [
       [
         /^(?:[\w.~-]{0,40}\/[\w./+-]{0,200}\/)?(?<tool>\[|[a-z][\w.+-]{0,20}): (?<message>\S.{2,600})$/,
         (draft) => {
-          // BSD writes the reason in small letters; the number of the error says no more.
+          // Strips error numbers, jq's label and sed's position, which add nothing to the reason.
           const message = draft.message.replaceAll(
             / \((?:os error )?\d{1,3}\)$|^(?:jq: )?error(?: \(at [^)]{1,60}\))?: |^-e expression #\d+, char \d+: /g,
             '',
           )
-          const isFault = PROGRAMS.has(draft.tool) && (KEYWORD.test(message) || FAULT.test(message))
-          if (!isFault || NOT_STARTED.test(`${draft.tool}: ${message}`)) return undefined
-          return HARMLESS.test(message)
+          const isError = PROGRAMS.has(draft.tool) && (KEYWORD.test(message) || GNU_KEYWORD.test(message))
+          if (!isError || NOT_STARTED.test(`${draft.tool}: ${message}`)) return undefined
+          return SECONDARY.test(message)
             ? { ...draft, message, weight: 26, wrapper: true }
             : { ...draft, message, weight: 81 }
         },
@@ -94,7 +94,7 @@ export const shells: readonly Tool[] = [
         '$<name>: unbound variable',
       ],
       /^(?<tool>zsh)(?::\d{1,7})?: (?<message>no matches found: .*)$/,
-      // zsh says what is wrong before what it is about.
+      // zsh puts the reason before the name; the template restores bash's order.
       [
         /^(?:[\w./-]{1,120}:(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
         '$<name>: Permission denied',
@@ -137,17 +137,17 @@ export const shells: readonly Tool[] = [
         (draft, lines, at) => {
           const name = /The term '([^']{1,200})'/.exec(lines[at] ?? '')?.[1] ?? ''
           const found = { ...draft, message: `command not found: '${name}'` }
-          return identified(found, lines, at) ?? found
+          return readPowershellDetails(found, lines, at) ?? found
         },
       ],
       [
         /cannot be loaded(?: because|\.) ?(?<message>.{3,200})/,
         (draft, lines, at) => {
           const found = { ...draft, message: `cannot be loaded because ${draft.message}` }
-          return identified(found, lines, at) ?? found
+          return readPowershellDetails(found, lines, at) ?? found
         },
       ],
-      [/^(?<operation>[A-Za-z][\w.-]{1,80}) : (?<message>.{3,600})/, identified],
+      [/^(?<operation>[A-Za-z][\w.-]{1,80}) : (?<message>.{3,600})/, readPowershellDetails],
       /^(?<operation>(?:Get|Set|New|Remove|Add|Invoke|Import|Export|Start|Stop|Copy|Move|Test|Write|Read|Out|Select|ConvertFrom|ConvertTo|Install|Uninstall|Update|Enable|Disable|Register|Resolve|Connect|Expand|Compress|Enter|Rename|Clear)-[A-Z]\w{1,60}): (?<message>.{3,600})/,
     ],
   },
@@ -165,7 +165,7 @@ export const shells: readonly Tool[] = [
         }),
       ],
     ],
-    // Below the reason, or alone.
+    // Weak, because a more specific reason may be printed above it.
     weak: [/^(?<message>Failed to connect to bus.{0,300})/],
     wrappers: [
       /(?<message>(?:Main process exited, code=exited, status=\d+|Failed with result '[\w-]+'|Job for \S{1,120} failed because|Start request repeated too quickly|entered failed state).{0,120})/,

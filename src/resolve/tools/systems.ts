@@ -1,6 +1,6 @@
 import type { Tool } from '../parse/tool.ts'
 
-/** Package managers of operating systems. */
+/** System package managers. */
 export const systems: readonly Tool[] = [
   {
     names: 'apt apt-get aptitude',
