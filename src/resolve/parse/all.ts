@@ -45,7 +45,12 @@ const READERS: readonly Reader[] = [
   generic,
 ]
 
-const BY_NAME = new Map(TOOLS.flatMap((tool) => tool.names.split(' ').map((name) => [name, tool] as const)))
+/** A tool that is in several records keeps its family: records with one come last. */
+const BY_NAME = new Map(
+  TOOLS.toSorted((a, b) => Number('family' in a) - Number('family' in b)).flatMap((tool) =>
+    tool.names.split(' ').map((name) => [name, tool] as const),
+  ),
+)
 
 /** Returns whether two names refer to the same tool, or to tools that print each other's errors. */
 export function related(a: string, b: string): boolean {

@@ -49,6 +49,7 @@ const RUBY_EXCEPTION =
 const readMessageBelow: More = (draft, lines, at) => {
   // RSpec prints a multi-line source excerpt below the label, up to the next empty line.
   const from = (lines[at] ?? '').endsWith('/Error:') ? lines.indexOf('', at) : at
+  if (from < 0) return undefined
   const next = lines.findIndex(
     (line, row) =>
       row > from && row < from + 14 && line.trim() !== '' && !/^T#|^\s*\^|^\s*# |^\w+#\w+.*:$/.test(line),

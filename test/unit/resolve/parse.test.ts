@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parse } from '../../../src/resolve/parse.ts'
+import { related } from '../../../src/resolve/parse/all.ts'
 import { isPassed } from '../../../src/resolve/text/document-like.ts'
 import { fixtures, quietFixtures } from '../../support/resolve-fixtures.ts'
 
@@ -21,6 +22,15 @@ for (const { name, text } of quietFixtures())
       parse(text).occurrences.filter(({ by }) => by !== 'whole'),
       [],
     ))
+
+test('a tool that shares a format with other tools keeps its family', () => {
+  assert.deepEqual([related('pnpm', 'npm'), related('uv', 'pip'), related('pnpm', 'uv')], [true, true, false])
+})
+
+test('the first line of the text is not the message of a truncated RSpec failure', () => {
+  const text = 'Failures:\n  1) Cart totals\n     Failure/Error:\n       expect(cart.total)\n         .to eq(3)'
+  assert.notEqual(parse(text).occurrences[0]?.message, 'Failures:')
+})
 
 test('the primary error is the cause, not its wrapper', () => {
   const { occurrences } = parse(
