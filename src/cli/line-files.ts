@@ -14,7 +14,7 @@ import { pipeline } from 'node:stream/promises'
 import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
-import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError } from '../common/index.ts'
+import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
 import { itemsOfPage } from './markdown-items.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */
@@ -205,8 +205,6 @@ export function objectLines(text: string): string | undefined {
  * of cq.
  */
 
-/** Greatest length of a title. */
-const TITLE_CHARS = 200
 /** Fields of the reference memory server and of cq. */
 const FOREIGN = /"(?:entityType|relationType|insight)"\s*:/
 
@@ -224,20 +222,20 @@ const pageLines = (file: string): readonly string[] =>
 /** Converts an entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({
   kind: 'note',
-  title: text(name).slice(0, TITLE_CHARS),
+  title: text(name).slice(0, ITEM_LIMITS.titleMax),
   text: [text(entityType), ...texts(observations)].filter(Boolean).join('\n'),
 })
 
 /** Converts a relation of the reference memory server to a sentence. */
 function relation({ from, relationType, to }: Fields): object {
   const sentence = texts([from, text(relationType).replaceAll('_', ' '), to]).join(' ')
-  return { kind: 'note', title: sentence.slice(0, TITLE_CHARS), text: sentence }
+  return { kind: 'note', title: sentence.slice(0, ITEM_LIMITS.titleMax), text: sentence }
 }
 
 /** Converts a knowledge unit of cq. */
 function unit({ domains, insight }: Fields): object {
   const { action, detail, summary } = (insight ?? {}) as Fields
-  const title = text(summary).slice(0, TITLE_CHARS)
+  const title = text(summary).slice(0, ITEM_LIMITS.titleMax)
   return {
     kind: 'note',
     title,

@@ -66,9 +66,9 @@ interface Section {
   readonly blocks: Block[]
 }
 
-/** Headings of the parts of one problem. */
+/** Headings of the parts of one problem. "Problem 2" begins another problem. */
 const PART =
-  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|solutions?|fix(?:es)?|resolution|workarounds?|prevention)(?: \w+)?\W*$/i
+  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:solution|fix|workaround)(?:e?s| \d)?|resolution|prevention)(?: [a-z]+)?\W*$/i
 
 /** Returns one section for each heading that is not a part of the one before. */
 function sectionsOf(body: string): readonly Section[] {
@@ -76,10 +76,10 @@ function sectionsOf(body: string): readonly Section[] {
   let partLevel = Infinity
   for (const block of blocksOf(body)) {
     const [, marks = '', written] = (!block.code && /^(#{1,6}) (.+)/.exec(block.text)) || []
-    // Without emphasis, and without the number or emoji in front.
+    // Without emphasis, and without the list number or emoji in front.
     const heading = written
       ?.replaceAll('**', '')
-      .replace(/^[^\p{L}"`“]*/u, '')
+      .replace(/^[^\p{L}\p{N}"`“]*(?:\d+[.)] )?/u, '')
       .trim()
     if (heading !== undefined && marks.length <= partLevel) partLevel = PART.test(heading) ? marks.length : Infinity
     if (heading !== undefined && partLevel === Infinity) sections.push({ heading, blocks: [] })

@@ -36,6 +36,15 @@ test('a section that quotes an error is a fix, and the rest of the page a note',
   ])
 })
 
+test('numbered problems are separate fixes, and a status code stays in its title', () => {
+  const titles = ['Problem 1', 'Problem 2', '404 after a deployment']
+  const page = titles.map((title) => `## ${title}\n${fenced('Error: it failed once')}\n### Fix 1\nRestart it.`)
+  assert.deepEqual(
+    itemsOfPage('help', page.join('\n')).map(({ title }) => title),
+    titles,
+  )
+})
+
 test('general phrases, scripts, source code and advice are no errors', () => {
   const sections = [
     '"Cannot find module" errors\nInstall everything again.',
