@@ -59,7 +59,7 @@ class Peer {
   refusedAt = -CALM_TICKS - 1
   blockedUntil = 0
   blocks = 0
-  /** True if the cores were told about the connection. */
+  /** True if the connection was passed on to membership, replication and Raft. */
   isUp = false
 
   constructor({ bytesMax, framesMax }: PeerRateLimits, tick: number) {
@@ -97,14 +97,14 @@ export class PeerRateLimiter {
     return left > 0 ? `it is blocked for ${Math.ceil(left / TICKS_PER_SECOND)} s more` : null
   }
 
-  /** Records a connection. Returns false for a blocked peer, which the cores must not be told about. */
+  /** Records a connection. Returns false for a blocked peer: its connection must not be passed on. */
   up(id: NodeId): boolean {
     if (this.shut(id) !== null) return false
     this.#peer(id).isUp = true
     return true
   }
 
-  /** Records a disconnect. Returns false if the cores were never told about the connection. */
+  /** Records a disconnect. Returns false if the connection was never passed on. */
   down(id: NodeId): boolean {
     const peer = this.#peers.get(id)
     if (!peer?.isUp) return false

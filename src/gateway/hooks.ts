@@ -70,7 +70,7 @@ interface HookOutput {
 
 /** Texts that an agent has seen in its context window. Each subagent has its own window. */
 interface Context {
-  /** How often each error occurred since its command last succeeded. */
+  /** Occurrences of each error since its command last succeeded. */
   readonly failures: RecentMap<string, { readonly times: number; readonly command: string | undefined }>
   /** Fixes that the agent was shown, and errors that it was warned about. */
   readonly shown: RecentMap<string, true>

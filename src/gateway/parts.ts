@@ -93,7 +93,7 @@ export interface GatewayParts {
   readonly audit: AuditPort
   readonly swarmKeys: SwarmKeys
   readonly backups: BackupPort
-  /** Whether answers use a personality (the module is enabled), and this node's own choice; empty when it has none. */
+  /** `speaks`: the personality module is enabled. `voice`: this node's own personality; empty if it has none. */
   readonly personality?: { readonly speaks: boolean; readonly voice: string }
   readonly live: Live
   readonly load: Load

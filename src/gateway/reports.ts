@@ -82,7 +82,7 @@ const REPORTS = {
     input: z.object({ box: z.string().max(BOX_CHARS_MAX) }),
     reply: z.object({ box: z.string().max(BOX_CHARS_MAX).nullable() }),
   },
-  /** How a command ended, by the command's hash. Packages are omitted if they equal those of the asking machine. */
+  /** The result of a command, by the command's hash. Packages are omitted if they equal those of the asking machine. */
   runs: {
     input: z.object({ key: z.string().length(KEY_CHARS), packages: z.string().max(40) }),
     reply: z.object({

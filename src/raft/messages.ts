@@ -1,7 +1,7 @@
 import type { Entry, GroupConfig, HardState, MemberId, Snapshot } from './types.ts'
 
 /**
- * Messages between members. `term` is the sender's term; in a pre-vote it is the proposed term, which nobody adopts.
+ * Messages between members. `term` is the sender's term; in a pre-vote it is the proposed term, which receivers do not adopt.
  */
 export type RaftMessage =
   | { readonly kind: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }

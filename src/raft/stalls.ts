@@ -1,6 +1,6 @@
 import type { Timing } from './types.ts'
 
-/** How long a stall is remembered, since a busy machine tends to stay busy. Ticks of 10 ms. */
+/** Time for which a stall is remembered, since a busy machine tends to stay busy. Ticks of 10 ms. */
 const MEMORY = 6000
 /** A time-out is this many times the longest stall, in steps of `electionMin`. */
 const MARGIN = 3

@@ -27,7 +27,7 @@ export interface Draft {
   readonly message: string
   readonly file?: string | undefined
   readonly line?: number | undefined
-  /** How specific the line is, 0 to 100: errors with a stack 95, wrappers 15. */
+  /** Specificity of the line, 0 to 100: errors with a stack 95, wrappers 15. */
   readonly weight: number
   readonly wrapper?: boolean
   /** True for compilers, whose first error is the one to fix. Otherwise the last error ended the program. */

@@ -94,7 +94,7 @@ const WEAK_WEIGHT_MAX = 54
 interface Found {
   readonly drafts: Draft[]
   readonly count: number
-  /** How often each message occurs. */
+  /** Occurrences of each message. */
   readonly counts: ReadonlyMap<string, number>
 }
 

@@ -53,7 +53,7 @@ export interface CopySource {
   copyTo(file: string): Promise<void>
 }
 
-/** How often the state of a copy is read. Milliseconds. */
+/** Interval for polling the progress of a copy. Milliseconds. */
 const COPY_POLL_MS = 20
 
 type ReadState = (done: Done<CopyState>) => void

@@ -48,7 +48,7 @@ interface SyncedFile {
   readonly size: number
 }
 
-/** How long a log that was set aside is kept. Milliseconds. */
+/** Retention time of a log that was set aside. Milliseconds. */
 const KEPT_MS = 7 * DAY_MS
 const ASIDE = /^(?:old-.*|corrupt)-(\d+)\.wal$/
 

@@ -31,7 +31,7 @@ export const SKEW_MS = 86_400_000
 /** More revocations than a swarm of a thousand nodes needs. Further ones are ignored. */
 const REVOCATIONS_MAX = 4_096
 const SUCCESSIONS_MAX = 64
-/** How long a key stays valid after a rival successor won: one certificate lifetime. Milliseconds. */
+/** Validity of a key after a rival successor won: one certificate lifetime. Milliseconds. */
 const RIVAL_KEY_MS = 90 * 86_400_000
 
 export interface TrustLists {

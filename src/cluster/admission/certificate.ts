@@ -152,7 +152,7 @@ export const Ticket = z.strictObject({
   roles: z.array(z.enum(ROLES)).min(1).max(ROLES.length),
   issued: time,
   expires: time,
-  /** How many nodes may join with it; 0: any number. The swarm counts uses, which needs a leader. */
+  /** Number of nodes that may join with it; 0: any number. The swarm counts uses, which needs a leader. */
   uses: z.int().min(0).max(USES_MAX),
   by: node,
   mandates: z.array(IssuerDelegation).max(DELEGATIONS_MAX),

@@ -82,7 +82,7 @@ const PENDING_MAX = 32
 const PER_ADDRESS_MAX = 8
 /** A pending node retries every few seconds; its request is dropped after this long without one. Milliseconds. */
 const PENDING_TTL_MS = 60_000
-/** How long an approval waits for a node that is offline. Milliseconds. */
+/** Time that an approval waits for a node that is offline. Milliseconds. */
 const APPROVED_MS = 86_400_000
 const BLOCKED_MAX = 4_096
 

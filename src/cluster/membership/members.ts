@@ -34,7 +34,7 @@ class ClockWatch {
     return offsets.length === 0 ? null : (this.#majorityOffset ?? offsets[offsets.length >> 1] ?? null)
   }
 
-  /** How far this clock is behind the majority; 0 when it is close, or when there is no majority. */
+  /** Lag of this clock behind the majority; 0 when it is close, or when there is no majority. */
   get behindMs(): number {
     const most = this.#majorityOffset ?? 0
     return Math.abs(most) > CLOCK_OFFSET_MS_MAX ? most : 0
@@ -179,7 +179,7 @@ export class Members {
     return this.#clocks.correctionMs
   }
 
-  /** How far this machine's clock is behind the majority, milliseconds; 0 when it is close. */
+  /** Lag of this machine's clock behind the majority, milliseconds; 0 when it is close. */
   get clockBehindMs(): number {
     return this.#clocks.behindMs
   }

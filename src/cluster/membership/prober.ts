@@ -36,7 +36,7 @@ interface PendingProbe {
   wall: number | undefined
   /** Nodes asked to ping the peer; undefined before that. */
   helpers: readonly NodeId[] | undefined
-  /** How many of them reported that they cannot reach it either. */
+  /** Number of them that reported that they cannot reach it either. */
   nacks: number
   readonly relayFor?: { readonly peer: NodeId; readonly seq: number }
 }

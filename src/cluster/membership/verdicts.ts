@@ -74,7 +74,7 @@ export class GossipQueue {
 
 /** Peers that get an update at once: all in a small swarm; in a large one they pass it on. */
 const NEWS_AT_ONCE_MAX = 8
-/** How long an unconfirmed report is remembered, in case the connection then closes. Ticks. */
+/** Lifetime of an unconfirmed report, in case the connection then closes. Ticks. */
 const CLAIM_TICKS = 30
 /** Accusers remembered per suspect; more make no difference. */
 const ACCUSERS_MAX = 16

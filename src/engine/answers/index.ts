@@ -321,7 +321,7 @@ export const SettingView = z.object({
 export type SettingView = Returned<z.output<typeof SettingView>>
 
 const adds = list({ name: z.string(), adds: z.number() })
-/** How a text was read and matched. */
+/** Describes how a text was read and matched. */
 export const Explanation = z.object({
   recognised: z.boolean().describe('Something in the text looks like an error.'),
   occurrences: list({

@@ -185,7 +185,7 @@ export class Ledger {
     return [...this.#decisions.values()].flatMap((one) => one.get(`${TOPIC.accept} ${item}`) ?? [])
   }
 
-  /** How many items a node wrote in the hour of this stamp, counted up to HOUR_WRITES_MAX. */
+  /** Returns the number of items that a node wrote in the hour of this stamp, counted up to HOUR_WRITES_MAX. */
   writesInHourOf(node: NodeId, hlc: number): number {
     return this.#writes.get(node)?.get(hourOf(hlc))?.size ?? 0
   }

@@ -17,7 +17,7 @@ const WAKE_MS_MIN = 20
 const LINK_MS_MAX = 25_000
 /** Direct addresses tried before a relay. Each may take ADDRESS_MS_MAX. */
 const DIRECT_FIRST = 2
-/** How long dials must fail before a relay is used; a restarting peer is back by then. Milliseconds. */
+/** Time for which dials must fail before a relay is used; a restarting peer is back by then. Milliseconds. */
 const RESTART_MS = 3_000
 /** Shortest interval between two attempts to replace a relay. Milliseconds. */
 const LEAVE_RELAY_MS = 30_000

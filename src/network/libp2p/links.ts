@@ -15,7 +15,7 @@ export const protocols = { control: '/mcp-swarm/1/control', bulk: '/mcp-swarm/1/
 
 /** From the connection to working streams. Generous: on an overloaded host a handshake takes seconds. Milliseconds. */
 const GREETING_MS_MAX = 20_000
-/** How long `up` waits for gossip in both directions, so that what is published after it arrives. Milliseconds. */
+/** Time that `up` waits for gossip in both directions, so that what is published after it arrives. Milliseconds. */
 const GOSSIP_MS_MAX = 3_000
 /** Lost links remembered. */
 const LOST_MAX = 4_096

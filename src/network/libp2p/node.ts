@@ -31,7 +31,7 @@ import type { Listening } from './ports.ts'
 
 /** Prefix of every protocol name, so that public libp2p nodes have none in common with this swarm. */
 const PREFIX = 'mcp-swarm'
-/** How long addresses are kept: peers may be away for a month. libp2p's default is an hour. Milliseconds. */
+/** Lifetime of addresses: peers may be away for a month. libp2p's default is an hour. Milliseconds. */
 const ADDRESS_AGE_MS_MAX = 30 * 86_400_000
 const PEER_AGE_MS_MAX = 90 * 86_400_000
 /** Time-out; simultaneous handshakes of a whole swarm on a busy host take seconds. Milliseconds. */

@@ -6,7 +6,7 @@ import type { Timers } from '../transport.ts'
 const STREAMS_MAX = 256
 /** Time window of this limit. Milliseconds. */
 const WINDOW_MS = 10_000
-/** How long a peer that exceeded the limit is blocked. Milliseconds. */
+/** Duration of the block of a peer that exceeded the limit. Milliseconds. */
 const BLOCK_MS = 30_000
 /** Maximum number of blocked peers; beyond it the oldest block is lifted. */
 const BLOCKED_MAX = 1_000

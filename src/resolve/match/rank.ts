@@ -10,7 +10,7 @@ import { fileName } from './names.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
 import { unpackWords } from './words.ts'
 
-/** How an item was found: the same message, the same kind of problem, or words in common. */
+/** The reason why an item was found: the same message, the same kind of problem, or words in common. */
 export type MatchLevel = 'exact' | 'near' | 'lexical'
 
 export interface Match {
@@ -188,7 +188,7 @@ const foundBy = ({ levels }: Comparison): MatchLevel =>
 
 const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
-/** How a candidate was judged. */
+/** The scores of a candidate, for `explain`. */
 export interface Why extends Omit<Match, 'band' | 'row'> {
   /** Null when it is not shown. */
   readonly band: Match['band'] | null

@@ -43,7 +43,7 @@ export interface NewTask {
 export interface TaskQuery {
   readonly id: string
   readonly asker: TaskOwner
-  /** How long to wait for the end, milliseconds. */
+  /** Longest wait for the result, milliseconds. */
   readonly waitMs: number
   /** The wait also ends when the task's version differs from this one. */
   readonly past: { readonly epoch: number; readonly step: number } | null

@@ -71,7 +71,7 @@ const OWN_OPEN_MAX = 2_000
 const OPEN_UNITS_MAX = 32 * 1024 * 1024
 /** Limit of finished tasks; the oldest are removed first. */
 const OVER_MAX = 20_000
-/** How long an ended task is kept. */
+/** Retention time of an ended task. */
 const KEPT_MS = DAY_MS
 
 /** All tasks and copies of this node, by id. */

@@ -30,7 +30,7 @@ const STARTUP_TICKS = 50
 const ACCEPT_TICKS = 98
 /** Delay before retrying a run that failed with a transient error. */
 const RETRY_TICKS = 5
-/** How often a holder asks whether the owner still has the task. It may have lost its disk. */
+/** Interval at which a holder asks whether the owner still has the task. It may have lost its disk. */
 const COMPARE_TICKS = 50
 const EXPIRE_TICKS = 100
 
