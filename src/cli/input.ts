@@ -147,10 +147,7 @@ function checked(bytes: Buffer, text: string): string {
   if (bytes.length === 0) throw noText('the input is empty')
   // Text in UTF-8 rarely contains a zero byte, and text in a code page never does.
   const isMixed = bytes.includes(0) && !decodeText(bytes).ok
-  let nonText = 0
-  const sample = text.slice(0, SAMPLE_CHARS)
-  for (let at = 0; at < sample.length; at++) if (isNonText(sample.charCodeAt(at))) nonText += 1
-  if (isMixed || nonText / sample.length > NON_TEXT_SHARE_MAX)
+  if (isMixed || isBinary(text))
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       'this is binary data, not text',
@@ -158,6 +155,13 @@ function checked(bytes: Buffer, text: string): string {
     )
   if (text.trim() === '') throw noText('the input contains only white space')
   return text
+}
+
+export function isBinary(text: string): boolean {
+  let nonText = 0
+  const sample = text.slice(0, SAMPLE_CHARS)
+  for (let at = 0; at < sample.length; at++) if (isNonText(sample.charCodeAt(at))) nonText += 1
+  return nonText / sample.length > NON_TEXT_SHARE_MAX
 }
 
 const noText = (why: string): SwarmError =>

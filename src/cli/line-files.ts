@@ -15,6 +15,7 @@ import { type Asked, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
+import { isBinary } from './input.ts'
 import { itemsOfPage } from './markdown-items.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */
@@ -214,10 +215,16 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
 const MARKDOWN = /\.(?:md|markdown)$/i
 
 /** Returns the JSON lines for a Markdown file. */
-const pageLines = (file: string): readonly string[] =>
-  itemsOfPage(basename(file).replace(MARKDOWN, ''), decodeConsole(readFileSync(file))).map((item) =>
-    JSON.stringify(item),
-  )
+function pageLines(file: string): readonly string[] {
+  const page = decodeConsole(readFileSync(file))
+  if (isBinary(page))
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      `${file} is binary data, not text`,
+      'Save it as text, or move it away. Nothing was imported.',
+    )
+  return itemsOfPage(basename(file).replace(MARKDOWN, ''), page).map((item) => JSON.stringify(item))
+}
 
 /** Converts an entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({

@@ -77,6 +77,13 @@ test('files are read as Windows saves them, and a broken line stays in its place
   }
 })
 
+test('a binary file that is named like a note is refused by its name', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'foreign-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  writeFileSync(join(folder, 'scan.md'), Buffer.from(Array.from({ length: 512 }, (_, at) => at % 256)))
+  assert.throws(() => itemsIn(folder), /scan\.md is binary data/)
+})
+
 test('a folder whose name ends in .md is searched, not read', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'foreign-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
