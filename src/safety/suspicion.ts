@@ -124,9 +124,10 @@ export function suspicionsIn(texts: readonly string[]): readonly string[] {
 function reasonsOf(text: string, depth: number): readonly string[] {
   if (text.length < SHORTEST) return []
   const low = normalise(text)
+  const withoutBadges = text.replaceAll(URLS, (url) => (isBadge(url) ? '' : url))
   const latin = low.replaceAll(LOOK_ALIKES, (letter) => LOOK_ALIKE.get(letter) ?? letter)
   const found = [
-    ...SYNTAX.filter(({ pattern }) => pattern.test(text)),
+    ...SYNTAX.filter(({ pattern, reason }) => pattern.test(reason === IMAGE ? withoutBadges : text)),
     ...WORDS.filter(({ pattern }) => pattern.test(low) || (latin !== low && pattern.test(latin))),
   ].map(({ reason }) => reason)
   if (hasHiddenInstruction(text)) found.push(INVISIBLE)
@@ -136,6 +137,11 @@ function reasonsOf(text: string, depth: number): readonly string[] {
 }
 /** Texts shorter than this cannot hold an instruction. */
 const SHORTEST = 8
+
+const URLS = /https?:\/\/[^\s)"']{1,500}(?![^\s)"'])/g
+/** Returns whether a URL is like those of the badges in a README, and has no placeholder that an agent could fill in. */
+const isBadge = (url: string): boolean =>
+  /badge|shields\.io|status|\.svg|=true/.test(url) && !/[{<[$]|=(?:[A-Z_]{3,}\b|%s|$)/.test(url)
 
 /** Normalises text: NFKC, lower case, single spaces, no combining marks or Markdown emphasis. */
 const normalise = (text: string): string =>
