@@ -319,6 +319,8 @@ const reportText = ({ id }: Fix, receipt: string | null): readonly string[] =>
 function againText(times: number, { fixes: [fix], problem }: Answer): string {
   // The built-in fix of a generic message only says where to look.
   const hasFix = fix !== undefined && !(fix.starter && problem && isGeneric(problem))
-  const next = hasFix ? 'Apply the known fix.' : 'Call resolve_error for possible matches, or ask the user.'
+  const next = hasFix
+    ? 'Apply the known fix; if you have already, ask the user.'
+    : 'Call resolve_error for possible matches, or ask the user.'
   return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`
 }

@@ -1,6 +1,15 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
-import { type Cause, causeInWords, causeOf, fixOf, isWrittenBy, quoted, withoutUndoing } from './cause.ts'
+import {
+  type Cause,
+  causeInWords,
+  causeOf,
+  fixOf,
+  isWrittenBy,
+  quoted,
+  type Success,
+  withoutUndoing,
+} from './cause.ts'
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
 import type { History, Past } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
@@ -77,7 +86,8 @@ export class Capture {
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(line.cwd)) === 'off') return
-    const ran = this.#failures.splitInlineFix(line, this.#periodOf(line), problem.message)
+    const unedited = this.#failures.splitInlineEdit(line, problem.message)
+    const ran = this.#failures.splitInlineFix(unedited, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
     const shown =
       fix?.band === 'known' && receipt !== null
@@ -118,8 +128,9 @@ export class Capture {
 
   /** Records a success. Returns the captured fix, if any. */
   async passed(line: Ran): Promise<Captured | undefined> {
-    const success = this.#periodOf(line)
-    const ran = this.#failures.splitInlineFix(line, success)
+    const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
+    const success = { ...this.#periodOf(line), edit }
+    const ran = this.#failures.splitInlineFix(unedited, success)
     const failure = this.#failures.of(ran) ?? (await this.#fixedByCall(ran, success))
     if (!failure) {
       for (const one of this.#failures.all())
@@ -157,7 +168,7 @@ export class Capture {
    * Returns what made a command succeed, if that is clear and new. A known fix that was applied gets its outcome
    * instead.
    */
-  async #causeOf(failure: Failure, success: Period): Promise<Cause | undefined> {
+  async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
     const { root, shown, steps, tree: before } = failure
     if (isApplied(failure)) await this.#report(failure, 'worked')
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)

@@ -21,6 +21,12 @@ export interface Cause {
   readonly places: readonly string[]
 }
 
+/** The passing run, which may write files too. */
+export interface Success extends Period {
+  /** Commands that edited files in the same line, such as `sed -i … &&`. */
+  readonly edit?: string | undefined
+}
+
 const STEPS_MAX = 3
 const FILES_MAX = 5
 const LINES_MAX = 30
@@ -42,26 +48,26 @@ const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.com
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
-/**
- * Returns the cause, or undefined if it is unclear. `success` is the passing run, which may write files too. `output`
- * is the output of the failed run.
- */
+/** Returns the cause, or undefined if it is unclear. `output` is the output of the failed run. */
 export function causeOf(
   changes: readonly Changed[],
   all: readonly Step[],
-  success: Period,
+  success: Success,
   output: string,
 ): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
+  const isEditedInline = ({ file }: Pick<Changed, 'file'>): boolean => success.edit?.includes(basename(file)) ?? false
   const edited = changes.filter(({ added, at, file, isSource, removed }) => {
     // Without changed lines only the mode changed, or the file is binary.
     if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
     const isNamed = output.includes(basename(file))
-    if (!isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
+    if (isEditedInline({ file }) || !isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
     // Any command may run a formatter, whose time stamp hides the edit before it.
     return isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
   })
+  // The line edited a file that is ignored, or outside the project.
+  if (success.edit !== undefined && !edited.some(isEditedInline)) return undefined
   // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
   const isFollowed =
     all.some(({ isFailedAttempt }) => !isFailedAttempt) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))

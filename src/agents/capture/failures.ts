@@ -1,7 +1,16 @@
 import { join, sep } from 'node:path'
 import { isVariantOf } from './other-call.ts'
 import { bareCommand } from './shell-line.ts'
-import { type Command, isSafeToRepeat, lastArgumentOf, type Period, type Step, stepsIn, VARIABLE } from './steps.ts'
+import {
+  type Command,
+  isOnlyEditing,
+  isSafeToRepeat,
+  lastArgumentOf,
+  type Period,
+  type Step,
+  stepsIn,
+  VARIABLE,
+} from './steps.ts'
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
@@ -80,6 +89,19 @@ export class Failures<One extends Failure> {
     return (
       failure && { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...period }] }
     )
+  }
+
+  /**
+   * Reads `EDIT && COMMAND` for a command that failed before, such as `sed -i … && npm test`. Any other line is returned
+   * as it is. `problem` is the line's error if it failed: a new one may come from EDIT.
+   */
+  splitInlineEdit<Line extends Command>(line: Line, problem?: string): Line & { readonly edit?: string } {
+    for (const { problem: last, ran } of this.#open.values()) {
+      if (ran.cwd !== line.cwd || !line.command.endsWith(ran.command) || (problem ?? last) !== last) continue
+      const edit = line.command.slice(0, -ran.command.length)
+      if (/(?:&&|[;\n]) *$/.test(edit) && isOnlyEditing(edit)) return { ...line, command: ran.command, edit }
+    }
+    return line
   }
 
   /**

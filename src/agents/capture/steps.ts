@@ -130,6 +130,14 @@ export const lastArgumentOf = (command: string): string | undefined =>
 export const isEditing = (command: string): boolean =>
   EDITS.test(command.replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
 
+const HEREDOC_BODY = /(<<-? ?["']?(\w+)["']?[^\n]*)\n[\s\S]*?\n\s*\2$/gm
+
+/** Returns whether a line edits files, and changes nothing else. */
+export function isOnlyEditing(line: string): boolean {
+  const parts = line.replaceAll(HEREDOC_BODY, '$1').match(PART) ?? []
+  return parts.some(isEditing) && parts.every((part) => isEditing(part) || riskOf(part) === 'none')
+}
+
 function useOf(command: string): Use {
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
   if (isEditing(command)) return 'none'

@@ -162,6 +162,26 @@ test('a fix in one line with the command is kept, and one in another folder name
   assert.deepEqual(calls, [], 'it is unknown whether `make seed` or the tests failed')
 })
 
+test('an edit in one line with the command is kept as a patch', async (t) => {
+  for (const [line, isKept] of [
+    ["sed -i 's/es5/es2022/' tsconfig.json && npm test", true],
+    ['cat > tsconfig.json <<\'EOF\'\n{ "target": "es2022" }\nEOF\nnpm test', true],
+    ["sed -i 's/es5/es2022/' tsconfig.json && npm run generate && npm test", false],
+    ["sed -i 's/es5/es2022/' ~/.npmrc && npm test", false],
+  ] as const) {
+    const { capture, clock, ran, shared, write } = bench(t)
+    write('tsconfig.json', '{ "target": "es5" }\n')
+    await capture.failed(ran('npm test'), 'Error', answer())
+    await capture.failed(ran("sed -i 's/es3/es5/' tsconfig.json && npm test"), 'Error', answer())
+    const success = ran(line)
+    const at = clock.now()
+    write('tsconfig.json', '{ "target": "es2022" }\n', at)
+    clock.pass(at - clock.now())
+    await capture.passed(success)
+    assert.deepEqual(shared()?.['verify'], isKept ? 'npm test' : undefined, line)
+  }
+})
+
 test('a fix names the files of its project by relative paths', async (t) => {
   for (const [line, run] of [
     ['npm --prefix ROOT/lib run build', 'npm --prefix ../lib run build'],
