@@ -82,14 +82,17 @@ interface Annotation {
 }
 
 /** Prints a line that GitHub shows beside the change. */
-export function annotate({ file, level, line, text, title }: Annotation): void {
+export function annotate(
+  { file, level, line, text, title }: Annotation,
+  stream: NodeJS.WriteStream = process.stdout,
+): void {
   if (!process.env['GITHUB_ACTIONS']) return
   const escaped = (value: string): string =>
     plain(value).replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
   const property = (value: string): string => escaped(value).replaceAll(':', '%3A').replaceAll(',', '%2C')
   const place = file === undefined ? '' : `file=${property(file)},line=${line ?? 1},`
   const name = property(title.slice(0, 100))
-  process.stdout.write(`::${level} ${place}title=${name}::${escaped(text.slice(0, ANNOTATION_CHARS))}\n`)
+  stream.write(`::${level} ${place}title=${name}::${escaped(text.slice(0, ANNOTATION_CHARS))}\n`)
 }
 
 /** An entry of GitLab's Code Quality report, which a merge request shows beside the change. */

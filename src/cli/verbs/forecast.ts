@@ -46,8 +46,10 @@ export async function forecast(from: string | undefined, to: string | undefined,
   )
   show(flags, { ...reply, changed: count }, () => text, missingText(reply.missing))
   const issues = found.map(({ fixes, ...one }) => ({ ...one, texts: [one.text, ...fixes.map(fixText)] }))
+  // GitHub reads both streams, and standard output must stay valid JSON.
+  const stream = flags.json ? process.stderr : process.stdout
   for (const { file, line, name, texts } of issues)
-    annotate({ level: 'warning', title: `Upgrade of ${name}`, text: texts.join('\n'), file, line })
+    annotate({ level: 'warning', title: `Upgrade of ${name}`, text: texts.join('\n'), file, line }, stream)
   reportIssues(
     flags,
     'mcp-swarm forecast',
