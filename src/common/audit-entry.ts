@@ -32,6 +32,8 @@ export const auditActions = {
   'item-reviewed': 'an item that waited for review was accepted or rejected',
   'author-blocked': 'an author was blocked',
   'author-unblocked': 'an author was unblocked',
+  'folder-shared': "a folder was shared with the owner's other machines",
+  'folder-unshared': 'sharing of a folder was stopped',
   'backup-made': 'the knowledge was backed up',
   'backup-restored': 'a backup was restored',
   'audit-lost': 'entries could not be written to the audit log',

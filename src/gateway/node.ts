@@ -186,12 +186,22 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
     // This key gives read and write access to the shared folders on all machines.
     key: request.caller === OWNER ? folders.key : null,
   }))
-  mount('POST /v1/folders', ({ body, reply }) => {
+  mount('POST /v1/folders', async ({ body, reply, request: { caller } }) => {
+    // With a key of its own choice, a caller could read and write any file of the owner from another member.
+    if (body.key !== undefined && caller !== OWNER)
+      throw new SwarmError(
+        'SWARM_FORBIDDEN',
+        'an API key cannot set the key for folders',
+        'Run `mcp-swarm folders add PATH --key -` on the machine of this node.',
+      )
+    const folder = await folders.add(body)
+    await audit.record({ action: 'folder-shared', actor: caller.actor, subject: folder.name, detail: folder.path })
     void reply.code(201)
-    return folders.add(body)
+    return folder
   })
-  mount('DELETE /v1/folders/:name', async ({ params }) => {
+  mount('DELETE /v1/folders/:name', async ({ params, request }) => {
     await folders.remove(params.name)
+    await audit.record({ action: 'folder-unshared', actor: request.caller.actor, subject: params.name })
     return { folders: folders.list() }
   })
 }

@@ -234,3 +234,9 @@ test('real answers match the contract of every route', async (t) => {
   const unseen = Object.keys(contracts).filter((route) => !good.has(route) && !ELSEWHERE.has(route))
   assert.deepEqual(unseen, [])
 })
+
+test('an API key cannot set the key for folders', async () => {
+  const folder = { name: 'ssh', path: '/srv/ssh', key: 'k'.repeat(43) }
+  const answer = await realGateway().send('POST', '/v1/folders', folder)
+  assert.deepEqual([answer.statusCode, answer.json().code], [403, 'SWARM_FORBIDDEN'])
+})
