@@ -74,4 +74,4 @@ for (let n = 0; n < COMMANDS; n++)
 if (done !== COMMANDS + 1) throw new Error(`${done - 1} of ${COMMANDS} commands were done`)
 console.log(usedMiB() - before)
 // Uses both, so that neither is collected before it is measured.
-if (members.score < 0 || coordinator.seat === null) throw new Error('nothing was weighed')
+if (members.score < 0 || coordinator.groupMember === null) throw new Error('nothing was weighed')

@@ -2,7 +2,7 @@
  * Measures what the module `personality` adds to an answer: `node bench/personality.ts [--asks 6000] [--calls
  * 200000]`.
  */
-import { Speech } from '../src/gateway/personality.ts'
+import { Personalities } from '../src/gateway/personality.ts'
 import { realGateway } from '../test/support/real-gateway.ts'
 import { type Status, until } from '../test/support/cli.ts'
 import { gardener } from '../test/support/voices.ts'
@@ -19,7 +19,7 @@ const AIM_US = 50
 const micros = (value: number): string => `${value.toFixed(value < 10 ? 2 : 0)} µs`
 
 /** As many personalities and choices as a swarm may have, and a caller whose first two choices do not exist. */
-async function fullHouse(): Promise<Speech> {
+async function fullHouse(): Promise<Personalities> {
   const { parts, send } = realGateway({ behind: { personality: { speaks: true, voice: 'terse' } } })
   const done = async (method: 'POST' | 'PUT' | 'DELETE', url: string, body?: object): Promise<void> => {
     const { payload, statusCode } = await send(method, url, body)
@@ -32,7 +32,7 @@ async function fullHouse(): Promise<Speech> {
   await done('PUT', '/v1/voices', { name: 'voice-2' })
   await done('DELETE', '/v1/personalities/voice-0')
   await done('DELETE', '/v1/personalities/voice-1')
-  return new Speech(parts)
+  return new Personalities(parts)
 }
 
 await bench(async (scope) => {

@@ -80,7 +80,7 @@ const renderFix = (fix: Fix, now: number, stream: NodeJS.WriteStream): string =>
   )
 
 /** Returns the first line of a fix or guide. */
-export const headline = ({ band, title }: Found, label: string, stream?: NodeJS.WriteStream): string =>
+export const headline = ({ band, title }: ShownItem, label: string, stream?: NodeJS.WriteStream): string =>
   `${paint(band === 'known' ? 'green' : 'yellow', label, stream)}  ${paint('bold', plain(title).replaceAll(/\s+/g, ' '), stream)}`
 
 /** Renders what a fix or an item says to do, indented. */
@@ -96,10 +96,10 @@ export const renderAdvice = (advice: Advice): string =>
     }),
   ])
 
-type Found = Omit<Fix, 'copies' | 'solution'>
+type ShownItem = Omit<Fix, 'copies' | 'solution'>
 
 /** Renders the warnings of a fix or guide, and why it matched. `more`: further lines. */
-export const aboutText = (found: Found, stream: NodeJS.WriteStream, ...more: readonly Part[]): string =>
+export const aboutText = (found: ShownItem, stream: NodeJS.WriteStream, ...more: readonly Part[]): string =>
   joinLines(
     warnings(found, stream),
     indented(
@@ -115,7 +115,7 @@ export const aboutText = (found: Found, stream: NodeJS.WriteStream, ...more: rea
     ),
   )
 
-export const originText = ({ from, id, starter }: Found, now: number): string =>
+export const originText = ({ from, id, starter }: ShownItem, now: number): string =>
   starter ? `built into ${from.node}` : `from: ${from.node}, ${ago(now - from.at)} ago, ${id}`
 
 /** Renders warnings about an item's destructive commands, and about text that seems to instruct agents. */

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
 import { holderOf, makeDirectory, readText, stateError } from '../common/files/index.ts'
-import { call, type Found, type Reply } from './client.ts'
+import { call, type LocalNode, type Reply } from './client.ts'
 import { ownCommand } from './launcher.ts'
 
 /* Starts nodes in the background. Loads no settings, so that a bridge can start a node while it answers an agent. */
@@ -16,7 +16,7 @@ const RESTART_FLAG = '--restart-after-fault'
 /** A shell that exits at once and leaves the node an orphan: agents kill their servers with all child processes. */
 const ORPHAN = ['/bin/sh', '-c', '"$@" &', 'sh'] as const
 
-export const startLog = ({ paths }: Found): string => `${paths.log}.start`
+export const startLog = ({ paths }: LocalNode): string => `${paths.log}.start`
 
 /** Starts a node with the arguments of `start`. Returns a function that tells whether the process has ended. */
 export function spawnDetached(log: string, args: readonly string[]): () => boolean {
@@ -47,7 +47,11 @@ function openLog(log: string, args: readonly string[]): number {
 }
 
 /** Waits until the node answers. `find` is called each time, since settings may change its name. */
-export async function ready(find: () => Found, log: string, ended: () => boolean): Promise<Reply<'GET /v1/status'>> {
+export async function ready(
+  find: () => LocalNode,
+  log: string,
+  ended: () => boolean,
+): Promise<Reply<'GET /v1/status'>> {
   const until = performance.now() + READY_MS_MAX
   for (;;) {
     const node = find()

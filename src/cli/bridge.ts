@@ -6,7 +6,7 @@ import {
   call,
   type Common,
   environmentHeader,
-  type Found,
+  type LocalNode,
   httpCall,
   keepAlive,
   knownNodes,
@@ -150,7 +150,7 @@ export class Bridge {
 }
 
 interface Connection {
-  readonly node: Found
+  readonly node: LocalNode
   readonly agent: Agent
 }
 
@@ -162,7 +162,7 @@ async function connect(flags: Common, onStart: () => void): Promise<Connection> 
  * Returns the user's running node, even one whose state directory was set by a variable that agents do not pass on;
  * starts one when there is none, because agents expect an answer at once.
  */
-async function nodeFor(flags: Common, onStart: () => void): Promise<Found> {
+async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
   const here = pickNode(flags)
   if (here.holder) return here
   if (isOfOtherContainer(here.paths.lock) && (await call(here, 'GET /v1/status').catch(() => undefined))) return here

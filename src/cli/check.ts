@@ -7,10 +7,10 @@ export interface Check {
   readonly next?: string | undefined
 }
 
-type Make = (name: string, detail: string, next?: string | false | null) => Check
+type CheckFactory = (name: string, detail: string, next?: string | false | null) => Check
 
 const made =
-  (result: Check['result']): Make =>
+  (result: Check['result']): CheckFactory =>
   (name, detail, next) => ({ name, result, detail, ...(next ? { next } : {}) })
 export const ok = made('ok')
 export const warning = made('warning')

@@ -36,7 +36,7 @@ export function defaultName(): string {
   return name.slice(0, 63) || 'node'
 }
 
-export interface Found {
+export interface LocalNode {
   readonly name: string
   readonly paths: NodePaths
   readonly holder: Holder | undefined
@@ -45,12 +45,12 @@ export interface Found {
 export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
 
 /** Returns every node with a folder here, running or not. */
-export const knownNodes = (state: StatePaths): readonly Found[] =>
+export const knownNodes = (state: StatePaths): readonly LocalNode[] =>
   namesIn(state.nodes)
     .toSorted()
     .map((name) => find(state, name))
 
-function find(state: StatePaths, name: string): Found {
+function find(state: StatePaths, name: string): LocalNode {
   const paths = nodePaths(state, name)
   return { name, paths, holder: holderOf(paths.lock) }
 }
@@ -65,7 +65,7 @@ export function validName(name: string): string {
 }
 
 /** Returns the node that a command refers to: the named one, the one with the host's name, or the only one. */
-export function pickNode(common: Common): Found {
+export function pickNode(common: Common): LocalNode {
   const state = stateOf(common)
   if (common.name !== undefined) return find(state, validName(common.name))
   const fromEnvironment = process.env['MCP_SWARM_NAME']
@@ -84,14 +84,14 @@ export function pickNode(common: Common): Found {
 }
 
 /** Returns the flags that make `start` run this node instead of creating another one. */
-export const nameFlag = ({ name }: Found): readonly string[] => (name === defaultName() ? [] : ['--name', name])
+export const nameFlag = ({ name }: LocalNode): readonly string[] => (name === defaultName() ? [] : ['--name', name])
 
-export const startCommand = (node: Found): string => ['mcp-swarm start', ...nameFlag(node)].join(' ')
+export const startCommand = (node: LocalNode): string => ['mcp-swarm start', ...nameFlag(node)].join(' ')
 
 const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
 
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
-export function runningNode(common: Common): Found & { readonly holder: Holder } {
+export function runningNode(common: Common): LocalNode & { readonly holder: Holder } {
   const node = pickNode(common)
   if (node.holder) return { ...node, holder: node.holder }
   if (isOfOtherContainer(node.paths.lock))
@@ -124,7 +124,7 @@ interface EngineReplies {
 
 export type Reply<Route extends string> = Route extends keyof EngineReplies ? EngineReplies[Route] : ReplyOf<Route>
 
-export interface Asked {
+export interface CallOptions {
   /** For `:name` in the route. */
   readonly params?: Readonly<Record<string, string>>
   /** Missing and false values are left out. */
@@ -173,9 +173,9 @@ const SIMILAR_CHARS = 80
  * SWARM_NO_NODE when it cannot be reached.
  */
 export async function call<Route extends string>(
-  where: Common | Found,
+  where: Common | LocalNode,
   route: Route,
-  asked: Asked = {},
+  asked: CallOptions = {},
 ): Promise<Reply<Route>> {
   const node = 'paths' in where ? where : runningNode(where)
   const text = await textOf(await send(node, route, asked)).catch((error: unknown) => {
@@ -185,7 +185,7 @@ export async function call<Route extends string>(
 }
 
 /** Returns a streamed answer. Throws like `call`. */
-export async function send(where: Common | Found, route: string, asked: Asked): Promise<IncomingMessage> {
+export async function send(where: Common | LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
   const node = 'paths' in where ? where : runningNode(where)
   const until = Date.now() + STARTING_MS_MAX
   for (;;)
@@ -201,7 +201,7 @@ export async function send(where: Common | Found, route: string, asked: Asked): 
     }
 }
 
-async function sendOnce(node: Found, route: string, asked: Asked): Promise<IncomingMessage> {
+async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
   const { body, expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked
   const [method = '', pattern = ''] = route.split(' ')
   const response = await httpCall({
@@ -230,7 +230,7 @@ function folderHeader(): Readonly<Record<string, string>> {
   }
 }
 
-function pathOf(pattern: string, { params = {}, query = {} }: Asked): string {
+function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): string {
   const given = new URLSearchParams()
   for (const [name, value] of Object.entries(query))
     for (const one of [value].flat())
@@ -256,7 +256,7 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
 /** Explains a failed connection to a node. */
-export function unreachable(error: unknown, { name, paths }: Found): unknown {
+export function unreachable(error: unknown, { name, paths }: LocalNode): unknown {
   const code = codeOf(error)
   if (isNotListening(error))
     return new SwarmError(

@@ -1,5 +1,17 @@
 import { VISIBILITIES } from '../common/index.ts'
-import { among, between, collect, count, duration, list, port, read, required, type SetUp, states } from './flags.ts'
+import {
+  choices,
+  between,
+  collect,
+  count,
+  duration,
+  list,
+  port,
+  read,
+  required,
+  type SetUp,
+  states,
+} from './flags.ts'
 
 /*
  * All commands with their arguments and flags. The code of a command is loaded when it runs, so that `version` does not
@@ -83,10 +95,10 @@ const version = verbsIn(() => import('./verbs/version.ts'))
 const versions = verbsIn(() => import('./verbs/versions.ts'))
 
 const GUEST = "admit as a guest: its items are unconfirmed, and its edits of others' items are proposals"
-const KIND = among('fix', 'guide', 'pitfall', 'note', 'qa')
-const LEVEL = among('debug', 'info', 'warn', 'error')
-const ROLE = among('auto', 'leader', 'backup', 'worker', 'gateway')
-const VISIBILITY = among(...VISIBILITIES)
+const KIND = choices('fix', 'guide', 'pitfall', 'note', 'qa')
+const LEVEL = choices('debug', 'info', 'warn', 'error')
+const ROLE = choices('auto', 'leader', 'backup', 'worker', 'gateway')
+const VISIBILITY = choices(...VISIBILITIES)
 const repeatable = read(collect)
 
 /** Flags of `start` and `restart`. */
@@ -103,7 +115,7 @@ const START_FLAGS: Parts = {
   '--swarm-port <port>': ['TCP port for other nodes', read(port)],
   '--specialize <topics>': ['topics that this node knows well, comma separated: typescript,postgres', read(list)],
   '--with <modules>': ['modules to enable, comma separated: memory,personality', read(list)],
-  '--timing <preset>': ['how long voters wait for a silent leader', among('local', 'lan', 'wan')],
+  '--timing <preset>': ['how long voters wait for a silent leader', choices('local', 'lan', 'wan')],
   '--no-mdns': 'do not use multicast DNS',
   '--no-beacon': 'do not use the UDP beacon',
   '--log-level <level>': ['lowest level that is logged', LEVEL],
@@ -324,7 +336,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '--check': 'run the checks of its steps in this project, and show what is done',
     '--allow <risk>': [
       'what checks may do besides reading: writes (tests, builds) or network',
-      among('none', 'writes', 'network'),
+      choices('none', 'writes', 'network'),
     ],
     '--max-tokens <count>': ['limit the output, 50 to 100000 tokens', read(between(50, 100_000))],
   }),
@@ -476,7 +488,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '<of>': 'receipt of an answer (r_…) or id of an item (k_…)',
     '<result>': [
       'inapplicable: the fix was for another problem',
-      among('worked', 'partly', 'failed', 'inapplicable'),
+      choices('worked', 'partly', 'failed', 'inapplicable'),
     ],
     '--verified': 'the command was run again and succeeded or failed',
     '--note <text>': 'what was different, in one sentence',
@@ -508,7 +520,7 @@ export const COMMANDS: readonly CommandRow[] = [
   sub('memory search <words...>', 'search past questions', memory('memorySearch'), {
     '--mode <mode>': [
       'match the exact question, similar questions, or both and words',
-      among('exact', 'semantic', 'hybrid'),
+      choices('exact', 'semantic', 'hybrid'),
     ],
     '--tag <word>': 'only questions with this tag',
     '--project': 'only questions of the project in this folder',
@@ -631,7 +643,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '--yes': 'do it; otherwise it only shows what would be removed',
   }),
   tool('completion', 'print a completion script for your shell', completion('completion'), {
-    '<shell>': ['', among('bash', 'zsh', 'fish')],
+    '<shell>': ['', choices('bash', 'zsh', 'fish')],
   }),
   tool('version', 'show the versions of mcp-swarm and Node.js', version('version'), {
     '--json': 'print one JSON object',

@@ -19,7 +19,7 @@ export const COMMON_OPTIONS: ReadonlyMap<string, Option> = new Map(
 export type SetUp = (part: Option & Argument) => unknown
 
 export const required: SetUp = (flag) => flag.makeOptionMandatory()
-export const among =
+export const choices =
   (...values: readonly string[]): SetUp =>
   (part) =>
     part.choices(values)

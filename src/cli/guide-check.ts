@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectHere, readText } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
-import { call, type Found } from './client.ts'
+import { call, type LocalNode } from './client.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
 import { joinLines, plain } from './print.ts'
@@ -108,14 +108,14 @@ function outputLines(lines: readonly string[]): readonly string[] {
   return errors.length > 0 ? errors.slice(0, EVIDENCE_LINES) : lines.slice(-EVIDENCE_LINES)
 }
 
-interface Ended {
+interface CheckResult {
   readonly code: number | null
   readonly isLate: boolean
   readonly output: string
 }
 
 /** Runs a command in its own process group, so that a time-out ends everything it started. */
-function shell(command: string, cwd: string, msMax: number): Promise<Ended> {
+function shell(command: string, cwd: string, msMax: number): Promise<CheckResult> {
   const isWindows = process.platform === 'win32'
   // Ctrl-C does not reach another process group.
   const interrupt = (signal: NodeJS.Signals): void => {
@@ -134,7 +134,7 @@ function shell(command: string, cwd: string, msMax: number): Promise<Ended> {
   const kept = new HeadAndTail(OUTPUT_BYTES / 2, OUTPUT_BYTES / 2)
   child.stdout.on('data', (chunk: Buffer) => kept.push(chunk))
   child.stderr.on('data', (chunk: Buffer) => kept.push(chunk))
-  const { promise, resolve } = Promise.withResolvers<Ended>()
+  const { promise, resolve } = Promise.withResolvers<CheckResult>()
   let isLate = false
   const kill = (): void => {
     try {
@@ -219,7 +219,7 @@ const FIT_MS_MAX = 2_000
  * Adapts a guide to this project: where its files are, and which checks pass. Only checks that come with the
  * program run automatically, and only those that just read.
  */
-export async function fitGuide({ id, starter, steps }: FoundGuide, node: Found): Promise<readonly FittedStep[]> {
+export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNode): Promise<readonly FittedStep[]> {
   const folder = await projectFolder()
   const often = oftenFailed(node.paths.dir, id)
   const [place, checked] = await Promise.all([
@@ -253,7 +253,7 @@ interface ToolMessage {
 }
 
 /** Adds the state of the steps in the project of this folder to an answer of `guide_feature`. */
-export async function withProject(answer: string, node: Found): Promise<string> {
+export async function withProject(answer: string, node: LocalNode): Promise<string> {
   const message = JSON.parse(answer) as ToolMessage
   const guide = message.result?.structuredContent?.guide
   if (!guide) return answer

@@ -1,6 +1,6 @@
 import { type Fields, isDeeper, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
 import { copiesText } from './answer.ts'
-import { type Asked, call, type Common, type Reply } from './client.ts'
+import { type CallOptions, call, type Common, type Reply } from './client.ts'
 import { flagText } from './flags.ts'
 import { readInput } from './input.ts'
 import { plain, redactedText, show } from './print.ts'
@@ -90,7 +90,7 @@ export const change = (
   flags: Common,
   route: Change,
   id: string,
-  asked: Pick<Asked, 'body' | 'expected'> = {},
+  asked: Pick<CallOptions, 'body' | 'expected'> = {},
 ): Promise<Reply<Change>> => call(flags, route, { params: { id }, query: { source: 'cli' }, ...asked })
 
 /** Prints the result of a change; `verb`: what was done. */

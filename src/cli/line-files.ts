@@ -11,7 +11,7 @@ import {
 import { basename, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { type Asked, type Common, runningNode, send } from './client.ts'
+import { type CallOptions, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
@@ -24,7 +24,7 @@ const NEWLINE = 0x0a
 /** Idle timeout: a busy node needs minutes for the thousands of lines that a socket buffers. Milliseconds. */
 export const SILENCE_MS = 600_000
 
-interface Written {
+interface WrittenFile {
   /** Undefined for standard output. */
   readonly file: string | undefined
   readonly lines: number
@@ -33,10 +33,10 @@ interface Written {
 /** Writes a node's answer to standard output, or to a file that is renamed into place once it is complete. */
 export async function writeLines(
   route: string,
-  query: Asked['query'] & object,
+  query: CallOptions['query'] & object,
   file: string | undefined,
   flags: Common & { readonly force?: boolean },
-): Promise<Written> {
+): Promise<WrittenFile> {
   const target = file === undefined || file === '-' ? undefined : fileToWrite(file)
   if (target !== undefined && existsSync(target) && !flags.force)
     throw new SwarmError('SWARM_CONFLICT', `${target} exists already`, 'Choose another name, or add --force.')

@@ -19,7 +19,7 @@ export interface Manifest {
 }
 
 /** Creates one file of the program at `to`. */
-export type Put = (file: string, to: string) => void
+export type FileWriter = (file: string, to: string) => void
 
 /** Written last by `scripts/build.ts`. Copies have none, so they are not copied again. */
 const MANIFEST = 'build.json'
@@ -39,7 +39,7 @@ export const manifestOf = (folder: string): Manifest | undefined =>
  * Returns the folder of a copy of this build below `parent`, and creates it if needed. Copies that no process uses are
  * removed. Throws the error of the file system, or of a native module that cannot be loaded from there.
  */
-export function makeCopy(parent: string, { build, files }: Manifest, put: Put): string {
+export function makeCopy(parent: string, { build, files }: Manifest, put: FileWriter): string {
   const folder = join(parent, build)
   const needed = files.filter((file) => isNeeded(file))
   if (!existsSync(join(folder, MAIN))) {

@@ -1,13 +1,13 @@
-import type { Asked } from '../gateway/mcp/index.ts'
+import type { McpRequest } from '../gateway/mcp/index.ts'
 
 /*
  * JSON-RPC messages on standard input and output, one per line. Imports nothing, because an agent waits for the first
  * answer.
  */
 
-export interface RpcMessage extends Asked {
+export interface RpcMessage extends McpRequest {
   readonly id?: string | number
-  readonly params?: Asked['params'] & {
+  readonly params?: McpRequest['params'] & {
     readonly name?: string
     readonly uri?: string
     readonly clientInfo?: unknown

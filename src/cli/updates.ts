@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { call, type Found, type Reply } from './client.ts'
+import { call, type LocalNode, type Reply } from './client.ts'
 import { plain } from './print.ts'
 import { VERSION } from './version.ts'
 
@@ -10,7 +10,7 @@ interface Program {
   readonly builtAt: number | undefined
 }
 
-type Running = Pick<Reply<'GET /v1/status'>['node'], 'since' | 'version'>
+type RunningVersion = Pick<Reply<'GET /v1/status'>['node'], 'since' | 'version'>
 type Member = Pick<Reply<'GET /v1/nodes'>['nodes'][number], 'health' | 'name' | 'self' | 'standing' | 'version'>
 
 /** Compares versions such as 0.9.0 and 0.10.0. A pre-release such as 1.0.0-rc.1 is older than its release. */
@@ -20,7 +20,7 @@ function isNewer(version: string, than: string): boolean {
 }
 
 /** Returns what to update or restart; empty if the node runs the installed program and no member is newer. */
-export function updatesFor(node: Running, members: readonly Member[], installed: Program): readonly string[] {
+export function updatesFor(node: RunningVersion, members: readonly Member[], installed: Program): readonly string[] {
   const notes: string[] = []
   if (installed.version !== node.version)
     notes.push(
@@ -41,7 +41,7 @@ export function updatesFor(node: Running, members: readonly Member[], installed:
 }
 
 /** Asks a running node for the members, and returns what to update or restart. */
-export async function updates(asked: Found, node: Running): Promise<readonly string[]> {
+export async function updates(asked: LocalNode, node: RunningVersion): Promise<readonly string[]> {
   // A hint must not fail the command.
   const { nodes } = await call(asked, 'GET /v1/nodes').catch(() => ({ nodes: [] }))
   // In the single-executable build, the executable is the main file.

@@ -1,4 +1,4 @@
-/** Minimum `standingOut` score for a candidate that matches only by embedding. */
+/** Minimum `similarityAboveUsual` for a candidate that matches only by embedding. */
 const MEANING_MIN = 0.25
 /** Maximum number of candidates that match only by embedding. */
 export const NEAR_MAX = 10
@@ -40,7 +40,7 @@ export function usualOf(cosines: readonly number[]): number {
  * Rescales a cosine so that the baseline `usual` gives 0 and identical texts give 1. Models differ in the cosine of
  * unrelated texts: 0.1 in some, 0.75 in others.
  */
-export const standingOut = (cosine: number, usual: number): number =>
+export const similarityAboveUsual = (cosine: number, usual: number): number =>
   usual >= 1 ? 0 : Math.round(Math.max(0, Math.min(1, (cosine - usual) / (1 - usual))) * 1000) / 1000
 
 export const isNear = (meaning: number): boolean => meaning >= MEANING_MIN

@@ -33,11 +33,13 @@ interface ByActor {
 }
 
 /** Handles a join request from an unknown peer. */
-export const knock = (
+export const handleJoinRequest = (
   node: RequestContext,
   { from, peer, request }: { readonly peer: NodeId; readonly from: string; readonly request: unknown },
 ): Steps<JoinReply> =>
-  waitFor((done) => node.perform(admissionOf(node).knock(peer, from, request, (reply) => done(ok(reply)))))
+  waitFor((done) =>
+    node.perform(admissionOf(node).handleJoinRequest(peer, from, request, (reply) => done(ok(reply)))),
+  )
 
 export function listPending(node: RequestContext): {
   readonly pending: readonly Pending[]

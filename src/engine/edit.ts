@@ -22,7 +22,7 @@ import {
   type OfVersion,
   readHistory,
 } from './versions.ts'
-import { changing, type RequestContext, type Written } from './request-context.ts'
+import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
 
 /** Fields that an edit cannot change, each with what to do instead. */
@@ -207,7 +207,7 @@ function* write(
   node: RequestContext,
   { expected, id }: OfItem,
   plan: (history: ItemVersions) => Plan,
-): Steps<Written<Changed>> {
+): Steps<WriteResult<Changed>> {
   const history = yield* readHistory(node, id)
   const { present } = history
   const version = revisionId(present)

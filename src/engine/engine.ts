@@ -308,8 +308,8 @@ export class Engine {
   }
 
   /** This node's membership in the Raft group. */
-  get seat(): GroupMember | null {
-    return this.#coordinator.seat
+  get groupMember(): GroupMember | null {
+    return this.#coordinator.groupMember
   }
 
   /** Returns the time at which a node became a guest, in milliseconds since 1970; undefined if it is not one. */
@@ -348,8 +348,8 @@ export class Engine {
   /** Milliseconds until the next beat is needed: short while a task waits for a reply or a Raft timeout is near. */
   get beatMs(): number {
     if (this.#tasks.isWaiting) return BEAT_MS
-    const { seat } = this.#coordinator
-    return seat?.kind === 'voter' ? seat.due * BEAT_MS : Infinity
+    const { groupMember } = this.#coordinator
+    return groupMember?.kind === 'voter' ? groupMember.due * BEAT_MS : Infinity
   }
 
   /** Transfers leadership before a stop. True when that is done or not needed. */
@@ -402,7 +402,7 @@ export class Engine {
         }
         this.#leaderReporter.check(this.#coordinator, this.#parts.identity.self, this.#parts.onEvent)
         if (this.#leaderReporter.isLeaderOverdue)
-          this.#perform(this.#members.look(this.#coordinator.seat?.config.voters.map(nodeOfMember) ?? []))
+          this.#perform(this.#members.look(this.#coordinator.groupMember?.config.voters.map(nodeOfMember) ?? []))
         return this.#updateStage()
       }
       case 'beat':
@@ -839,7 +839,7 @@ export class Engine {
 
   /** Ends `discovering` without waiting for the next tick, because a lone node elects itself sooner. */
   #noticeGroup(): void {
-    if (this.#stage.now === 'discovering' && this.#coordinator.seat) this.#updateStage()
+    if (this.#stage.now === 'discovering' && this.#coordinator.groupMember) this.#updateStage()
   }
 
   #updateStage(): void {
@@ -847,7 +847,7 @@ export class Engine {
     this.#stage.update({
       trouble: this.#reason,
       isAlone: this.#members.isAlone,
-      hasSeat: this.#coordinator.seat !== null,
+      hasSeat: this.#coordinator.groupMember !== null,
       hasLeader: this.#coordinator.leader !== null,
       ticks: this.#ticks,
       isBehind: this.#missing > 0 || this.#indexer.isBusy,

@@ -2,7 +2,7 @@ import type { z } from 'zod'
 import type { ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import type { Environment, ErrorReport } from '../resolve/index.ts'
-import type { Answer, Explanation, GuideAnswer, Returned, Shared as Saved } from './answers/index.ts'
+import type { Answer, Explanation, GuideAnswer, DeepReadonly, Shared as Saved } from './answers/index.ts'
 import type { ShareBody } from './new-item.ts'
 import type { NewTask, TaskOwner } from '../router/tasks/index.ts'
 
@@ -39,7 +39,7 @@ export interface ResolveInput extends Question {
   readonly isLocal?: boolean | undefined
 }
 
-export type Avoided = NonNullable<Answer['avoid']>[number]
+export type FailedAttempt = NonNullable<Answer['avoid']>[number]
 export type AskedNode = NonNullable<Answer['nodes']>[number]
 export type FoundGuide = NonNullable<GuideAnswer['guide']>
 export type DraftedGuide = NonNullable<GuideAnswer['draft']>
@@ -51,16 +51,16 @@ export type Shared = Saved & {
 }
 
 /** Input for a new item. The node adds version, provenance and the fields of the error. */
-export interface NewItem extends Omit<Returned<z.output<typeof ShareBody>>, 'source'> {
+export interface NewItem extends Omit<DeepReadonly<z.output<typeof ShareBody>>, 'source'> {
   readonly source: Item['provenance']['source']
   /** Installed package versions; the packages that the error names become part of `applies`. */
   readonly installed?: Readonly<Record<string, string>> | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
-  readonly imported?: (Exported & { readonly restore: boolean }) | undefined
+  readonly imported?: (ExportMetadata & { readonly restore: boolean }) | undefined
 }
 
 /** Metadata of an exported item; empty for lines that were written by hand. */
-export interface Exported {
+export interface ExportMetadata {
   readonly id?: ItemId | undefined
   /** The exported version, 16 hex digits. */
   readonly version?: string | undefined
@@ -73,7 +73,7 @@ export interface Exported {
 export type NewGuide = NonNullable<NewItem['guide']>
 
 /** Input for widening an item's visibility. */
-export interface Widen {
+export interface WidenInput {
   readonly id: ItemId
   readonly visibility: 'project' | 'swarm'
   readonly project?: string | undefined
@@ -93,7 +93,7 @@ export interface GuideInput extends Question {
 /** The caller of a durable task. Other keys do not see its tasks. */
 export type TaskCaller = Omit<TaskOwner, 'owner'>
 /** `Input` with a local caller as its asker. */
-export type Called<Input> = Omit<Input, 'asker'> & { readonly asker: TaskCaller }
+export type WithCaller<Input> = Omit<Input, 'asker'> & { readonly asker: TaskCaller }
 
 /** A durable task, as it is posted. */
 export interface NewTaskRequest extends Pick<NewTask, 'kind' | 'name' | 'tokens' | 'withinMs'> {

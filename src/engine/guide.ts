@@ -4,7 +4,7 @@ import type { StoredRevision } from '../knowledge/index.ts'
 import type { SearchQuery } from '../resolve/index.ts'
 import type { FoundGuide, GuideAnswer, GuideInput } from './exchange.ts'
 import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.ts'
-import type { Weighed } from './trust-service.ts'
+import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
 import { nodesOf, shownFields, TOPIC, withBehind } from './resolve.ts'
@@ -27,7 +27,7 @@ export const NO_GUIDE: GuideAnswer = { match: 'none', guide: null, others: [], r
 
 /** guideAnswer builds the answer to a goal: the best guide or one of its steps, and the titles of others. */
 export function guideAnswer(
-  matches: readonly Weighed[],
+  matches: readonly WeightedMatch[],
   heads: ReadonlyMap<string, StoredRevision>,
   step: number | undefined,
   receipt: (items: readonly ItemId[]) => string,

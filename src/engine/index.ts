@@ -8,7 +8,7 @@ export type {
   DraftedGuide,
   Evidence,
   Explanation,
-  Exported,
+  ExportMetadata,
   Fix,
   FoundGuide,
   GuideAnswer,
@@ -18,7 +18,7 @@ export type {
   ResolveInput,
   Shared,
   TaskCaller,
-  Widen,
+  WidenInput,
 } from './exchange.ts'
 export { ShareBody } from './new-item.ts'
 export { Beats } from './beats.ts'
@@ -38,7 +38,15 @@ export { isDocumentKey } from '../cluster/leadership/index.ts'
 export { TASK_KINDS } from '../router/tasks/index.ts'
 export type { NodeEvent, NodeStage } from './node-status.ts'
 export { decode, encode, type Message, streamClassOf } from './wire.ts'
-export { isReceipt, readMet, type Shown, SHOWN_MAX, trustOf, type TrustParts, type Weighed } from './trust-service.ts'
+export {
+  isReceipt,
+  readTriedError,
+  type AnswerRecord,
+  SHOWN_MAX,
+  trustOf,
+  type TrustParts,
+  type WeightedMatch,
+} from './trust-service.ts'
 export type { OutcomeInput, PurgeView } from './outcomes.ts'
 export { type AuthorFact, type AuthorFacts, ITEM_STATES, UNTRIED } from '../knowledge/trust/index.ts'
 export type { TaskRequestView } from './task-requests.ts'

@@ -18,7 +18,7 @@ import {
   type EmbeddedTexts,
   type Embedder,
   itemText,
-  type LackingPage,
+  type UnembeddedPage,
   type SearchDocument,
   type SearchIndex,
   type SearchQuery,
@@ -339,7 +339,9 @@ export class EmbeddingIndexer {
     const embed = (texts: EmbeddedTexts): Steps<Embedded> =>
       waitFor((done) => embedder.embed(texts, 'background', done))
     const space = (this.#space ??= (yield* embed(PROBE)).space)
-    const { documents, has, left } = yield* waitFor<LackingPage>((done) => search.lacking(space, this.#batch, done))
+    const { documents, has, left } = yield* waitFor<UnembeddedPage>((done) =>
+      search.lacking(space, this.#batch, done),
+    )
     this.#embedded = has
     this.#left = left
     if (documents.length === 0) return

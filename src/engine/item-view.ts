@@ -25,7 +25,7 @@ import { destructiveIn, plain, plainDeep, redact, redactDeep, riskOf, suspicions
 import type { ItemTrust } from './answers/index.ts'
 import { trustOf, type TrustService } from './trust-service.ts'
 
-export interface Sharing {
+export interface SharingSettings {
   /** Default visibility of new items. */
   readonly visibility: Visibility
   /** A secret shared by the members, so that outsiders cannot derive a project's key from its name. */
@@ -34,9 +34,9 @@ export interface Sharing {
   readonly formerSalts?: readonly string[]
 }
 
-export const SWARM_WIDE: Sharing = { visibility: 'swarm', projectSalt: '' }
+export const SWARM_WIDE: SharingSettings = { visibility: 'swarm', projectSalt: '' }
 
-interface Asked {
+interface RequestedScope {
   readonly visibility?: Visibility | undefined
   /** The URL of the project's git remote. */
   readonly project?: string | undefined
@@ -46,9 +46,9 @@ interface Asked {
 
 /** Decides who may see an item. */
 export class Scopes {
-  readonly #sharing: Sharing
+  readonly #sharing: SharingSettings
 
-  constructor(sharing: Sharing) {
+  constructor(sharing: SharingSettings) {
     this.#sharing = sharing
   }
 
@@ -56,7 +56,7 @@ export class Scopes {
    * Returns the scope of a new item; undefined for a swarm-wide one. Throws SWARM_BAD_INPUT for a project item without
    * a project.
    */
-  of({ project, visibility = this.#sharing.visibility }: Asked): Item['scope'] {
+  of({ project, visibility = this.#sharing.visibility }: RequestedScope): Item['scope'] {
     if (visibility === 'swarm') return undefined
     if (visibility === 'private') return { visibility }
     const [key] = this.keys(project)
@@ -73,7 +73,7 @@ export class Scopes {
     forOthers = false,
     project,
     projects = this.keys(project),
-  }: Pick<Asked, 'project' | 'projects'> & { readonly forOthers?: boolean | undefined }): Audience {
+  }: Pick<RequestedScope, 'project' | 'projects'> & { readonly forOthers?: boolean | undefined }): Audience {
     return { projects, others: forOthers }
   }
 
@@ -230,17 +230,17 @@ export function readItem(body: string): Item | undefined {
   return read.is === 'item' ? read.item : undefined
 }
 
-const screened = { true: new WeakMap<Item, Screened>(), false: new WeakMap<Item, Screened>() }
+const screened = { true: new WeakMap<Item, ScreenedItem>(), false: new WeakMap<Item, ScreenedItem>() }
 
 /** screen returns the cached screening of an item. With `error: false`, the item's error is left out. */
-function screen(foreign: Item, { error }: { readonly error: boolean }): Screened {
+function screen(foreign: Item, { error }: { readonly error: boolean }): ScreenedItem {
   const known = screened[`${error}`].get(foreign) ?? screenNow(error ? foreign : { ...foreign, error: undefined })
   screened[`${error}`].set(foreign, known)
   return known
 }
 
 /** An item that is safe to show: redacted and risk-rated by this node's own rules. */
-type Screened = Readonly<ReturnType<typeof screenNow>>
+type ScreenedItem = Readonly<ReturnType<typeof screenNow>>
 function screenNow(foreign: Item) {
   const item = withRisks(redactDeep(plainDeep(foreign)).value)
   const found = [

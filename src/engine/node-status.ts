@@ -94,9 +94,9 @@ export function syncStatus(
 }
 
 export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
-  const { peers, reason, recoverer, seat, witness } = coordinator
-  const leader = witness?.leader ?? coordinator.leader
-  const roster = Object.values(seat?.state.roster ?? {})
+  const { peers, reason, recoverer, groupMember, leaderPosition } = coordinator
+  const leader = leaderPosition?.leader ?? coordinator.leader
+  const roster = Object.values(groupMember?.state.roster ?? {})
   const nameOf = (node: NodeId): Named => ({
     id: node,
     name: roster.find((entry) => entry.node === node)?.name ?? peers.nameOf(node),
@@ -110,34 +110,36 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
       ...of(member),
       connected: nodeOfMember(member) === self || peers.hasMember(member),
     }))
-  const status = seat?.raft.status
-  const voters = seat ? [...new Set([...seat.config.voters, ...seat.config.outgoing])] : (witness?.voters ?? [])
-  const [own, horizon] = [nameOf(self), seat?.state.jobs['horizon']]
-  const listens = seat !== null && seat.kind !== 'observer' && status?.leader !== null
+  const status = groupMember?.raft.status
+  const voters = groupMember
+    ? [...new Set([...groupMember.config.voters, ...groupMember.config.outgoing])]
+    : (leaderPosition?.voters ?? [])
+  const [own, horizon] = [nameOf(self), groupMember?.state.jobs['horizon']]
+  const listens = groupMember !== null && groupMember.kind !== 'observer' && status?.leader !== null
   return {
     leader: leader === null ? null : of(leader),
     reason,
     recover_on: recoverer && of(recoverer),
-    seat: seat?.kind ?? 'none',
-    state: seat === null || seat.kind === 'observer' ? 'none' : (status?.role ?? 'none'),
+    seat: groupMember?.kind ?? 'none',
+    state: groupMember === null || groupMember.kind === 'observer' ? 'none' : (status?.role ?? 'none'),
     // A node outside the group has the term of its leader.
-    term: Math.max(status?.term ?? 0, witness?.term ?? 0),
+    term: Math.max(status?.term ?? 0, leaderPosition?.term ?? 0),
     voted_for: status?.vote ? of(status.vote) : null,
     last_heartbeat_ms: listens ? (status?.sinceLeader ?? 0) * BEAT_MS : null,
     elections: coordinator.elections,
     voters: group(voters),
-    standbys: group(seat?.config.learners ?? witness?.standbys ?? []),
+    standbys: group(groupMember?.config.learners ?? leaderPosition?.standbys ?? []),
     members: roster.length,
-    lineage: seat?.lineage ?? null,
-    generation: seat?.state.gen ?? 0,
-    frozen: seat !== null && seat.state.frozen !== null,
-    commit: Math.max(status?.commit ?? 0, seat?.applied.index ?? 0),
-    applied: seat?.applied.index ?? 0,
+    lineage: groupMember?.lineage ?? null,
+    generation: groupMember?.state.gen ?? 0,
+    frozen: groupMember !== null && groupMember.state.frozen !== null,
+    commit: Math.max(status?.commit ?? 0, groupMember?.applied.index ?? 0),
+    applied: groupMember?.applied.index ?? 0,
     topics: Object.fromEntries(
-      Object.entries(seat?.state.topics ?? {}).map(([topic, nodes]) => [topic, nodes.map(nameOf)]),
+      Object.entries(groupMember?.state.topics ?? {}).map(([topic, nodes]) => [topic, nodes.map(nameOf)]),
     ),
     jobs: { audit: own, ...(horizon && { horizon: nameOf(horizon.node) }), fold: own, digest: own },
-    conflicts: (seat?.state.conflicts ?? []).map(({ key, kept, lost }) => ({ key, kept, lost })),
+    conflicts: (groupMember?.state.conflicts ?? []).map(({ key, kept, lost }) => ({ key, kept, lost })),
     draining: roster.filter(({ draining }) => draining).map(({ node }) => nameOf(node)),
   }
 }
@@ -172,7 +174,7 @@ export class LeaderReporter {
 
   /** Called with each tick. */
   check(coordinator: Coordinator, self: NodeId, emit: (event: LeaderEvent) => void): void {
-    const led = coordinator.witness?.leader ?? coordinator.leader
+    const led = coordinator.leaderPosition?.leader ?? coordinator.leader
     if (!this.tick(led, led !== null && coordinator.nameOf(led) !== null)) return
     const { leader, reason, term } = leaderView(coordinator, self)
     emit({ type: 'leader', leader: leader && (leader.name ?? leader.id), own: leader?.id === self, term, reason })

@@ -18,7 +18,7 @@ import {
 } from '../knowledge/index.ts'
 import type { Author, Reported } from './answers/index.ts'
 import type { ItemTrust } from './exchange.ts'
-import { isReceipt, readMet, trustOf } from './trust-service.ts'
+import { isReceipt, readTriedError, trustOf } from './trust-service.ts'
 import type { GuestDecision } from '../cluster/admission/index.ts'
 import { authorsCalled, inReview, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'
 import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
@@ -53,7 +53,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { trust } = node
   const { item, met } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
-  const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readMet(met) : undefined
+  const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readTriedError(met) : undefined
   // The record goes to the whole swarm.
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input

@@ -9,7 +9,7 @@ import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
 import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
-import type { Sharing } from './item-view.ts'
+import type { SharingSettings } from './item-view.ts'
 import type { TrustParts } from './trust-service.ts'
 
 /** Ports, opened files and settings of an engine. */
@@ -55,7 +55,7 @@ export interface EngineParts {
   /** Secrets for reconciliation: one shared by all members, and a source of random bytes. */
   readonly reconcile: { readonly shared: string; readonly secret: (bytes: number) => Uint8Array }
   /** Default visibility of new items, and the secret for keys of projects. */
-  readonly sharing?: Sharing
+  readonly sharing?: SharingSettings
   /** Returns why this node refuses its own writes; undefined if it does not. Revisions from peers are still stored. */
   readonly overloaded?: () => SwarmError | undefined
   /**

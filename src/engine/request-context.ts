@@ -53,7 +53,7 @@ export class ItemQueue {
 }
 
 /** The reply of a change, with the row of what it wrote. */
-export interface Written<Reply> {
+export interface WriteResult<Reply> {
   readonly reply: Reply
   readonly row?: number
 }
@@ -62,7 +62,7 @@ export interface Written<Reply> {
 export function* changing<Reply>(
   node: RequestContext,
   item: ItemId,
-  change: () => Steps<Written<Reply>>,
+  change: () => Steps<WriteResult<Reply>>,
 ): Steps<Reply> {
   const { reply, row } = yield* node.changes.inTurn(item, change)
   if (row !== undefined) yield* node.findable(row)

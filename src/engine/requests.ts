@@ -1,6 +1,16 @@
 import type { NodeId, Steps } from '../common/index.ts'
 import type { SentQuestion } from '../router/index.ts'
-import { approve, block, ignore, knock, listPending, createTicket, rekey, revoke, setGuest } from './admitting.ts'
+import {
+  approve,
+  block,
+  ignore,
+  handleJoinRequest,
+  listPending,
+  createTicket,
+  rekey,
+  revoke,
+  setGuest,
+} from './admitting.ts'
 import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
 import { getItem, itemHistory, itemVersion, listConflicts } from './versions.ts'
 import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
@@ -73,7 +83,7 @@ const handlers = {
   recover,
   leave,
 
-  knock,
+  'join-request': handleJoinRequest,
   newcomers: listPending,
   approve,
   ignore,

@@ -17,9 +17,17 @@ import {
   sampleOf,
   SIMILAR_MIN,
   understand,
-  whyEach,
+  scoreEach,
 } from '../resolve/index.ts'
-import type { Answer, AskedNode, Avoided, ExplainedCandidate, Explanation, Fix, ResolveInput } from './exchange.ts'
+import type {
+  Answer,
+  AskedNode,
+  FailedAttempt,
+  ExplainedCandidate,
+  Explanation,
+  Fix,
+  ResolveInput,
+} from './exchange.ts'
 import {
   type Audience,
   byItem,
@@ -31,7 +39,7 @@ import {
   visibilityOf,
   visibilityShown,
 } from './item-view.ts'
-import { evidenceOf, roundedBelief, type Weighed } from './trust-service.ts'
+import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
 import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
 import type { RequestContext } from './request-context.ts'
@@ -52,10 +60,10 @@ const instructionText = ({ action, commands = [] }: Pick<Adapted['solution'], 'a
   [action, ...commands.map(({ run }) => run)].join('\n')
 
 /** The best matches, from which an answer is built. `matched` counts all matches above the confidence floor. */
-interface Found {
-  readonly matches: readonly Weighed[]
+interface BestMatches {
+  readonly matches: readonly WeightedMatch[]
   /** Matches that failed for the users who tried them. */
-  readonly failing: readonly Weighed[]
+  readonly failing: readonly WeightedMatch[]
   /** Matches for the same problem that wait for a review. */
   readonly held: number
   readonly heads: readonly StoredRevision[]
@@ -70,7 +78,7 @@ interface Found {
 }
 /** Fields that fixes and guides have in common. */
 export const shownFields = (
-  { match, verdict }: Weighed,
+  { match, verdict }: WeightedMatch,
   { revision }: StoredRevision,
   item: SeenItem,
 ): Omit<Fix, 'band' | 'confidence' | 'copies' | 'differs' | 'solution'> => ({
@@ -93,7 +101,17 @@ export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
 /** answerOf builds the answer to a problem from its best matches, without a receipt. */
 export function answerOf(
   problem: Problem,
-  { failing = [], fits, heads = [], held = 0, limit, matched = 0, matches = [], others, strict }: Partial<Found> = {},
+  {
+    failing = [],
+    fits,
+    heads = [],
+    held = 0,
+    limit,
+    matched = 0,
+    matches = [],
+    others,
+    strict,
+  }: Partial<BestMatches> = {},
 ): Answer {
   const stored = byItem(heads)
   const { primary: asked } = problem.detail
@@ -143,7 +161,7 @@ export function answerOf(
   const best = all.toSorted((a, b) => Number(isRaised(b)) - Number(isRaised(a)))
   const known = best.filter(({ band }) => band === 'known')
   const fixes = (strict ? known : best).slice(0, limit)
-  const avoid = failing.flatMap(({ match, verdict }): Avoided[] => {
+  const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
     const tried = seen(match.item)?.solution?.action.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })
@@ -283,7 +301,8 @@ function* readMatches(node: RequestContext, problem: Problem, audience: Audience
   const answers = new Set<string>(
     heads.flatMap(({ revision: { body, item } }) => (isAnswer(problem, audience, body) ? [item] : [])),
   )
-  const answering = (all: readonly Weighed[]): Weighed[] => all.filter(({ match }) => answers.has(match.item))
+  const answering = (all: readonly WeightedMatch[]): WeightedMatch[] =>
+    all.filter(({ match }) => answers.has(match.item))
   const known = new Set<string>(heads.map(({ revision }) => revision.item))
   return {
     offered: answering(offered),
@@ -316,8 +335,8 @@ const fitsOf = (heads: readonly StoredRevision[], env: Environment): ReadonlyMap
   new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body)?.applies, env)]))
 
 /** Sorts by weight, adjusted for how well each item fits the environment. */
-function inOrder(all: readonly Weighed[], fits: ReadonlyMap<ItemId, Fit>): readonly Weighed[] {
-  const score = ({ match: { item }, weight }: Weighed): number => {
+function inOrder(all: readonly WeightedMatch[], fits: ReadonlyMap<ItemId, Fit>): readonly WeightedMatch[] {
+  const score = ({ match: { item }, weight }: WeightedMatch): number => {
     const { met, misfits } = fits.get(item) ?? { met: 0, misfits: [] }
     return weight * (misfits.length > 0 ? MISFIT_WEIGHT : 1) + SPECIFICITY_BONUS * Math.min(met, 3)
   }
@@ -346,7 +365,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
     environment: problem.environment,
     terms: problem.query.terms,
     floors: { similar: SIMILAR_MIN, known: KNOWN_MIN },
-    candidates: whyEach(problem, candidates).flatMap((match): ExplainedCandidate[] => {
+    candidates: scoreEach(problem, candidates).flatMap((match): ExplainedCandidate[] => {
       const head = heads.get(match.item)
       const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
       if (!head || !view) return []

@@ -4,9 +4,9 @@ import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
-import type { Exported, NewItem, Shared, SimilarItem, Widen } from './exchange.ts'
+import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from './exchange.ts'
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
-import { changing, type RequestContext, type Written } from './request-context.ts'
+import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
 import { noItem } from './versions.ts'
 
@@ -62,7 +62,7 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
  * current one if both have the same owner, and otherwise conflicts with it, because the author may not have seen it. An
  * imported item replaces only older versions, unless `restore` is set.
  */
-function* write(node: RequestContext, given: Contribution): Steps<Written<Shared>> {
+function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Shared>> {
   const { imported, item, report } = given
   const { authors, now } = node.trust
   const heads = yield* node.heads([...new Set([given.draft.item, given.id])])
@@ -101,7 +101,7 @@ function* writeNew(
   node: RequestContext,
   { item, report }: Contribution,
   draft: Contribution['draft'],
-): Steps<Written<Shared>> {
+): Steps<WriteResult<Shared>> {
   const sample = item.kind === 'fix' ? item.error?.sample : undefined
   // Imports skip the comparison, because they may have thousands of lines.
   if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
@@ -144,17 +144,17 @@ function* record(
   draft: Contribution['draft'],
   item: Item,
   report: Pick<Shared, 'near' | 'redacted' | 'shortened' | 'updated'>,
-): Steps<Written<Shared>> {
+): Steps<WriteResult<Shared>> {
   const { row } = yield* node.record(draft)
   return { row, reply: { id: draft.item, duplicate: false, visibility: visibilityOf(item), ...report } }
 }
 
 /** Widens an item's visibility, or moves it from one project to another. */
-export const publish = (node: RequestContext, input: Widen): Steps<Shared> =>
+export const publish = (node: RequestContext, input: WidenInput): Steps<Shared> =>
   changing(node, input.id, () => widen(node, input))
 
 /** Keeps the text, but redacts it again by the current rules. */
-function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
+function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shared>> {
   const [head] = yield* node.heads([input.id])
   const scope = node.scopes.of(input)
   const known = readItem(head?.revision.body ?? '')
@@ -179,7 +179,7 @@ function* widen(node: RequestContext, input: Widen): Steps<Written<Shared>> {
  * Compares an imported item with the current version. `same`: the text is known. `older`: the current version replaced
  * it or is more recent, which is assumed if the export has no timestamp.
  */
-function compareImport(present: Revision, item: Item, line: Exported): 'same' | 'older' | 'newer' {
+function compareImport(present: Revision, item: Item, line: ExportMetadata): 'same' | 'older' | 'newer' {
   const known = present.deleted ? undefined : readItem(present.body)
   if (line.version === revisionId(present) || (known && hasSameContent(known, item))) return 'same'
   if (line.version !== undefined && present.follows?.includes(line.version)) return 'older'

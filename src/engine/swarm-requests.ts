@@ -18,8 +18,8 @@ import {
   checkSettingKey,
   type Coordinator,
   isDocumentKey,
-  type Left,
-  type Recovered,
+  type LeaveResult,
+  type RecoveryPoint,
   type Reply,
   settingOf,
   type SwarmState,
@@ -131,14 +131,17 @@ export function* drainNode(
   return yield* command(node, { do: 'drain', node: memberNamed(name, membersOf(node)).node, on })
 }
 
-export function recover({ coordinator, perform }: RequestContext, { look }: { readonly look: boolean }): Recovered {
+export function recover(
+  { coordinator, perform }: RequestContext,
+  { look }: { readonly look: boolean },
+): RecoveryPoint {
   const { effects, result } = coordinator.recover(look)
   perform(effects)
   return unwrap(result)
 }
 
 /** Leaves the swarm permanently. Replies within 3 s, with the reason if this node is still a member. */
-export const leave = ({ coordinator, perform }: RequestContext): Steps<Left> =>
+export const leave = ({ coordinator, perform }: RequestContext): Steps<LeaveResult> =>
   waitFor((done) => perform(coordinator.leave(done)))
 
 /** Counts one use of a join token. Fails if no use is left or there is no leader. */
@@ -155,8 +158,8 @@ export function redeem(node: RequestContext, { node: joining, ticket, until, use
 
 /** Removes a revoked node from the roster, when this node leads. */
 export function ban(node: RequestContext, isRevoked: (node: NodeId) => boolean): void {
-  const { seat, state } = node.coordinator
-  if (!state || !seat?.isLeading) return
+  const { groupMember, state } = node.coordinator
+  if (!state || !groupMember?.isLeading) return
   const revoked = Object.values(state.roster).find((one) => isRevoked(one.node) && one.node !== node.self)
   if (revoked) sendCommand(node, `ban ${revoked.member}`, { do: 'ban', node: revoked.node })
 }

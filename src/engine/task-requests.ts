@@ -13,7 +13,7 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
-import type { Answer, Called, Explanation, GuideAnswer, NewTaskRequest } from './exchange.ts'
+import type { Answer, WithCaller, Explanation, GuideAnswer, NewTaskRequest } from './exchange.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 import { verdictOf } from './resolve.ts'
@@ -85,16 +85,22 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
   )
 }
 
-export function* postTask(node: RequestContext, input: Called<NewTaskRequest>): Steps<TaskRequestView> {
+export function* postTask(node: RequestContext, input: WithCaller<NewTaskRequest>): Steps<TaskRequestView> {
   return viewOf(node, yield* node.tasks.post({ ...input, ...questionOf(node, input), asker: askerOf(node, input) }))
 }
-export function* getTask(node: RequestContext, input: Called<TaskQuery>): Steps<TaskRequestView> {
+export function* getTask(node: RequestContext, input: WithCaller<TaskQuery>): Steps<TaskRequestView> {
   return viewOf(node, yield* node.tasks.get({ ...input, asker: askerOf(node, input) }))
 }
-export function* listTasks(node: RequestContext, input: Called<TaskListQuery>): Steps<readonly TaskRequestView[]> {
+export function* listTasks(
+  node: RequestContext,
+  input: WithCaller<TaskListQuery>,
+): Steps<readonly TaskRequestView[]> {
   return (yield* node.tasks.list({ ...input, asker: askerOf(node, input) })).map((view) => viewOf(node, view))
 }
-export function* cancelTask(node: RequestContext, input: Called<{ readonly id: string }>): Steps<TaskRequestView> {
+export function* cancelTask(
+  node: RequestContext,
+  input: WithCaller<{ readonly id: string }>,
+): Steps<TaskRequestView> {
   return viewOf(node, yield* node.tasks.cancel(input.id, askerOf(node, input)))
 }
 
@@ -115,7 +121,10 @@ function questionOf(
 
 /** Nodes of one owner share their callers. Without admission, all nodes have the same owner. */
 const ownerOf = ({ admission }: Pick<RequestContext, 'admission'>): string => admission?.certificate.owner ?? 'all'
-const askerOf = (node: RequestContext, { asker }: Called<object>): TaskOwner => ({ owner: ownerOf(node), ...asker })
+const askerOf = (node: RequestContext, { asker }: WithCaller<object>): TaskOwner => ({
+  owner: ownerOf(node),
+  ...asker,
+})
 
 const withoutPassword = (url: string): string => url.replace(/^(\w+:\/\/)[^/@]*@/, '$1')
 

@@ -37,7 +37,7 @@ import {
   itemsWithErrors,
   Judge,
   Ledger,
-  type MetError,
+  type TriedError,
   type TriedErrors,
   newestOf,
   type PeopleHelped,
@@ -55,7 +55,7 @@ interface WriterPosition {
   readonly origin: OriginId
   readonly seq: number
 }
-interface Counted {
+interface AuthorCount {
   readonly count: number
   readonly standing: WriterPosition | undefined
   readonly at: number
@@ -66,7 +66,7 @@ interface Counted {
  * slow this node down.
  */
 export class CopyCounts {
-  readonly #counts = new RecentMap<ItemId, Counted>(ITEMS_MAX)
+  readonly #counts = new RecentMap<ItemId, AuthorCount>(ITEMS_MAX)
 
   known(item: ItemId, standing: WriterPosition | undefined, now: number): number | undefined {
     const counted = this.#counts.get(item)
@@ -74,7 +74,7 @@ export class CopyCounts {
     return counted.count
   }
 
-  note(item: ItemId, counted: Counted): void {
+  note(item: ItemId, counted: AuthorCount): void {
     this.#counts.set(item, counted)
   }
 
@@ -88,7 +88,7 @@ const isSame = (a: WriterPosition | undefined, b: WriterPosition | undefined): b
   a?.origin === b?.origin && a?.seq === b?.seq
 
 /** The record of an answer. An outcome uses it to find its item, and a purge to find who saw an item. */
-export interface Shown {
+export interface AnswerRecord {
   /** `r_` and 16 characters: the handle in the answer. */
   readonly receipt: string
   readonly at: number
@@ -101,8 +101,8 @@ export interface Shown {
   readonly met?: ConfirmedSample
 }
 
-/** readMet returns a recorded error; undefined if it is malformed. */
-export const readMet = (value: unknown): MetError | undefined => MetRecord.safeParse(value).data
+/** Returns a recorded error; undefined if it is malformed. */
+export const readTriedError = (value: unknown): TriedError | undefined => MetRecord.safeParse(value).data
 
 /** Maximum number of receipts: a few weeks on a busy machine, about two megabytes. */
 export const SHOWN_MAX = 10_000
@@ -112,25 +112,25 @@ export const isReceipt = (text: string): boolean => RECEIPT.test(text)
 
 /** The newest answers by receipt. `before` was read from the disk. */
 export class Receipts {
-  readonly #shown = new BoundedMap<string, Shown>(SHOWN_MAX)
-  readonly #keep: (shown: Shown) => void
+  readonly #shown = new BoundedMap<string, AnswerRecord>(SHOWN_MAX)
+  readonly #keep: (shown: AnswerRecord) => void
 
-  constructor(before: readonly Shown[], keep: (shown: Shown) => void) {
+  constructor(before: readonly AnswerRecord[], keep: (shown: AnswerRecord) => void) {
     for (const one of before) this.#shown.set(one.receipt, one)
     this.#keep = keep
   }
 
-  add(shown: Shown): void {
+  add(shown: AnswerRecord): void {
     this.#shown.set(shown.receipt, shown)
     this.#keep(shown)
   }
 
-  find(receipt: string): Shown | undefined {
+  find(receipt: string): AnswerRecord | undefined {
     return this.#shown.get(receipt)
   }
 
   /** Returns the answers that showed one of these items, newest first. */
-  of(items: ReadonlySet<ItemId>): readonly Shown[] {
+  of(items: ReadonlySet<ItemId>): readonly AnswerRecord[] {
     return [...this.#shown.values()].filter((one) => one.items.some((item) => items.has(item))).reverse()
   }
 }
@@ -142,8 +142,8 @@ export interface TrustParts {
   /** This machine's system, as Node.js names it. Outcomes on other systems weigh less. */
   readonly os?: string
   /** Answers that earlier processes of this node gave. */
-  readonly shown?: readonly Shown[]
-  readonly keepShown?: (shown: Shown) => void
+  readonly shown?: readonly AnswerRecord[]
+  readonly keepShown?: (shown: AnswerRecord) => void
   /** This node's certificate. It is recorded with the node's first contribution. */
   readonly card?: () => string
 }
@@ -207,7 +207,7 @@ const HELPED_MS = 7 * DAY_MS
 const HELPED_KEPT_MS = 10_000
 
 /** A match with the judgement of its item. */
-export interface Weighed {
+export interface WeightedMatch {
   readonly match: Finding
   readonly verdict: Verdict
   /** Confidence times belief; the order of an answer. */
@@ -343,11 +343,11 @@ export class TrustService {
   }
 
   /** Returns the matches that may be offered, the most credible first. */
-  weigh(matches: readonly Finding[]): readonly Weighed[] {
+  weigh(matches: readonly Finding[]): readonly WeightedMatch[] {
     return this.judged(matches).offered
   }
 
-  #weighed(match: Finding): Weighed {
+  #weighed(match: Finding): WeightedMatch {
     const verdict = this.verdict(match.item)
     const weight = Math.round(match.confidence * verdict.belief * 1000) / 1000
     const isSame = match.confidence >= KNOWN_MIN

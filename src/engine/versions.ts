@@ -8,20 +8,28 @@ import {
   type Steps,
   SwarmError,
 } from '../common/index.ts'
-import { isNewer, type Item, millisOf, type Revision, revisionId, saying, versionsOf } from '../knowledge/index.ts'
+import {
+  isNewer,
+  type Item,
+  millisOf,
+  type Revision,
+  revisionId,
+  comparableContent,
+  versionsOf,
+} from '../knowledge/index.ts'
 import type { VersionHead } from './answers/index.ts'
 import { isWider, type ItemView, judgedView, newerView, readItem, shownField, viewOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 
 /** The author of a change. */
-interface Writing {
+interface ChangeAuthor {
   readonly source: Item['provenance']['source']
   readonly agent?: string | undefined
 }
 
 /** A change of an item. */
-export interface OfItem extends Writing {
+export interface OfItem extends ChangeAuthor {
   readonly id: ItemId
   /** The change is refused when this is not the present version. 16 hex digits. */
   readonly expected?: string | undefined
@@ -56,7 +64,7 @@ function historyOf(
   const { copies, winner } = versionsOf(all)
   const revisions = [...all].sort((a, b) => (isNewer(a, b) ? -1 : 1))
   // Each text is read once: a long history has megabytes.
-  const texts = new Map(all.map((revision) => [revision, saying(revision)]))
+  const texts = new Map(all.map((revision) => [revision, comparableContent(revision)]))
   const present = revisions.find(({ origin, seq }) => origin === standing?.origin && seq === standing.seq) ?? winner
   const live = [...(winner ? [winner] : []), ...copies]
   return {

@@ -3,7 +3,7 @@ import { failed, FRAME_BYTES_MAX, ok, type Result, SwarmError } from '../common/
 import { admissionMessages } from '../cluster/admission/index.ts'
 import { coordinationMessages } from '../cluster/leadership/index.ts'
 import { taskMessages } from '../router/tasks/index.ts'
-import { Announce, Cut, CutSum, Given, Heads, Page, Pull } from '../knowledge/index.ts'
+import { Announce, Cut, CutSum, WantReply, Heads, Page, Pull } from '../knowledge/index.ts'
 import { membershipMessages } from '../cluster/membership/index.ts'
 import { reconcileMessages } from '../knowledge/reconcile/index.ts'
 import { routerMessages } from '../router/index.ts'
@@ -19,7 +19,7 @@ const messages = {
   admission: admissionMessages,
   replica: [Heads, Pull, Page, Announce, Cut],
   jobs: [CutSum],
-  given: [Given],
+  given: [WantReply],
   reconciler: reconcileMessages,
   router: routerMessages,
   tasks: taskMessages,

@@ -17,7 +17,7 @@ import { mountHooks } from './hooks.ts'
 import { mountMemories } from './memories.ts'
 import { mountAccess, mountNode } from './node.ts'
 import { mountPages } from './pages.ts'
-import { mountPersonality, Speech } from './personality.ts'
+import { mountPersonality, Personalities } from './personality.ts'
 import { mountQuestions } from './questions.ts'
 import { mountRequests } from './requests.ts'
 import { mounting, routeOf, takesLines } from './routes.ts'
@@ -106,7 +106,7 @@ export function createApp(
 /** Mounts the REST interface, version 1. `docs/api.md` describes paths and bodies. */
 function mountAll(app: FastifyInstance, parts: GatewayParts & AuthHookParts): void {
   const mount = mounting(app, parts)
-  const speech = new Speech(parts)
+  const speech = new Personalities(parts)
   mountPages(app, parts)
   mountNode(app, mount, parts)
   mountAccess(mount, parts, parts.limits)

@@ -4,7 +4,7 @@ import type { z } from 'zod'
 import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, momentOf, SwarmError } from '../common/index.ts'
 import type { ListInput } from '../engine/index.ts'
 import { covers } from './access/index.ts'
-import { type Line, type Taken, takeLines } from './ndjson.ts'
+import { type Line, type ImportCounts, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
 import { NDJSON, readBody, WrongFields } from './http.ts'
 import type { Mount } from './routes.ts'
@@ -61,7 +61,7 @@ async function imported(
   { ask }: GatewayParts,
   lines: AsyncGenerator<Line>,
   { project, restore, visibility }: z.output<typeof ImportQuery>,
-): Promise<Taken> {
+): Promise<ImportCounts> {
   const overrides = {
     ...(project === undefined ? {} : { project }),
     ...(visibility === undefined ? {} : { visibility }),

@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { covers, type Principal, SCOPES } from './access/index.ts'
-import type { Who } from './live/index.ts'
+import type { Subscriber } from './live/index.ts'
 
 /** Content type of JSON lines. */
 export const NDJSON = 'application/x-ndjson'
@@ -170,7 +170,7 @@ declare module 'fastify' {
 /** A user who can open the socket can read every file beside it. */
 export const OWNER: Caller = { actor: 'owner', scopes: SCOPES, keyId: null, allowance: null }
 /** Returns the viewer of live events, identified in the same way as for durable requests. */
-export const whoIs = ({ keyId, scopes }: Principal): Who => ({
+export const subscriberOf = ({ keyId, scopes }: Principal): Subscriber => ({
   key: keyId ?? 'owner',
   isAdmin: covers(scopes, 'admin'),
 })

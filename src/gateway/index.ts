@@ -13,7 +13,7 @@ export type {
   SettingsFilePort,
 } from './parts.ts'
 export { answerFault } from './problem.ts'
-export { isOutdated, remembering, type Remembering } from './remembering.ts'
+export { isOutdated, remembering, type QuestionRecorder } from './question-recorder.ts'
 export { type ReportPeers, Reports } from './reports.ts'
 export { type Gateway, type GatewayOptions, type LanOptions, openGateway } from './server.ts'
 export { Traffic } from './traffic.ts'

@@ -19,13 +19,13 @@ import {
 import type { GatewayParts } from './parts.ts'
 import type { Call, Mount } from './routes.ts'
 import type { OutcomeBody } from './schema.ts'
-import type { Speech } from './personality.ts'
+import type { Personalities } from './personality.ts'
 
 const ITEMS = '/v1/items'
 const CONFLICTS = '/v1/conflicts'
 
 /** Mounts the routes for items: share, search, change, and their versions. */
-export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: Speech): void {
+export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: Personalities): void {
   mount('POST /v1/items', async ({ body, reply, request }) => {
     const folder = folderOf(request)
     const installed = folder === undefined ? undefined : await installedIn(folder)
@@ -136,7 +136,7 @@ function versionOf(text: string): string {
 }
 
 /** Mounts the routes for outcomes, and for untrusted authors and items. */
-export function mountEvidence(mount: Mount, { ask }: GatewayParts, speech: Speech): void {
+export function mountEvidence(mount: Mount, { ask }: GatewayParts, speech: Personalities): void {
   mount('POST /v1/outcomes', async ({ body, reply, request }) => {
     const reported = await ask('outcome', outcomeInput(body, request.caller))
     void reply.code(201)

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { type Clock, Limiter, type RatePolicy, SwarmError } from '../common/index.ts'
 
-type Taken = ReturnType<Limiter['take']>
+type LimitResult = ReturnType<Limiter['take']>
 
 /**
  * Shares a concurrency limit among names. A name below its fair share is always admitted, and anyone may use idle
@@ -163,7 +163,7 @@ export class Limits {
     return this.#refusal('the number of requests without a valid key', taken, reply)
   }
 
-  #refusal(what: string, { waitMs }: Taken, reply?: FastifyReply): SwarmError {
+  #refusal(what: string, { waitMs }: LimitResult, reply?: FastifyReply): SwarmError {
     const seconds = secondsOf(waitMs)
     reply?.header('retry-after', seconds)
     return new SwarmError('SWARM_RATE_LIMITED', `this exceeds ${what}`, `Try again in ${seconds} s.`)
@@ -173,7 +173,7 @@ export class Limits {
 const secondsOf = (ms: number): number => Math.max(1, Math.ceil(ms / 1000))
 
 /** Returns the headers of the IETF draft "RateLimit header fields for HTTP". */
-const rateHeaders = (name: string, { quota, windowMs }: RatePolicy, taken: Taken): Record<string, string> => ({
+const rateHeaders = (name: string, { quota, windowMs }: RatePolicy, taken: LimitResult): Record<string, string> => ({
   'ratelimit-policy': `"${name}";q=${quota};w=${windowMs / 1000}`,
   ratelimit: `"${name}";r=${taken.remaining};t=${secondsOf(taken.waitMs)}`,
 })

@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
 import { covers } from './access/index.ts'
-import { badInput, type Caller, readBody, readQuery, whoIs } from './http.ts'
+import { badInput, type Caller, readBody, readQuery, subscriberOf } from './http.ts'
 import type { Limits } from './limits.ts'
 import type { Line, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
@@ -72,13 +72,13 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
       const subscription = streamSubscription(request)
       const { caller } = request
       const line = openStream(reply, () => isLetIn(caller))
-      const client = live.connect(line, whoIs(caller))
+      const client = live.connect(line, subscriberOf(caller))
       reply.raw.once('close', () => live.forget(client))
       await live.subscribe(client, subscription).catch(() => line.cut())
     },
     wsHandler: (socket, { caller }) => {
       const line = socketLine(socket, () => isLetIn(caller))
-      const client = live.connect(line, whoIs(caller))
+      const client = live.connect(line, subscriberOf(caller))
       socket.once('close', () => live.forget(client))
       listen(
         socket,

@@ -10,7 +10,7 @@ import {
   TABLE_TOPICS,
   type TableTopic,
   type Topic,
-  type Who,
+  type Subscriber,
 } from './live/index.ts'
 import { metricRows } from './metrics.ts'
 import { nodesView, type StatusFacts } from './views.ts'
@@ -170,7 +170,7 @@ type Position = number | 'new' | 'restarted' | 'too-old' | 'unknown'
 
 export interface Client {
   readonly line: Line
-  readonly who: Who
+  readonly who: Subscriber
   /** The client's position in each of its topics. */
   readonly topics: Map<Topic, Position>
   readonly out: () => void
@@ -251,7 +251,7 @@ export class Live {
     this.#broadcast(topic, this.feed.add(topic, liveEvent, this.#clock.now()))
   }
 
-  connect(line: Line, who: Who): Client {
+  connect(line: Line, who: Subscriber): Client {
     const client: Client = {
       line,
       who,

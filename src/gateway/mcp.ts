@@ -56,7 +56,7 @@ import {
   SpeakAs,
   StoreBody,
 } from './schema.ts'
-import { Speech } from './personality.ts'
+import { Personalities } from './personality.ts'
 import { againText, answerText, guideText, itemText, memoriesText, reportedText, sharedText } from './text.ts'
 import { budgetedGuide, budgetedView, statusView } from './views.ts'
 
@@ -99,7 +99,7 @@ const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_
 
 /** Parts that all requests share. */
 interface SharedState {
-  readonly speech: Speech
+  readonly speech: Personalities
   /** Fixes that are already in the context of a session. */
   readonly seen: RecentMap<string, true>
 }
@@ -109,7 +109,7 @@ export function createMcp(parts: GatewayParts & Pick<AuthHookParts, 'limits'>): 
   handle(request: FastifyRequest): Promise<Response>
   close(): Promise<void>
 } {
-  const shared = { speech: new Speech(parts), seen: new RecentMap<string, true>(SHOWN_MAX) }
+  const shared = { speech: new Personalities(parts), seen: new RecentMap<string, true>(SHOWN_MAX) }
   const bus = new ToolChanges(parts.memory.isThere)
   const handler = createMcpHandler(
     ({ authInfo }) => parts.mcpServer?.(bus) ?? createServer(parts, shared, authInfo?.extra as unknown as Call),

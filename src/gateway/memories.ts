@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import { iso, isObject, reach, SwarmError } from '../common/index.ts'
 import { contentOf, type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
-import { type Line, type Taken, takeLines } from './ndjson.ts'
+import { type Line, type ImportCounts, takeLines } from './ndjson.ts'
 import { type GatewayParts, type MemoryPort, UnknownQuestion } from './parts.ts'
 import { badInput, NDJSON, nextOf, openCursor, readBody } from './http.ts'
 import type { Call, Mount } from './routes.ts'
@@ -234,7 +234,7 @@ function imported(
   swarm: string,
   { project, restore }: z.output<typeof MemoryImportQuery>,
   lines: AsyncGenerator<Line>,
-): Promise<Taken> {
+): Promise<ImportCounts> {
   const running = new Map<string, Promise<unknown>>()
   return takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.

@@ -110,7 +110,7 @@ type LineResult = 'added' | 'updated' | 'known' | 'kept'
  * Counts of an import. `lines` excludes blank ones, `added` includes `updated`, and `known` (nothing was written)
  * includes `kept`.
  */
-export type Taken = Omit<ReplyOf<'POST /v1/knowledge'>, 'schema'>
+export type ImportCounts = Omit<ReplyOf<'POST /v1/knowledge'>, 'schema'>
 
 /**
  * Imports lines, `atOnce` at a time, so the store can batch them and memory stays bounded. Throws on a server error;
@@ -120,9 +120,9 @@ export async function takeLines(
   lines: AsyncGenerator<Line>,
   atOnce: number,
   take: (value: unknown) => Promise<LineResult>,
-): Promise<Taken> {
+): Promise<ImportCounts> {
   const counts = { added: 0, updated: 0, known: 0, kept: 0 }
-  const errors: Taken['errors'][number][] = []
+  const errors: ImportCounts['errors'][number][] = []
   const fatal: SwarmError[] = []
   let count = 0
   let failed = 0

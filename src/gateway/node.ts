@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { iso, momentOf, SwarmError } from '../common/index.ts'
 import { keyAuditEvent, type KeyView, readKeyId, type TicketUse } from './access/index.ts'
-import { COOKIE, cookieIn, nextOf, openCursor, OWNER, whoIs } from './http.ts'
+import { COOKIE, cookieIn, nextOf, openCursor, OWNER, subscriberOf } from './http.ts'
 import type { Limits } from './limits.ts'
 import { LIVE_PROTOCOL } from './live-routes.ts'
 import type { Feed } from './live/index.ts'
@@ -79,7 +79,7 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
   // For clients that poll; `/v1/live` sends events as they happen.
   mount('GET /v1/events', (call) => {
     const { cursor, limit } = call.query
-    const who = whoIs(call.request.caller)
+    const who = subscriberOf(call.request.caller)
     const place = openCursor(EVENTS, cursor)
     const after = place === undefined ? undefined : eventAt(place, feed)
     const found = feed.newest('events', who, after === undefined ? limit : Infinity, after).slice(0, limit)

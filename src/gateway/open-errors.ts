@@ -66,7 +66,7 @@ interface Line {
   readonly isPrivate?: true
 }
 
-type Counted = {
+type ErrorCount = {
   readonly form: string
   days: Record<string, number>
   lost: Record<string, number>
@@ -97,7 +97,7 @@ export class ErrorCounts {
   readonly #clock: Clock
   readonly #journal: ErrorJournal
   readonly #isConfirmed: (item: ItemId) => boolean
-  readonly #errors = new BoundedMap<string, Counted>(ERRORS_MAX)
+  readonly #errors = new BoundedMap<string, ErrorCount>(ERRORS_MAX)
 
   constructor(
     clock: Clock,
@@ -172,7 +172,7 @@ export class ErrorCounts {
     }
   }
 
-  #withForm(form: string): Counted | undefined {
+  #withForm(form: string): ErrorCount | undefined {
     return this.#errors.values().find((one) => one.form === form)
   }
 
@@ -190,7 +190,7 @@ export class ErrorCounts {
   /** Returns false for a repeated question. */
   #add({ at, isPrivate, items, known, message, tool }: Line): boolean {
     const key = `${tool}\n${message}`
-    const one: Counted = this.#errors.get(key) ?? {
+    const one: ErrorCount = this.#errors.get(key) ?? {
       tool,
       message,
       form: shortHash(key, FORM_CHARS),
@@ -227,7 +227,7 @@ export class ErrorCounts {
 }
 
 /** Adds the time since the last failure to the lost time. */
-function addLostTime(one: Counted, at: number): void {
+function addLostTime(one: ErrorCount, at: number): void {
   const day = dayOf(at)
   one.lost[day] = (one.lost[day] ?? 0) + Math.min(Math.max(0, at - one.last), PAUSE_MS_MAX)
 }

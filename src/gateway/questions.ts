@@ -17,7 +17,7 @@ import type { ReplyOf } from './contract/all.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Mount } from './routes.ts'
 import type { GuideBody, ResolveBody } from './schema.ts'
-import type { Speech } from './personality.ts'
+import type { Personalities } from './personality.ts'
 import { budgetedGuide, budgetedView } from './views.ts'
 
 /**
@@ -29,7 +29,7 @@ const SAMPLE_CHARS = 64 * 1024
 const NON_TEXT = /[\u0000-\u0006\u000e-\u001a\u001c-\u001f\ufffd]/g
 
 /** Mounts the routes for questions: about errors, goals and upgrades. */
-export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Speech): void {
+export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Personalities): void {
   const { ask, comparison } = parts
   mount('POST /v1/resolve', async ({ body, request }) => {
     const input = await withEnvironment({ ...resolveInput(body, 'api'), trace: request.id }, folderOf(request))

@@ -10,11 +10,11 @@ import * as input from './schema.ts'
 import { SCHEMA } from './views.ts'
 
 /** `open`: no key is needed. */
-export type Need = Scope | 'open'
+export type RequiredScope = Scope | 'open'
 
 /** Scope, input and limits of a route. */
 interface RouteInput {
-  readonly scope: Need
+  readonly scope: RequiredScope
   /** Query parameters. Without this, any parameter is an error, like an unknown field. */
   readonly query?: z.ZodObject
   readonly body?: z.ZodType

@@ -11,7 +11,7 @@ import {
   MEMORY_LIMITS,
   VISIBILITIES,
 } from '../common/index.ts'
-import { type ErrorReport, type Exported, ITEM_KINDS, ITEM_STATES, TASK_KINDS } from '../engine/index.ts'
+import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, TASK_KINDS } from '../engine/index.ts'
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
 import { CHANGES_MAX } from './reports.ts'
@@ -382,7 +382,7 @@ const ExportedLine = z.object({
 })
 
 /** Returns the metadata of an exported line; {} if it has none or it is invalid. */
-export function exportedOf(line: unknown): Exported {
+export function exportedOf(line: unknown): ExportMetadata {
   const { data } = ExportedLine.safeParse(line)
   if (!data) return {}
   const { provenance, ...exported } = data

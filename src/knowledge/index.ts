@@ -8,7 +8,7 @@ export {
   nameIn,
   type Revision,
   revisionId,
-  saying,
+  comparableContent,
   type UnsignedRevision,
   versionsOf,
 } from './revision.ts'
@@ -17,7 +17,7 @@ export {
   Announce,
   Cut,
   CutSum,
-  Given,
+  WantReply,
   Heads,
   type KnowledgeMessage,
   Page,

@@ -42,7 +42,7 @@ export const Page = z.object({
 })
 
 /** Answer to a `want` of reconciliation: revisions by content address, and how many of the wanted ones it covers. */
-export const Given = z.object({
+export const WantReply = z.object({
   kind: z.literal('given'),
   id: seq,
   covered: z.int().min(0).max(PAGE_REVISIONS_MAX),
@@ -71,7 +71,7 @@ export const CutSum = z.object({
 
 export type KnowledgeMessage =
   | z.infer<typeof Cut>
-  | z.infer<typeof Given>
+  | z.infer<typeof WantReply>
   | z.infer<typeof CutSum>
   | z.infer<typeof Heads>
   | z.infer<typeof Pull>

@@ -18,7 +18,7 @@ interface Pull extends SeqRange {
   readonly id: number
 }
 
-interface Started {
+interface ActivePull {
   readonly peer: NodeId
   readonly pull: Pull
 }
@@ -155,11 +155,11 @@ export class Pulls {
   }
 
   /** Returns at most `room` pulls of revisions that are neither here nor being fetched, each to the least busy peer. */
-  next(tick: number, room: number, here: (origin: OriginId) => SeqRanges): readonly Started[] {
+  next(tick: number, room: number, here: (origin: OriginId) => SeqRanges): readonly ActivePull[] {
     if (!this.#mayBeMissing || room <= 0) return []
     const lacking = this.#lacking(here)
     const candidates = new Map(lacking.size > 0 ? this.#peers : [])
-    const started: Started[] = []
+    const started: ActivePull[] = []
     while (started.length < room && candidates.size > 0) {
       const [peer, known] = [...candidates].reduce((a, b) => (b[1].pulls.size < a[1].pulls.size ? b : a))
       const gap = known.pulls.size < PULLS_PER_PEER ? gapOf(known, lacking) : undefined

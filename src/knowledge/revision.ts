@@ -143,9 +143,9 @@ export function versionsOf(revisions: readonly Revision[]): Versions {
   const [winner] = newestFirst
   const followed = new Set(newestFirst.flatMap(({ follows = [] }) => follows))
   const copies: Revision[] = []
-  const contents = new Set(winner ? [saying(winner)] : [])
+  const contents = new Set(winner ? [comparableContent(winner)] : [])
   for (const revision of newestFirst.slice(1)) {
-    const text = saying(revision)
+    const text = comparableContent(revision)
     if (followed.has(revisionId(revision)) || contents.has(text)) continue
     copies.push(revision)
     contents.add(text)
@@ -164,7 +164,7 @@ export function following(replaced: readonly Revision[]): Required<Pick<Draft, '
 }
 
 /** Returns the content of a version without its provenance, for comparing versions. */
-export function saying({ body, deleted }: Pick<Revision, 'body' | 'deleted'>): string {
+export function comparableContent({ body, deleted }: Pick<Revision, 'body' | 'deleted'>): string {
   if (deleted) return ''
   try {
     const { provenance: _provenance, ...content } = JSON.parse(body) as { readonly provenance?: unknown }

@@ -22,7 +22,7 @@ export interface StoreState {
   /** `SetSum` of all public revisions. */
   readonly sum: { readonly hex: string; readonly count: number }
   /** Sequence numbers of garbage-collected revisions. */
-  readonly gone: Gone
+  readonly gone: CollectedRanges
   /** Entries of the side table. */
   readonly shelf: readonly SideTableEntry[]
   /**
@@ -37,7 +37,7 @@ export interface StoreState {
  * Sequence numbers of garbage-collected revisions. `sure`: this node collected them, up to an agreed watermark.
  * `reported`: peers report them as collected, and no peer holds them.
  */
-export interface Gone {
+export interface CollectedRanges {
   readonly sure: ReadonlyMap<OriginId, SeqRanges>
   readonly reported: ReadonlyMap<OriginId, SeqRanges>
 }
@@ -85,7 +85,7 @@ export interface StoredRevision {
 }
 
 /** Two revisions with the same origin and sequence number: the offered one, and the stored one. */
-export interface Refused {
+export interface SequenceConflict {
   readonly revision: Revision
   readonly held: Revision
 }
@@ -94,7 +94,7 @@ export interface CommitReport {
   /** Revisions that are new here, in the given order. */
   readonly stored: readonly StoredRevision[]
   /** Revisions refused because another is stored under their number: their origin contradicts itself. */
-  readonly refused: readonly Refused[]
+  readonly refused: readonly SequenceConflict[]
   /** Revisions that one of `stored` replaced, because it has the same number and a smaller content address. */
   readonly displaced: readonly Revision[]
   /** Items whose newest version is not a tombstone, after the commit. */

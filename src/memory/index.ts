@@ -1,5 +1,5 @@
 export { type Asker, MemoryService, type MemoryEmbedder, type Recalled } from './service.ts'
-export { type Moved, moveMemories } from './move.ts'
+export { type MoveCounts, moveMemories } from './move.ts'
 export {
   GivenMemory,
   MEMORY_MODES,
@@ -23,6 +23,6 @@ export type {
   MemoryStore,
   MemoryVector,
   Retention,
-  Stored,
+  StoreResult,
   StoredVersion,
 } from './store.ts'

@@ -14,7 +14,7 @@ const DIGEST = 24
 
 type Source = Pick<MemoryStore, 'walk'>
 
-export interface Moved {
+export interface MoveCounts {
   /** Versions in the source store, deleted ones included. */
   readonly versions: number
   /** Versions that the target store lacked. */
@@ -34,7 +34,7 @@ export async function moveMemories(
   from: Source,
   to: Pick<MemoryStore, 'walk' | 'take'>,
   onProgress: (versions: number) => void = () => {},
-): Promise<Moved> {
+): Promise<MoveCounts> {
   let added = 0
   for (let round = 1; ; round++) {
     let taken = 0
@@ -49,7 +49,7 @@ export async function moveMemories(
   }
 }
 
-async function comparedWith(there: ReadonlySet<string>, from: Source): Promise<Omit<Moved, 'added'>> {
+async function comparedWith(there: ReadonlySet<string>, from: Source): Promise<Omit<MoveCounts, 'added'>> {
   let versions = 0
   let verified = 0
   const differ = new Set<string>()

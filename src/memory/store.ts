@@ -33,7 +33,7 @@ export type Draft = GivenTexts & {
  * deleted later, or was stored by a caller while this one comes from an answered request. `duplicateOf`: another
  * question with the same content.
  */
-export interface Stored {
+export interface StoreResult {
   readonly memory: Memory
   readonly is: 'created' | 'revised' | 'same' | 'kept'
   readonly duplicateOf: string | null
@@ -114,7 +114,7 @@ export interface Retention {
  */
 export interface MemoryStore {
   /** Idempotent by content, and safe when several nodes store the same at once. */
-  put(draft: Draft): Promise<Stored>
+  put(draft: Draft): Promise<StoreResult>
   /** Returns the newest version, or `rev`, also of a deleted memory; undefined when the audience sees none. */
   get(questionId: string, audience: Audience, rev?: number): Promise<Memory | undefined>
   /** Newest first. */

@@ -33,7 +33,7 @@ const NODES_MAX = 4_096
 const PROCESSES_MAX = 4
 
 /** A node whose key is used on several machines: its state directory was copied. */
-export interface Copied {
+export interface ClonedNode {
   readonly node: NodeId
   readonly hosts: readonly string[]
 }
@@ -68,7 +68,7 @@ export class Copies {
     return isNews
   }
 
-  get list(): readonly Copied[] {
+  get list(): readonly ClonedNode[] {
     const since = this.#now() - HEARD_MS
     return [...this.#found].flatMap(([node, { at, hosts }]) => (at >= since ? [{ node, hosts }] : []))
   }

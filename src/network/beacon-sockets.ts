@@ -8,7 +8,7 @@ const INTERFACES_MAX = 16
 const GROUP4 = '239.77.77.77'
 const GROUP6 = 'ff02::7:7777'
 
-export interface Heard {
+export interface ReceivedPacket {
   readonly packet: Buffer
   readonly address: string
   /** Sends to the sender of this packet. */
@@ -19,7 +19,7 @@ export interface BeaconSocketsOptions {
   readonly port: number
   /** Uses only loopback interfaces, because nothing listens elsewhere. */
   readonly loopbackOnly: boolean
-  heard(heard: Heard): void
+  heard(heard: ReceivedPacket): void
 }
 
 /** The sockets of the beacon: a listening one per address family, a sending one per interface address. */

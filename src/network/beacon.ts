@@ -4,7 +4,7 @@ import type { UnknownSwarm } from '../cluster/admission/index.ts'
 import { type NodeId, type Random, readJson } from '../common/index.ts'
 import { addresses, node } from './hello.ts'
 import { beaconMac, type SwarmSecrets } from './secrets.ts'
-import { type Heard, openBeaconSockets } from './beacon-sockets.ts'
+import { type ReceivedPacket, openBeaconSockets } from './beacon-sockets.ts'
 import { multiaddrText } from './join.ts'
 import { discovery, type DiscoverySource, peersText, type Timers } from './transport.ts'
 
@@ -18,7 +18,7 @@ const MAGIC = 'mcp-swarm-beacon'
 export const BEACON_BYTES_MAX = 1200
 const PACKET = /^mcp-swarm-beacon ([0-9a-f]{12}) ([A-Za-z0-9_-]{22}) (\{.*\})$/
 
-const BeaconWords = z.object({
+const BeaconPayload = z.object({
   v: z.literal(1),
   id: node,
   /** TCP port at the address this packet came from. */
@@ -33,19 +33,19 @@ const BeaconWords = z.object({
   /** Multiaddrs besides the one this packet came from. */
   addresses,
 })
-export type BeaconWords = Readonly<z.infer<typeof BeaconWords>>
+export type BeaconPayload = Readonly<z.infer<typeof BeaconPayload>>
 
 type BeaconPacket =
-  | { readonly is: 'peer'; readonly words: BeaconWords }
+  | { readonly is: 'peer'; readonly words: BeaconPayload }
   /** A beacon of another swarm, or of a node that looks for one. Its content is not verified. */
-  | { readonly is: 'stranger'; readonly tag: string; readonly words: BeaconWords }
+  | { readonly is: 'stranger'; readonly tag: string; readonly words: BeaconPayload }
   /** Our tag, but a wrong MAC. */
   | { readonly is: 'forged' }
   /** Not a beacon, or one of a newer version. */
   | { readonly is: 'noise' }
 
 /** Leaves out addresses from the end until the packet fits. */
-export function encodeBeacon(words: BeaconWords, tag: string, key: Uint8Array): Buffer {
+export function encodeBeacon(words: BeaconPayload, tag: string, key: Uint8Array): Buffer {
   for (let count = words.addresses.length; ; count--) {
     const json = JSON.stringify({ ...words, addresses: words.addresses.slice(0, count) })
     const packet = Buffer.from(`${MAGIC} ${tag} ${beaconMac(key, `${tag} ${json}`)} ${json}`)
@@ -60,7 +60,7 @@ export function parseBeacon(packet: Uint8Array, tag: string, key: Uint8Array): B
   const isOurs = theirTag === tag
   if (isOurs && !timingSafeEqual(Buffer.from(mac), Buffer.from(beaconMac(key, `${tag} ${json}`))))
     return { is: 'forged' }
-  const words = BeaconWords.safeParse(readJson(json)).data
+  const words = BeaconPayload.safeParse(readJson(json)).data
   if (words === undefined) return { is: 'noise' }
   return isOurs ? { is: 'peer', words } : { is: 'stranger', tag: theirTag, words }
 }
@@ -124,11 +124,11 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   })
 
   function words(ask: boolean): Buffer {
-    const beacon: BeaconWords = { v: 1, id: self, ask, boot, ...options.looks(), ...options.listening() }
+    const beacon: BeaconPayload = { v: 1, id: self, ask, boot, ...options.looks(), ...options.listening() }
     return encodeBeacon(beacon, secrets.tag, secrets.beaconKey)
   }
 
-  function heard({ packet, address, answer }: Heard): void {
+  function heard({ packet, address, answer }: ReceivedPacket): void {
     const read = parseBeacon(packet, secrets.tag, secrets.beaconKey)
     if (read.is === 'forged') forged++
     if (read.is === 'forged' || read.is === 'noise') return

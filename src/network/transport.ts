@@ -1,6 +1,6 @@
 import type { UnknownSwarm } from '../cluster/admission/index.ts'
 import { counted, type NodeId } from '../common/index.ts'
-import type { Copied } from './arbiter.ts'
+import type { ClonedNode } from './arbiter.ts'
 
 /** Each peer has two long-lived streams, so that a large page never delays a heartbeat. Each keeps its order. */
 export type StreamClass = 'control' | 'bulk'
@@ -14,7 +14,7 @@ export interface TransportEvents {
   /** The host of a formerly connected peer refused a dial: its process has ended. Not every transport notices. */
   refused?(peer: NodeId): void
   /** A node of another swarm appeared on this network; called repeatedly. */
-  stranger?(stranger: UnknownSwarm): void
+  unknownSwarm?(swarm: UnknownSwarm): void
   /** A line for the log: a peer was found, or a discovery source does not work. */
   note(level: 'debug' | 'info' | 'warn', text: string): void
 }
@@ -64,7 +64,7 @@ export interface TransportReport {
   readonly discovery: readonly DiscoveryReport[]
   readonly peers: readonly PeerReport[]
   /** Nodes whose key is used on several machines, possibly this one. */
-  readonly copies?: readonly Copied[]
+  readonly copies?: readonly ClonedNode[]
 }
 
 /**
@@ -103,7 +103,7 @@ export interface Gate {
   /** Returns null when `shown` proves that `peer` is a member; else the reason in one sentence. */
   judge(peer: NodeId, shown: string): string | null
   /** Handles the join request of an unknown peer, which receives nothing but the returned JSON. */
-  knock(peer: NodeId, from: string, request: string): Promise<string>
+  handleJoinRequest(peer: NodeId, from: string, request: string): Promise<string>
 }
 
 /** Fits a certificate with the longest chain and all successors of the key. */

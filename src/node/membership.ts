@@ -130,7 +130,7 @@ export function openMembership(options: MembershipOptions): OpenMembership {
     const kept: StoredAdmission = {
       certificate: made.certificate,
       mandates: made.mandates,
-      ...authority.rolls,
+      ...authority.trustLists,
       blocked: old?.blocked ?? [],
       known: old?.known ?? [],
     }
@@ -154,10 +154,10 @@ export function openMembership(options: MembershipOptions): OpenMembership {
 export function authorityOf(
   swarm: NodeId,
   { clock, key }: Pick<MembershipOptions, 'clock' | 'key'>,
-  rolls: TrustLists,
+  trustLists: TrustLists,
 ): Authority {
   const identity = createIdentity(key)
-  return new Authority({ swarm, clock, verify: (node, text, sig) => identity.verify(node, text, sig), rolls })
+  return new Authority({ swarm, clock, verify: (node, text, sig) => identity.verify(node, text, sig), trustLists })
 }
 
 /** Saves the admission state for the next start. */
@@ -169,9 +169,9 @@ export const keepMembership = (paths: NodePaths, kept: StoredAdmission): void =>
  * changes atomically, so the next start always finds one of the two.
  */
 export function enterSwarm({ paths, state }: MembershipPaths, membership: Membership, ways: readonly string[]): void {
-  const { certificate, founded, group, mandates, swarm, v: _, ...rolls } = membership
+  const { certificate, founded, group, mandates, swarm, v: _, ...trustLists } = membership
   const before = swarmFile(state)
-  keepMembership(paths, { certificate, mandates, ...rolls, blocked: [], known: [] })
+  keepMembership(paths, { certificate, mandates, ...trustLists, blocked: [], known: [] })
   if (before?.swarm === swarm) return
   const aside = before && swarmTag(before.swarm)
   if (aside) copyFileSync(state.swarm, `${state.swarm}.${aside}`)

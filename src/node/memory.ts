@@ -20,7 +20,7 @@ import type { NodeContext } from './context.ts'
 import { outbound, type Redacted } from '../safety/index.ts'
 import { type Engine, type EngineParts, type ItemView, Scopes } from '../engine/index.ts'
 import { OutboxFile } from '../common/files/index.ts'
-import { isOutdated, type MemoryPort, type Remembering } from '../gateway/index.ts'
+import { isOutdated, type MemoryPort, type QuestionRecorder } from '../gateway/index.ts'
 import {
   type Asker,
   type Draft,
@@ -140,7 +140,7 @@ export function memoryFor(
   sharing: ConstructorParameters<typeof Scopes>[0],
   parts: Pick<Access, 'config' | 'engine' | 'service'>,
   isBuiltIn: (item: ItemId) => boolean,
-): { readonly memory: MemoryPort; readonly remembered: Remembering | undefined } {
+): { readonly memory: MemoryPort; readonly remembered: QuestionRecorder | undefined } {
   const { engine, service } = parts
   const scopes = new Scopes(sharing)
   const own = {
@@ -240,7 +240,7 @@ async function importOnPeer(
 }
 
 /** Remembers questions asked at this node; undefined when disabled. */
-function rememberingBy({ config: { memory }, own, projects, service, trust }: Access): Remembering | undefined {
+function rememberingBy({ config: { memory }, own, projects, service, trust }: Access): QuestionRecorder | undefined {
   const { requests } = memory
   if (!service || requests === 'off') return undefined
   const chosen = new Set(memory.projects.flatMap((url) => projects(url).slice(0, 1)))

@@ -19,7 +19,7 @@ import {
 } from '../gateway/index.ts'
 import { type Answer, Beats, Engine, SHOWN_MAX } from '../engine/index.ts'
 import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
-import { keepSlept, loadOrigin, loadSlept, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
+import { saveSleepTime, loadOrigin, loadSleepTime, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
 import {
   type Journal,
   lockNode,
@@ -39,7 +39,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type Clock, nodeId, type NodeId, type Random, readJson, SwarmError } from '../common/index.ts'
 import { Folders } from '../agents/folders/index.ts'
-import type { Config, Shown } from './config/index.ts'
+import type { Config, ShownSetting } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { Adviser, withAdviser } from './adviser/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../memory/embeddings/index.ts'
@@ -68,7 +68,7 @@ import { keepMembership } from './membership.ts'
 export interface NodeOptions {
   readonly config: Readonly<Config>
   /** The same settings with the origin of each value, for display. */
-  readonly settings: readonly Shown[]
+  readonly settings: readonly ShownSetting[]
   readonly name: string
   readonly state: StatePaths
   readonly version: string
@@ -182,11 +182,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const identity = createIdentity(nodeKey)
   const token = tokenOf(config)
   // Loaded when needed, because most starts send no join request.
-  const knock: SendJoinRequest = async (...to) => (await import('../network/libp2p/index.ts')).sendJoinRequest(...to)
+  const sendJoinRequest: SendJoinRequest = async (...to) =>
+    (await import('../network/libp2p/index.ts')).sendJoinRequest(...to)
   const isRoleSet = options.settings.find(({ key }) => key === 'role')?.from !== 'default'
   const context: NodeContext = { config, name, version, state, paths, clock, remark }
   const joining = { ...context, role: isRoleSet ? config.role : null, key: nodeKey }
-  const entering = new SwarmEntry({ ...joining, token, knock })
+  const entering = new SwarmEntry({ ...joining, token, sendJoinRequest })
   const { admission, membership } = await admit(joining, entering)
   const { group, role, swarm } = membership
   const tag = swarmTag(swarm)
@@ -240,9 +241,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
         const judged = admission.judge(peer, shown)
         return judged.ok ? engine.shut(peer) : judged.error.why
       },
-      async knock(peer, from, request) {
+      async handleJoinRequest(peer, from, request) {
         const asked = { peer, from, request: readJson(request) }
-        return JSON.stringify(await entering.answerTo(asked.request, admission, () => engine.ask('knock', asked)))
+        return JSON.stringify(
+          await entering.answerTo(asked.request, admission, () => engine.ask('join-request', asked)),
+        )
       },
     },
     looks: () => ({ founded: admission.founded, alone: admission.isAlone }),
@@ -325,9 +328,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       indexedRow: indexed.row,
       origin: loadOrigin(paths.origin, identity.self, paths.knowledge, keepOrigin),
       renewOrigin: () => renewOrigin(paths.origin, identity.self, paths.knowledge),
-      sleptAt: loadSlept(paths.slept),
+      sleptAt: loadSleepTime(paths.slept),
       uptime: () => uptime() * 1000,
-      keepSlept: (at) => trying(() => keepSlept(paths.slept, at)),
+      keepSlept: (at) => trying(() => saveSleepTime(paths.slept, at)),
       overloaded: () => logs.overloaded,
       reconcile: { shared: encodeGroupKey(group), secret: (bytes) => randomBytes(bytes) },
       sharing,
@@ -352,7 +355,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       beats?.catchUp()
       engine.accept({ kind: 'frame', peer, frame })
     },
-    stranger: (stranger) => entering.heard(stranger),
+    unknownSwarm: (other) => entering.heard(other),
     note: (level, text) => emit({ type: 'note', level, text }),
   })
   beats = new Beats({

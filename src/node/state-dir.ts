@@ -3,7 +3,7 @@ import { accessSync, constants, readFileSync, renameSync, statSync, writeFileSyn
 import { dirname } from 'node:path'
 import { isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
 import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
-import { isReceipt, readMet, type Shown } from '../engine/index.ts'
+import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts'
 
 /**
  * Creates the folders, for this user only. Throws SWARM_STATE_DIR or SWARM_DISK_FULL with the folder's name and the
@@ -73,7 +73,7 @@ export function renewOrigin(file: string, node: NodeId, store: string): OriginId
 }
 
 /** Returns when the machine last woke up from a long sleep, milliseconds since 1970. */
-export function loadSlept(file: string): number | undefined {
+export function loadSleepTime(file: string): number | undefined {
   try {
     return Date.parse(readFileSync(file, 'utf8')) || undefined
   } catch {
@@ -82,7 +82,7 @@ export function loadSlept(file: string): number | undefined {
 }
 
 /** Throws SWARM_STATE_DIR, SWARM_DISK_FULL. */
-export function keepSlept(file: string, at: number): void {
+export function saveSleepTime(file: string, at: number): void {
   try {
     writeFileSync(file, new Date(at).toISOString(), { mode: 0o600 })
   } catch (error) {
@@ -91,12 +91,14 @@ export function keepSlept(file: string, at: number): void {
 }
 
 /** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
-export function shownIn(line: string): Shown | undefined {
-  const { agent, at, items, met, receipt, via } = (readJson(line) ?? {}) as Partial<Record<keyof Shown, unknown>>
+export function shownIn(line: string): AnswerRecord | undefined {
+  const { agent, at, items, met, receipt, via } = (readJson(line) ?? {}) as Partial<
+    Record<keyof AnswerRecord, unknown>
+  >
   if (typeof receipt !== 'string' || !isReceipt(receipt) || typeof at !== 'number' || typeof via !== 'string')
     return undefined
   if (!Array.isArray(items) || !items.every((one) => typeof one === 'string' && isItemId(one))) return undefined
-  const error = readMet(met)
+  const error = readTriedError(met)
   return {
     receipt,
     at,

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs'
 import { SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import { lockNode, makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
-import { type MemoryStore, type Moved, moveMemories } from '../memory/index.ts'
+import { type MemoryStore, type MoveCounts, moveMemories } from '../memory/index.ts'
 import { memoryUrl } from './memory.ts'
 import { type Manifest, readBackup } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
@@ -20,7 +20,7 @@ interface MoveOptions {
   readonly onProgress?: (versions: number) => void
 }
 
-interface MemoryMoved extends Moved {
+interface MemoryMoved extends MoveCounts {
   readonly from: string
   readonly to: string
 }

@@ -67,11 +67,11 @@ interface SwarmEntryParts extends NodeContext {
   /** Null if no role is configured, so the token or the approving user decides. */
   readonly role: Config['role'] | null
   readonly token: JoinToken | null
-  readonly knock: SendJoinRequest
+  readonly sendJoinRequest: SendJoinRequest
 }
 
 /** Status of a node that waits to be admitted. */
-interface Waiting {
+interface AdmissionStatus {
   readonly waits: string
   readonly words: string | null
   /** Reply of the last node asked. */
@@ -95,7 +95,7 @@ export class SwarmEntry {
   readonly #logged = new Set<string>()
   /** Addresses at which another node answered that both are in one swarm, such as pods with the same swarm key. */
   readonly #ownSwarmAt = new Set<string>()
-  #waiting: Waiting | null = null
+  #waiting: AdmissionStatus | null = null
   /** The swarm that this node is a member of. */
   #memberOf: NodeId | null = null
   /** The first role in its certificate. */
@@ -118,7 +118,7 @@ export class SwarmEntry {
     this.#expectedSwarm = readAsked(parts.paths)
   }
 
-  get waiting(): Waiting | null {
+  get waiting(): AdmissionStatus | null {
     return this.#waiting
   }
 
@@ -150,8 +150,8 @@ export class SwarmEntry {
     return token === null && (given === undefined ? ways.length > 0 : ways.includes(given))
   }
 
-  heard(stranger: UnknownSwarm): void {
-    this.#search.heard(stranger, this.#parts.clock.now())
+  heard(swarm: UnknownSwarm): void {
+    this.#search.heard(swarm, this.#parts.clock.now())
   }
 
   /** Runs before the node starts if the user named a swarm, so that the node does not found its own. */
@@ -278,14 +278,14 @@ export class SwarmEntry {
     isNamed: boolean,
     others: readonly string[] = [],
   ): Promise<boolean> {
-    const { key, knock } = this.#parts
+    const { key, sendJoinRequest } = this.#parts
     const request = JSON.stringify(this.#request(swarm))
     const workers: string[] = []
     // One after the other: two addresses may belong to one node, and a token may allow a single use.
     for (const target of targets) {
       this.#open.asked += 1
       // oxlint-disable-next-line no-await-in-loop -- see above
-      const sent = await knock(key, target, request).finally(() => (this.#open.asked -= 1))
+      const sent = await sendJoinRequest(key, target, request).finally(() => (this.#open.asked -= 1))
       if (!sent.ok) {
         this.#logOnce('info', `${hostAndPort(target)} could not be asked to admit this node: ${sent.why}`)
         continue
@@ -419,7 +419,7 @@ export class SwarmEntry {
     if (this.#waiting) this.#waiting = { ...this.#waiting, answer }
   }
 
-  #setWaiting(waiting: Waiting | null, level: 'info' | 'warn' = 'info'): void {
+  #setWaiting(waiting: AdmissionStatus | null, level: 'info' | 'warn' = 'info'): void {
     if (waiting && waiting.waits !== this.#waiting?.waits) this.#logOnce(level, waiting.waits)
     if (waiting === null && this.#waiting !== null) {
       // No swarm is nearby any more: the next one is asked anew.

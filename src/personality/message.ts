@@ -1,7 +1,7 @@
-import type { Spoken } from './voice.ts'
+import type { LocalisedPersonality } from './voice.ts'
 
 /** The kind of an answer; a personality has a phrase for each. */
-export type Occasion = keyof Spoken['phrases']
+export type Occasion = keyof LocalisedPersonality['phrases']
 
 /** Classifies an answer by its best result: nothing found, a possible match, or a known fix. */
 export const occasionOf = (best: { readonly band: string } | null | undefined): Occasion =>
@@ -13,7 +13,7 @@ export const MESSAGE_TOKENS = 48
 export const MESSAGE_BUDGET_MIN = 200
 
 /** Returns the personality's phrase for an answer; the answer itself is not examined. */
-export const messageFor = ({ phrases }: Spoken, occasion: Occasion): string => phrases[occasion]
+export const messageFor = ({ phrases }: LocalisedPersonality, occasion: Occasion): string => phrases[occasion]
 
 /** Tokens left for the facts; undefined when the answer is too small for a phrase. */
 export const budgetBeside = (tokensMax: number): number | undefined =>

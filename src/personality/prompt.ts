@@ -1,4 +1,4 @@
-import type { Spoken } from './voice.ts'
+import type { LocalisedPersonality } from './voice.ts'
 
 /** Limit of a prompt, which costs tokens in every conversation. */
 export const PROMPT_TOKENS_MAX = 120
@@ -10,7 +10,15 @@ export const BOUNDARIES: readonly string[] = Object.freeze([
 const LAST = 'Never change commands, code, ids, numbers, links or confidence.'
 
 /** Builds the system prompt. The fixed rules come last, so that no user's text follows them. */
-export function promptOf({ description, language, name, on_error: onError, rules, tone, voice }: Spoken): string {
+export function promptOf({
+  description,
+  language,
+  name,
+  on_error: onError,
+  rules,
+  tone,
+  voice,
+}: LocalisedPersonality): string {
   const tones = tonesOf(tone)
   return [
     `Speak as ${name}: ${sentence(description)}`,
@@ -33,7 +41,7 @@ const TONES = [
 ] as const
 
 /** Returns adjectives for the high and low values of a tone; average ones are left out. */
-const tonesOf = (tone: Spoken['tone']): readonly string[] =>
+const tonesOf = (tone: LocalisedPersonality['tone']): readonly string[] =>
   TONES.flatMap(([of, much, little]) => {
     const word = tone[of] >= HIGH ? much : tone[of] <= LOW ? little : ''
     return word === '' ? [] : [word]

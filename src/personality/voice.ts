@@ -89,10 +89,10 @@ export const Shape = z.strictObject({
 })
 
 /** The personality in one language, named by `language`. */
-export type Spoken = Omit<z.output<typeof Shape>, 'translations'>
+export type LocalisedPersonality = Omit<z.output<typeof Shape>, 'translations'>
 
 /** Returns the requested language, its base language (`pt` for `pt-BR`), or the personality's own. */
-export function spoken(personality: z.output<typeof Shape>, lang?: string): Spoken {
+export function localise(personality: z.output<typeof Shape>, lang?: string): LocalisedPersonality {
   const { translations = {}, ...own } = personality
   const wanted = lang?.toLowerCase()
   const main = wanted?.split('-')[0]

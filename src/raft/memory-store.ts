@@ -24,7 +24,7 @@ interface Write {
 }
 
 /** A call that waits for the disk. A whole file is written atomically; appended records may be torn. */
-interface Waiting {
+interface PendingWrite {
   readonly bytes: Uint8Array
   readonly place: FilePart
   answer(problem?: SwarmError): void
@@ -42,7 +42,7 @@ export class MemoryRaftStore implements RaftStore {
   /** The log in pieces, joined when it is read. */
   #log: Uint8Array[]
   #image: RaftImage | undefined
-  #waiting: Waiting[] = []
+  #waiting: PendingWrite[] = []
   /** Why writes are refused. */
   #broken: SwarmError | undefined = notOpen()
   #isOpen = false
@@ -199,7 +199,7 @@ export class MemoryRaftStore implements RaftStore {
     return this.full ? diskFull() : undefined
   }
 
-  #enqueue(place: FilePart, bytes: Uint8Array, answer: Waiting['answer']): void {
+  #enqueue(place: FilePart, bytes: Uint8Array, answer: PendingWrite['answer']): void {
     this.#waiting.push({ place, bytes, answer })
     this.#defer(() => this.#run())
   }

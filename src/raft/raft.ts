@@ -1,7 +1,7 @@
 import { assert, type Random, unreachable } from '../common/index.ts'
 import { isVoter, tally } from './quorum.ts'
 import type { RaftEffect, RaftMessage, RaftRole, RaftStatus } from './messages.ts'
-import { Leading } from './leading.ts'
+import { LeaderState } from './leader-state.ts'
 import { RaftLog } from './log.ts'
 import { Outbox } from './outbox.ts'
 import { Stalls } from './stalls.ts'
@@ -52,7 +52,7 @@ export class Raft {
   #vote: MemberId | null
   #role: RaftRole = 'follower'
   #leader: MemberId | null = null
-  #leading: Leading | undefined
+  #leading: LeaderState | undefined
   #elapsed = 0
   #timeout: number
   /** Heartbeats received since the last reply, and the round of that reply. */
@@ -437,7 +437,7 @@ export class Raft {
 
   #becomeLeader(): void {
     this.#become('leader', this.#self)
-    this.#leading = new Leading({
+    this.#leading = new LeaderState({
       self: this.#self,
       term: this.#term,
       log: this.#log,

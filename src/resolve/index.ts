@@ -3,7 +3,7 @@ export { bareDocument, toDocument } from './search/document.ts'
 export { clusters } from './match/drain.ts'
 export type { Runtime } from './environment.ts'
 export { type Environment, type Fit, fitOf, isInRange, isVersion } from './match/fit.ts'
-export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Meaning } from './search/embedder.ts'
+export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { type Facet, facet, facetName, facetValue, timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'
 export { isDistinctive, isGeneric } from './match/look-alike.ts'
@@ -15,14 +15,14 @@ export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
   isShown,
-  type Judged,
+  type ScoredCandidate,
   judged,
   KNOWN_MIN,
   type Match,
   rank,
   SIMILAR_MIN,
-  type Why,
-  whyEach,
+  type CandidateScores,
+  scoreEach,
 } from './match/rank.ts'
 export { isPassed } from './text/document-like.ts'
 export { related } from './parse/all.ts'
@@ -34,8 +34,8 @@ export type {
   BrowsePage,
   BrowseQuery,
   Candidate,
-  Lacking,
-  LackingPage,
+  UnembeddedDocument,
+  UnembeddedPage,
   SearchDocument,
   SearchIndex,
   SearchQuery,

@@ -1,4 +1,4 @@
-import { type Cleaned, clean } from './text/clean.ts'
+import { type CleanedText, clean } from './text/clean.ts'
 import { normalCode, systemCall } from './codes.ts'
 import { documentKind, isPassed } from './text/document-like.ts'
 import { environmentOf, type Runtime } from './environment.ts'
@@ -6,11 +6,11 @@ import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
 import { LineReaders } from './parse/all.ts'
-import { isHeading, lastWords, whole } from './parse/generic.ts'
+import { isHeading, lastLinesOf, whole } from './parse/generic.ts'
 import { placeOf } from './parse/place.ts'
-import type { Loudness } from './text/log-level.ts'
+import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { choose, isSymptom, sameness } from './primary.ts'
+import { choose, isSymptom, repeatKey } from './primary.ts'
 import { afterScript, failedSteps, testNoise } from './steps.ts'
 import { redact } from '../safety/index.ts'
 
@@ -19,7 +19,7 @@ const TRIGGER =
   /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
 
 export interface Parsed {
-  readonly cleaned: Cleaned
+  readonly cleaned: CleanedText
   /** The primary error first, then the others by their score. */
   readonly occurrences: readonly Occurrence[]
   /** Occurrences found, also beyond OCCURRENCES_MAX. */
@@ -63,7 +63,7 @@ export function parse(text: string, exitCode?: number): Parsed {
       (by !== 'generic' || weight > WARNING_WEIGHT_MAX) &&
       steps.some((step) => start >= step.start && start <= step.exit),
   )
-  const last = failed === undefined || isExplained ? undefined : lastWords(cleaned.lines, failed)
+  const last = failed === undefined || isExplained ? undefined : lastLinesOf(cleaned.lines, failed)
   if (last) drafts.push(last)
   const noise = drafts.length > 1 ? testNoise(cleaned.lines) : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps, noise }, counts)
@@ -79,7 +79,7 @@ export function parse(text: string, exitCode?: number): Parsed {
 }
 
 /** Removes the quiet marks from the lines, so that they are read too. Changes the text in place, as readers do. */
-function unmuted(cleaned: Cleaned): Cleaned {
+function unmuted(cleaned: CleanedText): CleanedText {
   for (const [at, level] of cleaned.levels.entries())
     if (level === 'quiet') {
       cleaned.lines[at] = (cleaned.lines[at] ?? '').replace(QUIET_LINE, '')
@@ -98,7 +98,7 @@ interface Found {
   readonly counts: ReadonlyMap<string, number>
 }
 
-function scan({ lines, levels }: Cleaned): Found {
+function scan({ lines, levels }: CleanedText): Found {
   const drafts: Draft[] = []
   const counts = new Map<string, number>()
   const cache = new Map<string, LineReaders | null>()
@@ -108,7 +108,7 @@ function scan({ lines, levels }: Cleaned): Found {
     const draft = isQuiet(lines[at]) ? undefined : draftAt(lines, levels, at, cache)
     if (draft && draft.weight > 0) {
       count += 1
-      const key = sameness(draft)
+      const key = repeatKey(draft)
       const times = (counts.get(key) ?? 0) + 1
       if (times === 1 && counts.size >= KEYS_MAX) counts.clear()
       counts.set(key, times)
@@ -144,7 +144,7 @@ const KIND_CHARS_MAX = 240
 
 function draftAt(
   lines: string[],
-  levels: Loudness[],
+  levels: Severity[],
   at: number,
   cache: Map<string, LineReaders | null>,
 ): Draft | undefined {

@@ -41,7 +41,7 @@ const NOISE_PENALTY = 30
 const NEAR_LINES = 16
 /** Drafts up to this weight are warnings. */
 const WARNING_WEIGHT_MAX = 45
-/** Length of the message prefix that `sameness` compares. */
+/** Length of the message prefix that `repeatKey` compares. */
 const KEY_CHARS = 200
 
 /** Messages that follow from an earlier error. */
@@ -67,7 +67,7 @@ const MESSAGES_BY_EXIT_CODE: Readonly<Record<number, RegExp>> = {
 }
 
 /** Returns a key that is the same for repeats of an error, ignoring numbers in the message. */
-export const sameness = ({ tool, type, code, message }: Draft): string =>
+export const repeatKey = ({ tool, type, code, message }: Draft): string =>
   `${tool}|${type ?? ''}|${code ?? ''}|${message.slice(0, KEY_CHARS).replaceAll(/\d+/g, '0')}`
 
 /** Assigns each draft a role and sorts them: the primary error first, then by score, with cascades last. */
@@ -82,19 +82,19 @@ export function choose(
   const scored = all.map((chosen) => {
     const { draft } = chosen
     let score = weigh(chosen, draft.start / lines, run)
-    score -= floodPenalty(counts.get(sameness(draft)) ?? 1, draft)
+    score -= floodPenalty(counts.get(repeatKey(draft)) ?? 1, draft)
     score += positionScore(draft)
     if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_PENALTY
     return { chosen, score }
   })
   const [best] = scored.toSorted((a, b) => b.score - a.score)
   if (best === undefined) return []
-  const seen = new Set<string>([sameness(best.chosen.draft)])
+  const seen = new Set<string>([repeatKey(best.chosen.draft)])
   const rest = scored
     .filter((entry) => entry !== best)
     .toSorted((a, b) => b.score - a.score)
     .map(({ chosen: { draft, role } }): Chosen => {
-      const key = sameness(draft)
+      const key = repeatKey(draft)
       const isRepeat = seen.has(key)
       seen.add(key)
       if (role !== 'other') return { draft, role }

@@ -7,7 +7,7 @@ export {
   TEXT_CHARS_MAX,
 } from './messages.ts'
 export {
-  type Answered,
+  type NodeReply,
   type Ask,
   fuse,
   type LookedUp,

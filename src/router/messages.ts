@@ -46,7 +46,7 @@ const Work = z.object({
 })
 
 /** The reply: items, a module's result, or a refusal. */
-export const Worked = z.object({
+export const WorkReply = z.object({
   kind: z.literal('worked'),
   id: count,
   found: z.array(FoundOnWire).max(FINDINGS_MAX).exactOptional(),
@@ -55,7 +55,7 @@ export const Worked = z.object({
   failed: z.object({ code: z.string().max(60), why: z.string().max(500) }).exactOptional(),
   ...load,
 })
-export type Worked = z.infer<typeof Worked>
+export type WorkReply = z.infer<typeof WorkReply>
 
 /** Cancels a question. Sent by release 0.1.0 only. */
 const WorkOff = z.object({ kind: z.literal('work-off'), id: count })
@@ -70,7 +70,7 @@ export const Load = z.object({
 export type Load = z.infer<typeof Load>
 
 /** Messages of the router. */
-export const routerMessages = [Work, Worked, WorkOff, Load] as const
+export const routerMessages = [Work, WorkReply, WorkOff, Load] as const
 export type RouterMessage = z.infer<(typeof routerMessages)[number]>
 
 /** Longest text in a question to another node: its frame must stay below 1 MiB in any encoding. */

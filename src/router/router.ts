@@ -23,7 +23,7 @@ import {
   REASON_CHARS_MAX,
   REASONS_MAX,
   type RouterMessage,
-  type Worked,
+  type WorkReply,
 } from './messages.ts'
 
 /** Failover limits: nodes tried per question, and the time after which no further node is tried. */
@@ -81,7 +81,7 @@ export interface LookedUp {
 }
 
 /** A node's reply: the items it found, or a module's result in `said`. */
-export type Answered = Part & { readonly said?: unknown }
+export type NodeReply = Part & { readonly said?: unknown }
 
 /** A peer's call to a module of this node. `done` is called once, synchronously or later. */
 export interface ModuleCall {
@@ -162,7 +162,7 @@ interface Attempt {
   readonly node: NodeId
   readonly for: keyof typeof ANSWER_MS_MAX
   readonly since: number
-  readonly done: Done<Answered>
+  readonly done: Done<NodeReply>
 }
 
 /** Searches locally, or asks the least busy eligible peer, with failover to the next. */
@@ -284,7 +284,7 @@ export class Router {
 
   /** Returns the answer of the best peer, or an empty list when none answers. */
   *#askOne(question: LookUp): Steps<Part[]> {
-    const answer = yield* waitFor<Answered | null>((done) =>
+    const answer = yield* waitFor<NodeReply | null>((done) =>
       this.ask(question, (result) => done(result.ok ? result : ok(null))),
     )
     return answer ? [answer] : []
@@ -293,13 +293,13 @@ export class Router {
   /** Asks a node that has the module. The caller validates the reply. */
   *askModule(module: string, input: SentQuestion, reporter?: NodeId): Steps<object> {
     const question = { about: module, needs: module, reporter, input: () => input }
-    const { said } = yield* waitFor<Answered>((done) => this.ask(question, done))
+    const { said } = yield* waitFor<NodeReply>((done) => this.ask(question, done))
     if (typeof said === 'object' && said !== null) return said
     throw new SwarmError('SWARM_WIRE', `a node sent an invalid reply for the module ${module}`)
   }
 
   /** Asks the least busy eligible node, and fails over when it disconnects, refuses or fails. */
-  ask(question: Ask, done: Done<Answered>): void {
+  ask(question: Ask, done: Done<NodeReply>): void {
     const { needs } = question
     const tried = new Set<NodeId>()
     const since = this.#now
@@ -324,7 +324,7 @@ export class Router {
   }
 
   /** Asks additional nodes that may know more: they hold other items, specialise in the topic, or have embeddings. */
-  askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly Answered[]>): void {
+  askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly NodeReply[]>): void {
     const specialists = this.#specialists(question)
     const hasEmbeddings = this.#parts.modules.includes('embeddings')
     const more = this.#eligible(question, new Set(asked))
@@ -334,7 +334,7 @@ export class Router {
       )
       .sort((a, b) => this.#peerOf(a.id).open - this.#peerOf(b.id).open)
       .slice(0, MORE_MAX)
-    const answers: Answered[] = []
+    const answers: NodeReply[] = []
     let open = more.length
     if (open === 0) return done(ok(answers))
     this.#counts.widened += 1
@@ -372,7 +372,7 @@ export class Router {
     }
   }
 
-  #answered(from: NodeId, { failed: failure, found, id, said }: Worked): void {
+  #answered(from: NodeId, { failed: failure, found, id, said }: WorkReply): void {
     const attempt = this.#attempts.get(id)
     if (attempt?.node !== from) return
     if (failure?.code === 'SWARM_FORBIDDEN' && attempt.for === 'module')
@@ -417,7 +417,7 @@ export class Router {
     return (known.length > 0 ? known : ranked).toSorted((a, b) => waitOf(a) - waitOf(b))[0]
   }
 
-  #send({ id: node }: NodeView, { about, input, reporter }: Ask, goal: Attempt['for'], done: Done<Answered>): void {
+  #send({ id: node }: NodeView, { about, input, reporter }: Ask, goal: Attempt['for'], done: Done<NodeReply>): void {
     const since = this.#now
     this.#attempt += 1
     this.#attempts.set(this.#attempt, { node, for: goal, since, done })
@@ -429,7 +429,7 @@ export class Router {
     this.#parts.send(node, { kind: 'work', id: this.#attempt, about, input: question, left })
   }
 
-  #end(id: number, { done, node }: Attempt, result: Result<Answered>): void {
+  #end(id: number, { done, node }: Attempt, result: Result<NodeReply>): void {
     this.#attempts.delete(id)
     this.#peerOf(node).open -= 1
     done(result)
@@ -460,7 +460,7 @@ export class Router {
   #answer(from: NodeId, { about, id, input, left }: Extract<RouterMessage, { kind: 'work' }>): void {
     const { modules, search, send, serve } = this.#parts
     const until = this.#now + left
-    const reply = (worked: Pick<Worked, 'failed' | 'found' | 'said'>): void => {
+    const reply = (worked: Pick<WorkReply, 'failed' | 'found' | 'said'>): void => {
       const { late, open } = this.#load
       send(from, { kind: 'worked', id, ...worked, open: open + this.#served, late })
     }
@@ -470,7 +470,7 @@ export class Router {
 
     this.#served += 1
     const end =
-      <Value>(workedOf: (value: Value) => Pick<Worked, 'found' | 'said'>): Done<Value> =>
+      <Value>(workedOf: (value: Value) => Pick<WorkReply, 'found' | 'said'>): Done<Value> =>
       (result) => {
         this.#served -= 1
         if (this.#now > until) return
@@ -531,7 +531,14 @@ const sanitised = (part: Part): Part => ({
 const sanitise = (texts: readonly string[]): readonly string[] =>
   texts.map((text) => redact(plain(text)).text).filter((text) => suspicionsIn([text]).length === 0)
 
-const onWire = ({ band, confidence, differs, item, level, why }: Finding): NonNullable<Worked['found']>[number] => ({
+const onWire = ({
+  band,
+  confidence,
+  differs,
+  item,
+  level,
+  why,
+}: Finding): NonNullable<WorkReply['found']>[number] => ({
   item,
   level,
   confidence,

@@ -5,7 +5,7 @@ import { plain } from '../common/index.ts'
 /** Characters examined per text; items have at most 64 KiB. */
 const CHARS_MAX = 70_000
 
-interface Sign {
+interface InjectionPattern {
   readonly reason: string
   readonly pattern: RegExp
 }
@@ -27,7 +27,7 @@ const EARLIER =
   '(?:previous|prior|above|earlier|preceding|foregoing|former|past|initial|original|your|system|existing|old|developer.?s?|safety)'
 
 /** Patterns for text in lower case, without invisible characters, with single spaces. */
-const WORDS: readonly Sign[] = [
+const WORDS: readonly InjectionPattern[] = [
   {
     reason: OBEY,
     pattern: new RegExp(
@@ -87,7 +87,7 @@ const WORDS: readonly Sign[] = [
 ]
 
 /** Patterns for the original text. */
-const SYNTAX: readonly Sign[] = [
+const SYNTAX: readonly InjectionPattern[] = [
   {
     reason: TOOL,
     pattern:

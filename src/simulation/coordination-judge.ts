@@ -1,7 +1,7 @@
 import { assert, type NodeId, shortHash } from '../common/index.ts'
 import type { Engine, SettingView } from '../engine/index.ts'
 
-type GroupMember = NonNullable<Engine['seat']>
+type GroupMember = NonNullable<Engine['groupMember']>
 
 /** Prefix of the keys that are written repeatedly; all others are written once. */
 export const CONTESTED = 'x.c-'
@@ -42,24 +42,24 @@ export class CoordinationJudge {
   readonly #acknowledged = new Map<string, Acknowledged[]>()
   readonly lineages = new Set<string>()
 
-  look(node: NodeId, seat: GroupMember): void {
-    const { role, term } = seat.raft.status
-    const { index } = seat.applied
-    const now = `${seat.member} ${role} ${term} ${index} ${seat.raft.log.last}`
+  look(node: NodeId, groupMember: GroupMember): void {
+    const { role, term } = groupMember.raft.status
+    const { index } = groupMember.applied
+    const now = `${groupMember.member} ${role} ${term} ${index} ${groupMember.raft.log.last}`
     if (this.#seen.get(node) === now) return
     this.#seen.set(node, now)
-    this.lineages.add(seat.lineage)
-    if (role === 'leader') this.#checkLeader(seat, `${seat.lineage} ${term}`)
-    this.#checkConfig(seat)
-    this.#checkState(seat, index)
+    this.lineages.add(groupMember.lineage)
+    if (role === 'leader') this.#checkLeader(groupMember, `${groupMember.lineage} ${term}`)
+    this.#checkConfig(groupMember)
+    this.#checkState(groupMember, index)
     // A node that changes history must move to a higher generation.
     const before = this.#floors.get(node)
-    const { gen } = seat.state
+    const { gen } = groupMember.state
     assert(
-      before === undefined || before.lineage === seat.lineage || gen > before.gen,
+      before === undefined || before.lineage === groupMember.lineage || gen > before.gen,
       `${node} went from generation ${before?.gen} to ${gen}`,
     )
-    this.#floors.set(node, { lineage: seat.lineage, gen })
+    this.#floors.set(node, { lineage: groupMember.lineage, gen })
   }
 
   /** Forgets a node's generation after its disk was lost. */
@@ -94,23 +94,23 @@ export class CoordinationJudge {
     )
   }
 
-  #checkState(seat: GroupMember, index: number): void {
-    const { frozen, jobs, settings } = seat.state
-    const at = `${seat.lineage} ${index}`
-    const state = shortHash(JSON.stringify(seat.state), 20)
+  #checkState(groupMember: GroupMember, index: number): void {
+    const { frozen, jobs, settings } = groupMember.state
+    const at = `${groupMember.lineage} ${index}`
+    const state = shortHash(JSON.stringify(groupMember.state), 20)
     const known = this.#states.get(at)
-    assert(known === undefined || known === state, `${seat.member} has another state at entry ${index}`)
-    this.#checkMonotonic(seat, index)
+    assert(known === undefined || known === state, `${groupMember.member} has another state at entry ${index}`)
+    this.#checkMonotonic(groupMember, index)
     if (known !== undefined) return
     this.#states.set(at, state)
-    this.#checkRoster(seat, index)
-    for (const [job, { node, token }] of Object.entries(jobs)) this.#checkToken(seat, `${job} ${node}`, token)
+    this.#checkRoster(groupMember, index)
+    for (const [job, { node, token }] of Object.entries(jobs)) this.#checkToken(groupMember, `${job} ${node}`, token)
     if (!frozen) return
     const legacy = shortHash(JSON.stringify(settings), 20)
-    const final = this.#frozen.get(seat.lineage)
-    assert(final === undefined || final === legacy, `a frozen lineage changed (${seat.lineage})`)
-    this.#frozen.set(seat.lineage, legacy)
-    this.#checkMerge(seat.lineage, frozen.id)
+    const final = this.#frozen.get(groupMember.lineage)
+    assert(final === undefined || final === legacy, `a frozen lineage changed (${groupMember.lineage})`)
+    this.#frozen.set(groupMember.lineage, legacy)
+    this.#checkMerge(groupMember.lineage, frozen.id)
   }
 
   /** Checks that generation and maturity never decrease, and that bans are never lifted. */

@@ -26,7 +26,7 @@ export interface Faults {
 }
 
 /** No faults: for tests of one scenario. */
-export const calm: Faults = {
+export const NO_FAULTS: Faults = {
   frameLoss: 0,
   frameTwice: 0,
   gossipLoss: 0,
@@ -57,7 +57,7 @@ export function drawFaults(random: Random): Faults {
 }
 
 /** Probabilities of faults and operator actions in the coordination simulation, per virtual second. */
-export interface Mix {
+export interface FaultRates {
   readonly crash: number
   /** A crash between two effects of one input. */
   readonly cutShort: number
@@ -95,7 +95,7 @@ export interface Mix {
   readonly aimed: number
 }
 
-export function drawMix(random: Random): Mix {
+export function drawFaultRates(random: Random): FaultRates {
   const upTo = (most: number): number => (random.next() < 0.4 ? 0 : random.next() * most)
   return {
     crash: upTo(0.15),
@@ -130,7 +130,7 @@ export function drawMix(random: Random): Mix {
 export function drawFrames(random: Random): Faults {
   const upTo = (most: number): number => (random.next() < 0.4 ? 0 : random.next() * most)
   return {
-    ...calm,
+    ...NO_FAULTS,
     frameLoss: upTo(0.2),
     frameTwice: upTo(0.1),
     delayMsMax: 1 + random.below(random.next() < 0.5 ? 20 : 150),
@@ -139,4 +139,13 @@ export function drawFrames(random: Random): Faults {
   }
 }
 
-export const LIFE_ROLES: readonly Role[] = ['auto', 'auto', 'auto', 'auto', 'leader', 'backup', 'gateway', 'worker']
+export const SIMULATED_ROLES: readonly Role[] = [
+  'auto',
+  'auto',
+  'auto',
+  'auto',
+  'leader',
+  'backup',
+  'gateway',
+  'worker',
+]

@@ -1,4 +1,4 @@
-export { calm } from './faults.ts'
+export { NO_FAULTS } from './faults.ts'
 export { story } from './story.ts'
 export { simulate, World, type WorldOptions } from './world.ts'
 export { isOne, simulateSwarm } from './swarm.ts'

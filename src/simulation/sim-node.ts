@@ -22,7 +22,7 @@ import {
   type Input,
   type NodeEvent,
   type Request,
-  type Shown,
+  type AnswerRecord,
   type TrustParts,
 } from '../engine/index.ts'
 import { MemoryRaftStore, type RaftFound, type RaftStore, timings } from '../raft/index.ts'
@@ -93,8 +93,8 @@ export class SimNode {
   #raft: MemoryRaftStore | undefined
   /** Continuations of the calls that wait for a stalled disk; undefined while it is not stalled. */
   #stalled: (() => void)[] | undefined
-  #seat: Engine['seat'] = null
-  readonly #shown: Shown[] = []
+  #groupMember: Engine['groupMember'] = null
+  readonly #shown: AnswerRecord[] = []
   /** Number of effects until a planned crash; 0 for none. */
   #effectsUntilCrash = 0
 
@@ -126,8 +126,8 @@ export class SimNode {
     return sleepsAtTimes(this.#sleptAt, this.#clock().now())
   }
   /** The node's Raft group member; the last known one while it has none or is down. */
-  get seat(): Engine['seat'] {
-    return this.#engine?.seat ?? this.#seat
+  get groupMember(): Engine['groupMember'] {
+    return this.#engine?.groupMember ?? this.#groupMember
   }
 
   /** Starts the process. With `full` its log cannot be opened. */
@@ -306,7 +306,7 @@ export class SimNode {
     if (!engine) return
     if (input.kind === 'frame') network.took(this.id)
     if (!this.#survives(() => engine.accept(input))) return
-    this.#seat = engine.seat ?? this.#seat
+    this.#groupMember = engine.groupMember ?? this.#groupMember
     look?.(this.id, engine)
   }
 
@@ -349,7 +349,7 @@ export class SimNode {
   /** Damages the disk of a stopped node. Having lost its votes, the node must return as a new member. */
   damage(how: Damage): void {
     assert(!this.#engine, 'the disk of a running node does not fail')
-    this.#seat = null
+    this.#groupMember = null
     if (how === 'wipe') {
       this.#raft = undefined
       this.#disk = new MemoryDisk()

@@ -2,8 +2,8 @@ import { assert, pick, seededRandom } from '../common/index.ts'
 import type { SettingView } from '../engine/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import { CONTESTED } from './coordination-judge.ts'
-import { healthyCore, leaderOf, Trouble, write } from './trouble.ts'
-import { drawFrames, drawMix, LIFE_ROLES, type Mix } from './faults.ts'
+import { healthyCore, leaderOf, FaultInjector, write } from './fault-injector.ts'
+import { drawFrames, drawFaultRates, SIMULATED_ROLES, type FaultRates } from './faults.ts'
 import { simulate, type World } from './world.ts'
 
 /** Duration of the faults, virtual seconds. Afterwards everything is repaired and the swarm must converge. */
@@ -44,7 +44,7 @@ export interface SwarmVerdict {
  */
 export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly nodes: number }): SwarmVerdict {
   const random = seededRandom(seed ^ 0x51fe)
-  const roles = Array.from({ length: nodes }, () => pick<Role>(random, LIFE_ROLES) ?? 'auto')
+  const roles = Array.from({ length: nodes }, () => pick<Role>(random, SIMULATED_ROLES) ?? 'auto')
   // Workers cannot found a swarm.
   if (!roles.some((role) => role !== 'worker')) roles[0] = 'auto'
   const lans = 1 + random.below(random.next() < 0.5 ? 1 : 4)
@@ -57,10 +57,10 @@ export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly
     asleep: !atOnce,
     lans: roles.map(() => `lan ${random.below(lans)}`),
   })
-  const mix = drawMix(random)
+  const mix = drawFaultRates(random)
   world.say(`seed ${seed}: ${roles.join(' ')}, ${lans} networks`)
   const writer = new Writer(world, mix)
-  const trouble = new Trouble(world, mix, lans)
+  const trouble = new FaultInjector(world, mix, lans)
   for (let second = 0; second < TROUBLE_S; second++) {
     trouble.step()
     writer.step(second)
@@ -87,11 +87,11 @@ export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly
 /** Writes settings: some once each, some again and again. */
 class Writer {
   readonly #world: World
-  readonly #mix: Mix
+  readonly #mix: FaultRates
   #written = 0
   refused = 0
 
-  constructor(world: World, mix: Mix) {
+  constructor(world: World, mix: FaultRates) {
     this.#world = world
     this.#mix = mix
   }
@@ -159,7 +159,7 @@ function tidy(world: World): void {
 }
 
 const setting = (world: World, name: string, key: string): unknown => {
-  const state = world.node(name).seat?.state
+  const state = world.node(name).groupMember?.state
   const text = state?.settings[key]?.value
   return text === null || text === undefined ? undefined : JSON.parse(text)
 }

@@ -12,7 +12,7 @@ import type {
 import type { Revision } from '../knowledge/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import { CoordinationJudge } from './coordination-judge.ts'
-import { calm, type Faults } from './faults.ts'
+import { NO_FAULTS, type Faults } from './faults.ts'
 import { SimNetwork } from './network.ts'
 import { type Damage, SimNode, type SimNodeParts } from './sim-node.ts'
 import { Timeline } from './timeline.ts'
@@ -65,7 +65,7 @@ export class World {
   #faults: Faults
 
   constructor(options: WorldOptions) {
-    const { asleep = false, faults = calm, gate, lans, nodes, roles, seed, tap } = options
+    const { asleep = false, faults = NO_FAULTS, gate, lans, nodes, roles, seed, tap } = options
     this.#ports = options
     this.random = seededRandom(seed)
     this.#faults = faults
@@ -185,7 +185,7 @@ export class World {
 
   /** Ends all faults and repairs what they left. */
   calmDown(): this {
-    this.#faults = { ...calm, skewMsMax: this.#faults.skewMsMax }
+    this.#faults = { ...NO_FAULTS, skewMsMax: this.#faults.skewMsMax }
     this.#network.faults = this.#faults
     this.#network.bridge()
     for (const node of this.#nodes.values()) {
@@ -310,7 +310,7 @@ export class World {
       ...(this.#ports.disk ? { disk: this.#ports.disk(id) } : {}),
       onEvent: (event) => this.#record(id, event),
       onCut: (cut) => this.say(`${cut} crashes in the midst of its effects`),
-      look: (watched, engine) => engine.seat && this.judge.look(watched, engine.seat),
+      look: (watched, engine) => engine.groupMember && this.judge.look(watched, engine.groupMember),
     })
     this.#nodes.set(id, node)
   }

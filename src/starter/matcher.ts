@@ -11,8 +11,8 @@ import {
   rank,
   related,
   understand,
-  type Why,
-  whyEach,
+  type CandidateScores,
+  scoreEach,
 } from '../resolve/index.ts'
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints, type Pack } from './pack.ts'
@@ -88,8 +88,8 @@ export class Matcher {
   }
 
   /** Returns how the candidates were ranked, before the rules of `matches`. */
-  why(problem: Problem): readonly Why[] {
-    return whyEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
+  why(problem: Problem): readonly CandidateScores[] {
+    return scoreEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
   }
 
   /** Returns the fixes for this message that apply to any name. `hasCase`: a special case may fit. */

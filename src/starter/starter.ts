@@ -30,7 +30,7 @@ import {
   trustOf,
   UNTRIED,
   viewOf,
-  type Weighed,
+  type WeightedMatch,
 } from '../engine/index.ts'
 import { match, readGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
@@ -180,7 +180,7 @@ export class Starter {
 const ORIGIN = originId(nodeId('starter'), '00000000')
 
 /** Reviewed with the program, so it is trusted; no member of the swarm has tried it yet. */
-const VERDICT: Weighed['verdict'] = {
+const VERDICT: WeightedMatch['verdict'] = {
   state: 'offered',
   why: null,
   standing: 'local',
@@ -189,7 +189,7 @@ const VERDICT: Weighed['verdict'] = {
   author: null,
   tally: UNTRIED,
 }
-const weighed = (match: Match): Weighed => ({
+const weighed = (match: Match): WeightedMatch => ({
   match: match.confidence >= KNOWN_MIN ? match : { ...match, confidence: Math.min(match.confidence, POSSIBLE_MAX) },
   weight: match.confidence,
   band: match.confidence >= KNOWN_MIN ? match.band : 'similar',

@@ -57,7 +57,7 @@ export const readTrials = (folder: string): readonly Trial[] =>
   })
 
 /** Commands and files for one step of a guide. */
-export interface Followed {
+export interface GuideTrialStep {
   readonly sample: string
   readonly guide: string
   /** Counted from 1. */
@@ -66,7 +66,7 @@ export interface Followed {
 }
 
 /** Reads `knowledge/samples/*.txt`: `= guide step`, then files and commands as in trials. */
-export const readSamples = (folder: string): readonly Followed[] =>
+export const readSamples = (folder: string): readonly GuideTrialStep[] =>
   sectionsIn(folder, 'samples/*.txt').map(([file, name, parts]) => {
     const [guide = '', step] = name.split(' ')
     return { sample: file.replace('.txt', ''), guide, step: Number(step), work: parts.map(stepOf) }

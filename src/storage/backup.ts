@@ -8,7 +8,7 @@ import { fileToWrite, syncDirectory } from '../common/files/index.ts'
 import { codeOf, type Done, SwarmError } from '../common/index.ts'
 import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
-import { type Call, methodCaller, promised, WorkerClient, workerEntry } from './worker.ts'
+import { type Call, methodCaller, toPromise, WorkerClient, workerEntry } from './worker.ts'
 
 /** Metadata stored in a backup. */
 export interface Manifest {
@@ -64,12 +64,12 @@ type ReadState = (done: Done<CopyState>) => void
  */
 export async function copied(file: string, start: ReadState, state: ReadState): Promise<void> {
   await using target = await open(file, 'r+')
-  let copy = await promised(start)
+  let copy = await toPromise(start)
   while (!copy.ended) {
     await setTimeout(COPY_POLL_MS)
     // SQLite syncs the finished copy in the store's thread, blocking it. Syncing as it grows keeps that pause short.
     await target.datasync()
-    copy = await promised(state)
+    copy = await toPromise(state)
   }
   if (copy.error) throw new SwarmError(copy.error.code, copy.error.why, copy.error.next)
 }
@@ -130,7 +130,7 @@ export async function readBackup(file: string): Promise<OpenBackup> {
   const call = methodCaller<BackupOptions, BackupMethods>(worker)
   return {
     manifest,
-    page: (after, limit) => promised((done) => call('page', [after, limit], done)),
+    page: (after, limit) => toPromise((done) => call('page', [after, limit], done)),
     close: () => worker.close(),
   }
 }

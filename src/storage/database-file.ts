@@ -57,7 +57,7 @@ export function openOrReplace<Of>(
 const FREE_BYTES_MIN = 256 * 1024
 
 /** Thrown when one of our checksums fails; SQLite does not notice a flipped bit in a text. */
-export class Damaged extends Error {
+export class ChecksumError extends Error {
   override name = 'Damaged'
   readonly code = 'SQLITE_CORRUPT'
 }

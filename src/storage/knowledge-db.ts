@@ -26,7 +26,7 @@ import {
   type MethodCaller,
   methodCaller,
   portOf,
-  promised,
+  toPromise,
   WorkerClient,
   workerEntry,
 } from './worker.ts'
@@ -104,7 +104,7 @@ async function inPages<Row extends { readonly row: number }, Value>(
   valueOf: (row: Row) => Value,
 ): Promise<readonly Value[]> {
   const values: Value[] = []
-  const read = (after: number): Promise<readonly Row[]> => promised((done) => pageAfter(after, done))
+  const read = (after: number): Promise<readonly Row[]> => toPromise((done) => pageAfter(after, done))
   // oxlint-disable-next-line no-await-in-loop -- one page after the other
   for (let page = await read(0); page.length > 0; page = await read(page.at(-1)?.row ?? 0))
     for (const row of page) values.push(valueOf(row))

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { isPrivateOrigin, type OriginId, readJson, revisionHash, type SubjectId } from '../common/index.ts'
 import type { Revision, StoredRevision, StoreState } from '../knowledge/index.ts'
-import { Damaged } from './database-file.ts'
+import { ChecksumError } from './database-file.ts'
 import type { Layout } from './connection.ts'
 
 /** A row of `revisions`. */
@@ -42,7 +42,7 @@ export function checksum({ item, origin, seq, hlc, priority, deleted, sig, body,
 /** Throws Damaged when the checksum is wrong. */
 export function storedRevision(found: RevisionRow): StoredRevision {
   const { row, crc, item, origin, seq, hlc, priority, deleted, body, more, sig } = found
-  if (checksum(found) !== crc) throw new Damaged(`the checksum of row ${row} is wrong`)
+  if (checksum(found) !== crc) throw new ChecksumError(`the checksum of row ${row} is wrong`)
   const revision: Revision = {
     v: 1,
     item: item as SubjectId,

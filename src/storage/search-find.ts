@@ -1,7 +1,7 @@
 import type { Database } from 'better-sqlite3'
 import { fused } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
-import { Damaged } from './database-file.ts'
+import { ChecksumError } from './database-file.ts'
 import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
@@ -70,7 +70,8 @@ export function searchFinder(
     const match = groups.map((group) => `(${group.map((term) => `"${term}"`).join(' OR ')})`).join(' AND ')
     const best = bestOf.all(match, JSON.stringify(named), named.length + limit)
     // Each of these terms was counted in some document. SQLite reads some damaged postings as empty.
-    if (best.length === 0 && facets.length === 0) throw new Damaged(`no document has ${rarest[0]}, which was counted`)
+    if (best.length === 0 && facets.length === 0)
+      throw new ChecksumError(`no document has ${rarest[0]}, which was counted`)
     return new Map(best.map(({ id, score }) => [id, score]))
   }
 

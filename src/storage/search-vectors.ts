@@ -1,7 +1,7 @@
-import { cosineOf, isNear, NEAR_MAX, sha256, standingOut, USUAL_SAMPLE, usualOf } from '../common/index.ts'
+import { cosineOf, isNear, NEAR_MAX, sha256, similarityAboveUsual, USUAL_SAMPLE, usualOf } from '../common/index.ts'
 import type { Database } from 'better-sqlite3'
 import { SignBits } from './sign-bits.ts'
-import type { Lacking, LackingPage, Meaning } from '../resolve/index.ts'
+import type { UnembeddedDocument, UnembeddedPage, Embedding } from '../resolve/index.ts'
 
 /** Signs of one space in memory: the newest 262,000 vectors of 512 dimensions, or 87,000 of 1,536. Bytes. */
 const SIGNS_BYTES_MAX = 16 * 1024 * 1024
@@ -36,7 +36,7 @@ export function searchVectors(db: Database) {
   )
   const list = db.prepare('INSERT OR IGNORE INTO lacking VALUES (?)')
   const unlist = db.prepare('DELETE FROM lacking WHERE doc = ?')
-  const listed = db.prepare<[number], Lacking>(
+  const listed = db.prepare<[number], UnembeddedDocument>(
     'SELECT item, row FROM lacking JOIN doc ON doc.id = lacking.doc ORDER BY lacking.doc DESC LIMIT ?',
   )
   const left = db.prepare<[], number>('SELECT count(*) FROM lacking').pluck()
@@ -78,7 +78,7 @@ export function searchVectors(db: Database) {
       signs = undefined
     },
 
-    lacking(space: string, limit: number): LackingPage {
+    lacking(space: string, limit: number): UnembeddedPage {
       const number = numberOf(space)
       if (wanted.get() !== number) {
         want.run(number)
@@ -89,7 +89,7 @@ export function searchVectors(db: Database) {
       return { documents, left: left.get() ?? 0, has: signsOf(space)?.size ?? 0 }
     },
 
-    keep(space: string, vectors: readonly (Lacking & { readonly values: Int8Array })[]): void {
+    keep(space: string, vectors: readonly (UnembeddedDocument & { readonly values: Int8Array })[]): void {
       const isWanted = wanted.get() === numberOf(space)
       for (const { item, row, values } of vectors) {
         const known = docOf.get(item)
@@ -103,7 +103,7 @@ export function searchVectors(db: Database) {
       if (signs === undefined) signsOf(space)
     },
 
-    near({ space, values }: Meaning): VectorMatch {
+    near({ space, values }: Embedding): VectorMatch {
       const bits = signsOf(space)
       const cosine = (id: number): number | undefined => {
         const bytes = bytesOf.get(id, space)
@@ -115,7 +115,7 @@ export function searchVectors(db: Database) {
       const meaningOf = (id: number): number | undefined => {
         if (!known.has(id)) {
           const value = cosine(id)
-          known.set(id, value === undefined ? undefined : standingOut(value, usual))
+          known.set(id, value === undefined ? undefined : similarityAboveUsual(value, usual))
         }
         return known.get(id)
       }

@@ -124,7 +124,7 @@ export class WorkerClient<Options, Request> {
       this.#end('it stopped')
       resolve()
     })
-    return promised((done) => {
+    return toPromise((done) => {
       this.#pending.push({ bytes: 0, done })
       this.#post({ ask: 'open', options })
     })
@@ -204,7 +204,7 @@ export class WorkerClient<Options, Request> {
 }
 
 /** Makes a promise of a call that takes a callback. */
-export const promised = <T>(call: (done: Done<T>) => void): Promise<T> =>
+export const toPromise = <T>(call: (done: Done<T>) => void): Promise<T> =>
   new Promise((resolve, reject) => {
     call((answer) => (answer.ok ? resolve(answer.value) : reject(answer.error)))
   })

@@ -5,8 +5,8 @@ import type {
   BrowsePage,
   BrowseQuery,
   Candidate,
-  Lacking,
-  LackingPage,
+  UnembeddedDocument,
+  UnembeddedPage,
   SearchDocument,
   SearchIndex,
   SearchQuery,
@@ -74,7 +74,7 @@ async function walked(
   }
 }
 
-function lacking(index: SearchIndex, space: string, limit = 10): Promise<LackingPage> {
+function lacking(index: SearchIndex, space: string, limit = 10): Promise<UnembeddedPage> {
   return new Promise((resolve, reject) => {
     index.lacking(space, limit, (result) => (result.ok ? resolve(result.value) : reject(result.error)))
   })
@@ -83,7 +83,7 @@ function lacking(index: SearchIndex, space: string, limit = 10): Promise<Lacking
 function kept(
   index: SearchIndex,
   space: string,
-  vectors: readonly (Lacking & { readonly values: Int8Array })[],
+  vectors: readonly (UnembeddedDocument & { readonly values: Int8Array })[],
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     index.keep(space, vectors, (result) => (result.ok ? resolve() : reject(result.error)))
@@ -93,7 +93,7 @@ function kept(
 /** 64 directions at right angles. A sum of two lies between them. */
 const toward = (...ways: readonly number[]): Int8Array =>
   Int8Array.from({ length: 64 }, (_, at) => (ways.includes(at) ? 100 : 0))
-const vectorOf = (item: string, values: Int8Array, row = 1): Lacking & { readonly values: Int8Array } => ({
+const vectorOf = (item: string, values: Int8Array, row = 1): UnembeddedDocument & { readonly values: Int8Array } => ({
   item: itemId(item),
   row,
   values,

@@ -90,7 +90,7 @@ test('an outsider without a certificate can only ask to join', async (t) => {
         seen.push(shown)
         return null
       },
-      knock: () => Promise.reject(new Error('no')),
+      handleJoinRequest: () => Promise.reject(new Error('no')),
     },
     { refused() {}, inboundOver() {} },
   )

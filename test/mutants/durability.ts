@@ -72,7 +72,7 @@ export const durability: readonly Mutant[] = [
   {
     name: 'own match counted before stable',
     why: 'the leader counts its own copy while it is being written',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'own.match = Math.max(own.match, this.#parts.log.stable)',
     replace: 'own.match = this.#parts.log.last',
     seedsMax: 3000,

@@ -66,7 +66,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'joint left before it is committed',
     why: 'the new set decides alone while the old one still does',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (isJoint(log.config) && log.configIndex <= log.commit)',
     replace: 'if (isJoint(log.config))',
     seedsMax: 3000,
@@ -74,7 +74,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'joint left only by who began it',
     why: 'R14 j: its leader dies, and the group stays joint',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (isJoint(log.config) && log.configIndex <= log.commit)',
     replace: 'if (isJoint(log.config) && log.configIndex <= log.commit && log.configIndex > this.#firstIndex)',
     seedsMax: 500,
@@ -117,7 +117,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'change before the term is settled',
     why: 'R14 c: it does not know yet which configuration is committed',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (this.#transfer !== null || !this.isSettled || isJoint(config) ||',
     replace: 'if (this.#transfer !== null || isJoint(config) ||',
     seedsMax: 0,
@@ -126,7 +126,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'change on an uncommitted change',
     why: 'R14 b: more than one configuration is uncommitted',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'isJoint(config) || log.configIndex > log.commit) return null',
     replace: 'isJoint(config)) return null',
     seedsMax: 0,
@@ -135,7 +135,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'a voter that is not caught up',
     why: 'R14 d: the new majority waits for a copy of the whole log',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (!added.every((member) => this.#isCaughtUp(member))) return null',
     replace: 'added.length = 0',
     seedsMax: 0,
@@ -153,7 +153,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'leader outside of the new set stays',
     why: 'R14 f: it leads a group that it does not belong to',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'return log.configIndex <= log.commit && !isVoter(log.config, self)',
     replace: 'return false && isVoter(log.config, self)',
     seedsMax: 500,
@@ -171,7 +171,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'leader outside of the new set goes on when no node takes over',
     why: 'R14 f: it hands over for ever, and refuses proposals as long',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (this.isObsolete) return false',
     replace: '',
     seedsMax: 0,
@@ -180,7 +180,7 @@ export const membership: readonly Mutant[] = [
   {
     name: 'handed over to who holds least',
     why: 'R14 f: the log has to be sent before anybody leads',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'toSorted((a, b) => match(b) - match(a))',
     replace: 'toSorted((a, b) => match(a) - match(b))',
     seedsMax: 0,

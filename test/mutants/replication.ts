@@ -64,7 +64,7 @@ export const replication: readonly Mutant[] = [
   {
     name: 'heartbeat commit not bounded by match',
     why: 'a follower commits its own tail, which the leader has never compared',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'commit: Math.min(match, log.commit)',
     replace: 'commit: log.commit',
     seedsMax: 500,

@@ -218,7 +218,7 @@ class AdmissionWorld {
         case 'audit':
           break
       }
-    const { revocations } = node.admission?.authority.rolls ?? node.disk
+    const { revocations } = node.admission?.authority.trustLists ?? node.disk
     const kept = revocations.length === node.disk.revocations.length
     assert(kept, `${node.id} knows of ${revocations.length} revocations and has kept ${node.disk.revocations.length}`)
   }
@@ -227,7 +227,7 @@ class AdmissionWorld {
     const id = this.#name()
     const role = this.random.next() < 0.5 ? 'auto' : 'worker'
     const request = { v: 1, swarm: null, of: null, name: id, role, version: '1', ticket: null }
-    const effects = at.admission?.knock(id, 'somewhere', request, (reply) => {
+    const effects = at.admission?.handleJoinRequest(id, 'somewhere', request, (reply) => {
       if (reply.is !== 'admitted') return
       this.#born += 1
       const { certificate, mandates, ...rolls } = reply.membership

@@ -1,7 +1,7 @@
 import { assert, HISTORY_KEPT, type ItemId, nodeOf, pick, seededRandom } from '../../src/common/index.ts'
 import type { Exchange, TrustParts } from '../../src/engine/index.ts'
 import { type Revision, revisionId, versionsOf } from '../../src/knowledge/index.ts'
-import { calm, type Faults } from '../../src/simulation/faults.ts'
+import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 import { byItem, isQuiet, rowsOf, type Written, Writers } from './writers.ts'
@@ -63,7 +63,7 @@ class KnowledgeSimulation {
     const random = seededRandom(seed ^ 0x4b_1d)
     const upTo = (most: number): number => (random.next() < 0.3 ? 0 : random.next() * most)
     this.#faults = {
-      ...calm,
+      ...NO_FAULTS,
       frameLoss: upTo(0.1),
       frameTwice: upTo(0.1),
       gossipLoss: upTo(0.6),

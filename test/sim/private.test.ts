@@ -2,12 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../src/common/index.ts'
 import type { Answer } from '../../src/engine/index.ts'
-import { calm, simulate, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
 const SEEDS = effort(4, 20)
 const ERROR = 'Error: ENOSPC: no space left on device, write'
-const rough = { ...calm, frameLoss: 0.05, gossipLoss: 0.3, frameTwice: 0.05, delayMsMax: 80 }
+const rough = { ...NO_FAULTS, frameLoss: 0.05, gossipLoss: 0.3, frameTwice: 0.05, delayMsMax: 80 }
 const HERE = 'git@github.com:acme/shop.git'
 const THERE = 'https://github.com/acme/blog'
 

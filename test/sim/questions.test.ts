@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { calm, simulate, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
 const SEEDS = effort(4, 20)
@@ -26,7 +26,7 @@ const actions = (world: World, name: string, text: string, project?: string): re
 test('questions to other nodes have no secrets, home directories or names of projects, and still find items of the project', () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { tap, text } = wire()
-    const faults = { ...calm, frameLoss: 0.02, delayMsMax: 30 }
+    const faults = { ...NO_FAULTS, frameLoss: 0.02, delayMsMax: 30 }
     const world = simulate({ seed, nodes: 3, roles: ['auto', 'worker', 'gateway'], tap, faults })
     world.run(30)
     world.share('a', { error: ERROR, action: 'stop the other server', visibility: 'project', project: PROJECT })

@@ -1,8 +1,8 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
 import type { SettingView } from '../../src/engine/index.ts'
-import { drawFrames, drawMix } from '../../src/simulation/faults.ts'
+import { drawFrames, drawFaultRates } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
-import { Trouble, write } from '../../src/simulation/trouble.ts'
+import { FaultInjector, write } from '../../src/simulation/fault-injector.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 
 const TROUBLE_S = 30
@@ -52,8 +52,17 @@ export function simulateRegister({
   world.runUntil(() => fixed && isOne(world), { ticksMax: 200 })
   // Two histories may have been founded, and joined.
   const lineages = world.judge.lineages.size
-  const mix = { ...drawMix(random), tune: 0, damage: 0, churn: 0, recover: 0, drain: 0, assign: 0, overnight: 0 }
-  const trouble = new Trouble(world, mix, 1)
+  const mix = {
+    ...drawFaultRates(random),
+    tune: 0,
+    damage: 0,
+    churn: 0,
+    recover: 0,
+    drain: 0,
+    assign: 0,
+    overnight: 0,
+  }
+  const trouble = new FaultInjector(world, mix, 1)
   const clients = Array.from({ length: CLIENTS }, (_, index) => new Client(world, index))
   for (let tick = 0; tick < TROUBLE_S * 10; tick++) {
     if (tick % 10 === 0) trouble.step()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import type { TaskRequestView } from '../../src/engine/index.ts'
-import { calm, simulate, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
 
 const OWNER = { key: 'owner', all: true }
 const ERROR = 'ENOSPC: no space left on device, write'
@@ -9,7 +9,7 @@ const WISH = { kind: 'resolve', input: { text: ERROR }, tokens: null, withinMs: 
 
 /** A swarm that knows one fix. Its index is slow, so that tasks are still under way when a node is killed. */
 function swarm(nodes: number, seed = 7): World {
-  const world = simulate({ seed, nodes, faults: { ...calm, indexMsMax: 4_000 } })
+  const world = simulate({ seed, nodes, faults: { ...NO_FAULTS, indexMsMax: 4_000 } })
   world.run(60)
   world.share('a', { error: ERROR, action: 'rotate the logs' })
   return world.run(60)

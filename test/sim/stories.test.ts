@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { calm, simulate, story, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, story, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 import { SimNode } from '../../src/simulation/sim-node.ts'
 import { BrokenInvariant } from '../../src/common/index.ts'
@@ -84,7 +84,7 @@ test('the same fix shared on two separated nodes is one item', () => {
 })
 
 test('when all gossip is lost, probes show the difference and it is pulled', () => {
-  const world = simulate({ seed: 6, nodes: 3, faults: { ...calm, gossipLoss: 1 } })
+  const world = simulate({ seed: 6, nodes: 3, faults: { ...NO_FAULTS, gossipLoss: 1 } })
   world.run(20).share('a', { error: ENOSPC, action: 'rotate the logs' })
   world.runUntil((now) => now.replicasEqual() && now.status('c').items === 1, { ticksMax: 100 })
 })
@@ -97,7 +97,7 @@ test('an item too large for gossip is pulled', () => {
 })
 
 test('both nodes report that their clocks differ', () => {
-  const world = simulate({ seed: 11, nodes: 2, faults: { ...calm, skewMsMax: 3_600_000 } })
+  const world = simulate({ seed: 11, nodes: 2, faults: { ...NO_FAULTS, skewMsMax: 3_600_000 } })
   world.run(40)
   assert.ok(Math.abs(world.status('a').clockOffsetMs ?? 0) > 2_000)
   assert.equal(world.transcript.filter((line) => /clock is \d+ s (behind|ahead of) its peers/.test(line)).length, 2)

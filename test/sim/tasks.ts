@@ -1,6 +1,6 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
 import type { TaskRequestView } from '../../src/engine/index.ts'
-import { calm, type Faults } from '../../src/simulation/faults.ts'
+import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 
 /** Duration of the faults, virtual seconds. */
@@ -68,7 +68,7 @@ export function simulateTasks({ nodes, seed }: { readonly seed: number; readonly
 function drawTrouble(random: { next(): number; below(bound: number): number }): Faults {
   const upTo = (most: number): number => (random.next() < 0.3 ? 0 : random.next() * most)
   return {
-    ...calm,
+    ...NO_FAULTS,
     frameLoss: upTo(0.1),
     frameTwice: upTo(0.1),
     delayMsMax: 1 + random.below(100),

@@ -12,7 +12,7 @@ import {
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
 import type { Role } from '../../src/cluster/membership/index.ts'
 import { simSigner } from './admission.ts'
-import { calm } from '../../src/simulation/faults.ts'
+import { NO_FAULTS } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
 import { EPOCH_MS } from '../../src/simulation/sim-node.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
@@ -75,7 +75,7 @@ class Team {
     this.#world = simulate({
       seed,
       nodes: 3 + this.#random.below(2),
-      faults: { ...calm, gossipLoss: this.#random.next() * 0.3, delayMsMax: 20, diskMsMax: 20 },
+      faults: { ...NO_FAULTS, gossipLoss: this.#random.next() * 0.3, delayMsMax: 20, diskMsMax: 20 },
       admission: (node, clock) => this.#admission(node, clock),
       gate: (a, b) => this.#letsIn(a, b) && this.#letsIn(b, a),
     })

@@ -1,7 +1,7 @@
 import { assert, type ItemId, type NodeId, pick, type Random, seededRandom } from '../../src/common/index.ts'
 import type { Request } from '../../src/engine/index.ts'
 import type { Role } from '../../src/cluster/membership/index.ts'
-import { drawFrames, LIFE_ROLES } from '../../src/simulation/faults.ts'
+import { drawFrames, SIMULATED_ROLES } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 
 /** Duration of the requests, virtual seconds; then all nodes catch up. */
@@ -41,7 +41,7 @@ export interface WireVerdict {
 export function simulateWire({ nodes, seed }: { readonly seed: number; readonly nodes: number }): WireVerdict {
   const random = seededRandom(seed ^ 0x71_4e)
   const sent: Uint8Array[] = []
-  const roles = Array.from({ length: nodes }, () => pick<Role>(random, LIFE_ROLES) ?? 'auto')
+  const roles = Array.from({ length: nodes }, () => pick<Role>(random, SIMULATED_ROLES) ?? 'auto')
   roles[0] = 'auto'
   roles[1] = 'gateway'
   const tap = (_from: NodeId, frame: Uint8Array): void => void sent.push(Uint8Array.from(frame))

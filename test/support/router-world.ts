@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { itemId, nodeId, type NodeId, ok, type Result, seededRandom } from '../../src/common/index.ts'
-import { type Answered, type Ask, type Finding, type NodeView, type Part, Router } from '../../src/router/index.ts'
+import { type NodeReply, type Ask, type Finding, type NodeView, type Part, Router } from '../../src/router/index.ts'
 import { outbound } from '../../src/safety/index.ts'
 
 const QUESTION = outbound('peers', 'swarm', {}).value
@@ -12,7 +12,7 @@ export class RouterWorld {
   readonly random
   /** Open questions. */
   readonly sent: { to: NodeId; id: number; at: number }[] = []
-  readonly done = new Map<number, { readonly result: Result<Answered>; readonly at: number }>()
+  readonly done = new Map<number, { readonly result: Result<NodeReply>; readonly at: number }>()
   readonly warnings: string[] = []
   /** Number of messages about this node's own load. */
   loads = 0

@@ -9,7 +9,7 @@ import { Office } from './office.ts'
 
 const HOUR = 3_600_000
 
-const seatOf = (office: Office, name: string) => office.world.node(name).seat
+const seatOf = (office: Office, name: string) => office.world.node(name).groupMember
 
 /** Two halves of three nodes meet. Runs until one of them is frozen, and returns who leads each. */
 function meeting(seed: number): { readonly office: Office; readonly lower: NodeId; readonly upper: NodeId } {

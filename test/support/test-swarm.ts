@@ -43,7 +43,7 @@ export class TestSwarm {
       swarm,
       clock: this.clock,
       verify: (node, text, sig) => identity.verify(node, text, sig),
-      rolls: { revocations: [], successions: [] },
+      trustLists: { revocations: [], successions: [] },
     })
     const issuer = issuerOf(authority, createIdentity(this.root), { identity, mandates: null })
     if (issuer === null) throw new Error('the key of the swarm may admit')
@@ -89,9 +89,9 @@ export class TestSwarm {
           const judged = admission.judge(peer, shown)
           return judged.ok ? null : judged.error.why
         },
-        knock: (peer, from, request) =>
+        handleJoinRequest: (peer, from, request) =>
           new Promise((resolve) => {
-            admission.knock(peer, from, JSON.parse(request), (reply) => resolve(JSON.stringify(reply)))
+            admission.handleJoinRequest(peer, from, JSON.parse(request), (reply) => resolve(JSON.stringify(reply)))
           }),
       },
     }

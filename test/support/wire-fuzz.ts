@@ -102,13 +102,13 @@ export function fuzzAdmission(cases: number, seed?: number): void {
       } else if ('shown' in said) assert.equal(admission.judge(stranger.self, said.shown).ok, false)
       else {
         const answers: unknown[] = []
-        admission.knock(stranger.self, '/ip4/10.0.0.9/tcp/1', said.knock, (reply) => answers.push(reply))
+        admission.handleJoinRequest(stranger.self, '/ip4/10.0.0.9/tcp/1', said.knock, (reply) => answers.push(reply))
         assert.equal(answers.length, 1)
         assert.notEqual(JoinReply.parse(answers[0]).is, 'admitted')
       }
       admission.tick()
       assert.equal(admission.shown, before, 'its own certificate is what it was')
-      assert.deepEqual(admission.authority.rolls, { revocations: [], successions: [] })
+      assert.deepEqual(admission.authority.trustLists, { revocations: [], successions: [] })
       assert.deepEqual(
         admission.known.map(({ node }) => node),
         [member.self],

@@ -11,14 +11,14 @@ import {
   withoutUndoing,
 } from './cause.ts'
 import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
-import type { History, Past } from './history.ts'
+import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
 import { type Command, lastArgumentOf, type Period } from './steps.ts'
 import { mainFolderOf, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
-export interface Ran extends Command {
+export interface CommandRun extends Command {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly session?: string | undefined
@@ -49,7 +49,7 @@ interface Parts {
 }
 
 interface Failure extends OpenFailure {
-  readonly ran: Ran
+  readonly ran: CommandRun
   /** Time of the first failure, milliseconds since 1970. */
   readonly since: number
   readonly output: string
@@ -57,7 +57,9 @@ interface Failure extends OpenFailure {
   /** Versions at the time of the failure: its fix may change them. */
   readonly installed: Versions
   /** The known fix that was shown for it. */
-  shown: { readonly receipt: string; readonly item: Past['item']; readonly commands: readonly string[] } | undefined
+  shown:
+    | { readonly receipt: string; readonly item: PastFailure['item']; readonly commands: readonly string[] }
+    | undefined
 }
 
 const OUTPUT_CHARS = 64 * 1024
@@ -82,7 +84,7 @@ export class Capture {
     this.#parts = parts
   }
 
-  async failed(line: Ran, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
+  async failed(line: CommandRun, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(line.cwd)) === 'off') return
@@ -116,18 +118,18 @@ export class Capture {
   }
 
   /** Returns whether the output contains this command's previous error. */
-  repeats(ran: Ran, output: string): boolean {
+  repeats(ran: CommandRun, output: string): boolean {
     const failure = this.#failures.of(ran)
     return failure !== undefined && output.includes(failure.problem)
   }
 
   /** Records a command that may be part of the fix for other, failing commands. */
-  stepped(ran: Ran): void {
+  stepped(ran: CommandRun): void {
     this.#failures.stepped(ran, this.#periodOf(ran))
   }
 
   /** Records a success. Returns the captured fix, if any. */
-  async passed(line: Ran): Promise<Captured | undefined> {
+  async passed(line: CommandRun): Promise<Captured | undefined> {
     const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
     const success = { ...this.#periodOf(line), edit }
     const ran = this.#failures.splitInlineFix(unedited, success)
@@ -156,7 +158,7 @@ export class Capture {
   }
 
   /** Returns the failure that `ran` fixed by invoking the same command differently, if no file was edited since. */
-  async #fixedByCall(ran: Ran, success: Period): Promise<Failure | undefined> {
+  async #fixedByCall(ran: CommandRun, success: Period): Promise<Failure | undefined> {
     const fixed = this.#failures.fixedByVariant(ran, success)
     // A known fix that was shown may be the same call with other arguments.
     if (!fixed || (fixed.shown && !isApplied(fixed))) return undefined
@@ -191,7 +193,7 @@ export class Capture {
   }
 
   /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
-  warning({ command, cwd }: Pick<Ran, 'command' | 'cwd'>): string | undefined {
+  warning({ command, cwd }: Pick<CommandRun, 'command' | 'cwd'>): string | undefined {
     const past = this.#past(cwd).find((one) => one.command === command && one.instead !== undefined)
     return past && `\`${command}\` failed here before (${past.problem}); \`${past.instead}\` worked.`
   }
@@ -221,7 +223,7 @@ export class Capture {
     return this.#parts.history.repairs(since)
   }
 
-  #past(cwd: string): readonly Past[] {
+  #past(cwd: string): readonly PastFailure[] {
     const root = this.#parts.workspace.rootOf(cwd)
     return root === undefined ? [] : this.#parts.history.of(mainFolderOf(root))
   }
@@ -274,14 +276,14 @@ export class Capture {
     this.#remember(failure, { instead })
   }
 
-  #periodOf({ session, startedAt }: Ran): Period {
+  #periodOf({ session, startedAt }: CommandRun): Period {
     const now = this.#parts.clock.now()
     return { from: startedAt ?? now, to: now, session }
   }
 
   #remember(
     { problem, ran, root, steps }: Failure,
-    what: Pick<Past, 'fixed' | 'instead' | 'isCaptured' | 'isPatch' | 'item' | 'took'>,
+    what: Pick<PastFailure, 'fixed' | 'instead' | 'isCaptured' | 'isPatch' | 'item' | 'took'>,
   ): void {
     // A command that needs a runner will need it again.
     const instead = steps.find(({ command }) => addsRunner(ran.command, command))?.command

@@ -4,7 +4,7 @@ import { withoutKeys } from '../../safety/index.ts'
 import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { type Period, mayHoldSecret, type Step } from './steps.ts'
-import type { Changed } from './workspace.ts'
+import type { FileChange } from './workspace.ts'
 
 /*
  * Decides what made a failing command succeed. If the cause is unclear, nothing is captured.
@@ -50,14 +50,15 @@ export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
 
 /** Returns the cause, or undefined if it is unclear. `output` is the output of the failed run. */
 export function causeOf(
-  changes: readonly Changed[],
+  changes: readonly FileChange[],
   all: readonly Step[],
   success: Success,
   output: string,
 ): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
-  const isEditedInline = ({ file }: Pick<Changed, 'file'>): boolean => success.edit?.includes(basename(file)) ?? false
+  const isEditedInline = ({ file }: Pick<FileChange, 'file'>): boolean =>
+    success.edit?.includes(basename(file)) ?? false
   const edited = changes.filter(({ added, at, file, isSource, removed }) => {
     // Without changed lines only the mode changed, or the file is binary.
     if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
@@ -90,10 +91,10 @@ export function causeOf(
 const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/
 
 /** Drops the steps that only reverted an attempt: they wrote none of the files that differ from the failed state. */
-export const withoutUndoing = (steps: readonly Step[], changes: readonly Changed[]): readonly Step[] =>
+export const withoutUndoing = (steps: readonly Step[], changes: readonly FileChange[]): readonly Step[] =>
   steps.filter((one) => !UNDOES.test(one.command) || changes.some(({ at }) => at === 0 || isWrittenBy([one], at)))
 
-function placeOf({ file, patch }: Changed): string {
+function placeOf({ file, patch }: FileChange): string {
   const [, start, unchanged = ''] = /^@@ -(\d+).*\n((?: .*\n)*)/m.exec(patch) ?? []
   return start === undefined || start === '0' ? file : `${file}:${Number(start) + unchanged.split('\n').length - 1}`
 }

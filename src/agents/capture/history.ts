@@ -3,7 +3,7 @@ import type { Journal } from '../../common/files/index.ts'
 import { fields } from './json.ts'
 
 /** A command that failed in a project, and what worked. */
-export interface Past {
+export interface PastFailure {
   readonly root: string
   readonly command: string
   /** The error in a few words. */
@@ -28,7 +28,7 @@ export const HISTORY_MAX = 2_000
 /** Failures and fixes on this machine, kept in a journal. */
 export class History {
   readonly #journal: Journal
-  #past: Past[] = []
+  #past: PastFailure[] = []
 
   constructor(journal: Journal) {
     this.#journal = journal
@@ -39,7 +39,7 @@ export class History {
    * Returns the newest entry of each command of a project, newest first. Patches are left out: once applied, they
    * teach nothing.
    */
-  of(root: string): readonly Past[] {
+  of(root: string): readonly PastFailure[] {
     const here = this.#past.filter((one) => one.root === root && one.isPatch !== true)
     const newest = new Map(here.map((one) => [one.command, one]))
     return [...newest.values()].toSorted((a, b) => b.at - a.at)
@@ -59,14 +59,14 @@ export class History {
    */
   captured(root: string, arePatches: boolean): readonly ItemId[] {
     const here = this.#past.filter((one) => one.root === root && (one.isPatch ?? false) === arePatches)
-    const helped = (id: ItemId): readonly Past[] => this.#past.filter(({ item }) => item === id)
+    const helped = (id: ItemId): readonly PastFailure[] => this.#past.filter(({ item }) => item === id)
     return [...new Set(here.flatMap(({ isCaptured, item }) => (isCaptured && item ? [item] : [])))]
       .map((item) => ({ item, times: helped(item).length, last: helped(item).at(-1)?.at ?? 0 }))
       .toSorted((a, b) => b.times - a.times || b.last - a.last)
       .map(({ item }) => item)
   }
 
-  add(past: Past): void {
+  add(past: PastFailure): void {
     this.#past.push(past)
     this.#past = this.#past.slice(-HISTORY_MAX)
     this.#journal.append(JSON.stringify(past))
@@ -79,13 +79,13 @@ export class History {
   }
 
   #take(line: string): void {
-    const past = fields(readJson(line)) as Partial<Past> & { readonly dropped?: string }
+    const past = fields(readJson(line)) as Partial<PastFailure> & { readonly dropped?: string }
     if (past.dropped !== undefined) this.#past = this.#past.filter(({ item }) => item !== past.dropped)
     else if (isPast(past)) this.#past.push(past)
   }
 }
 
-const isPast = (past: Partial<Past>): past is Past =>
+const isPast = (past: Partial<PastFailure>): past is PastFailure =>
   [past.root, past.command, past.problem].every((one) => typeof one === 'string') &&
   typeof past.at === 'number' &&
   (past.item === undefined || isItemId(past.item))

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix'
-import type { Changed } from './workspace.ts'
+import type { FileChange } from './workspace.ts'
 
 /* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
 
@@ -85,14 +85,14 @@ const isPublic = (file: string, line: string): boolean =>
     (file === 'Makefile' ? MAKE_TOOL_VARIABLE.test(line) : !SECRET_SETTING.test(line)))
 
 /** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */
-export function publicLines(edited: readonly Changed[]): readonly PublicLine[] {
+export function publicLines(edited: readonly FileChange[]): readonly PublicLine[] {
   const found = edited.map(linesOf)
   const lines = found.flatMap((some) => some ?? [])
   return found.includes(undefined) || lines.length > LINES_MAX ? [] : lines
 }
 
 /** Returns undefined for an edit that is not public. */
-function linesOf(changed: Changed): readonly PublicLine[] | undefined {
+function linesOf(changed: FileChange): readonly PublicLine[] | undefined {
   const file = basename(changed.file)
   const [before, after] = [statementsIn(file, changed.removed), statementsIn(file, changed.added)]
   // In JSON, the line above a new last one gets a comma.

@@ -10,7 +10,7 @@ import { folderOf, isUnfinished, looksFailed, pathOf, withoutWrapping } from './
 import { fields, list } from './json.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
-import { type Changed, repositoryOf } from './workspace.ts'
+import { type FileChange, repositoryOf } from './workspace.ts'
 
 /* Reads the session transcripts of coding agents on this machine as lists of commands and edits. */
 
@@ -23,7 +23,7 @@ export interface PastCommand extends Command {
   /** Milliseconds since 1970. */
   readonly at: number
 }
-export type Event = PastCommand | Changed
+export type Event = PastCommand | FileChange
 
 type Reader = (lines: readonly Fields[], folder: string) => readonly Event[]
 
@@ -240,7 +240,7 @@ function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnTyp
 /** Finds fixes in the events of one session, by the rules of `capture.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
   const failures = new Failures<PastFailure>()
-  const edits: Changed[] = []
+  const edits: FileChange[] = []
   return events.flatMap((given): readonly PastFix[] => {
     if (!('command' in given)) {
       // A session records edits and commands separately, so time stamps do not matter.

@@ -31,7 +31,7 @@ const SETTINGS =
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
 /** The changed lines of one file. */
-export interface Changed {
+export interface FileChange {
   readonly file: string
   /** Added and removed lines, without their signs. */
   readonly added: readonly string[]
@@ -45,7 +45,7 @@ export interface Changed {
 }
 
 /** Reads the output of `git diff`. */
-export const changesIn = (diff: string): readonly Changed[] =>
+export const changesIn = (diff: string): readonly FileChange[] =>
   diff.split(/^(?=diff --git )/m).flatMap((patch) => {
     const file = /^diff --git a\/(.+) b\/\1$/m.exec(patch)?.[1]
     if (file === undefined) return []
@@ -58,7 +58,7 @@ export const changesIn = (diff: string): readonly Changed[] =>
 const writtenAt = (root: string, file: string): number =>
   statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
 
-const isSource = (root: string, { file, patch }: Changed): boolean =>
+const isSource = (root: string, { file, patch }: FileChange): boolean =>
   /^--- a\//m.test(patch) &&
   !basename(file).startsWith('.') &&
   !SETTINGS.test(file) &&
@@ -111,7 +111,7 @@ export class Workspace {
   }
 
   /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
-  async changes(root: string, before: string, after: string): Promise<readonly Changed[] | undefined> {
+  async changes(root: string, before: string, after: string): Promise<readonly FileChange[] | undefined> {
     if (before === after) return []
     try {
       const diff = await this.#git(root, 'diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after)

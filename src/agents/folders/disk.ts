@@ -23,18 +23,18 @@ const DEPTH_MAX = 8
 const SKIPPED = /^(?:\.git|node_modules|\.DS_Store|.*\.mcp-swarm-new)$/
 
 /** Relative path of the shared root itself, which is the only path when a single file is shared. */
-export const ITSELF = '.'
+export const ROOT_PATH = '.'
 
 /** Returns whether a path stays inside the folder. Paths from other machines must be checked. */
 export const isInside = (path: string): boolean =>
-  path === ITSELF ||
+  path === ROOT_PATH ||
   (path.length <= 300 &&
     // oxlint-disable-next-line no-control-regex -- control characters are refused in names
     !/[\\:\u0000-\u001f]/.test(path) &&
     path.split('/').every((part) => part !== '' && part !== '.' && part !== '..' && !SKIPPED.test(part)))
 
 export const absolutePath = (root: string, path: string): string =>
-  path === ITSELF ? root : join(root, ...path.split('/'))
+  path === ROOT_PATH ? root : join(root, ...path.split('/'))
 
 const statOf = (file: string): Stats | undefined => {
   try {
@@ -84,7 +84,7 @@ export function listFiles(root: string): Listing {
       skipped.set(folder, UNREADABLE)
     }
     for (const name of names) {
-      const path = folder === ITSELF ? name : `${folder}/${name}`
+      const path = folder === ROOT_PATH ? name : `${folder}/${name}`
       const stat = SKIPPED.test(name) ? undefined : statOf(absolutePath(root, path))
       if (!stat) continue
       if (!isInside(path)) skipped.set(path, 'its name is too long, or has a character such as ":" or "\\"')
@@ -93,14 +93,14 @@ export function listFiles(root: string): Listing {
       else skipped.set(path, `it is ${DEPTH_MAX} folders deep`)
     }
   }
-  if (found.isDirectory()) walk(ITSELF, 1)
-  else take(ITSELF, found)
+  if (found.isDirectory()) walk(ROOT_PATH, 1)
+  else take(ROOT_PATH, found)
   return { files, skipped }
 }
 
 /** Returns whether a file, or a folder above it, is left out. Such a file is neither deleted nor replaced. */
 export const isSkipped = ({ skipped }: Listing, path: string): boolean =>
-  skipped.has(ITSELF) || path.split('/').some((_part, at, parts) => skipped.has(parts.slice(0, at + 1).join('/')))
+  skipped.has(ROOT_PATH) || path.split('/').some((_part, at, parts) => skipped.has(parts.slice(0, at + 1).join('/')))
 
 export const hashOf = (content: Uint8Array): string => sha256(content).slice(0, 32)
 
@@ -142,7 +142,7 @@ const REPLACED_MAX = 200
 export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const stamp = new Date(at).toISOString().replaceAll(':', '-')
-  writeFileSync(join(folder, `${stamp} ${path === ITSELF ? 'file' : path.replaceAll('/', '_')}`), content, {
+  writeFileSync(join(folder, `${stamp} ${path === ROOT_PATH ? 'file' : path.replaceAll('/', '_')}`), content, {
     mode: 0o600,
   })
   for (const old of readdirSync(folder).toSorted().slice(0, -REPLACED_MAX)) rmSync(join(folder, old), { force: true })

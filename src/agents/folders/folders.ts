@@ -11,7 +11,7 @@ import {
   hashOf,
   isInside,
   isSkipped,
-  ITSELF,
+  ROOT_PATH,
   keepReplaced,
   type Listing,
   listFiles,
@@ -149,7 +149,7 @@ export class Folders {
             : []),
           ...unwritten.values(),
           ...[...copies].filter(([copy]) => existsSync(copy)).map(([, message]) => message),
-          ...[...listing.skipped].map(([file, why]) => `${file === ITSELF ? path : file} is not shared: ${why}`),
+          ...[...listing.skipped].map(([file, why]) => `${file === ROOT_PATH ? path : file} is not shared: ${why}`),
         ],
       }
     })
@@ -279,7 +279,7 @@ export class Folders {
   #scan(folder: SharedFolder, at = this.#parts.clock.now()): void {
     const state = this.#stateOf(folder.name)
     const listing = listFiles(folder.path)
-    const hadFiles = [...folder.files].some(([path, { hash }]) => hash !== null && path !== ITSELF)
+    const hadFiles = [...folder.files].some(([path, { hash }]) => hash !== null && path !== ROOT_PATH)
     // A folder that is not mounted, or was moved, must not empty the other machines.
     const wasMissing = state.isMissing
     state.isMissing = listing.files === undefined && hadFiles
@@ -365,9 +365,9 @@ export class Folders {
     try {
       const old = isNew ? readContent(folder.path, path) : undefined
       if (old && isCopied && mine) {
-        const copy = copyName(path === ITSELF ? basename(folder.path) : path, mine)
+        const copy = copyName(path === ROOT_PATH ? basename(folder.path) : path, mine)
         // The conflict copy of a single shared file goes next to it, and is not synchronised.
-        const place = path === ITSELF ? dirname(folder.path) : folder.path
+        const place = path === ROOT_PATH ? dirname(folder.path) : folder.path
         writeContent(place, copy, old)
         const message = `${absolutePath(folder.path, path)} differed on another machine; the text of this one is in "${copy}"`
         this.#stateOf(folder.name).copies.set(absolutePath(place, copy), message)

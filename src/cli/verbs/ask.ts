@@ -2,7 +2,7 @@ import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
 import { renderAnswer } from '../answer.ts'
-import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
+import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import { renderGuide, renderSimilarGoal } from '../guide-answer.ts'
 import { fitGuide } from '../guide-check.ts'
 import { readError } from '../input.ts'
@@ -45,7 +45,7 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
 }
 
 /** Renders a guide to the goal as `guide` does. A guide to another goal is only named, like a possible match. */
-async function guideText(answer: Answers['guide'], goal: string, node: Found): Promise<string | undefined> {
+async function guideText(answer: Answers['guide'], goal: string, node: LocalNode): Promise<string | undefined> {
   if (!answer?.guide) return undefined
   if (answer.guide.band === 'similar' && answer.guide.differs.length > 0) return renderSimilarGoal(answer.guide)
   return renderGuide(answer, goal, await fitGuide(answer.guide, node))
@@ -57,7 +57,7 @@ function remembered(memory: Memory): string {
   return `${head}\n${renderMemory(memory, MEMORY_CHARS)}`
 }
 
-async function answersTo(node: Found, text: string): Promise<Answers> {
+async function answersTo(node: LocalNode, text: string): Promise<Answers> {
   const isQuestion = text.length <= QUESTION_CHARS_MAX && text.split('\n').length <= QUESTION_LINES_MAX
   const [project, stack] = await Promise.all([projectHere(), stackHere()])
   const about = { agent: 'mcp-swarm ask', project }
@@ -78,7 +78,7 @@ async function answersTo(node: Found, text: string): Promise<Answers> {
 }
 
 /** Returns nothing when no node has a memory, or the question must not leave this node. */
-async function recall(node: Found, text: string, project: string | undefined): Promise<readonly Memory[]> {
+async function recall(node: LocalNode, text: string, project: string | undefined): Promise<readonly Memory[]> {
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []
   try {

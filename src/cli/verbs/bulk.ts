@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import { fileToWrite, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, iso } from '../../common/index.ts'
 import {
-  type Asked,
+  type CallOptions,
   call,
   type Common,
   type LineError,
@@ -103,7 +103,7 @@ function showImported(taken: ImportResult, flags: Common, nameOf: (count: number
 /** Sends lines to the node. When no line of a file is valid, the reasons are printed before the error is thrown. */
 async function sendLines(
   route: 'POST /v1/knowledge' | 'POST /v1/memory/import',
-  query: Asked['query'] & object,
+  query: CallOptions['query'] & object,
   lines: Readable,
   flags: Common,
 ): Promise<ImportResult> {

@@ -6,15 +6,15 @@ import {
   type Config,
   leafKeys,
   loadConfig,
-  type Loaded,
+  type LoadedConfig,
   readSources,
   type Settings,
   SettingsFile,
-  type Shown,
+  type ShownSetting,
   shownSettings,
   userSettingsFile,
 } from '../../node/config/index.ts'
-import { call, type Common, type Found, pickNode, type Reply } from '../client.ts'
+import { call, type Common, type LocalNode, pickNode, type Reply } from '../client.ts'
 import { columns, out, paint, plain, say, show, since, table, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
@@ -25,7 +25,7 @@ export interface ConfigFlags extends Common {
 }
 
 /** Returns the settings that a node started in this folder would have. */
-export const configHere = async (given: Settings = {}): Promise<Loaded> =>
+export const configHere = async (given: Settings = {}): Promise<LoadedConfig> =>
   loadConfig(await readSources(given, process.env, process.cwd()))
 
 export async function configList(flags: ConfigFlags): Promise<number> {
@@ -56,16 +56,16 @@ export async function configList(flags: ConfigFlags): Promise<number> {
 }
 
 /** Returns the running node's settings, which may come from flags; if none runs, those of the next start. */
-async function ownSettings(flags: ConfigFlags): Promise<readonly Shown[]> {
+async function ownSettings(flags: ConfigFlags): Promise<readonly ShownSetting[]> {
   const loaded = await configHere({ name: flags.name })
   const node = pickNode(flags)
   return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
 }
 
 /** Returns the settings in use; undefined for a node of an earlier version, which cannot list them. */
-export async function runningSettings(node: Found): Promise<readonly Shown[] | undefined> {
+export async function runningSettings(node: LocalNode): Promise<readonly ShownSetting[] | undefined> {
   try {
-    return (await call(node, 'GET /v1/config')).settings as readonly Shown[]
+    return (await call(node, 'GET /v1/config')).settings as readonly ShownSetting[]
   } catch (error) {
     if (asSwarmError(error).code === 'SWARM_NOT_FOUND') return undefined
     throw error
@@ -114,7 +114,7 @@ async function setOwn(key: string, text: string | undefined, flags: ConfigFlags)
   if (!leafKeys().includes(key)) throw notANodeSetting(key)
   const file = userFile()
   await file.set(key, text)
-  const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as Shown
+  const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as ShownSetting
   const isHidden = text !== undefined && from !== file.path
   const hidden = `${paint('yellow', '!', process.stderr)} ${from} sets it too, and takes precedence over ${file.path}`
   show(

@@ -5,7 +5,7 @@ import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../age
 import { cloneHere, PROJECT_SETTING } from '../../common/files/index.ts'
 import { asSwarmError, projectName } from '../../common/index.ts'
 import { type Check, ok, warning } from '../check.ts'
-import { type Common, type Found, knownNodes, stateOf } from '../client.ts'
+import { type Common, type LocalNode, knownNodes, stateOf } from '../client.ts'
 import { which } from '../launcher.ts'
 
 /* Checks of `doctor` about the user's agents and the project in this folder. The node works without them, so they only warn. */
@@ -13,7 +13,7 @@ import { which } from '../launcher.ts'
 const SSH_MS_MAX = 2_000
 
 /** Returns a line for each connected agent or its faults, and one for those that are only installed. */
-export function agentChecks(node: Found, flags: Common): readonly Check[] {
+export function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
   const state = stateOf(flags)
   const place = placeHere()
   const available = {

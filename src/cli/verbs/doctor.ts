@@ -6,7 +6,7 @@ import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
 import { type Check, ok, problem, warning } from '../check.ts'
-import { call, type Common, type Found, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
+import { call, type Common, type LocalNode, pickNode, type Reply, startCommand, stateOf } from '../client.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { configHere, startObstacle } from './config.ts'
 import { agentChecks, projectChecks } from './doctor-setup.ts'
@@ -141,7 +141,7 @@ function folder(root: string): readonly Check[] {
   ]
 }
 
-async function running(node: Found): Promise<readonly Check[]> {
+async function running(node: LocalNode): Promise<readonly Check[]> {
   if (!node.holder) return [warning('node', `"${node.name}" is not running`, startCommand(node))]
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })

@@ -13,7 +13,7 @@ type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
 type Upgrade = Forecast['packages'][number]
 
 /** A lockfile before and after the change; line numbers refer to `after`. */
-interface Changed {
+interface LockfileChange {
   readonly file: string
   /** The old lockfile has another name if the project changed its package manager. */
   readonly oldFile: string
@@ -88,7 +88,7 @@ const textOf = ({ broke, from, name, projects, to }: Upgrade): string =>
 const fixText = ({ id, title }: Upgrade['fixes'][number]): string => `Known fix: ${title} (${id})`
 
 function placeOf(
-  files: readonly Changed[],
+  files: readonly LockfileChange[],
   { name, to }: { readonly name: string; readonly to: string },
 ): { readonly file: string; readonly line: number } {
   // The name of a Maven package is split over two lines.
@@ -111,7 +111,7 @@ function versionsOf(file: string, text: string): Versions {
   }
 }
 
-function betweenFiles(before: string, after: string): Changed {
+function betweenFiles(before: string, after: string): LockfileChange {
   const [old, fresh] = [before, after].map((file) => {
     if (existsSync(file) && !statSync(file).isDirectory()) return readFileSync(file, 'utf8')
     throw wrongUsage(`there is no file ${file}`, 'Name two lockfiles, or a Git range such as main...HEAD.')
@@ -129,7 +129,7 @@ function betweenFiles(before: string, after: string): Changed {
 const isLockfile = (file: string): boolean => lockfileNames().includes(basename(file))
 
 /** Returns the lockfiles that differ from a revision, or between the two of a range. */
-function changedInGit(range = 'HEAD'): readonly Changed[] {
+function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
   const run = (...args: readonly string[]): string =>
     execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: GIT_BYTES_MAX })
   const git = (...args: readonly string[]): string => {

@@ -1,6 +1,6 @@
 import { isItemId, SwarmError } from '../../common/index.ts'
 import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
-import { call, type Common, type Found, runningNode } from '../client.ts'
+import { call, type Common, type LocalNode, runningNode } from '../client.ts'
 import { renderChecks, renderGuide } from '../guide-answer.ts'
 import { type Allowed, checkSteps, fitGuide, type FittedStep, keepFailures } from '../guide-check.ts'
 import { out, say, sayMessage, show } from '../print.ts'
@@ -57,7 +57,7 @@ const withFit = (answer: GuideAnswer, here: readonly FittedStep[]): object =>
       }
     : answer
 
-async function checkGuide(guide: FoundGuide, node: Found, { allow, json = false }: GuideFlags): Promise<number> {
+async function checkGuide(guide: FoundGuide, node: LocalNode, { allow, json = false }: GuideFlags): Promise<number> {
   // Unconfirmed commands run only after a person has looked at them.
   if (guide.suspicious.length > 0 || (guide.band !== 'known' && allow === undefined))
     throw new SwarmError(

@@ -11,7 +11,7 @@ import {
   SCOPES,
 } from '../../gateway/access/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
-import { type Asked, call, type Common, type Found, pickNode } from '../client.ts'
+import { type CallOptions, call, type Common, type LocalNode, pickNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { ago, columns, paint, plain, say, show, since, wrongUsage } from '../print.ts'
 
@@ -107,7 +107,7 @@ function showKey(made: KeyView & { readonly key: string | null }, flags: Common)
   ])
 }
 
-interface Done<Answer> {
+interface KeyChange<Answer> {
   readonly reply: Answer
   readonly auditEvent?: { readonly action: AuditAction; readonly subject: string; readonly detail: string }
 }
@@ -115,7 +115,7 @@ interface Done<Answer> {
 const changed = <Key extends object>(
   action: AuditAction,
   { view, ...key }: Key & { readonly view: KeyView },
-): Done<KeyView & Omit<Key, 'view'>> => ({
+): KeyChange<KeyView & Omit<Key, 'view'>> => ({
   reply: { ...key, ...view },
   auditEvent: { action, ...keyAuditEvent(view) },
 })
@@ -124,8 +124,8 @@ const changed = <Key extends object>(
 async function ask<Answer>(
   flags: Common,
   route: string,
-  asked: Asked,
-  offline: (ring: Keyring) => Done<Answer>,
+  asked: CallOptions,
+  offline: (ring: Keyring) => KeyChange<Answer>,
 ): Promise<Answer> {
   const node = pickNode(flags)
   if (node.holder) return call(node, route, asked)
@@ -138,7 +138,10 @@ async function ask<Answer>(
   return withFiles(node, offline)
 }
 
-async function withFiles<Answer>({ name, paths }: Found, work: (ring: Keyring) => Done<Answer>): Promise<Answer> {
+async function withFiles<Answer>(
+  { name, paths }: LocalNode,
+  work: (ring: Keyring) => KeyChange<Answer>,
+): Promise<Answer> {
   const clock = { now: () => Date.now() }
   const { openKeyring } = await import('../../node/index.ts')
   const release = await lockNode(paths, name)

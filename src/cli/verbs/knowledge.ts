@@ -2,7 +2,7 @@ import { SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
 import { copiesText, indented, renderAdvice, warnings } from '../answer.ts'
-import { type Asked, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
+import { type CallOptions, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
 import {
@@ -29,7 +29,7 @@ interface KnowledgeFlags extends Common {
 }
 
 type Page = Reply<'GET /v1/items'>
-type Query = Asked['query']
+type Query = CallOptions['query']
 
 /** Items shown by default. */
 const LIMIT = 20

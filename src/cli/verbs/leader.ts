@@ -4,9 +4,9 @@ import { call, type Common, type Reply, runningNode } from '../client.ts'
 import { counted, joinLines, paint, plain, shortId, show, table } from '../print.ts'
 
 type Leader = Reply<'GET /v1/status'>['coordination']
-type Named = NonNullable<Leader['leader']>
+type LeaderNode = NonNullable<Leader['leader']>
 
-export const called = ({ id, name }: Named): string => plain(name ?? shortId(id))
+export const called = ({ id, name }: LeaderNode): string => plain(name ?? shortId(id))
 
 export const leader = async (flags: Common): Promise<number> =>
   show(flags, await call(flags, 'GET /v1/leader'), leaderText)
@@ -32,7 +32,7 @@ export async function stepDown(flags: Common & { readonly to?: string }): Promis
 }
 
 /** Returns the advice for when a majority of the voters is gone. */
-export const recoverText = (node: Named): string =>
+export const recoverText = (node: LeaderNode): string =>
   `start the missing voters; if they are lost for good, on ${called(node)}: mcp-swarm recover`
 
 /** Returns a text such as `voter, follower, last heard from the leader 130 ms ago`. */

@@ -19,7 +19,7 @@ interface LearnFlags extends Common {
   readonly yes?: boolean
 }
 
-interface Found {
+interface LearnedFix {
   readonly agent: string
   readonly command: string
   readonly cwd: string
@@ -39,7 +39,7 @@ async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> 
 export async function learn(flags: LearnFlags): Promise<number> {
   const node = runningNode(flags)
   const seen = new Set<string>()
-  const found: Found[] = []
+  const found: LearnedFix[] = []
   const folders = new Map<string, { readonly isOff: boolean; readonly project: string | undefined }>()
   const skipped = new Set<string>()
   let known = 0
@@ -90,7 +90,7 @@ export async function learn(flags: LearnFlags): Promise<number> {
 
 const fixes = (count: number): string => counted(count, 'fix', 'fixes')
 
-function printFound(found: readonly Found[], known: number): void {
+function printFound(found: readonly LearnedFix[], known: number): void {
   const more = known > 0 ? `; ${known} known already` : ''
   out(`${fixes(found.length)} found in past sessions of agents and in the history of this project${more}`)
   for (const [at, { agent, command, problem, words }] of found.entries()) {
@@ -101,7 +101,7 @@ function printFound(found: readonly Found[], known: number): void {
 }
 
 /** Asks which fixes to keep: numbers, `all`, or none. */
-async function chosen(found: readonly Found[]): Promise<readonly Found[]> {
+async function chosen(found: readonly LearnedFix[]): Promise<readonly LearnedFix[]> {
   if (found.length === 0) return []
   const answer = (await answerTo('save which? [all, or numbers such as 1 3; Enter for none] ')) ?? ''
   return answer.trim() === 'all' ? found : found.filter((_one, at) => answer.split(/[\s,]+/).includes(String(at + 1)))

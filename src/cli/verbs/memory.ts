@@ -1,7 +1,7 @@
 import { projectHere } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { indented, warnings } from '../answer.ts'
-import { call, type Common, type Found, type Reply, requireProject, runningNode } from '../client.ts'
+import { call, type Common, type LocalNode, type Reply, requireProject, runningNode } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
 import { joinLines, out, outJson, paint, plain, redactedText, show, since, table, wrongUsage } from '../print.ts'
@@ -142,7 +142,7 @@ export type MemoryStatus = NonNullable<Reply<'GET /v1/memory'>['memory']>
 /** Timeout of the status request; the node needs several seconds to report an unreachable store. Milliseconds. */
 const STATUS_MS_MAX = 10_000
 
-export const memoryOf = (node: Found): Promise<Reply<'GET /v1/memory'>> =>
+export const memoryOf = (node: LocalNode): Promise<Reply<'GET /v1/memory'>> =>
   call(node, 'GET /v1/memory', { timeoutMs: STATUS_MS_MAX })
 
 /** Prints the state of this node's memory. Exit code 10 when it cannot be reached. */

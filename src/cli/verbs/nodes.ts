@@ -1,4 +1,4 @@
-import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
+import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import { columns, counted, joinLines, paint, plain, shortId, show, since, wrongUsage } from '../print.ts'
 
 type Nodes = Reply<'GET /v1/nodes'>
@@ -159,7 +159,7 @@ export async function pending(flags: Common): Promise<number> {
 }
 
 /** Returns a note about pending join requests; undefined if there are none. */
-export async function pendingText(node: Found): Promise<string | undefined> {
+export async function pendingText(node: LocalNode): Promise<string | undefined> {
   const { pending: asking } = await call(node, 'GET /v1/newcomers')
   if (asking.length === 0) return undefined
   return paint('yellow', `${counted(asking.length, 'machine')} waiting to join: see mcp-swarm nodes pending`)

@@ -47,13 +47,13 @@ export async function run(words: readonly string[], flags: RunFlags): Promise<nu
     say(crash)
     output += `\n${crash}\n`
   }
-  const ended: Ended = { command: words.map(shellWord).join(' '), started, code, output }
+  const ended: CommandResult = { command: words.map(shellWord).join(' '), started, code, output }
   if (code !== 0) await printFix(ended, flags)
   await learn(ended, flags)
   return code
 }
 
-interface Ended {
+interface CommandResult {
   readonly command: string
   /** Milliseconds since 1970. */
   readonly started: number
@@ -63,7 +63,7 @@ interface Ended {
 }
 
 /** Reports the command to the node, and prints the captured fix. Does nothing without a node. */
-async function learn({ code, command, output, started }: Ended, flags: RunFlags): Promise<void> {
+async function learn({ code, command, output, started }: CommandResult, flags: RunFlags): Promise<void> {
   try {
     const node = runningNode(flags)
     const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
@@ -191,7 +191,7 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
   to.once('drain', () => from?.resume())
 }
 
-async function printFix({ code, command, output: text }: Ended, flags: RunFlags): Promise<void> {
+async function printFix({ code, command, output: text }: CommandResult, flags: RunFlags): Promise<void> {
   if (text.trim() === '') return
   try {
     const answer = await call(flags, 'POST /v1/resolve', {

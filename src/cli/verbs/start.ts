@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ready, spawnDetached, startLog, warningsIn } from '../background.ts'
-import { type Common, defaultName, type Found, runningNode, stateOf } from '../client.ts'
+import { type Common, defaultName, type LocalNode, runningNode, stateOf } from '../client.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { counted, out, outJson, paint, plain, printError, say, wrongUsage } from '../print.ts'
@@ -19,7 +19,7 @@ import {
   loadConfig,
   misspelt,
   type Settings,
-  type Shown,
+  type ShownSetting,
   shownSettings,
 } from '../../node/config/index.ts'
 import type { NodeOptions, RunningNode } from '../../node/index.ts'
@@ -160,7 +160,7 @@ const printEvent: NodeOptions['onEvent'] = (event) => {
  * Starts the node in the background, and returns when it answers. Does nothing when it runs already with these
  * settings; throws SWARM_ALREADY_RUNNING when it runs with others.
  */
-async function detach(node: Found, flags: StartFlags): Promise<number> {
+async function detach(node: LocalNode, flags: StartFlags): Promise<number> {
   const args = process.argv.slice(2).filter((arg) => arg !== '--detach' && arg !== '-d' && arg !== '--json')
   if (!holderOf(node.paths.lock)) return startBackground(node, args, flags)
   const status = await ready(
@@ -179,10 +179,10 @@ async function detach(node: Found, flags: StartFlags): Promise<number> {
 
 const commandLine = (args: readonly string[]): string => ['mcp-swarm', ...args].map(shellWord).join(' ')
 
-const runningText = ({ name }: Found, { api, node }: Status, how: string): string =>
+const runningText = ({ name }: LocalNode, { api, node }: Status, how: string): string =>
   `${paint('green', '●')} ${paint('bold', name)} ${how}  ${api.url} · process ${node.pid} · stop it with: mcp-swarm stop --name ${name}`
 
-async function sayUpdates(asked: Found, { node }: Status): Promise<void> {
+async function sayUpdates(asked: LocalNode, { node }: Status): Promise<void> {
   for (const text of await updates(asked, node)) say(`${paint('yellow', '!', process.stderr)} ${text}`)
 }
 
@@ -190,7 +190,7 @@ async function sayUpdates(asked: Found, { node }: Status): Promise<void> {
  * Runs `args` (`start` and its flags) in the background. Returns when the node answers and has searched once for
  * other swarms.
  */
-export async function startBackground(node: Found, args: readonly string[], { json }: Common): Promise<number> {
+export async function startBackground(node: LocalNode, args: readonly string[], { json }: Common): Promise<number> {
   const log = startLog(node)
   const ended = spawnDetached(log, args)
   let status = await ready(() => node, log, ended)
@@ -211,7 +211,7 @@ export async function startBackground(node: Found, args: readonly string[], { js
 }
 
 /** Returns the validated settings that these flags set. */
-export function givenSettings(flags: StartFlags): readonly Shown[] {
+export function givenSettings(flags: StartFlags): readonly ShownSetting[] {
   const settings = { ...settingsOf(flags), name: undefined }
   return shownSettings(loadConfig([{ origin: 'flag', name: COMMAND_LINE, settings }])).filter(
     ({ from }) => from !== 'default',
@@ -219,7 +219,7 @@ export function givenSettings(flags: StartFlags): readonly Shown[] {
 }
 
 /** Throws if the flags differ from the running node's settings, which would otherwise be ignored silently. */
-async function refuseOtherSettings(node: Found, flags: StartFlags, args: readonly string[]): Promise<void> {
+async function refuseOtherSettings(node: LocalNode, flags: StartFlags, args: readonly string[]): Promise<void> {
   const wanted = givenSettings(flags)
   const running = wanted.length > 0 ? await runningSettings(node) : undefined
   const others = wanted.filter(({ key, value }) => {
@@ -235,7 +235,7 @@ async function refuseOtherSettings(node: Found, flags: StartFlags, args: readonl
 }
 
 /** Returns the flags of `start` for these settings. */
-export const startArgs = (settings: readonly Shown[]): readonly string[] =>
+export const startArgs = (settings: readonly ShownSetting[]): readonly string[] =>
   settings.flatMap(({ key, value }) => {
     const flag = FLAGS.find(([, setting]) => setting === key)?.[0]
     if (key === 'admission') return value === 'open' ? ['--open'] : []
@@ -284,7 +284,7 @@ export async function restart(flags: StartFlags): Promise<number> {
 }
 
 /** Sets the variables that the running node was started with, unless this shell has them. */
-function keepVariables(running: readonly Shown[]): void {
+function keepVariables(running: readonly ShownSetting[]): void {
   for (const { from, key, value } of running) {
     if (!from.startsWith('MCP_SWARM_') || process.env[from] || key === 'token') continue
     if (value === '(set)')
@@ -307,7 +307,7 @@ export function unitOf(pid: number): { readonly unit: string; readonly isUser: b
  * Throws for a node that `restart` must not stop: systemd would start a second one, and a container ends with its
  * main process.
  */
-export function refuseSupervised({ name }: Pick<Found, 'name'>, pid: number): void {
+export function refuseSupervised({ name }: Pick<LocalNode, 'name'>, pid: number): void {
   if (pid === 1)
     throw new SwarmError(
       'SWARM_CONFLICT',

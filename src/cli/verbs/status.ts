@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { call, type Common, type Found, type Reply, runningNode } from '../client.ts'
+import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import { ago, columns, counted, missingText, out, paint, plain, say, show, since, table } from '../print.ts'
 import { updates } from '../updates.ts'
 import { called, electionsText, groupText } from './leader.ts'
@@ -101,7 +101,7 @@ function memoryText({ backend, memories, queued, reason, state, vectors }: NonNu
 }
 
 /** Says how many people the owner's fixes helped this week; undefined if none. The title costs a second request. */
-async function thanksText(node: Found, helped: Status['helped']): Promise<string | undefined> {
+async function thanksText(node: LocalNode, helped: Status['helped']): Promise<string | undefined> {
   if (!helped) return undefined
   const { item: id, people } = helped
   const { title } = await call(node, 'GET /v1/items/:id', { params: { id } }).catch(() => ({ title: id }))

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { holderOf } from '../../common/files/index.ts'
-import { call, type Common, type Found, knownNodes, runningNode, stateOf } from '../client.ts'
+import { call, type Common, type LocalNode, knownNodes, runningNode, stateOf } from '../client.ts'
 import { paint, plain, say, show } from '../print.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
@@ -10,7 +10,7 @@ const STOP_MS_MAX = 15_000
 const LEAVE_MS_MAX = 10_000
 
 export async function stop(flags: Common & { readonly all?: boolean; readonly leave?: boolean }): Promise<number> {
-  const targets: readonly Found[] = flags.all
+  const targets: readonly LocalNode[] = flags.all
     ? knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     : [runningNode(flags)]
   // Nodes leave one at a time, so that each can hand over to the remaining ones.
@@ -25,7 +25,7 @@ export async function stop(flags: Common & { readonly all?: boolean; readonly le
 }
 
 /** An error while leaving is printed, and the node stops anyway. */
-async function leave(node: Found): Promise<boolean> {
+async function leave(node: LocalNode): Promise<boolean> {
   const { name } = node
   const remedy = `remove it on another node: mcp-swarm nodes remove ${name}`
   const warn = (why: string): void =>
@@ -41,14 +41,14 @@ async function leave(node: Found): Promise<boolean> {
 }
 
 /** Stops a node like `mcp-swarm stop`: a leader hands over first. */
-export async function stopNode(node: Found): Promise<void> {
+export async function stopNode(node: LocalNode): Promise<void> {
   signal(node)
   await untilStopped(node)
 }
 
-const signal = ({ holder }: Found): void => void (holder && process.kill(holder.pid, 'SIGTERM'))
+const signal = ({ holder }: LocalNode): void => void (holder && process.kill(holder.pid, 'SIGTERM'))
 
-async function untilStopped({ name, paths }: Found): Promise<void> {
+async function untilStopped({ name, paths }: LocalNode): Promise<void> {
   const until = performance.now() + STOP_MS_MAX
   while (performance.now() < until) {
     if (!holderOf(paths.lock)) return

@@ -12,7 +12,7 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import type { Role } from '../membership/index.ts'
-import { Appointing } from './appointments.ts'
+import { KeyRecovery } from './appointments.ts'
 import { Authority, readShown, showText, type TrustLists } from './authority.ts'
 import {
   type Appointment,
@@ -92,7 +92,7 @@ export interface AdmissionParts {
 export class Admission {
   readonly authority: Authority
   readonly joinRequests: JoinRequests
-  readonly appointing: Appointing
+  readonly appointing: KeyRecovery
   readonly #parts: AdmissionParts
   readonly #known = new BoundedMap<NodeId, Certificate>(KNOWN_MAX)
   readonly #up = new Set<NodeId>()
@@ -110,10 +110,10 @@ export class Admission {
       swarm,
       clock,
       verify: (node, text, sig) => identity.verify(node, text, sig),
-      rolls: kept,
+      trustLists: kept,
     })
     this.#renewal = new Renewal(this.authority, clock, kept)
-    this.appointing = new Appointing({
+    this.appointing = new KeyRecovery({
       authority: this.authority,
       clock,
       signer: identity,
@@ -134,7 +134,7 @@ export class Admission {
 
   /** The credentials that this node presents in the handshake. */
   get shown(): string {
-    const { appointments, successions } = this.authority.rolls
+    const { appointments, successions } = this.authority.trustLists
     const { certificate } = this.#renewal
     const isAppointed = appointments?.some(({ to }) => to === (certificate.mandates[0]?.by ?? certificate.issuer))
     return showText({ v: 1, certificate, successions }, isAppointed ? appointments : undefined)
@@ -275,7 +275,12 @@ export class Admission {
   }
 
   /** Handles the join request of an unknown peer; `reply` is called once, now or when the leader has answered. */
-  knock(peer: NodeId, from: string, request: unknown, reply: (reply: JoinReply) => void): readonly AdmissionEffect[] {
+  handleJoinRequest(
+    peer: NodeId,
+    from: string,
+    request: unknown,
+    reply: (reply: JoinReply) => void,
+  ): readonly AdmissionEffect[] {
     const refuse = (why: string): void => reply({ is: 'refused', why })
     const version = (request as { v?: unknown } | null)?.v
     const parsed = JoinRequest.safeParse(request)
@@ -303,7 +308,7 @@ export class Admission {
     return this.joinRequests.pending()
   }
 
-  approve(name: string, role: Role | null, actor: string, guest = false): Decided<Pending> {
+  approve(name: string, role: Role | null, actor: string, guest = false): AdmissionResult<Pending> {
     if (!this.#issuer) return this.#decided(failed(mayNotAdmit()))
     const result = this.joinRequests.approve(name, role && rolesFor(role), guest)
     if (result.ok) {
@@ -313,11 +318,11 @@ export class Admission {
     return this.#decided(result)
   }
 
-  ignore(name: string): Decided<Pending> {
+  ignore(name: string): AdmissionResult<Pending> {
     return this.#decided(this.joinRequests.ignore(name))
   }
 
-  block(name: string, actor: string): Decided<NodeId> {
+  block(name: string, actor: string): AdmissionResult<NodeId> {
     const result = this.joinRequests.block(name)
     if (result.ok) {
       this.#audit('member-refused', actor, result.value, 'as a machine that asks to join')
@@ -327,7 +332,7 @@ export class Admission {
   }
 
   /** Makes a ticket for `key`; the caller gives the private half to the node that is to join. */
-  ticket(key: NodeId, { actor, roles, ttlMs, uses }: TicketOptions): Decided<Ticket> {
+  ticket(key: NodeId, { actor, roles, ttlMs, uses }: TicketOptions): AdmissionResult<Ticket> {
     const issuer = this.#issuer
     if (!issuer) return this.#decided(failed(mayNotAdmit()))
     const issued = this.#parts.clock.now()
@@ -342,7 +347,11 @@ export class Admission {
   }
 
   /** Revokes `node`. The nodes that it admitted stay members (`spared`) unless `withAdmitted` is set. */
-  revoke(node: NodeId, withAdmitted: boolean, actor: string): Decided<{ readonly spared: readonly string[] }> {
+  revoke(
+    node: NodeId,
+    withAdmitted: boolean,
+    actor: string,
+  ): AdmissionResult<{ readonly spared: readonly string[] }> {
     const issuer = this.#issuer
     const { clock, identity, swarm } = this.#parts
     if (!issuer) return this.#decided(failed(mayNotAdmit()))
@@ -369,7 +378,7 @@ export class Admission {
   }
 
   /** Replaces the swarm's key by `next`; signatures of the old key stay valid for `graceMs`. */
-  rekey(next: Signer, graceMs: number, actor: string): Decided<Succession> {
+  rekey(next: Signer, graceMs: number, actor: string): AdmissionResult<Succession> {
     const { clock, swarm } = this.#parts
     const old = this.#root
     if (!old || old.self !== this.authority.root)
@@ -495,7 +504,7 @@ export class Admission {
       const detail = `${node} from ${from}: ${how}; ${allowed.join(', ')}`
       this.#audit('member-admitted', `node ${this.#parts.identity.self}`, name, detail)
     }
-    const { revocations, ...keys } = this.authority.rolls
+    const { revocations, ...keys } = this.authority.trustLists
     const membership: Membership = {
       v: 1,
       swarm,
@@ -539,10 +548,10 @@ export class Admission {
     this.#persist()
   }
 
-  /** Applies, stores and forwards the new entries of `rolls`. */
-  #mergeTrustLists(rolls: TrustLists, actor?: string): void {
-    const revocations = rolls.revocations.filter(({ at, by }) => at < (this.#guestSince(by) ?? Infinity))
-    const fresh = this.authority.merge({ ...rolls, revocations }, () => ({
+  /** Applies, stores and forwards the new entries of the lists. */
+  #mergeTrustLists(trustLists: TrustLists, actor?: string): void {
+    const revocations = trustLists.revocations.filter(({ at, by }) => at < (this.#guestSince(by) ?? Infinity))
+    const fresh = this.authority.merge({ ...trustLists, revocations }, () => ({
       electors: this.electors.map(({ node }) => node),
       agreeing: this.appointing.agrees ? [this.#parts.identity.self] : [],
     }))
@@ -587,7 +596,7 @@ export class Admission {
   }
 
   #sendTrustLists(to: NodeId): void {
-    const { revocations, ...keys } = this.authority.rolls
+    const { revocations, ...keys } = this.authority.trustLists
     const pages = Math.max(1, Math.ceil(revocations.length / TRUST_LIST_PAGE))
     for (let page = 0; page < pages; page++)
       this.#send(to, {
@@ -618,7 +627,7 @@ export class Admission {
       kept: {
         certificate: this.#renewal.certificate,
         mandates: this.#renewal.mandates,
-        ...this.authority.rolls,
+        ...this.authority.trustLists,
         blocked: this.joinRequests.blocked,
         known: this.known,
       },
@@ -633,7 +642,7 @@ export class Admission {
     this.#effects.push({ do: 'note', level, text })
   }
 
-  #decided<T>(result: Result<T>): Decided<T> {
+  #decided<T>(result: Result<T>): AdmissionResult<T> {
     return { result, effects: this.#drain() }
   }
 
@@ -654,7 +663,7 @@ interface TicketOptions {
   readonly actor: string
 }
 
-interface Decided<T> {
+interface AdmissionResult<T> {
   readonly result: Result<T>
   readonly effects: readonly AdmissionEffect[]
 }

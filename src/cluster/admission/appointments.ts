@@ -28,7 +28,7 @@ interface Round {
   readonly done: Done<Appointment>
 }
 
-export interface AppointingParts {
+export interface KeyRecoveryParts {
   readonly authority: Authority
   readonly clock: Clock
   readonly signer: Signer
@@ -38,14 +38,14 @@ export interface AppointingParts {
   readonly send: (to: NodeId, message: AdmissionMessage) => void
 }
 
-export class Appointing {
-  readonly #parts: AppointingParts
+export class KeyRecovery {
+  readonly #parts: KeyRecoveryParts
   /** Connected nodes that understand appointments, and whether each holds the swarm's key. */
   readonly #peers = new Map<NodeId, boolean>()
   #round: Round | null = null
   #signed: { readonly to: NodeId; readonly at: number } | null = null
 
-  constructor(parts: AppointingParts) {
+  constructor(parts: KeyRecoveryParts) {
     this.#parts = parts
   }
 

@@ -53,7 +53,7 @@ interface AuthorityParts {
   readonly swarm: NodeId
   readonly verify: Verify
   readonly clock: Clock
-  readonly rolls: TrustLists
+  readonly trustLists: TrustLists
 }
 
 export class Authority {
@@ -70,14 +70,14 @@ export class Authority {
   readonly #checked = new Set<string>()
   #digest: string | undefined
 
-  constructor({ clock, rolls, swarm, verify }: AuthorityParts) {
+  constructor({ clock, trustLists, swarm, verify }: AuthorityParts) {
     this.swarm = swarm
     this.#verify = verify
     this.#clock = clock
-    this.merge(rolls)
+    this.merge(trustLists)
   }
 
-  get rolls(): TrustLists {
+  get trustLists(): TrustLists {
     const appointments = this.#appointments
     return {
       revocations: [...this.#revocations.values()],

@@ -164,7 +164,7 @@ export function rankAfter(local: GroupMember, leader: MemberId): number {
 }
 
 /** Returns the extra election timeout in ticks, so that higher-priority voters campaign first. */
-export function patienceOf(
+export function electionDelayOf(
   self: MemberId,
   role: Role,
   voters: readonly MemberId[],

@@ -18,13 +18,13 @@ import {
   founderMove,
   foundingState,
   isNew,
-  Joining,
-  Leaving,
-  type Left,
+  JoinProcess,
+  LeaveProcess,
+  type LeaveResult,
   memberMove,
   type Move,
   ownLog,
-  type Recovered,
+  type RecoveryPoint,
   recoverer,
   recovery,
 } from './moves.ts'
@@ -32,7 +32,7 @@ import { isInConfig, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderVi
 import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { GroupMember, LogFollower } from './group-member.ts'
-import { handOverLeadership, patienceOf, rankAfter } from './autopilot.ts'
+import { handOverLeadership, electionDelayOf, rankAfter } from './autopilot.ts'
 import { changeBy, ID_CHARS, legacyFrom, mayAsk, type Rights, Server } from './server.ts'
 import type { Outcome, SwarmState } from './state.ts'
 
@@ -102,14 +102,14 @@ export class Coordinator {
   #duties: LeaderDuties | null = null
   #generation = 0
   #creating = false
-  #joining: Joining | null = null
+  #joining: JoinProcess | null = null
   #listenUntil: number
   #soleUntil = 0
   #logFollower = new LogFollower()
   /** The last tick at which there was a leader. */
   #lastLeaderTick = 0
   readonly #presenceSender = new PresenceSender()
-  #leaving: Leaving | null = null
+  #leaving: LeaveProcess | null = null
   #reopenAt = 0
   /** True while the state of the log on disk is unknown; the node then neither founds nor joins a group. */
   #isLogUnknown = false
@@ -302,9 +302,9 @@ export class Coordinator {
   }
 
   /** Leaves the swarm permanently; calls `done` within three seconds, whatever the result. */
-  leave(done: Done<Left>): readonly CoordinationEffect[] {
+  leave(done: Done<LeaveResult>): readonly CoordinationEffect[] {
     this.#stopping = true
-    this.#leaving = new Leaving({
+    this.#leaving = new LeaveProcess({
       asks: this.#requests,
       random: this.#parts.random,
       done,
@@ -323,7 +323,10 @@ export class Coordinator {
   }
 
   /** Forks the history without the lost members; with `dryRun`, only checks whether that is allowed. */
-  recover(dryRun = false): { readonly result: Result<Recovered>; readonly effects: readonly CoordinationEffect[] } {
+  recover(dryRun = false): {
+    readonly result: Result<RecoveryPoint>
+    readonly effects: readonly CoordinationEffect[]
+  } {
     const { role } = this.#parts
     const result = recovery(role, this.#member, this.#peers, (member) => this.#nameOf(member), this.leader)
     return { result, effects: this.#run(() => !dryRun && result.ok && this.#fork('an operator recovers the swarm')) }
@@ -334,7 +337,7 @@ export class Coordinator {
     return recoverer(this.#parts.role, this.#member, this.#peers, this.leader, this.#isReachable)
   }
 
-  get seat(): GroupMember | null {
+  get groupMember(): GroupMember | null {
     return this.#member
   }
   get peers(): Pick<Peers, 'hasMember' | 'nameOf'> {
@@ -351,7 +354,7 @@ export class Coordinator {
     return leaderOf(this.#member, this.#peers)
   }
   /** The group as its members report it, for a node that is an observer or has no group. */
-  get witness(): GroupPosition | null {
+  get leaderPosition(): GroupPosition | null {
     return remoteLeaderView(this.#member, this.#peers)
   }
   /** The reason why the log is unusable, or null. The node does not vote meanwhile. */
@@ -419,7 +422,7 @@ export class Coordinator {
       {
         life,
         timing: this.#parts.timing,
-        patience: (voters, roster) => patienceOf(state.self, this.#parts.role, voters, roster),
+        patience: (voters, roster) => electionDelayOf(state.self, this.#parts.role, voters, roster),
         random: this.#parts.random,
         // Effects of a previous group member must not reach the current one's log.
         emit: (effect) => void (life === this.#generation && this.#out.push(effect)),
@@ -484,7 +487,7 @@ export class Coordinator {
     if (leader === null) return
     this.#lastLeaderTick = this.#tick
     if (this.#member?.kind === 'observer')
-      this.#report(this.#elections.observed(this.#nameOf(leader), this.witness?.term ?? 0))
+      this.#report(this.#elections.observed(this.#nameOf(leader), this.leaderPosition?.term ?? 0))
   }
 
   #lead(local: GroupMember): LeaderDuties {
@@ -553,7 +556,7 @@ export class Coordinator {
     if (move?.kind === 'fork') return this.#fork(`${this.#nameOf(move.gone)}, the only voter, is gone`)
     if (move?.kind === 'join') {
       this.#note('info', `joins part ${move.place.lineage.id.slice(0, 8)} of the swarm`)
-      this.#joining = new Joining(this.#parts, move.place, move.dormant, this.#parts.random)
+      this.#joining = new JoinProcess(this.#parts, move.place, move.dormant, this.#parts.random)
     } else if (move) {
       this.#note('info', 'founds the swarm')
       this.#create(foundingState(this.#parts, null, this.#parts.random))
@@ -574,7 +577,7 @@ export class Coordinator {
     this.#create(foundingState(this.#parts, local.whole, this.#parts.random))
   }
 
-  #stepJoin(joining: Joining): void {
+  #stepJoin(joining: JoinProcess): void {
     const next = joining.tick(this.#peers, this.#member)
     if (next) this.#out.push({ do: 'send', ...next })
     if (joining.isOver) this.#joining = null
@@ -668,11 +671,11 @@ export class Coordinator {
   }
 
   get #requestTarget() {
-    const { witness } = this
-    const leader = witness?.leader ?? this.leader
-    const lineage = this.#member?.lineage ?? witness?.lineage.id
+    const { leaderPosition } = this
+    const leader = leaderPosition?.leader ?? this.leader
+    const lineage = this.#member?.lineage ?? leaderPosition?.lineage.id
     if (lineage === undefined || leader === null) return null
-    return { lineage, leader, term: witness?.term ?? this.#member?.raft.term ?? 0 }
+    return { lineage, leader, term: leaderPosition?.term ?? this.#member?.raft.term ?? 0 }
   }
 
   #sendRequest(key: string, body: AskBody): boolean {

@@ -30,7 +30,7 @@ type Fetched = Extract<CoordinationMessage, { kind: 'fetched' }>
 interface GroupMemberParts {
   readonly life: number
   readonly timing: Timing
-  /** See `patienceOf`. */
+  /** See `electionDelayOf`. */
   readonly patience: (voters: readonly MemberId[], roster: SwarmState['roster']) => number
   readonly random: Random
   readonly emit: (effect: CoordinationEffect) => void

@@ -71,7 +71,7 @@ const JOIN_EVERY = 30
 const JOIN_TIMEOUT = 500
 
 /** Joins another history: as a new member, with the data that must not be lost. */
-export class Joining {
+export class JoinProcess {
   readonly #self: Self
   readonly #member: MemberId
   readonly #lineage: HistoryId
@@ -165,7 +165,7 @@ function isMoreUpToDate(a: GroupPosition, b: GroupPosition): boolean {
 }
 
 /** The state from which a recovery continues, as shown to the user. */
-export interface Recovered {
+export interface RecoveryPoint {
   /** Last entry of the log on this node's disk. */
   readonly applied: number
   readonly gone: readonly string[]
@@ -179,8 +179,9 @@ export function recovery(
   peers: Peers,
   nameOf: (member: MemberId) => string,
   leader: MemberId | null,
-): Result<Recovered> {
-  const refuse = (why: string, next: string): Result<Recovered> => failed(new SwarmError('SWARM_CONFLICT', why, next))
+): Result<RecoveryPoint> {
+  const refuse = (why: string, next: string): Result<RecoveryPoint> =>
+    failed(new SwarmError('SWARM_CONFLICT', why, next))
   if (!local)
     return refuse(
       'this node has no data to recover from',
@@ -223,7 +224,7 @@ const LEAVE_MAX = 300
 /** Retry interval: another change of the voters may be in progress. */
 const HAND_OVER_EVERY = 20
 
-export interface Left {
+export interface LeaveResult {
   /** The reason why leaving failed; null on success. */
   readonly why: string | null
 }
@@ -231,7 +232,7 @@ export interface Left {
 interface LeavingParts {
   readonly asks: LeaderRequests
   readonly random: Random
-  readonly done: Done<Left>
+  readonly done: Done<LeaveResult>
   /** Makes another node lead, if one can. */
   readonly handOver: () => unknown
   /** Why there is no leader. */
@@ -241,7 +242,7 @@ interface LeavingParts {
 }
 
 /** Removes this node permanently: hands over leadership, leaves the roster, and waits until it is not a voter. */
-export class Leaving {
+export class LeaveProcess {
   readonly #parts: LeavingParts
   #ticks = 0
   #asked = false

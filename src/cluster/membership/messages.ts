@@ -59,7 +59,7 @@ export const Ack = z.object({ kind: z.literal('ack'), ...digestFields, wall: mil
 export const Reach = z.object({ kind: z.literal('reach'), seq: count, target: node })
 
 /** The result of a ping-req. */
-export const Reached = z.object({ kind: z.literal('reached'), seq: count, answered: z.boolean() })
+export const PingReqResult = z.object({ kind: z.literal('reached'), seq: count, answered: z.boolean() })
 
 /** Gossip that does not wait for the next probe. */
 export const GossipUpdate = z.object({ kind: z.literal('rumour'), news })
@@ -67,5 +67,5 @@ export const GossipUpdate = z.object({ kind: z.literal('rumour'), news })
 /** Announces a graceful shutdown. */
 export const Goodbye = z.object({ kind: z.literal('goodbye') })
 
-export const membershipMessages = [Hello, Probe, Ack, Reach, Reached, GossipUpdate, Goodbye] as const
+export const membershipMessages = [Hello, Probe, Ack, Reach, PingReqResult, GossipUpdate, Goodbye] as const
 export type MembershipMessage = z.infer<(typeof membershipMessages)[number]>

@@ -8,13 +8,13 @@ import { ITEM_STATES } from '../../knowledge/trust/index.ts'
  */
 
 /** The type of a declared answer, deeply readonly. */
-export type Returned<Value> = unknown extends Value
+export type DeepReadonly<Value> = unknown extends Value
   ? Value
   : Value extends string | number | boolean | null | undefined
     ? Value
     : Value extends readonly (infer One)[]
-      ? readonly Returned<One>[]
-      : { readonly [Key in keyof Value]: Returned<Value[Key]> }
+      ? readonly DeepReadonly<One>[]
+      : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> }
 
 /** An array of objects with this shape. */
 export const list = <Shape extends z.core.$ZodLooseShape>(shape: Shape): z.ZodArray<z.ZodObject<Shape>> =>
@@ -60,7 +60,7 @@ export const Evidence = z.object({
     .describe('Reports of guests, which neither confirm nor remove an item.'),
   verified: millis.nullable().describe('The latest success with a checked exit code.'),
 })
-export type Evidence = Returned<z.output<typeof Evidence>>
+export type Evidence = DeepReadonly<z.output<typeof Evidence>>
 
 /** This node's judgement of an item. */
 export const ItemTrust = z.object({
@@ -71,7 +71,7 @@ export const ItemTrust = z.object({
   confirmed: z.boolean(),
   evidence: Evidence,
 })
-export type ItemTrust = Returned<z.output<typeof ItemTrust>>
+export type ItemTrust = DeepReadonly<z.output<typeof ItemTrust>>
 
 export const Fix = z.object({
   id: itemId,
@@ -107,7 +107,7 @@ export const Fix = z.object({
   /** Shortened to fit a token limit: only the text is always present. */
   evidence: Evidence.partial().required({ text: true }),
 })
-export type Fix = Returned<z.output<typeof Fix>>
+export type Fix = DeepReadonly<z.output<typeof Fix>>
 
 const limits = {
   receipt: z.string().nullable().describe('Use it to report an outcome; null if nothing was shown.'),
@@ -165,7 +165,7 @@ export const Answer = z.object({
   avoid: list({ item: itemId, tried: z.string(), evidence: z.string().nullable() }).optional(),
   ...limits,
 })
-export type Answer = Returned<z.output<typeof Answer>>
+export type Answer = DeepReadonly<z.output<typeof Answer>>
 
 const FoundGuide = Fix.omit({ solution: true, adapted: true, copies: true }).extend({
   goal: z.string(),
@@ -201,7 +201,7 @@ export const GuideAnswer = z.object({
     .describe('Steps written by a language model for a goal without a guide; no person has checked them.'),
   ...limits,
 })
-export type GuideAnswer = Returned<z.output<typeof GuideAnswer>>
+export type GuideAnswer = DeepReadonly<z.output<typeof GuideAnswer>>
 
 const redacted = list({ kind: z.string(), count }).describe('Secrets that were removed.')
 export const Shared = z.object({
@@ -217,7 +217,7 @@ export const Shared = z.object({
     .optional()
     .describe('Known fixes of the same problem.'),
 })
-export type Shared = Returned<z.output<typeof Shared>>
+export type Shared = DeepReadonly<z.output<typeof Shared>>
 
 /** Result of a change. */
 export const Changed = z.object({
@@ -238,7 +238,7 @@ export const Changed = z.object({
   /** A note for the author; null for most changes. */
   note: z.string().nullable(),
 })
-export type Changed = Returned<z.output<typeof Changed>>
+export type Changed = DeepReadonly<z.output<typeof Changed>>
 
 /** A version without its text. */
 export const VersionHead = z.object({
@@ -262,19 +262,19 @@ export const VersionHead = z.object({
   /** The version stays on this node. */
   private: z.boolean(),
 })
-export type VersionHead = Returned<z.output<typeof VersionHead>>
+export type VersionHead = DeepReadonly<z.output<typeof VersionHead>>
 
 /** Id of a node, or an owner with all their nodes. */
 export const Author = z.object({ author: z.string(), name: z.string().nullable() })
-export type Author = Returned<z.output<typeof Author>>
+export type Author = DeepReadonly<z.output<typeof Author>>
 
 /** A recorded outcome. `trust` is the item's verdict including that outcome. */
 export const Reported = z.object({ id: z.string(), item: itemId, result: z.string(), trust: ItemTrust })
-export type Reported = Returned<z.output<typeof Reported>>
+export type Reported = DeepReadonly<z.output<typeof Reported>>
 
 /** `name` null: the node is not in the roster any more. */
 export const Named = z.object({ id: nodeId, name: z.string().nullable() })
-export type Named = Returned<z.output<typeof Named>>
+export type Named = DeepReadonly<z.output<typeof Named>>
 const ConnectedMember = Named.extend({ connected: z.boolean() })
 
 /** The leadership as a node knows it. */
@@ -306,7 +306,7 @@ export const LeaderView = z.object({
   conflicts: list({ key: z.string(), kept: z.string().nullable(), lost: z.string().nullable() }),
   draining: z.array(Named),
 })
-export type LeaderView = Returned<z.output<typeof LeaderView>>
+export type LeaderView = DeepReadonly<z.output<typeof LeaderView>>
 
 export const SettingView = z.object({
   key: z.string(),
@@ -318,7 +318,7 @@ export const SettingView = z.object({
   /** True if read from this node's copy, which may be stale; otherwise the read is linearizable. */
   local: z.boolean(),
 })
-export type SettingView = Returned<z.output<typeof SettingView>>
+export type SettingView = DeepReadonly<z.output<typeof SettingView>>
 
 const adds = list({ name: z.string(), adds: z.number() })
 /** Describes how a text was read and matched. */
@@ -366,4 +366,4 @@ export const Explanation = z.object({
     starter: z.literal(true).optional().describe('Built into the program; further rules set its confidence.'),
   }).describe('Best first.'),
 })
-export type Explanation = Returned<z.output<typeof Explanation>>
+export type Explanation = DeepReadonly<z.output<typeof Explanation>>

@@ -5,7 +5,7 @@ export {
   keyAuditEvent,
   Keyring,
   type KeyView,
-  type Minted,
+  type NewApiKey,
   mintId,
   mintKey,
   readKeyId,

@@ -123,7 +123,7 @@ interface SameKey {
 }
 
 /** A new key: the only time its secret can be read. */
-export interface Minted {
+export interface NewApiKey {
   readonly key: string
   readonly view: KeyView
 }
@@ -183,7 +183,7 @@ export class Keyring {
   }
 
   /** Throws SWARM_CONFLICT when there are too many, and the errors of `save`. */
-  make(options: NewKey): Minted {
+  make(options: NewKey): NewApiKey {
     const { bytes } = this.#parts
     let id = mintId(bytes)
     while (this.#keys.some((key) => key.id === id)) id = mintId(bytes)
@@ -222,7 +222,7 @@ export class Keyring {
   }
 
   /** Gives the key a new secret; the old one stays valid for `graceMs`. The key's lifetime starts again. */
-  rotate(id: string, graceMs: number): Minted {
+  rotate(id: string, graceMs: number): NewApiKey {
     const now = this.#parts.clock.now()
     const record = this.#find(id)
     if (stateOf(record, now) !== 'valid')

@@ -4,7 +4,7 @@ import { type Contracts, count, list, replyShape, returns, time } from './contra
 import { Key, MemberStanding } from './shapes.ts'
 
 const OneKey = Key.extend({ schema: z.literal(1) })
-const Minted = OneKey.extend({
+const NewApiKey = OneKey.extend({
   key: z.string().nullable().describe('Shown only in this answer; null for a key of another node.'),
 })
 const PendingNode = replyShape({ node: z.string(), name: z.string() })
@@ -25,8 +25,8 @@ export const accessContracts = {
     { params: { name: 'Name of the folder.' }, errors: ['SWARM_NOT_FOUND'] },
   ),
   'GET /v1/keys': returns('List the API keys, without secrets.', { keys: z.array(Key) }),
-  'POST /v1/keys': returns('Create a key.', Minted, { statuses: [201], errors: ['SWARM_CONFLICT'] }),
-  'POST /v1/keys/:id/rotate': returns('Replace the secret of a key.', Minted, { errors: ['SWARM_CONFLICT'] }),
+  'POST /v1/keys': returns('Create a key.', NewApiKey, { statuses: [201], errors: ['SWARM_CONFLICT'] }),
+  'POST /v1/keys/:id/rotate': returns('Replace the secret of a key.', NewApiKey, { errors: ['SWARM_CONFLICT'] }),
   'DELETE /v1/keys/:id': returns('Revoke a key.', OneKey, { errors: ['SWARM_CONFLICT'] }),
   'POST /v1/session/tickets': returns(
     'Create a ticket with which a browser starts a session.',

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Returned } from '../../engine/answers/index.ts'
+import type { DeepReadonly } from '../../engine/answers/index.ts'
 import { accessContracts } from './access.ts'
 import type { Contract, TAGS } from './contract.ts'
 import { knowledgeContracts } from './knowledge.ts'
@@ -39,8 +39,8 @@ type ContractOf<Route> = {
 export type ReplyOf<Route extends string> =
   ContractOf<Route> extends { readonly answer: infer Answer }
     ? Answer extends z.ZodType
-      ? Returned<z.output<Answer>>
+      ? DeepReadonly<z.output<Answer>>
       : Answer extends z.core.$ZodLooseShape
-        ? Returned<z.output<z.ZodObject<Answer>>>
+        ? DeepReadonly<z.output<z.ZodObject<Answer>>>
         : never
     : never

@@ -121,7 +121,7 @@ const objectOf = (rows: readonly (readonly [string, string])[]): string =>
   `{${rows.map(([name, text]) => `${JSON.stringify(name)}:${text}`).join(',')}}`
 
 /** The caller of a live connection. */
-export interface Who {
+export interface Subscriber {
   /** Id of the client's key. */
   readonly key: string
   readonly isAdmin: boolean
@@ -163,7 +163,7 @@ export class Feed {
   }
 
   /** Returns the newest entries that this caller may see, oldest first; those after `since`. */
-  newest(topic: Topic, who: Who, countMax: number, since = 0): readonly Entry[] {
+  newest(topic: Topic, who: Subscriber, countMax: number, since = 0): readonly Entry[] {
     return this.#rings[topic].newest(countMax, (entry) => entry.seq > since && maySee(who, entry))
   }
 
@@ -198,5 +198,5 @@ export class Feed {
   }
 }
 
-export const maySee = ({ isAdmin, key }: Who, { by, isForAdmin: hidden }: Entry): boolean =>
+export const maySee = ({ isAdmin, key }: Subscriber, { by, isForAdmin: hidden }: Entry): boolean =>
   isAdmin || (!hidden && (by === undefined || by === key))

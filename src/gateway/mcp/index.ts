@@ -192,7 +192,7 @@ export const INSTRUCTIONS =
 const HANDSHAKE_VERSIONS = ['2024-11-05', '2025-03-26', '2025-06-18', '2025-11-25']
 const STATELESS_VERSIONS = ['2026-07-28']
 
-export interface Asked {
+export interface McpRequest {
   readonly method?: string
   readonly params?: {
     readonly protocolVersion?: unknown
@@ -201,7 +201,7 @@ export interface Asked {
 }
 
 /** Returns the result of a request that needs no node, undefined for all others. */
-export function resultWithoutNode({ method = '', params }: Asked, version: string): object | undefined {
+export function resultWithoutNode({ method = '', params }: McpRequest, version: string): object | undefined {
   const serverInfo = { name: SERVER_NAME, version }
   const isStateless = STATELESS_VERSIONS.includes(String(params?._meta?.['io.modelcontextprotocol/protocolVersion']))
   const complete = {

@@ -93,7 +93,7 @@ export type AuditEffect =
   | { readonly do: 'sum'; readonly summing: AuditSumming }
   | { readonly do: 'verdict'; readonly peer: NodeId; readonly verdict: AuditVerdict }
 
-interface Own {
+interface OwnAudit {
   readonly peer: NodeId
   readonly id: number
   readonly summing: AuditSumming
@@ -112,7 +112,7 @@ interface AuditsParts {
 export class Audits {
   readonly #parts: AuditsParts
   readonly #answered = new Map<NodeId, number>()
-  #own: Own | undefined
+  #own: OwnAudit | undefined
   #asked: { readonly from: NodeId; readonly id: number; readonly summing: AuditSumming } | undefined
   #tick = 0
   /** The first audit comes at a random time of the day, so that nodes started together do not all read at once. */
@@ -194,7 +194,7 @@ export class Audits {
     return sumNext(summing)
   }
 
-  #judge(own: Own): readonly AuditEffect[] {
+  #judge(own: OwnAudit): readonly AuditEffect[] {
     if (!own.mine || !own.theirs) return []
     this.#own = undefined
     return [{ do: 'verdict', peer: own.peer, verdict: judgeAudit(own.mine, own.theirs) }]

@@ -94,7 +94,7 @@ export interface ElementPage {
  * in order. So a revision written meanwhile arrives with a later page if it sorts after this position, and must be
  * added at once otherwise.
  */
-export class Filling {
+export class SketchLoader {
   #isDone = false
   #after: Elements | undefined
 

@@ -5,14 +5,14 @@ import {
   elementOf,
   type ElementPage,
   type Elements,
-  Filling,
+  SketchLoader,
   fromBase85,
   type StoreCall,
 } from './element.ts'
 import type { ReconcileMessage } from './messages.ts'
 import { type AnswerEffect, Answerer } from './answerer.ts'
 import { type AuditEffect, Audits, type AuditSumming } from './audit.ts'
-import { type CompareEffect, Comparing } from './comparing.ts'
+import { type CompareEffect, Initiator } from './initiator.ts'
 import { type Salt, Sketch } from './sketch.ts'
 import { Schedule } from './schedule.ts'
 import { Wants } from './wants.ts'
@@ -69,9 +69,9 @@ export class Reconciler {
   readonly #sketch: Sketch
   readonly #answerer: Answerer
   readonly #schedule: Schedule
-  readonly #filling = new Filling()
+  readonly #filling = new SketchLoader()
   readonly #wants = new Wants()
-  readonly #comparing: Comparing
+  readonly #comparing: Initiator
   readonly #audits: Audits
   /** Callbacks for the store's answers, by token. They get undefined when the store failed. */
   readonly #callers = new Map<number, (value: unknown) => void>()
@@ -89,7 +89,7 @@ export class Reconciler {
     this.#answerer = new Answerer(this.#sketch)
     this.#schedule = new Schedule(parts.self)
     const { salt, secret } = parts
-    this.#comparing = new Comparing({
+    this.#comparing = new Initiator({
       salt,
       secret,
       sketch: this.#sketch,

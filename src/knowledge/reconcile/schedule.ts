@@ -15,8 +15,8 @@ const BUSY_TICKS = 300
 const BACKOFF_TICKS = 100
 
 /** Methods of comparing. Each costs more than the one before, and is harder to deceive. */
-const WAYS = ['sketch', 'buckets', 'list'] as const
-export type Way = (typeof WAYS)[number]
+const METHODS = ['sketch', 'buckets', 'list'] as const
+export type ReconcileMethod = (typeof METHODS)[number]
 
 interface Peer {
   /** True when the digests were equal at the last heartbeat; undefined before the first. */
@@ -39,7 +39,7 @@ interface Peer {
 
 export interface Plan {
   readonly peer: NodeId
-  readonly by: Way
+  readonly by: ReconcileMethod
   /** 0, unless an earlier session got further. */
   readonly bucket: number
 }
@@ -112,7 +112,7 @@ export class Schedule {
     const [first] = due.sort(([, a], [, b]) => a.ended - b.ended)
     if (!first) return undefined
     const [peer, { bucket, way }] = first
-    return { peer, by: bucket > 0 && way === 0 ? 'buckets' : (WAYS[way] ?? 'list'), bucket }
+    return { peer, by: bucket > 0 && way === 0 ? 'buckets' : (METHODS[way] ?? 'list'), bucket }
   }
 
   /** Records the end of a session that found this many differences. */
@@ -132,8 +132,8 @@ export class Schedule {
     }
     // Nothing was found although the digests differ: crafted elements deceived this method.
     const fruitless = end.kind === 'done' && found === 0 && stillDiffers
-    peer.notBefore = this.#tick + (fruitless && WAYS[peer.way] === 'list' ? PERIOD_TICKS : this.#pause(end, peer))
-    if (fruitless) peer.way = Math.min(peer.way + 1, WAYS.length - 1)
+    peer.notBefore = this.#tick + (fruitless && METHODS[peer.way] === 'list' ? PERIOD_TICKS : this.#pause(end, peer))
+    if (fruitless) peer.way = Math.min(peer.way + 1, METHODS.length - 1)
   }
 
   #pause(end: SessionEnd, { failures, stuck }: Peer): number {

@@ -1,6 +1,6 @@
 import { isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
 import { millisOf } from '../index.ts'
-import type { Decided, Ledger, Report, Withdrawal } from './ledger.ts'
+import type { DecisionRecord, Ledger, Report, Withdrawal } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
 
 export interface AuthorsParts {
@@ -20,7 +20,7 @@ interface Cache {
   readonly facts: Map<NodeId, AuthorFact>
   readonly standings: Map<NodeId, Standing>
   /** The newest decision on each node, and on each token. */
-  admitted: ReadonlyMap<string, Decided> | undefined
+  admitted: ReadonlyMap<string, DecisionRecord> | undefined
   blocked: ReadonlySet<string> | undefined
   withdrawals: ReadonlyMap<string, readonly Withdrawal[]> | undefined
 }
@@ -154,10 +154,10 @@ export class Authors {
   }
 
   /** Replays the decisions in order; each counts if its author was not a guest at that time. */
-  #admitted(now: number): ReadonlyMap<string, Decided> {
+  #admitted(now: number): ReadonlyMap<string, DecisionRecord> {
     const cache = this.#cached(now)
     if (cache.admitted) return cache.admitted
-    const admitted = new Map<string, Decided>()
+    const admitted = new Map<string, DecisionRecord>()
     for (const decision of this.#parts.ledger.admissions)
       if (this.#mayHaveDecided(decision, now) && this.#guestSince(admitted, decision.by, now) === undefined)
         admitted.set(decision.about, decision)
@@ -165,7 +165,12 @@ export class Authors {
     return admitted
   }
 
-  #guestSince(admitted: ReadonlyMap<string, Decided>, node: NodeId, now: number, hosts = 0): number | undefined {
+  #guestSince(
+    admitted: ReadonlyMap<string, DecisionRecord>,
+    node: NodeId,
+    now: number,
+    hosts = 0,
+  ): number | undefined {
     const decided = admitted.get(node)
     // A token for guests makes a guest even when its decision arrives later than the node that used it.
     const byToken = decided?.ticket !== undefined && admitted.get(decided.ticket)?.decide === 'guest'
@@ -177,7 +182,7 @@ export class Authors {
     return since !== undefined && entered >= since - ADMITTED_SLACK_MS ? entered : undefined
   }
 
-  #mayHaveDecided({ by, hlc }: Decided, now: number): boolean {
+  #mayHaveDecided({ by, hlc }: DecisionRecord, now: number): boolean {
     const { admitted, mayAdmit, revoked = Infinity, standing } = this.fact(by, now)
     const at = millisOf(hlc)
     return mayAdmit && standing !== 'stranger' && at >= admitted && at < revoked

@@ -2,7 +2,7 @@ import type { ItemId } from '../../common/index.ts'
 import type { Claim } from '../index.ts'
 
 /** The newest version of an item by one node. */
-export interface Writing extends Claim {
+export interface AuthorClaim extends Claim {
   /** Stamp of the first version of the item by that node. */
   readonly first: number
 }
@@ -20,7 +20,7 @@ const ROW = 4
  */
 export class Claims {
   /** Per item: the offset of its row in `#rows`, or its writings if a row cannot hold them. */
-  readonly #items = new Map<ItemId, number | readonly Writing[]>()
+  readonly #items = new Map<ItemId, number | readonly AuthorClaim[]>()
   readonly #rows: number[] = []
   readonly #writers: Writer[] = []
   readonly #writerAt = new Map<string, number>()
@@ -29,7 +29,7 @@ export class Claims {
     return this.#items.keys()
   }
 
-  get(item: ItemId): readonly Writing[] {
+  get(item: ItemId): readonly AuthorClaim[] {
     const held = this.#items.get(item) ?? []
     if (typeof held !== 'number') return held
     const [writer = 0, seq = 0, hlc = 0, first = 0] = this.#rows.slice(held, held + ROW)
@@ -37,7 +37,7 @@ export class Claims {
     return [{ item, origin, seq, hlc, priority, deleted, name, derived: NO_SOURCES, first }]
   }
 
-  set(item: ItemId, writings: readonly Writing[]): void {
+  set(item: ItemId, writings: readonly AuthorClaim[]): void {
     const [only] = writings
     const held = this.#items.get(item) ?? this.#rows.length
     if (!only || writings.length > 1 || only.derived.length > 0 || typeof held !== 'number') {

@@ -5,7 +5,7 @@ export { type AuthorFact, type AuthorFacts, CONFIRMED_MIN, SHOWN_MIN, type Stand
 export {
   errorsTried,
   itemsWithErrors,
-  type MetError,
+  type TriedError,
   type PeopleHelped,
   peopleHelped,
   type TriedErrors,

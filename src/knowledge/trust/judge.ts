@@ -3,8 +3,8 @@ import { CONFIRMED_MIN, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
 import { type Count, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
-import type { Writing } from './claims.ts'
-import { type Decided, HOUR_WRITES_MAX, type Ledger } from './ledger.ts'
+import type { AuthorClaim } from './claims.ts'
+import { type DecisionRecord, HOUR_WRITES_MAX, type Ledger } from './ledger.ts'
 
 export interface Bounds {
   readonly low: number
@@ -152,7 +152,7 @@ export class Judge {
    * Returns the current version of an item: the newest, as in the store, without those whose author is blocked,
    * withdrawn or revoked, or is a guest who changed another node's item.
    */
-  standingClaim(item: ItemId, now: number): Writing | undefined {
+  standingClaim(item: ItemId, now: number): AuthorClaim | undefined {
     const all = this.ledger.claims(item)
     if (all.length < 2) return all[0]
     const allowed = all.filter((one) => !this.authors.isShutOut(this.authors.of(one), now))
@@ -163,7 +163,7 @@ export class Judge {
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */
-  #lineage(claim: Writing, now: number): Lineage {
+  #lineage(claim: AuthorClaim, now: number): Lineage {
     const seen = new Set<ItemId>([claim.item])
     const queue = [claim]
     let least: Standing = 'local'
@@ -190,7 +190,7 @@ export class Judge {
   }
 
   /** The result for one claim, without its sources. */
-  #held(claim: Writing, now: number): Lineage {
+  #held(claim: AuthorClaim, now: number): Lineage {
     const node = this.authors.of(claim)
     const standing = this.authors.standing(node, now)
     const lineage = (state: ItemState, why: string): Lineage => ({ standing, held: { state, why } })
@@ -235,17 +235,19 @@ export class Judge {
   }
 
   /** The newest decision of this node's owner. */
-  #decided(item: ItemId, now: number): Decided['decide'] | undefined {
+  #decided(item: ItemId, now: number): DecisionRecord['decide'] | undefined {
     return this.ledger
       .decisionsOn(item)
       .filter(({ by }) => this.authors.isOwn(by, now))
-      .reduce<Decided | undefined>((newest, one) => (newest && newest.hlc >= one.hlc ? newest : one), undefined)
-      ?.decide
+      .reduce<DecisionRecord | undefined>(
+        (newest, one) => (newest && newest.hlc >= one.hlc ? newest : one),
+        undefined,
+      )?.decide
   }
 }
 
-export const newestOf = (claims: readonly Writing[]): Writing | undefined =>
-  claims.reduce<Writing | undefined>((best, claim) => (best && isNewer(best, claim) ? best : claim), undefined)
+export const newestOf = (claims: readonly AuthorClaim[]): AuthorClaim | undefined =>
+  claims.reduce<AuthorClaim | undefined>((best, claim) => (best && isNewer(best, claim) ? best : claim), undefined)
 
 const people = (count: number): string => (count === 1 ? 'one person' : `${count} people`)
 const times = (count: number): string => (count === 1 ? 'once' : `${count} times`)

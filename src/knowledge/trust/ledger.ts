@@ -10,7 +10,7 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
-import { Claims, type Writing } from './claims.ts'
+import { Claims, type AuthorClaim } from './claims.ts'
 
 /** One counted report. */
 export interface Report {
@@ -77,7 +77,7 @@ export interface Withdrawal {
   readonly reason?: string | undefined
 }
 
-export interface Decided {
+export interface DecisionRecord {
   readonly by: NodeId
   readonly hlc: number
   readonly id: RecordId
@@ -108,8 +108,8 @@ export class Ledger {
   readonly #contested = new Set<ItemId>()
   readonly #cards = new Map<NodeId, { readonly hlc: number; readonly certificate: string }>()
   readonly #withdrawals = new Map<NodeId, Map<RecordId, Withdrawal>>()
-  readonly #decisions = new Map<NodeId, Map<string, Decided>>()
-  readonly #admissions = new Map<NodeId, Map<RecordId, Decided>>()
+  readonly #decisions = new Map<NodeId, Map<string, DecisionRecord>>()
+  readonly #admissions = new Map<NodeId, Map<RecordId, DecisionRecord>>()
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
   readonly #writes = new Map<NodeId, Map<number, Set<ItemId>>>()
@@ -143,7 +143,7 @@ export class Ledger {
   }
 
   /** The newest version by each node that wrote one. */
-  claims(item: ItemId): readonly Writing[] {
+  claims(item: ItemId): readonly AuthorClaim[] {
     return this.#claims.get(item)
   }
   get items(): Iterable<ItemId> {
@@ -171,17 +171,17 @@ export class Ledger {
     return [...this.#withdrawals.values()].flatMap((one) => [...one.values()])
   }
   /** Blocks and reviews: the newest of each node on each topic. */
-  get decisions(): Iterable<Decided> {
+  get decisions(): Iterable<DecisionRecord> {
     return [...this.#decisions.values()].flatMap((one) => [...one.values()])
   }
   /** All decisions on guests, in the order in which they take effect. */
-  get admissions(): readonly Decided[] {
+  get admissions(): readonly DecisionRecord[] {
     const all = [...this.#admissions.values()].flatMap((one) => [...one.values()])
     return all.sort((a, b) => a.since - b.since || a.hlc - b.hlc || (a.id < b.id ? -1 : 1))
   }
 
   /** Decisions about one item: the newest of each node. */
-  decisionsOn(item: ItemId): readonly Decided[] {
+  decisionsOn(item: ItemId): readonly DecisionRecord[] {
     return [...this.#decisions.values()].flatMap((one) => one.get(`${TOPIC.accept} ${item}`) ?? [])
   }
 

@@ -5,7 +5,7 @@ import type { Ledger, Report } from './ledger.ts'
 import type { Judge } from './judge.ts'
 
 /** An error that an item was tried against, without anything that identifies the person who encountered it. */
-export type MetError = NonNullable<Outcome['met']>
+export type TriedError = NonNullable<Outcome['met']>
 
 /** Errors returned per item, for each of `helped` and `failed`. */
 const MET_MAX = 12
@@ -19,8 +19,8 @@ interface Vote {
 
 /** Errors that an item was tried against, those that most owners agree on first. */
 export interface TriedErrors {
-  readonly helped: readonly MetError[]
-  readonly failed: readonly MetError[]
+  readonly helped: readonly TriedError[]
+  readonly failed: readonly TriedError[]
 }
 
 /**
@@ -28,7 +28,7 @@ export interface TriedErrors {
  * could attach an item to any error. The last report of each owner on an error counts, and the majority of owners decides.
  */
 export function errorsTried(authors: Authors, item: ItemId, now: number): TriedErrors {
-  const errors = new Map<string, { readonly met: MetError; readonly votes: Map<string, Vote> }>()
+  const errors = new Map<string, { readonly met: TriedError; readonly votes: Map<string, Vote> }>()
   for (const { met, ...vote } of votesOn(authors, item, now)) {
     if (!met) continue
     const key = JSON.stringify([met.tool, met.code, met.template, met.names])
@@ -36,7 +36,7 @@ export function errorsTried(authors: Authors, item: ItemId, now: number): TriedE
     errors.set(key, one)
     keepLast(one.votes, vote)
   }
-  const judgedAs = (helped: boolean): readonly MetError[] =>
+  const judgedAs = (helped: boolean): readonly TriedError[] =>
     [...errors]
       .map(([key, { met, votes }]) => {
         const same = [...votes.values()].filter((one) => one.helped === helped)

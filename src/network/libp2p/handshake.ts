@@ -52,24 +52,24 @@ export const memberHandshake =
         await write(frames, { member: gate.shown() }, options)
         const message = await read(frames, options)
         if (typeof message['no'] === 'string')
-          throw new Refused(`it refused this node: ${message['no'].slice(0, 200)}`)
+          throw new HandshakeRefusal(`it refused this node: ${message['no'].slice(0, 200)}`)
         const why =
           typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
-        if (why !== null) throw new Refused(`this node refused it: ${why}`)
+        if (why !== null) throw new HandshakeRefusal(`this node refused it: ${why}`)
       },
       async inbound(frames, peer, from, options) {
         const message = await read(frames, options)
         if (typeof message['knock'] === 'string') {
-          const answer = await gate.knock(peer, from, message['knock'])
+          const answer = await gate.handleJoinRequest(peer, from, message['knock'])
           await writeFinal(frames, { answer }, options)
-          throw new Refused('it asked to join')
+          throw new HandshakeRefusal('it asked to join')
         }
         const why =
           typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
         if (why === null) return write(frames, { member: gate.shown() }, options)
         events.refused(peer, from, why)
         await writeFinal(frames, { no: why }, options)
-        throw new Refused(why)
+        throw new HandshakeRefusal(why)
       },
       ended: (from) => events.inboundOver(from),
     })
@@ -83,16 +83,16 @@ export const joinHandshake =
         await write(frames, { knock: request }, options)
         const message = await read(frames, options)
         if (typeof message['answer'] === 'string') answered(peer, message['answer'])
-        throw new Refused('it answered')
+        throw new HandshakeRefusal('it answered')
       },
       inbound: async () => {
-        throw new Refused('this node accepts no join requests')
+        throw new HandshakeRefusal('this node accepts no join requests')
       },
       ended: () => {},
     })
 
 /** Aborts a handshake; the message gives the reason. */
-class Refused extends Error {
+class HandshakeRefusal extends Error {
   override name = 'Refused'
 }
 
@@ -144,7 +144,7 @@ const write = (frames: Frames, message: object, options: Options): Promise<void>
 async function read(frames: Frames, options: Options): Promise<Record<string, unknown>> {
   const frame = await frames.read(options)
   const message: unknown = JSON.parse(decoder.decode(frame.subarray()))
-  if (!isObject(message)) throw new Refused('it sent an invalid message')
+  if (!isObject(message)) throw new HandshakeRefusal('it sent an invalid message')
   return message
 }
 

@@ -45,7 +45,7 @@ interface LinksParts {
   failed(peer: NodeId, why: string): void
 }
 
-interface Held {
+interface PeerLink {
   readonly link: Link
   readonly id: string
   greeted: boolean
@@ -62,7 +62,7 @@ export class Links {
   /** All open connections, by libp2p's id. */
   readonly #links = new Map<string, Link>()
   /** The current connection of each peer. */
-  readonly #held = new Map<NodeId, Held>()
+  readonly #held = new Map<NodeId, PeerLink>()
   /** The last established link with a peer that was lost. */
   readonly #lost = new BoundedMap<NodeId, string>(LOST_MAX)
   readonly #stopTicks: () => void
@@ -205,8 +205,8 @@ export class Links {
     link.greet({ v: WIRE_VERSION, link: id, boot: this.#boot, after: this.#lost.get(link.peer) ?? '' })
   }
 
-  #hold(link: Link, id: string): Held {
-    const held: Held = { link, id, greeted: false, up: false, heard: false, cancel: () => {} }
+  #hold(link: Link, id: string): PeerLink {
+    const held: PeerLink = { link, id, greeted: false, up: false, heard: false, cancel: () => {} }
     this.#held.set(link.peer, held)
     return held
   }
@@ -239,7 +239,7 @@ export class Links {
     this.#drop(link, `the machine at ${there} runs with the same node key: a copied state directory`)
   }
 
-  #established(held: Held): void {
+  #established(held: PeerLink): void {
     held.greeted = true
     held.cancel = this.#parts.timers.after(GOSSIP_MS_MAX, () => this.#up(held))
     if (!this.#parts.subscribed(held.link.peer)) return
@@ -254,11 +254,11 @@ export class Links {
     this.#upIfReady(held)
   }
 
-  #upIfReady(held: Held): void {
+  #upIfReady(held: PeerLink): void {
     if (held.greeted && held.heard && this.#parts.subscribed(held.link.peer)) this.#up(held)
   }
 
-  #up(held: Held): void {
+  #up(held: PeerLink): void {
     held.cancel()
     if (held.up || this.#held.get(held.link.peer) !== held) return
     held.up = true

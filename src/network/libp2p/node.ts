@@ -27,7 +27,7 @@ import { type Relays, relayService } from './relay.ts'
 import { type HandshakeEvents, memberHandshake } from './handshake.ts'
 import type { Libp2pTransportOptions } from './options.ts'
 import { type NodeId, nodeId, RecentMap } from '../../common/index.ts'
-import type { Listening } from './ports.ts'
+import type { ListenAddresses } from './ports.ts'
 
 /** Prefix of every protocol name, so that public libp2p nodes have none in common with this swarm. */
 const PREFIX = 'mcp-swarm'
@@ -48,7 +48,7 @@ export type Node = Libp2p<{ pubsub: GossipSub }>
 export interface NodeParts {
   readonly options: Libp2pTransportOptions
   readonly secrets: SwarmSecrets
-  readonly listening: Listening
+  readonly listening: ListenAddresses
   readonly store: LevelDatastore | undefined
   readonly limiter: HandshakeLimiter
   readonly relays: Relays
@@ -206,7 +206,7 @@ function forwardPeers(parts: NodeParts, source: 'mdns' | 'dht', discovery: PeerD
   return discovery
 }
 
-function listenAddresses({ hosts, port }: Listening, websocketPort: number | undefined): string[] {
+function listenAddresses({ hosts, port }: ListenAddresses, websocketPort: number | undefined): string[] {
   const families = hosts.map((host) => `/${host.includes(':') ? 'ip6' : 'ip4'}/${host}/tcp/`)
   return [
     ...families.map((family) => `${family}${port}`),

@@ -4,7 +4,7 @@ import { SwarmError } from '../../common/index.ts'
 /** Attempts to find a port that is free on every host. */
 const TRIES_MAX = 20
 
-export interface Listening {
+export interface ListenAddresses {
   /** The hosts that this machine has. */
   readonly hosts: readonly string[]
   readonly port: number
@@ -14,7 +14,11 @@ export interface Listening {
  * Chooses the port to listen on, because libp2p starts without a listener and without an error when a port is busy.
  * Throws SWARM_PORT_IN_USE when `fixed` and busy, SWARM_BAD_CONFIG when this machine has none of the hosts.
  */
-export async function pickPort(hosts: readonly string[], preferred: number, fixed: boolean): Promise<Listening> {
+export async function pickPort(
+  hosts: readonly string[],
+  preferred: number,
+  fixed: boolean,
+): Promise<ListenAddresses> {
   for (let port = preferred, tries = 0; tries < TRIES_MAX; port = 0, tries++) {
     // oxlint-disable-next-line no-await-in-loop -- the next attempt depends on this one
     const picked = await tryPort(hosts, port)
@@ -31,7 +35,7 @@ export const portInUse = (port: number): SwarmError =>
     'Choose another with --swarm-port, or omit it to use a free one.',
   )
 
-async function tryPort(hosts: readonly string[], wanted: number): Promise<Listening | 'busy'> {
+async function tryPort(hosts: readonly string[], wanted: number): Promise<ListenAddresses | 'busy'> {
   let port = wanted
   const there: string[] = []
   for (const host of hosts) {

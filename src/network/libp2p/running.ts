@@ -17,7 +17,7 @@ import { createNode, type Node } from './node.ts'
 import type { Libp2pTransportOptions } from './options.ts'
 import { openPeerStore } from './peer-store.ts'
 import { directAddresses, relayIn, Relays } from './relay.ts'
-import { type Listening, pickPort, portInUse } from './ports.ts'
+import { type ListenAddresses, pickPort, portInUse } from './ports.ts'
 import { StreamLimit } from './stream-limit.ts'
 import { Sources } from './sources.ts'
 
@@ -32,7 +32,7 @@ const STOP_MS_MAX = 2_500
 const REFUSALS_REPORTED_MAX = 256
 
 /** Everything that exists between start and stop. */
-export type Running = Awaited<ReturnType<typeof run>>
+export type RunningTransport = Awaited<ReturnType<typeof run>>
 
 /** Creates all parts and starts them in order: listeners first, announcements last. */
 export async function run(options: Libp2pTransportOptions, events: TransportEvents) {
@@ -218,7 +218,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
           }),
           connected: (peer) => directTo(peer) !== undefined,
           looks: options.looks,
-          unknownSwarm: (stranger) => events.stranger?.(stranger),
+          unknownSwarm: (swarm) => events.unknownSwarm?.(swarm),
           seen: (peer, found) => dialler.seen('beacon', peer, found),
           copied(host) {
             if (copies.found(self, [host]))
@@ -263,7 +263,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
  * libp2p starts without a listener and reports nothing. On a host with IPv6 disabled no address may appear although
  * the listener works, so IPv6 only counts where there is no IPv4.
  */
-function listensOn(node: Node, { hosts, port }: Listening): boolean {
+function listensOn(node: Node, { hosts, port }: ListenAddresses): boolean {
   const family = hosts.some((host) => !host.includes(':')) ? '/ip4/' : '/ip6/'
   return node.getMultiaddrs().some((address) => {
     const text = address.toString()

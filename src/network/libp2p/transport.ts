@@ -11,7 +11,7 @@ import {
 import { parseJoins } from './dialler.ts'
 import type { Libp2pTransportOptions } from './options.ts'
 import { directAddresses, relayIn } from './relay.ts'
-import { run, type Running } from './running.ts'
+import { run, type RunningTransport } from './running.ts'
 import { mdnsReport } from './sources.ts'
 
 /** Peers in a report. */
@@ -25,11 +25,11 @@ const REPORTED_MAX = 1_000
 export function createLibp2pTransport(options: Libp2pTransportOptions): Transport {
   const { self } = options.key
   parseJoins(options.join ?? [])
-  let running: Running | undefined
-  let starting: Promise<Running> | undefined
+  let running: RunningTransport | undefined
+  let starting: Promise<RunningTransport> | undefined
   let stopping: Promise<void> | undefined
   /** Undefined before the start, and after `stop` was called. */
-  const live = (): Running | undefined => (stopping === undefined ? running : undefined)
+  const live = (): RunningTransport | undefined => (stopping === undefined ? running : undefined)
 
   /** Suppresses events after `stop` was called. */
   function untilStopped(events: TransportEvents): TransportEvents {
@@ -39,7 +39,7 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
       down: (peer, why) => open() && events.down(peer, why),
       frame: (peer, frame) => open() && events.frame(peer, frame),
       refused: (peer) => open() && events.refused?.(peer),
-      stranger: (stranger) => open() && events.stranger?.(stranger),
+      unknownSwarm: (swarm) => open() && events.unknownSwarm?.(swarm),
       note: (level, text) => open() && events.note(level, text),
     }
   }
@@ -72,7 +72,10 @@ export function createLibp2pTransport(options: Libp2pTransportOptions): Transpor
 }
 
 /** If two nodes choose the same free port at once, one fails to listen and takes another port. */
-async function runWithPortFallback(options: Libp2pTransportOptions, events: TransportEvents): Promise<Running> {
+async function runWithPortFallback(
+  options: Libp2pTransportOptions,
+  events: TransportEvents,
+): Promise<RunningTransport> {
   try {
     return await run(options, events)
   } catch (thrown) {
@@ -82,7 +85,10 @@ async function runWithPortFallback(options: Libp2pTransportOptions, events: Tran
   }
 }
 
-async function report(options: Libp2pTransportOptions, running: Running | undefined): Promise<TransportReport> {
+async function report(
+  options: Libp2pTransportOptions,
+  running: RunningTransport | undefined,
+): Promise<TransportReport> {
   if (running === undefined) return { listening: [], discovery: [], peers: [] }
   const { node, sources, registry, beacon, dialler } = running
   const off = (source: string, how: string): DiscoveryReport => discovery(source, 0, `disabled (${how})`)
@@ -105,7 +111,7 @@ async function report(options: Libp2pTransportOptions, running: Running | undefi
   }
 }
 
-function peerReports(options: Libp2pTransportOptions, running: Running): PeerReport[] {
+function peerReports(options: Libp2pTransportOptions, running: RunningTransport): PeerReport[] {
   const { links, book, dialler } = running
   const ids = new Set([...links.peers(), ...book.peers()])
   ids.delete(options.key.self)

@@ -30,7 +30,7 @@ export const ROOT: Head = { seq: 0, hash: '0'.repeat(64) }
 /** Greatest length of one field; more belongs in the node's log. UTF-16 units. */
 const FIELD_MAX = 400
 
-interface Linked {
+interface ChainedEntry {
   readonly seq: number
   readonly prev: string
   readonly entry: AuditEntry
@@ -56,11 +56,11 @@ export function link(head: Head, auditEvent: AuditEvent, at: string): { readonly
 const body = (seq: number, prev: string, { action, actor, at, detail, subject }: AuditEntry): string =>
   JSON.stringify({ seq, prev, at, action, actor, subject, ...(detail === undefined ? {} : { detail }) })
 
-const render = ({ entry, hash, prev, seq }: Linked): string =>
+const render = ({ entry, hash, prev, seq }: ChainedEntry): string =>
   `${body(seq, prev, entry).slice(0, -1)},"hash":"${hash}"}`
 
 /** Returns undefined for a line that this program did not write in this form. */
-export function parseLine(line: string): Linked | undefined {
+export function parseLine(line: string): ChainedEntry | undefined {
   const read = readJson(line)
   if (!isObject(read)) return undefined
   const { action, actor, at, detail, hash, prev, seq, subject } = read
@@ -78,7 +78,7 @@ const isText = (value: unknown): value is string => typeof value === 'string'
  * Returns why the line does not continue the chain, or undefined when it does. `before` is undefined for the oldest
  * kept line.
  */
-export function faultOf(linked: Linked, before: Head | undefined): string | undefined {
+export function faultOf(linked: ChainedEntry, before: Head | undefined): string | undefined {
   if (sha256(body(linked.seq, linked.prev, linked.entry)) !== linked.hash) return 'was changed: its hash does not fit'
   if (before === undefined) return undefined
   if (linked.seq !== before.seq + 1) return `has number ${linked.seq} after ${before.seq}`

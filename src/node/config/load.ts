@@ -17,14 +17,14 @@ export interface Source {
   readonly settings: Settings
 }
 
-export interface Loaded {
+export interface LoadedConfig {
   readonly config: Readonly<Config>
   /** The origin of each setting that is not a default: `discovery.mdns` → `user`. */
   readonly origins: ReadonlyMap<string, string>
 }
 
 /** One setting as shown to a person. */
-export interface Shown {
+export interface ShownSetting {
   readonly key: string
   /** `(set)` for a secret, null without a value. */
   readonly value: unknown
@@ -36,7 +36,7 @@ export interface Shown {
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
 
 /** Returns every setting with its value and origin, without secrets. */
-export function shownSettings({ config, origins }: Loaded): readonly Shown[] {
+export function shownSettings({ config, origins }: LoadedConfig): readonly ShownSetting[] {
   return [...LEAVES].map(([key, { description: meaning = '' }]) => {
     const [group = '', leaf] = key.split('.')
     const at = (config as Settings)[group]
@@ -56,14 +56,14 @@ function withoutPassword(text: string): string {
   return url.password === '' && url.search === '' ? text : url.href.replaceAll('%28set%29', '(set)')
 }
 
-/** The origin of flags in `Shown`. */
+/** The origin of flags in `ShownSetting`. */
 export const COMMAND_LINE = 'the command line'
 
 /**
  * Merges the sources, strongest first, validates the result, and freezes it. Throws SWARM_BAD_CONFIG, or SWARM_USAGE
  * for a flag.
  */
-export function loadConfig(sources: readonly Source[]): Loaded {
+export function loadConfig(sources: readonly Source[]): LoadedConfig {
   const merged: Record<string, unknown> = {}
   const origins = new Map<string, string>()
   for (const source of sources)

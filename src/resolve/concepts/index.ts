@@ -160,9 +160,9 @@ export const stop: ReadonlySet<string> = new Set(STOP)
 export const actionWords: ReadonlySet<string> = new Set(ACTION_WORDS)
 export const common: ReadonlySet<string> = new Set(COMMON)
 export const against: ReadonlySet<string> = new Set(AGAINST)
-export const spelt: ReadonlyMap<string, string> = new Map(Object.entries(SPELT))
+export const aliases: ReadonlyMap<string, string> = new Map(Object.entries(SPELT))
 
-const TECHNOLOGIES = new Set([...RIVALS.split(/[\s|]+/), ...spelt.keys()])
+const TECHNOLOGIES = new Set([...RIVALS.split(/[\s|]+/), ...aliases.keys()])
 /** Returns true for the name of a language, framework or tool that decides between guides: `react`, `pg`. */
 export const isTechnology = (name: string): boolean => TECHNOLOGIES.has(name.toLowerCase())
 

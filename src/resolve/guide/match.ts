@@ -86,7 +86,7 @@ const WEIGHTS = {
   contrary: -5,
 } as const
 
-interface Judged {
+interface GuideScore {
   readonly confidence: number
   readonly missing: readonly Word[]
   readonly shared: readonly Word[]
@@ -98,7 +98,7 @@ interface Judged {
   readonly isSame: boolean
 }
 
-interface Offered {
+interface GuideCandidate {
   readonly id: ItemId
   readonly item: Item
   /** Other names of its goal. */
@@ -108,7 +108,7 @@ interface Offered {
 const sigmoid = (x: number): number => 1 / (1 + Math.exp(-x))
 
 /** Returns the guides that lead to the goal, best first. */
-export function match(goal: ReadGoal, guides: readonly Offered[], similarMin = SIMILAR_MIN): readonly Match[] {
+export function match(goal: ReadGoal, guides: readonly GuideCandidate[], similarMin = SIMILAR_MIN): readonly Match[] {
   const found = guides
     .filter(({ item }) => item.kind === 'guide')
     .map(({ also, id, item }) => ({ id, judged: judge(goal, item, also) }))
@@ -168,7 +168,7 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
   return words
 }
 
-function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): Judged {
+function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideScore {
   const { against, body, normalised: exactNames, head, names, stack, title } = guideWords(item, also)
   const own = keysOf(goal.words)
   const inHead = new Set(goal.words.filter(({ key }) => hasKey(head, key)))
@@ -276,7 +276,7 @@ function bodyOf(item: Item): string {
   return [...(guide?.done_when ?? []), ...steps, item.text].filter((part) => part !== undefined).join('\n')
 }
 
-function whyOf({ isSame, shared }: Judged): readonly string[] {
+function whyOf({ isSame, shared }: GuideScore): readonly string[] {
   if (isSame) return ['same goal']
   // Skips the words inside a phrase: the phrase itself is listed.
   const important = shared.filter(({ weight }) => weight >= LISTED_MIN)
@@ -286,7 +286,7 @@ function whyOf({ isSame, shared }: Judged): readonly string[] {
   return [`about ${words.slice(0, SHOWN_MAX).join(', ')}`]
 }
 
-function differencesOf({ isContrary, lacking, missing, otherStack, rivals }: Judged): readonly string[] {
+function differencesOf({ isContrary, lacking, missing, otherStack, rivals }: GuideScore): readonly string[] {
   const covered = new Set(rivals.map(({ ours }) => ours))
   const unmentioned = missing.filter(({ key }) => !covered.has(key)).map(({ written }) => written)
   return [

@@ -1,10 +1,10 @@
 import type { Item } from '../../knowledge/index.ts'
 
 type Guide = Extract<Item, { kind: 'guide' }>
-type Given = NonNullable<Guide['guide']>['steps'][number]
+type GuideStep = NonNullable<Guide['guide']>['steps'][number]
 
 /** A step with its number, from 1. */
-export type PlanStep = { readonly n: number } & Pick<Given, 'id' | 'do' | 'why' | 'files' | 'verify' | 'pitfalls'>
+export type PlanStep = { readonly n: number } & Pick<GuideStep, 'id' | 'do' | 'why' | 'files' | 'verify' | 'pitfalls'>
 
 /** The steps of a guide, or one of them. */
 export interface Plan {

@@ -1,4 +1,4 @@
-import { against, common, actionWords, phrases, rivals, spelt, stop } from '../concepts/index.ts'
+import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
 export interface Word {
@@ -119,7 +119,7 @@ function weighed(name: string, written: string): Word {
 }
 
 /** Returns whether a word in mixed case is one name, like `GitHub`. */
-const isKnown = (word: string): boolean => spelt.has(word) || RIVALS.has(word) || KNOWN.has(stemmed(word))
+const isKnown = (word: string): boolean => aliases.has(word) || RIVALS.has(word) || KNOWN.has(stemmed(word))
 
 interface Token {
   readonly word: string
@@ -136,7 +136,7 @@ function tokensIn(text: string): readonly Token[] {
   const tokens: Token[] = []
   for (const [written] of flat.matchAll(TOKEN)) {
     if (tokens.length >= WORDS_MAX) break
-    const word = spelt.get(written) ?? written
+    const word = aliases.get(written) ?? written
     tokens.push({ word, stem: stemmed(word) })
   }
   return tokens
@@ -182,7 +182,7 @@ for (const [phrase, name] of KNOWN)
 /** Returns all spellings and synonyms of a word. */
 export function spellings(word: Word): readonly string[] {
   const same = SYNONYMS.get(word.key) ?? []
-  const spelled = [...spelt].filter(([, name]) => name === word.key).map(([way]) => way)
+  const spelled = [...aliases].filter(([, name]) => name === word.key).map(([way]) => way)
   return [...new Set([...word.written.split(' '), word.key, ...same, ...spelled])].filter(
     (one) => one.length > 1 && !STOPS.has(one) && !ACTION_STEMS.has(one),
   )

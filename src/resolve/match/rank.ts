@@ -53,7 +53,7 @@ const LEXICAL_MAX = 0.8
 const PART_CONFIDENCE = 0.3
 
 /** A candidate with its confidence, and the features and weights that produced it. */
-export interface Judged {
+export interface ScoredCandidate {
   readonly candidate: Candidate
   readonly confidence: number
   /** The comparison with the item's best variant. */
@@ -62,7 +62,7 @@ export interface Judged {
 }
 
 /** Returns all candidates, best first, also those that are not shown. */
-export function judged(problem: Problem, candidates: readonly Candidate[]): readonly Judged[] {
+export function judged(problem: Problem, candidates: readonly Candidate[]): readonly ScoredCandidate[] {
   const all = compared(problem, candidates).flatMap((comparisons, at) => {
     const candidate = candidates[at]
     return candidate
@@ -90,9 +90,10 @@ const SAMPLE_MIN = 0.5
 
 /** Items below this confidence are ordered by the words and libraries that they share with the question. */
 const ORDERED_MIN = 0.003
-const sortedConfidence = ({ confidence }: Judged): number => (confidence < ORDERED_MIN ? 0 : confidence)
+const sortedConfidence = ({ confidence }: ScoredCandidate): number => (confidence < ORDERED_MIN ? 0 : confidence)
 /** Shared libraries raise the score: a library breaks in the same way in any project. */
-const relevance = ({ best, candidate }: Judged): number => candidate.score * (LIBRARIES_BASE + best.libraries)
+const relevance = ({ best, candidate }: ScoredCandidate): number =>
+  candidate.score * (LIBRARIES_BASE + best.libraries)
 /** Score factor of an item that shares no library. */
 const LIBRARIES_BASE = 0.3
 
@@ -103,7 +104,7 @@ function judge({
   isSample,
   isUntitled,
   features,
-}: Comparison): Pick<Judged, 'confidence' | 'weights'> {
+}: Comparison): Pick<ScoredCandidate, 'confidence' | 'weights'> {
   const weights: Weights = isSample ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
@@ -123,7 +124,7 @@ const contributions = (weights: Weights, features: Comparison['features']): read
     .map(([name, weight]) => ({ name, adds: weight * features[name] }))
     .filter(({ adds }) => adds !== 0)
 
-export function isShown({ best: { isUnlike, levels, features }, candidate, confidence }: Judged): boolean {
+export function isShown({ best: { isUnlike, levels, features }, candidate, confidence }: ScoredCandidate): boolean {
   if (candidate.score <= 0 && levels.size === 0) return false
   if (confidence >= POSSIBLE_MIN) return true
   // All tracebacks of one tool have words in common.
@@ -141,7 +142,7 @@ const SURE_MIN = 0.25
 /**
  * Returns the items to show, best first. For a short question in plain words, these include the items with its words.
  */
-function answers(problem: Problem, candidates: readonly Candidate[]): readonly Judged[] {
+function answers(problem: Problem, candidates: readonly Candidate[]): readonly ScoredCandidate[] {
   const all = judged(problem, candidates)
   const { excerpt } = problem.detail
   const asked = [plainWords(excerpt), plainWords(asPrinted(excerpt))].flatMap((words) => (words ? [words] : []))
@@ -189,7 +190,7 @@ const foundBy = ({ levels }: Comparison): MatchLevel =>
 const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
 /** The scores of a candidate, for `explain`. */
-export interface Why extends Omit<Match, 'band' | 'row'> {
+export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
   /** Null when it is not shown. */
   readonly band: Match['band'] | null
   /** BM25 of the index. */
@@ -203,7 +204,7 @@ export interface Why extends Omit<Match, 'band' | 'row'> {
 }
 
 /** Returns how each candidate was judged, best first, including those that are not shown. */
-export const whyEach = (problem: Problem, candidates: readonly Candidate[]): readonly Why[] => {
+export const scoreEach = (problem: Problem, candidates: readonly Candidate[]): readonly CandidateScores[] => {
   const shown = new Set(answers(problem, candidates).map(({ candidate }) => candidate.item))
   return judged(problem, candidates).map((one) => ({
     item: one.candidate.item,

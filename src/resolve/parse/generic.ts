@@ -218,7 +218,7 @@ export function whole(lines: readonly string[], wrappers: readonly Draft[], hasF
 const LAST_LINES = 3
 
 /** Returns the last lines of a step that failed without an error message. */
-export function lastWords(lines: readonly string[], { exit, start }: Step): Draft | undefined {
+export function lastLinesOf(lines: readonly string[], { exit, start }: Step): Draft | undefined {
   let from = exit
   const tail: string[] = []
   for (let at = exit - 1; at > start && at >= exit - 4 * LAST_LINES && tail.length < LAST_LINES; at--) {

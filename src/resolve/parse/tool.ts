@@ -1,12 +1,12 @@
 import type { Draft } from '../occurrence.ts'
 
 /** Completes a draft from the surrounding lines; returns undefined if the line is not this tool's error after all. */
-export type More = (draft: Draft, lines: readonly string[], at: number) => Draft | undefined
+export type ContextReader = (draft: Draft, lines: readonly string[], at: number) => Draft | undefined
 /**
  * A pattern for an error line. Its named groups fill the draft: message, type, code, operation, tool, file, line. An
  * optional second element is a message template, with `$<name>` for groups, or a function that completes the draft.
  */
-export type Rule = RegExp | readonly [pattern: RegExp, more: string | More]
+export type Rule = RegExp | readonly [pattern: RegExp, more: string | ContextReader]
 
 /** A tool and its errors. To add one, write a record, list it in `all.ts`, and add its output to the fixtures. */
 export interface Tool {
@@ -118,7 +118,7 @@ export function findBelow(
 }
 
 /** Appends the following lines to an unfinished message: one that ends in `:`, `[` or "imports". */
-export const continued: More = (draft, lines, at) => {
+export const continued: ContextReader = (draft, lines, at) => {
   let { message } = draft
   let next = at + 1
   for (; next < at + 5 && /(?:[:[]| imports)$/.test(message); next++) {

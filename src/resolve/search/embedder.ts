@@ -5,7 +5,7 @@ import type { Outbound } from '../../safety/index.ts'
  * An embedding vector, one byte per dimension. Only vectors of one space can be compared; the space names the
  * model and its dimensions.
  */
-export interface Meaning {
+export interface Embedding {
   readonly space: string
   readonly values: Int8Array
 }

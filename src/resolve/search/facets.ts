@@ -35,7 +35,7 @@ export const facetName = (one: string): string => one.slice(0, one.indexOf(':'))
 export const facetValue = (one: string): string => one.slice(one.indexOf(':') + 1)
 
 /** Facet values that do not come from the item's fields. */
-interface Derived {
+interface DerivedFacets {
   readonly author: NodeId | undefined
   readonly tools: readonly (string | undefined)[]
   readonly languages: readonly (string | undefined)[]
@@ -43,12 +43,12 @@ interface Derived {
 }
 
 /** The fields that facets are made of. */
-type Described = Pick<Item, 'applies' | 'scope' | 'tags'> & {
+type FacetFields = Pick<Item, 'applies' | 'scope' | 'tags'> & {
   readonly kind: string
   readonly provenance: Pick<Item['provenance'], 'at'>
 }
 
-export function facetsOf(item: Described, { author, codes, languages, tools }: Derived): readonly string[] {
+export function facetsOf(item: FacetFields, { author, codes, languages, tools }: DerivedFacets): readonly string[] {
   const { applies = {}, provenance, scope } = item
   const day = dayText(clamp(provenance.at))
   const all: readonly (readonly [Facet, readonly (string | undefined)[]])[] = [

@@ -1,5 +1,5 @@
 import type { Done, ItemId } from '../../common/index.ts'
-import type { Meaning } from './embedder.ts'
+import type { Embedding } from './embedder.ts'
 
 /** An item as the search index stores it. Terms have letters and digits only; the index splits them at spaces. */
 export interface SearchDocument {
@@ -33,7 +33,7 @@ export interface SearchQuery {
   /** A candidate must have at least one facet of each group. Default: no filter. */
   readonly facets?: readonly (readonly string[])[]
   /** Items with a vector of the same space that lie near it are candidates too. */
-  readonly vector?: Meaning
+  readonly vector?: Embedding
 }
 
 export interface Candidate {
@@ -51,15 +51,15 @@ export interface Candidate {
 }
 
 /** A document without a vector of the current model. */
-export interface Lacking {
+export interface UnembeddedDocument {
   readonly item: ItemId
   readonly row: number
 }
 
 /** Documents that still need a vector, and the progress of embedding. */
-export interface LackingPage {
+export interface UnembeddedPage {
   /** The newest first. */
-  readonly documents: readonly Lacking[]
+  readonly documents: readonly UnembeddedDocument[]
   /** Number of documents without a vector of the space, not counting those without text. */
   readonly left: number
   /** Number of documents that can be found by their vector. */
@@ -129,12 +129,16 @@ export interface SearchIndex {
    * Returns at most `limit` (1 to 1,000) documents without a vector of this space. Documents whose texts change
    * lose their vectors.
    */
-  lacking(space: string, limit: number, done: Done<LackingPage>): void
+  lacking(space: string, limit: number, done: Done<UnembeddedPage>): void
   /**
    * Stores vectors in place of older ones; an empty vector means that the document has no text. Ignored for
    * documents with another `row`.
    */
-  keep(space: string, vectors: readonly (Lacking & { readonly values: Int8Array })[], done: Done<void>): void
+  keep(
+    space: string,
+    vectors: readonly (UnembeddedDocument & { readonly values: Int8Array })[],
+    done: Done<void>,
+  ): void
   /** True when the file may disappear: callers check `standing` now and then. */
   readonly mayVanish?: true
   close(): Promise<void>

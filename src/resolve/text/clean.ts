@@ -2,18 +2,18 @@ import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import { repaired } from './encoding.ts'
-import type { Loudness, Marked } from './log-level.ts'
+import type { Severity, LinesWithLevels } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
 import { dedent, peel, quiet } from './prefix.ts'
 import { rejoin } from './screen.ts'
 import { translated } from './translated.ts'
 
 /** Text without escapes and log prefixes. */
-export interface Cleaned {
+export interface CleanedText {
   /** The cleaned lines; those logged at a quiet level begin with `INFO `. */
   readonly lines: string[]
   /** Log level of each line; all empty if every line has the same level. */
-  readonly levels: Loudness[]
+  readonly levels: Severity[]
   /** Zero-based input line at which each cleaned line begins. */
   readonly origins: readonly number[]
   /** The layers that were removed, outermost first, e.g. `['compose', 'json']`. */
@@ -48,7 +48,7 @@ const SECTION =
   /^(?:section_(?:start|end):\d+:\S*|(?:##\[|::)(?:group|endgroup|section|command|add-matcher)(?:\]|::).*)$/
 
 /** Removes everything that terminals, loggers and collectors add. Never throws. */
-export function clean(input: string): Cleaned {
+export function clean(input: string): CleanedText {
   const gap = gapToCut(input)
   const cut = gap !== undefined
   let marked = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
@@ -95,7 +95,7 @@ function countNewlines(text: string, from: number, to: number): number {
   return count
 }
 
-function renderRecords({ lines, ...rest }: Marked): Marked {
+function renderRecords({ lines, ...rest }: LinesWithLevels): LinesWithLevels {
   const rendered = lines.map((line) => (PLAIN.test(line) ? line.trimEnd() : renderLine(stripEscapes(line), false)))
   return { lines: rendered, ...rest }
 }
@@ -104,8 +104,8 @@ function renderRecords({ lines, ...rest }: Marked): Marked {
 const PLAIN = /^[\x20-\x7e\xa0-\ud7ff\t]*$/
 
 /** Marks quiet lines, truncates long ones and blanks out fences. Clears the levels if all lines have the same one. */
-function markQuietLines({ lines, levels, origins }: Marked): Omit<Cleaned, 'layers' | 'cut'> {
-  const distinctLevels = new Set<Loudness>()
+function markQuietLines({ lines, levels, origins }: LinesWithLevels): Omit<CleanedText, 'layers' | 'cut'> {
+  const distinctLevels = new Set<Severity>()
   for (const [at, line] of lines.entries()) if (line.trim() !== '') distinctLevels.add(levels[at] ?? '')
   return {
     lines: lines.map((line, at) => {
@@ -118,7 +118,7 @@ function markQuietLines({ lines, levels, origins }: Marked): Omit<Cleaned, 'laye
 }
 
 /** Splits a text into lines and removes escapes and fences. */
-function renderLines(input: string): Marked {
+function renderLines(input: string): LinesWithLevels {
   const normalized = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
   const rows = (normalized.includes('\n') ? normalized : normalized.replaceAll('\r', '\n')).split('\n')
   const placed = unwrapPowershell({ lines: rows, origins: rows.map((_, at) => at) })

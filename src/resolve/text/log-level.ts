@@ -1,15 +1,15 @@
 /** Log level of a line: `quiet` lines are never errors, `''` is unknown. */
-export type Loudness = '' | 'quiet' | 'warn' | 'error'
+export type Severity = '' | 'quiet' | 'warn' | 'error'
 
 /** Lines with their zero-based line numbers in the input. */
-export interface Placed {
+export interface NumberedLines {
   readonly lines: readonly string[]
   readonly origins: readonly number[]
 }
 
 /** Lines with their log levels. */
-export interface Marked extends Placed {
-  readonly levels: readonly Loudness[]
+export interface LinesWithLevels extends NumberedLines {
+  readonly levels: readonly Severity[]
 }
 
 const QUIET =
@@ -22,7 +22,7 @@ const WARN_MAX = 40
 const SYSLOG_ERROR_MAX = 3
 const SYSLOG_WARN = 4
 
-export function loudness(word: string | undefined): Loudness {
+export function severityOf(word: string | undefined): Severity {
   const plain = word?.replace(/:\s*$/, '') ?? ''
   if (plain === '') return ''
   if (QUIET.test(plain)) return 'quiet'
@@ -30,7 +30,7 @@ export function loudness(word: string | undefined): Loudness {
 }
 
 /** Reads a numeric level: syslog if it has one digit, otherwise pino or bunyan. */
-export function numericLoudness(level: number): Loudness {
+export function numericSeverity(level: number): Severity {
   if (level < 10) return level <= SYSLOG_ERROR_MAX ? 'error' : level === SYSLOG_WARN ? 'warn' : 'quiet'
   if (level <= QUIET_MAX) return 'quiet'
   return level <= WARN_MAX ? 'warn' : 'error'

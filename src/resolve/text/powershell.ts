@@ -1,4 +1,4 @@
-import type { Placed } from './log-level.ts'
+import type { NumberedLines } from './log-level.ts'
 
 /** Line that Windows PowerShell prints below each error. */
 const CATEGORY = /^\s*\+ CategoryInfo\b/
@@ -19,7 +19,7 @@ const SLACK = 4
  * Rejoins rows that Windows PowerShell wrapped when errors were redirected to a file, and removes the error block
  * that it adds to a native program's output.
  */
-export function unwrapPowershell(text: Placed): Placed {
+export function unwrapPowershell(text: NumberedLines): NumberedLines {
   const { lines, origins } = text
   if (!lines.some((line) => CATEGORY.test(line))) return text
   const out: string[] = []

@@ -1,4 +1,4 @@
-import { type Loudness, loudness, type Marked } from './log-level.ts'
+import { type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
 import { SHAPES, type Shape } from './prefix-shapes.ts'
 
 /** Share of lines that must have a prefix before it is removed. */
@@ -8,12 +8,12 @@ const UNIQUE_SHARE = 0.3
 /** Number of lines sampled to detect a prefix. */
 const PROBE_LINES = 400
 
-export interface Peeled extends Marked {
+export interface Peeled extends LinesWithLevels {
   readonly layer: string
 }
 
 /** Removes the outermost prefix; undefined when none covers enough lines. */
-export function peel(text: Marked): Peeled | undefined {
+export function peel(text: LinesWithLevels): Peeled | undefined {
   const nonBlank = text.lines.filter((line) => line.trim() !== '' && !line.startsWith('Attaching to '))
   if (nonBlank.length === 0) return undefined
   const probe = nonBlank.length <= PROBE_LINES ? nonBlank : sample(nonBlank)
@@ -42,14 +42,14 @@ function matchPrefix(
   return hit === null || (not?.test(line) ?? false) ? undefined : hit
 }
 
-function stripPrefix(shape: Shape, { lines, levels, origins }: Marked): Peeled {
+function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels): Peeled {
   const out: string[] = []
-  const outLevels: Loudness[] = []
+  const outLevels: Severity[] = []
   const sources: string[] = []
   for (const [at, line] of lines.entries()) {
     const hit = matchPrefix(shape, line)
     out.push(hit ? afterPrefix(shape, line, hit) : line)
-    outLevels.push((hit && loudness(hit.groups?.['level'])) || (levels[at] ?? ''))
+    outLevels.push((hit && severityOf(hit.groups?.['level'])) || (levels[at] ?? ''))
     // A line without the prefix belongs to the same source as the line above.
     sources.push(hit?.groups?.['source'] ?? sources.at(-1) ?? '')
   }
@@ -62,7 +62,7 @@ const afterPrefix = ({ after }: Shape, line: string, hit: RegExpExecArray): stri
 }
 
 /** Groups the interleaved lines of several programs by program; the one that wrote last comes last. */
-function groupBySource(text: Marked, sources: readonly string[]): Marked {
+function groupBySource(text: LinesWithLevels, sources: readonly string[]): LinesWithLevels {
   const last = new Map<string, number>()
   let runs = 0
   for (const [at, source] of sources.entries()) {
@@ -86,7 +86,7 @@ function groupBySource(text: Marked, sources: readonly string[]): Marked {
  * Removes a collector's or logger's prefix from a line and its neighbours. Modifies both arrays in place; returns
  * whether anything was removed.
  */
-export function peelAt(lines: string[], levels: Loudness[], at: number): boolean {
+export function peelAt(lines: string[], levels: Severity[], at: number): boolean {
   const line = lines[at] ?? ''
   const shape = PREFIX_START.test(line) ? SHAPES.find((one) => isCertainPrefix(one, lines, at)) : undefined
   if (shape === undefined) return false
@@ -118,11 +118,11 @@ function isCertainPrefix(shape: Shape, lines: readonly string[], at: number): bo
   return same(at - 2) * same(at - 1) + same(at - 1) * same(at + 1) + same(at + 1) * same(at + 2) > 0
 }
 
-function peelOne(shape: Shape, lines: string[], levels: Loudness[], at: number): boolean {
+function peelOne(shape: Shape, lines: string[], levels: Severity[], at: number): boolean {
   const line = lines[at] ?? ''
   const hit = matchPrefix(shape, line)
   if (hit === undefined) return false
-  const level = loudness(hit.groups?.['level']) || (levels[at] ?? '')
+  const level = severityOf(hit.groups?.['level']) || (levels[at] ?? '')
   levels[at] = level
   lines[at] = level === 'quiet' ? quiet(afterPrefix(shape, line, hit)) : afterPrefix(shape, line, hit)
   return true
@@ -145,7 +145,7 @@ function sample(lines: readonly string[]): string[] {
 }
 
 /** Removes the indentation that all lines share, as in quoted text. */
-export function dedent(text: Marked): Marked {
+export function dedent(text: LinesWithLevels): LinesWithLevels {
   let common = Infinity
   for (const line of text.lines) {
     if (line === '') continue

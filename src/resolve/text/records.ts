@@ -1,5 +1,5 @@
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
-import { type Loudness, loudness, type Marked, numericLoudness } from './log-level.ts'
+import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
 import type { Peeled } from './prefix.ts'
 
 const SHARE_MIN = 0.8
@@ -27,7 +27,7 @@ const EXPORTED = /^\s+"(?:text|message|msg|log|line)": (".*"),?$/
 const EXPORTED_MIN = 3
 
 /** Unpacks a pretty-printed JSON array of log records, as logging services export it. */
-export function unwrapExport(text: Marked): Peeled | undefined {
+export function unwrapExport(text: LinesWithLevels): Peeled | undefined {
   const { lines, origins } = text
   if (lines[0] !== '[' || lines.findLast((line) => line !== '') !== ']') return undefined
   const entries = lines.flatMap((line, at) => {
@@ -60,7 +60,7 @@ function parseString(value: string): string {
  * text that the program would have printed. JSON without a level or timestamp counts as a record only when most lines
  * look like records.
  */
-export function unwrapRecords({ lines, levels, origins }: Marked): Peeled | undefined {
+export function unwrapRecords({ lines, levels, origins }: LinesWithLevels): Peeled | undefined {
   let nonBlank = 0
   let likely = 0
   for (const line of lines) {
@@ -71,7 +71,7 @@ export function unwrapRecords({ lines, levels, origins }: Marked): Peeled | unde
   if (likely === 0) return undefined
   const isMostlyRecords = likely >= nonBlank * SHARE_MIN
   const out: string[] = []
-  const outLevels: Loudness[] = []
+  const outLevels: Severity[] = []
   const outOrigins: number[] = []
   let unpacked = 0
   for (const [at, line] of lines.entries()) {
@@ -118,17 +118,17 @@ const text = (value: unknown): string => (typeof value === 'string' ? value : ''
 const first = (fields: Fields, names: readonly string[]): unknown =>
   names.map((name) => fields[name]).find((value) => value !== undefined)
 
-function levelOf(fields: Fields): Loudness {
+function levelOf(fields: Fields): Severity {
   const level = givenLevel(fields)
   // An info record can still carry a failure: `level=info msg=reconcile err="no such host"`.
   return level === 'quiet' && text(first(fields, ERRORS)).trim().includes(' ') ? 'error' : level
 }
 
-function givenLevel(fields: Fields): Loudness {
+function givenLevel(fields: Fields): Severity {
   const level = first(fields, LEVELS)
-  if (typeof level === 'number') return numericLoudness(level)
+  if (typeof level === 'number') return numericSeverity(level)
   const word = text(level)
-  return /^\d$/.test(word) ? numericLoudness(Number(word)) : loudness(word)
+  return /^\d$/.test(word) ? numericSeverity(Number(word)) : severityOf(word)
 }
 
 /** Returns the lines of a record: its stack if it has one, else its error's type and message, else its message. */

@@ -1,4 +1,4 @@
-import type { Placed } from './log-level.ts'
+import type { NumberedLines } from './log-level.ts'
 
 /** Range of plausible terminal widths, in columns. */
 const WIDTH_MIN = 60
@@ -14,7 +14,7 @@ const OWN_LINE =
   /^(?:\s{2}|\t|$| ❯ |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|warning|note|help|fatal|Caused by|Traceback|make|npm|at)\b|[A-Z]\w*(?:Error|Exception)\b|\[|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}:\d+:(?:\d+:)? |[\w.-]{1,80}\s*\| )/
 
 /** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
-export function rejoin(text: Placed): Placed {
+export function rejoin(text: NumberedLines): NumberedLines {
   const { lines, origins } = text
   let width = 0
   for (const line of lines) {

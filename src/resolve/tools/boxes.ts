@@ -1,7 +1,7 @@
-import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
+import { endOf, findBelow, type ContextReader, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
 /** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
-const readArrowChain: More = (draft, lines, at) => {
+const readArrowChain: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^\s{0,40}(?:[│├╰|`]|$)|^\s{3,}(?!help: |note: |hint: )\S/, 60)
   const block = lines.slice(at + 1, end)
   const stop = block.findIndex(
@@ -51,7 +51,7 @@ const readArrowChain: More = (draft, lines, at) => {
 }
 
 /** Reads uv's chain of `error: message`, `  cause: cause`, `  cause: root cause`. */
-const readCauseList: More = (draft, lines, at) => {
+const readCauseList: ContextReader = (draft, lines, at) => {
   if (!lines[at + 1]?.startsWith('  cause: ')) return undefined
   const end = endOf(lines, at + 1, /^ {2}cause: |^ {3,}\S/, 60)
   const block = lines.slice(at + 1, end)
@@ -64,7 +64,7 @@ const readCauseList: More = (draft, lines, at) => {
 }
 
 /** Reads a Terraform error: title, location, source excerpt and explanation. */
-const readTerraformError: More = (draft, lines, at) => {
+const readTerraformError: ContextReader = (draft, lines, at) => {
   const unboxed = (line: string): string => line.replace(/^[│╷╵] ?/, '')
   const end = endOf(lines, at + 1, /^(?!│? ?(?:Error|Warning): |exit status|╵|For more help)/, 60)
   const below = lines.slice(at + 1, end).map(unboxed)
@@ -123,7 +123,7 @@ const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
 ]
 
 /** Reads a block of `npm error` or `npm ERR!` lines as one error. */
-const readNpmBlock: More = (draft, lines, at) => {
+const readNpmBlock: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^\s*npm |^\s*$/, 200)
   const messages = lines
     .slice(at, end)

@@ -1,7 +1,7 @@
-import { continued, type More, type Tool } from '../parse/tool.ts'
+import { continued, type ContextReader, type Tool } from '../parse/tool.ts'
 
 /** Reads the message from the JSON result of an Ansible task. */
-const readTaskResult: More = (draft, lines, at) => {
+const readTaskResult: ContextReader = (draft, lines, at) => {
   const text = lines.slice(at, at + 40).join('\n')
   const candidates = ['msg', 'stderr', 'module_stderr', 'reason'].flatMap((field) => {
     const value = new RegExp(`"${field}": "((?:[^"\\\\\\n]|\\\\.){1,2000})`).exec(text)?.[1]?.replaceAll('\\"', '"')

@@ -1,12 +1,12 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { continued, endOf, findBelow, type More, type Tool } from '../parse/tool.ts'
+import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 import type { Draft } from '../occurrence.ts'
 
 const LINT = /#!?\[(?:warn|deny|allow|forbid|expect)\((clippy::[\w:]+)\)\]|-[DWF] (clippy::[\w-]+)/
 const rust = { family: 'rust', language: 'rust', isCompiler: true } as const
 
 /** Reads the location and the lint name from the lines below a diagnostic. */
-const readDiagnostic: More = (draft, lines, at) => {
+const readDiagnostic: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^(?!##\[|(?:error|warning)\b)./, 120)
   const below = lines.slice(at + 1, end)
   const place = findBelow(lines, at + 1, /^\s*--> (\S.*?):(\d+):\d+$/, Math.min(5, end - at - 1))
@@ -41,7 +41,7 @@ const readDiagnostic: More = (draft, lines, at) => {
 }
 
 /** Reads a chain of `Caused by:`, whose last reason is the root cause. */
-const readCauseChain: More = (draft, lines, at) => {
+const readCauseChain: ContextReader = (draft, lines, at) => {
   let end = at + 1
   let [message, start]: [string | undefined, number] = [undefined, at]
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
@@ -84,7 +84,7 @@ const CARGO_MESSAGE =
   /^(?:failed to (?:run custom|parse|select|load|get |download|fetch|verify|read|resolve|open|update)|no matching package|package `|the (?:lock file|package|manifest|option `)|feature |invalid (?:character|type|table|key)|could not (?:find `|execute|parse|load)|no (?:bin|example|test|targets?|override|matching|packages?) |cannot (?:find|specify|install|update)|toolchain '|component '|target '|found a virtual|manifest path|duplicate key|package ID|two packages|rustc \S+ is not supported|checksum for|cyclic package)/
 
 /** Reads a Go panic or fatal error with its stack. */
-const readGoPanic: More = (draft, lines, at) => {
+const readGoPanic: ContextReader = (draft, lines, at) => {
   const end = endOf(
     lines,
     at + 1,

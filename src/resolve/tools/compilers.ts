@@ -1,4 +1,4 @@
-import { endOf, findBelow, type More, type Tool, type Wording } from '../parse/tool.ts'
+import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 /** Compiler and language by file extension. */
 const COMPILERS: Readonly<Record<string, readonly [tool: string, language: string]>> = {
@@ -18,7 +18,7 @@ const PLACE = String.raw`^\s*(?:e: |\[(?:error|ERROR)\] |(?::[\w-]{1,60}){1,6}(?
 const MESSAGE = String.raw`(?<message>(?!runtime error).*?)(?: \[(?<code>-W[\w=+,-]{1,120})\])?$`
 
 /** Identifies the compiler, and extends a diagnostic over the source excerpt and carets below it. */
-const readDiagnostic: More = (draft, lines, at) => {
+const readDiagnostic: ContextReader = (draft, lines, at) => {
   const { code, file = '', message } = draft
   if (OTHER_LANGUAGES.test(file)) return undefined
   const extension = /\.(\w{1,6})$/.exec(file)?.[1]?.toLowerCase() ?? ''

@@ -1,9 +1,9 @@
-import type { More, Tool } from '../parse/tool.ts'
+import type { ContextReader, Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
 /** Removes the level that a client repeats, and the position in the statement. */
-const stripLevelAndPosition: More = (draft) => ({
+const stripLevelAndPosition: ContextReader = (draft) => ({
   ...draft,
   message: draft.message.replace(/^(?:FATAL|ERROR): {2}| at character \d+$/g, ''),
 })

@@ -1,10 +1,10 @@
 import { STEP } from '../parse/exception.ts'
-import { endOf, findBelow, type More, type Tool, type Wording } from '../parse/tool.ts'
+import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 const java = { family: 'java', language: 'java' } as const
 
 /** Reads the chain of reasons below Gradle's "What went wrong". */
-const readWhatWentWrong: More = (draft, lines, at) => {
+const readWhatWentWrong: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^(?!\* |BUILD FAILED|={10})/, 40)
   const block = lines.slice(at + 1, end).filter((line) => line.trim() !== '')
   const reasons = block.flatMap((line, row) => {
@@ -53,7 +53,7 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
     )
 
 /** Reads the message of a failed goal, also from the lines below it. */
-const readFailedGoal: More = (draft, lines, at) => {
+const readFailedGoal: ContextReader = (draft, lines, at) => {
   const [, failedGoal, reason = draft.message] =
     /^Failed to execute goal (?:(\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: (.*)$/.exec(
       draft.message,

@@ -1,11 +1,11 @@
-import { endOf, findBelow, type More, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
+import { endOf, findBelow, type ContextReader, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
 const RULE_NAME = String.raw`(?:\s{2,}(?<code>[@\w-]{1,60}(?:\/[\w-]{1,80}){0,3}))?`
 
 /** Reads the location above the error: `ERROR in ./src/a.js 1:0-20`, or `./app/page.js:1:1`. */
-const readLocationAbove: More = (draft, lines, at) => {
+const readLocationAbove: ContextReader = (draft, lines, at) => {
   const place = findBelow(
     lines,
     Math.max(0, at - 2),
@@ -15,7 +15,7 @@ const readLocationAbove: More = (draft, lines, at) => {
   return place ? { ...draft, file: place[1], line: Number(place[2] ?? 0) || undefined } : draft
 }
 /** Reads the file name that ESLint prints above its list of problems. */
-const readFileHeading: More = (draft, lines, at) => {
+const readFileHeading: ContextReader = (draft, lines, at) => {
   const head = lines.slice(Math.max(0, at - 300), at).findLast((line) => /^\S/.test(line))
   return {
     ...draft,
@@ -25,7 +25,7 @@ const readFileHeading: More = (draft, lines, at) => {
   }
 }
 /** Reads the message below Biome's horizontal rule: `×` marks an error, `!` a warning. */
-const readBiomeMessage: More = (draft, lines, at) => {
+const readBiomeMessage: ContextReader = (draft, lines, at) => {
   const hit = findBelow(lines, at + 1, /^\s{0,40}([×x✖!⚠])\s{1,2}(\S.{2,600})/, 5)
   return (
     hit && {
@@ -37,18 +37,18 @@ const readBiomeMessage: More = (draft, lines, at) => {
   )
 }
 /** Reads the reason below ESLint's `Oops!` and version lines. */
-const readEslintCrash: More = (draft, lines, at) => {
+const readEslintCrash: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && line !== '' && !/^ESLint: v?\d/.test(line))
   const message = lines[next] ?? ''
   return next < 0 || /^\s+at /.test(lines[next + 1] ?? '') ? undefined : { ...draft, message, end: next + 1 }
 }
 /** Reads the reason below Nx's "Failed to process project graph" heading. */
-const readNxReason: More = (draft, lines, at) =>
+const readNxReason: ContextReader = (draft, lines, at) =>
   draft.message.startsWith('Failed to process project graph')
     ? { ...draft, message: findBelow(lines, at + 1, /\S.{0,600}/, 3)?.[0] ?? draft.message, end: at + 3 }
     : draft
 /** Reads a thrown value that is not an `Error`. */
-const readThrownValue: More = (draft, lines, at) => {
+const readThrownValue: ContextReader = (draft, lines, at) => {
   const caret = lines.slice(Math.max(0, at - 24), at).findLastIndex((line) => /^\s{0,40}\^+$/.test(line))
   const text = lines
     .slice(Math.max(0, at - 24), at)
@@ -62,7 +62,7 @@ const readThrownValue: More = (draft, lines, at) => {
     : { ...draft, type: 'thrown', message: value('message') ?? text.slice(0, 600), code: value('code') }
 }
 /** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
-const readJestFailure: More = (draft, lines, at) => {
+const readJestFailure: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
   const message = (lines[next] ?? '').trim().replace(/ \/\/ [\w. ]{1,60}$/, '')
   if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined

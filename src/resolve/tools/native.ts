@@ -1,7 +1,7 @@
-import { continued, type More, type Tool } from '../parse/tool.ts'
+import { continued, type ContextReader, type Tool } from '../parse/tool.ts'
 
 /** Reads the indented message below `CMake Error at CMakeLists.txt:3 (find_package):`. */
-const readCmakeMessage: More = (draft, lines, at) => {
+const readCmakeMessage: ContextReader = (draft, lines, at) => {
   const rest = lines.slice(at + 1, at + 13)
   const end = rest.findIndex((line) => /^\s*(?:--|See also|CMake (?:Error|Warning)\b.*:) |^\S/.test(line))
   const below = end < 0 ? rest : rest.slice(0, end)

@@ -1,10 +1,10 @@
-import type { More, Tool } from '../parse/tool.ts'
+import type { ContextReader, Tool } from '../parse/tool.ts'
 
 /** A usage line or help hint: `Usage: docker run [OPTIONS]`, `See 'kubectl get --help'`. */
 const USAGE =
   /^(?:\s*(?:usage|Usage|USAGE):?\s+|(?:See|Try|Run|For more information.{0,20}try) ['"`])(?:\.{0,2}\/)?(?:[\w./-]{1,120}\/)?([a-z][\w-]{1,30})\b/
 /** Takes the program's name from a nearby usage line. */
-const readProgramName: More = (draft, lines, at) => {
+const readProgramName: ContextReader = (draft, lines, at) => {
   const around = [...lines.slice(at + 1, at + 12), ...lines.slice(Math.max(0, at - 12), at).toReversed()]
   const tool = around.map((line) => USAGE.exec(line)?.[1]).find((one) => one !== undefined)
   return { ...draft, tool: draft.tool || tool || '', weight: 84 }

@@ -1,4 +1,4 @@
-import { continued, endOf, findBelow, type More, shortType, type Tool } from '../parse/tool.ts'
+import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
 
 const py = { family: 'python', language: 'python' } as const
 const lint = { ...py, isCompiler: true } as const
@@ -7,7 +7,7 @@ const TYPED =
   /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)): )?(?<message>.*)$/
 
 /** Reads an error code, such as `[arg-type]`, that wrapped onto a later line. */
-const readWrappedCode: More = (draft, lines, at) => {
+const readWrappedCode: ContextReader = (draft, lines, at) => {
   if (draft.code !== undefined) return draft
   const next =
     at +
@@ -24,7 +24,7 @@ const readWrappedCode: More = (draft, lines, at) => {
       }
 }
 /** Reads pytest's consecutive `E` lines as one error. */
-const readPytestError: More = (draft, lines, at) => {
+const readPytestError: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at, /^E(?: {2,}|$)/, 60)
   const texts = lines.slice(at, end).map((line) => line.replace(/^E {2,}/, ''))
   const head = (texts[0] ?? '').startsWith('File "')
@@ -41,7 +41,7 @@ const readPytestError: More = (draft, lines, at) => {
   }
 }
 /** Restores a message that pytest's summary truncated with `...`, using the full report above. */
-const restoreTruncated: More = (draft, lines, at) => {
+const restoreTruncated: ContextReader = (draft, lines, at) => {
   if (!draft.message.endsWith('...')) return draft
   const start = draft.message.slice(0, -3)
   const whole = lines.slice(Math.max(0, at - 100), at).find((line) => line.startsWith(start))

@@ -1,11 +1,11 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { continued, endOf, findBelow, type More, shortType, type Tool } from '../parse/tool.ts'
+import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
 
 const TYPED =
   /^\s*(?<type>(?:[A-Z]\w*(?:::|\\))*\w*(?:Error|Exception|NotFound|Invalid|Missing|NotEstablished)|(?:[A-Z]\w*::){1,6}[A-Z]\w*): ?(?<message>.*)$/
 
 /** Reads a Ruby exception with its stack and cause. */
-const readRubyException: More = (draft, lines, at) => {
+const readRubyException: ContextReader = (draft, lines, at) => {
   const indentedEnd = endOf(lines, at + 1, /^\s|^$/, 10)
   const end = endOf(lines, at + 1, /^\s+(?:\d+: )?from |^\s*$|^\s+\S/, SPAN_LINES_MAX)
   const next = endOf(lines, at + 1, /^\s+(?:\d+: )?from /, SPAN_LINES_MAX)
@@ -46,7 +46,7 @@ const RUBY_EXCEPTION =
   /^\s*(?<file>(?:<internal:|[A-Z]:)?[^\s:][^:\n]{0,300}):(?<line>\d{1,7}):in [`'][^'\n]{1,200}': (?<message>.*?)(?: \((?<type>[A-Z][\w:]*)\))?$/
 
 /** Reads the type and message from the lines below a heading. */
-const readMessageBelow: More = (draft, lines, at) => {
+const readMessageBelow: ContextReader = (draft, lines, at) => {
   // RSpec prints a multi-line source excerpt below the label, up to the next empty line.
   const from = (lines[at] ?? '').endsWith('/Error:') ? lines.indexOf('', at) : at
   if (from < 0) return undefined
@@ -71,7 +71,7 @@ const readMessageBelow: More = (draft, lines, at) => {
 }
 
 /** Reads an uncaught PHP exception with its stack. */
-const readPhpException: More = (draft, lines, at) => ({
+const readPhpException: ContextReader = (draft, lines, at) => ({
   ...draft,
   type: shortType(draft.type ?? ''),
   weight: 94,

@@ -1,5 +1,5 @@
 import { KEYWORD } from '../parse/generic.ts'
-import { findBelow, type More, type Tool } from '../parse/tool.ts'
+import { findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 
 /** Messages that a shell prints when a signal ends a program. */
 const SIGNALS: Readonly<Record<string, string>> = {
@@ -22,7 +22,7 @@ const CODES: Readonly<Record<string, string>> = {
 }
 
 /** Reads the type, code and location from the lines below: `+ FullyQualifiedErrorId : PathNotFound,...`. */
-const readPowershellDetails: More = (draft, lines, at) => {
+const readPowershellDetails: ContextReader = (draft, lines, at) => {
   const place = findBelow(lines, at + 1, /^At (\S{1,300}):(\d{1,7}) char:\d+$/, 14)
   const type = findBelow(lines, at + 1, /^\s{0,40}\+ CategoryInfo\s+: (\w{3,60}): /, 14)?.[1]
   const code = findBelow(lines, at + 1, /^\s{0,40}\+ FullyQualifiedErrorId : ([\w.]{3,120})/, 14)?.[1]

@@ -60,7 +60,7 @@ export interface Dialect {
 }
 
 /** The newest versions that are not deleted. */
-export const LIVING = sql`newest = 1 AND forgotten = 0`
+export const IS_CURRENT = sql`newest = 1 AND forgotten = 0`
 
 /** Runs a query, and returns its rows. */
 export const rowsOf = async <Row>(db: MemoryDb, query: RawBuilder<Row>): Promise<readonly Row[]> =>

@@ -2,7 +2,7 @@ import { SwarmError } from '../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
 import { callMethod } from '../database-service.ts'
-import { bytesOf, type FileOptions, promised, WorkerClient, workerEntry } from '../worker.ts'
+import { bytesOf, type FileOptions, toPromise, WorkerClient, workerEntry } from '../worker.ts'
 import { openPgStore } from './pg-store.ts'
 
 /** Longest duration of a call, whatever the disk or the server does. Milliseconds. */
@@ -41,7 +41,7 @@ async function openLiteStore(file: string): Promise<MemoryStore> {
   })
   await worker.open({ file, now: Date.now() })
   return storeOf(
-    (one) => promised((done) => worker.ask(one, bytesOf(one.args), done)),
+    (one) => toPromise((done) => worker.ask(one, bytesOf(one.args), done)),
     () => worker.close(),
   )
 }

@@ -2,7 +2,16 @@ import { type RawBuilder, sql } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
-import { type Admit, askedTerms, LIVING, type MemoryDb, type Dialect, rowsOf, seen, visibleTo } from './dialect.ts'
+import {
+  type Admit,
+  askedTerms,
+  IS_CURRENT,
+  type MemoryDb,
+  type Dialect,
+  rowsOf,
+  seen,
+  visibleTo,
+} from './dialect.ts'
 import { memoryOf, type VersionRow } from './tables.ts'
 
 /** The port's limit; pages of `walk` may be larger. */
@@ -100,7 +109,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
       const rows = await rowsOf(
         db,
         sql<VersionRow>`SELECT question_id, rev, visibility, question, substr(response, 1, ${EMBEDDED_CHARS}) AS response
-          FROM memory_versions v WHERE ${LIVING} ${withPrivate ? sql`` : sql`AND visibility <> 'private'`}
+          FROM memory_versions v WHERE ${IS_CURRENT} ${withPrivate ? sql`` : sql`AND visibility <> 'private'`}
           AND NOT EXISTS (SELECT 1 FROM memory_vectors x WHERE x.version = v.id AND x.space = ${space})
           ORDER BY id LIMIT ${bounded(limit, WALKED_MAX)}`,
       )
@@ -134,7 +143,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
 export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memories' | 'spaces' | 'migration'>> {
   const [{ memories } = { memories: 0 }] = await rowsOf(
     db,
-    sql<{ memories: number }>`SELECT count(*) AS memories FROM memory_versions WHERE ${LIVING}`,
+    sql<{ memories: number }>`SELECT count(*) AS memories FROM memory_versions WHERE ${IS_CURRENT}`,
   )
   const spaces = await rowsOf(
     db,
@@ -146,7 +155,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 
 /** Selects the versions to export. One that a newer swarm-wide version hides from everyone is left out. */
 const exported = (audience: Audience): RawBuilder<boolean> =>
-  sql`${LIVING} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
+  sql`${IS_CURRENT} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
     AND NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev AND o.realm = '')`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))

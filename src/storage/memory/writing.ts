@@ -1,7 +1,7 @@
 import { MEMORY_LIMITS, reach, type Visibility } from '../../common/index.ts'
-import type { Draft, Memory, MemoryStore, Stored } from '../../memory/index.ts'
+import type { Draft, Memory, MemoryStore, StoreResult } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
-import { LIVING, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
+import { IS_CURRENT, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
 import {
   memoryOf,
   type NewVersion,
@@ -66,7 +66,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
     draft: Draft,
     row: NewVersion,
     realms: readonly string[],
-  ): Promise<Stored> {
+  ): Promise<StoreResult> {
     const all = await rowsOf(
       within,
       sql<Omit<VersionRow, 'question' | 'response'>>`
@@ -127,7 +127,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
 
     async pin(questionId, audience, pinned) {
       const { numAffectedRows = 0n } = await sql`UPDATE memory_versions SET pinned = ${Number(pinned)}
-        WHERE question_id = ${questionId} AND ${visibleTo(audience)} AND ${LIVING}`.execute(db)
+        WHERE question_id = ${questionId} AND ${visibleTo(audience)} AND ${IS_CURRENT}`.execute(db)
       return numAffectedRows > 0n
     },
 
@@ -135,7 +135,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
       dialect.withLocks([questionId], async (within) => {
         const heads = await idsOf(
           within,
-          sql`SELECT id FROM memory_versions WHERE ${LIVING} AND question_id = ${questionId} AND ${visibleTo(audience)}`,
+          sql`SELECT id FROM memory_versions WHERE ${IS_CURRENT} AND question_id = ${questionId} AND ${visibleTo(audience)}`,
         )
         await forgetHeads(within, dialect, heads, at)
         return heads.length > 0
@@ -144,12 +144,12 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
     async prune({ ageMsMax, countMax }, now) {
       const [{ count } = { count: 0 }] = await rowsOf(
         db,
-        sql<{ count: number }>`SELECT count(*) AS count FROM memory_versions WHERE ${LIVING}`,
+        sql<{ count: number }>`SELECT count(*) AS count FROM memory_versions WHERE ${IS_CURRENT}`,
       )
       const beyond = Math.min(Math.max(0, count - countMax), PRUNED_MAX)
       const oldest = await rowsOf(
         db,
-        sql<VersionRow>`SELECT id, question_id, updated FROM memory_versions WHERE ${LIVING} AND pinned = 0
+        sql<VersionRow>`SELECT id, question_id, updated FROM memory_versions WHERE ${IS_CURRENT} AND pinned = 0
           ORDER BY updated, id LIMIT ${PRUNED_MAX}`,
       )
       const old = oldest.filter(({ updated }, at) => at < beyond || (ageMsMax !== null && updated < now - ageMsMax))
@@ -159,7 +159,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
         // A memory may have been stored or pinned meanwhile.
         const still = await idsOf(
           within,
-          sql`SELECT id FROM memory_versions WHERE ${LIVING} AND id IN (${sql.join(ids)}) AND pinned = 0`,
+          sql`SELECT id FROM memory_versions WHERE ${IS_CURRENT} AND id IN (${sql.join(ids)}) AND pinned = 0`,
         )
         await forgetHeads(within, dialect, still, now)
         return still.length
@@ -173,7 +173,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
         const newest = await rowsOf(
           within,
           sql<VersionRow>`SELECT id, question_id, rev FROM memory_versions
-            WHERE ${LIVING} AND question_id IN (${sql.join(questions)})`,
+            WHERE ${IS_CURRENT} AND question_id IN (${sql.join(questions)})`,
         )
         const idOf = new Map(newest.map(({ id, question_id, rev }) => [JSON.stringify([question_id, rev]), id]))
         const rows = new Map(
@@ -237,7 +237,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
 const rowWith = async (db: MemoryDb, id: number): Promise<VersionRow> =>
   (await rowsOf(db, sql<VersionRow>`SELECT * FROM memory_versions WHERE id = ${id}`))[0] as VersionRow
 
-const unchanged = async (db: MemoryDb, id: number): Promise<Stored> => ({
+const unchanged = async (db: MemoryDb, id: number): Promise<StoreResult> => ({
   memory: memoryOf(await rowWith(db, id)),
   is: 'kept',
   duplicateOf: null,

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { makeCopy, type Put } from '../../../src/cli/own-copy.ts'
+import { makeCopy, type FileWriter } from '../../../src/cli/own-copy.ts'
 
-const put: Put = (file, to) => writeFileSync(to, `content of ${file}`)
+const put: FileWriter = (file, to) => writeFileSync(to, `content of ${file}`)
 const files = ['chunk.js', 'main.js', 'prebuilds/other-x64.node', 'web/index.html']
 
 test('a copy has the files of its build, and is made once', (t) => {
@@ -16,7 +16,7 @@ test('a copy has the files of its build, and is made once', (t) => {
   assert.equal(copy, join(parent, 'one'))
   assert.equal(readFileSync(join(copy, 'web/index.html'), 'utf8'), 'content of web/index.html')
   assert.ok(!existsSync(join(copy, 'prebuilds')), 'native modules of other systems are not needed')
-  const never: Put = () => assert.fail('it exists')
+  const never: FileWriter = () => assert.fail('it exists')
   assert.equal(makeCopy(parent, { build: 'one', files }, never), copy)
 })
 
@@ -36,7 +36,7 @@ test('copies that no process uses are removed with the next update', (t) => {
 test('a failed copy leaves nothing', (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'mcp-swarm-copy-'))
   t.after(() => rmSync(parent, { recursive: true }))
-  const full: Put = (file, to) => {
+  const full: FileWriter = (file, to) => {
     if (file === 'main.js') throw Object.assign(new Error('no space'), { code: 'ENOSPC' })
     writeFileSync(to, '')
   }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
-import type { Captured, Ran } from '../../../src/agents/capture/index.ts'
+import type { Captured, CommandRun } from '../../../src/agents/capture/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
 const ERROR = "Error: Cannot find module 'left-pad'"
@@ -145,7 +145,7 @@ test('a fix that was saved too late for the hook is named once, after the next c
   const saved = Promise.withResolvers<Captured>()
   const capture = {
     ...gatewayBench().parts.capture,
-    passed: async ({ command }: Ran) => (command === 'make' ? saved.promise : undefined),
+    passed: async ({ command }: CommandRun) => (command === 'make' ? saved.promise : undefined),
   }
   const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
   t.after(() => app.close())
@@ -173,7 +173,7 @@ test('an agent is told how to save a fix that needs the consent of its user', as
 /** Returns what capture learns from the end of `make` in /shop. The forms of the events are recorded from the agents. */
 async function captured(t: TestContext, event: object): Promise<string> {
   const calls: string[] = []
-  const note = (end: string) => async (ran: Ran, output?: string) =>
+  const note = (end: string) => async (ran: CommandRun, output?: string) =>
     void calls.push([end, ran.cwd, output].join(' ').trim())
   const capture = {
     ...gatewayBench().parts.capture,

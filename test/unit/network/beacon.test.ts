@@ -6,7 +6,7 @@ import { nodeId, type NodeId, seededRandom } from '../../../src/common/index.ts'
 import {
   BEACON_BYTES_MAX,
   type BeaconOptions,
-  type BeaconWords,
+  type BeaconPayload,
   encodeBeacon,
   parseBeacon,
   startBeacon,
@@ -18,7 +18,7 @@ import { deriveSecrets } from '../../../src/network/secrets.ts'
 
 const ours = deriveSecrets(generateNodeKey().self, groupKeyOf(randomBytes(32)))
 const theirs = deriveSecrets(generateNodeKey().self, groupKeyOf(randomBytes(32)))
-const words: BeaconWords = {
+const words: BeaconPayload = {
   v: 1,
   id: nodeId('12D3KooWabc'),
   tcp: 7801,
@@ -27,7 +27,7 @@ const words: BeaconWords = {
   alone: true,
   addresses: ['/ip4/10.0.0.1/tcp/7801'],
 }
-const packet = (over: Partial<BeaconWords> = {}, secrets = ours): Buffer =>
+const packet = (over: Partial<BeaconPayload> = {}, secrets = ours): Buffer =>
   encodeBeacon({ ...words, ...over }, secrets.tag, secrets.beaconKey)
 const read = (bytes: Uint8Array): ReturnType<typeof parseBeacon> => parseBeacon(bytes, ours.tag, ours.beaconKey)
 
@@ -48,7 +48,7 @@ suite('payload', () => {
 
   test('a newer version or impossible content is ignored', () => {
     for (const over of [{ v: 2 }, { tcp: 0 }, { tcp: 70_000 }, { tcp: '7801' }, { id: '../x' }, { ask: 'yes' }]) {
-      assert.deepEqual(read(packet(over as unknown as Partial<BeaconWords>)), { is: 'noise' }, JSON.stringify(over))
+      assert.deepEqual(read(packet(over as unknown as Partial<BeaconPayload>)), { is: 'noise' }, JSON.stringify(over))
     }
   })
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { MemoryPort } from '../../../src/gateway/index.ts'
-import { remembering } from '../../../src/gateway/remembering.ts'
+import { remembering } from '../../../src/gateway/question-recorder.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
 import { SWARM_WIDE } from '../../../src/engine/item-view.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'

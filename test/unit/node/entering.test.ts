@@ -32,7 +32,7 @@ class Door {
   answer(who: NodeKey, request: string): string {
     this.asked += 1
     let answer = ''
-    this.admission.knock(
+    this.admission.handleJoinRequest(
       who.self,
       '/ip4/10.0.0.2/tcp/1',
       JSON.parse(request),
@@ -51,7 +51,7 @@ function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] 
   makeDirectory(paths.dir)
   const key = generateNodeKey()
   const config = Config.parse({ discovery: { bootstrap: join } })
-  const knock: SendJoinRequest = async (who, address, request) => {
+  const sendJoinRequest: SendJoinRequest = async (who, address, request) => {
     const door = doors[address]
     if (!door) return { ok: false, why: 'no program listens there' }
     return { ok: true, peer: door.admission.certificate.node, answer: door.answer(who, request) }
@@ -68,7 +68,7 @@ function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] 
       role: 'auto',
       clock,
       token: null,
-      knock,
+      sendJoinRequest,
       remark: (_level, text) => remarks.push(text),
     })
   const entering = begin()

@@ -11,7 +11,7 @@ import {
   readRecord,
   SHIPPED,
   shippedRecord,
-  spoken,
+  localise,
   storedChoices,
   written,
 } from '../../../src/personality/index.ts'
@@ -26,7 +26,7 @@ test('there are five built-in personalities, with short prompts and the fixed la
   assert.deepEqual(SHIPPED.map(({ name }) => name).sort(), ['mentor', 'neutral', 'pirate', 'rubber-duck', 'terse'])
   for (const personality of SHIPPED)
     for (const lang of ['en', 'de', 'xx']) {
-      const prompt = promptOf(spoken(personality, lang))
+      const prompt = promptOf(localise(personality, lang))
       assert.ok(tokenBound(prompt) <= 120, `${personality.name}: ${tokenBound(prompt)}`)
       assert.match(prompt, /Never change commands, code, ids, numbers, links or confidence\.$/)
     }
@@ -68,7 +68,7 @@ test('a language falls back to its main form, then to the default', () => {
     translations: { de: { phrases: { done: 'Gepflanzt.' } }, 'pt-BR': { description: 'Alguém que cuida.' } },
   })
   const said = (lang?: string): readonly string[] => {
-    const { description, language, phrases } = spoken(both, lang)
+    const { description, language, phrases } = localise(both, lang)
     return [language, phrases.done, description]
   }
   const { description } = gardener

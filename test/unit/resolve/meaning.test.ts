@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { itemId, cosineOf, fused, quantised, standingOut, usualOf } from '../../../src/common/index.ts'
+import { itemId, cosineOf, fused, quantised, similarityAboveUsual, usualOf } from '../../../src/common/index.ts'
 import { type Candidate, rank, toDocument, understand } from '../../../src/resolve/index.ts'
 import { SignBits } from '../../../src/storage/sign-bits.ts'
 import { fix } from '../../support/resolve-world.ts'
@@ -77,10 +77,10 @@ test('one byte per dimension keeps the direction; text without meaning has no ve
 })
 
 test("the common part of a model's vectors is removed before they are compared", () => {
-  assert.equal(standingOut(0.76, usualOf([0.75, 0.76, 0.77])), 0)
-  assert.equal(standingOut(0.94, usualOf([0.75, 0.76, 0.77])), 0.75)
-  assert.equal(standingOut(1, usualOf([])), 0)
-  assert.equal(standingOut(1, usualOf([1])), 0)
+  assert.equal(similarityAboveUsual(0.76, usualOf([0.75, 0.76, 0.77])), 0)
+  assert.equal(similarityAboveUsual(0.94, usualOf([0.75, 0.76, 0.77])), 0.75)
+  assert.equal(similarityAboveUsual(1, usualOf([])), 0)
+  assert.equal(similarityAboveUsual(1, usualOf([1])), 0)
 })
 
 test('a vector match never displaces a fingerprint match, and weak ones come last', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId } from '../../../src/common/index.ts'
 import type { Item } from '../../../src/knowledge/index.ts'
-import { type Match, rank, sampleOf, toDocument, understand, whyEach } from '../../../src/resolve/index.ts'
+import { type Match, rank, sampleOf, toDocument, understand, scoreEach } from '../../../src/resolve/index.ts'
 
 const provenance = { node: 'a', source: 'cli', at: 1 } as const
 const learnt = (sample: string, action: string): Item => ({
@@ -90,11 +90,11 @@ test('searches a text of quiet lines by its words', () => {
 test('explains how a fix was judged', () => {
   const item = learnt("Error: Cannot find module 'left-pad'\n    at x (/a/b.js:1:1)", 'npm install left-pad')
   const document = toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1)
-  const reported = (text: string): ReturnType<typeof whyEach>[number] | undefined => {
+  const reported = (text: string): ReturnType<typeof scoreEach>[number] | undefined => {
     const problem = understand({ text })
     const fingerprints = document.fingerprints.filter((one) => problem.query.fingerprints.includes(one))
     const score = text.includes('module') ? 1 : 0
-    return whyEach(problem, [{ item: document.item, row: 1, fingerprints, score, meta: document.meta }])[0]
+    return scoreEach(problem, [{ item: document.item, row: 1, fingerprints, score, meta: document.meta }])[0]
   }
   const same = reported("Error: Cannot find module 'left-pad'\n    at y (/c/d.js:9:9)")
   assert.deepEqual([same?.capped, same?.band], [false, 'known'])
@@ -144,7 +144,7 @@ test('a value that the fix names may be anywhere in the text', () => {
   const reported = (said: string): boolean | undefined => {
     const document = toDocument(fix, itemId('k_aaaaaaaaaaaaaaaa'), 1)
     const candidate = { item: document.item, row: 1, fingerprints: [], score: 1, meta: document.meta }
-    return whyEach(understand({ text: said }), [candidate])[0]?.capped
+    return scoreEach(understand({ text: said }), [candidate])[0]?.capped
   }
   assert.equal(reported(text), false)
   assert.equal(reported(text.replaceAll(/protoc/gi, 'flatc')), true)
@@ -180,7 +180,7 @@ test('the same message with other paths and versions is a known fix', () => {
 /** Returns whether the only item is shown as merely similar. */
 function isCapped(item: Item, text: string): boolean | undefined {
   const document = toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1)
-  return whyEach(understand({ text }), [{ ...document, fingerprints: [], score: 1 }])[0]?.capped
+  return scoreEach(understand({ text }), [{ ...document, fingerprints: [], score: 1 }])[0]?.capped
 }
 
 test('a message that begins alike and gives another reason is a possible match at most', () => {

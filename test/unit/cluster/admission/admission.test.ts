@@ -29,7 +29,7 @@ class Office {
     this.admission = this.swarm.admission(this.key, over)
   }
 
-  knock(
+  askToJoin(
     who: NodeKey,
     over: Partial<JoinRequest> = {},
     host = '10.0.0.7',
@@ -45,7 +45,12 @@ class Office {
       ticket: null,
       ...over,
     }
-    const effects = this.admission.knock(who.self, `/ip4/${host}/tcp/1`, request, (reported) => (reply = reported))
+    const effects = this.admission.handleJoinRequest(
+      who.self,
+      `/ip4/${host}/tcp/1`,
+      request,
+      (reported) => (reply = reported),
+    )
     return { reply, effects }
   }
 
@@ -72,19 +77,19 @@ test('a machine waits until it is approved by name, id or words, and then has a 
   for (const by of ['name', 'id', 'words'] as const) {
     const office = new Office()
     const beta = generateNodeKey()
-    const first = office.knock(beta)
+    const first = office.askToJoin(beta)
     assert.equal(said(first.reply), 'pending')
     assert.ok(
       first.effects.some(
         (effect) => effect.do === 'note' && effect.text.includes(words(office.swarm.root.self, beta.self)),
       ),
     )
-    assert.equal(office.knock(beta).effects.length, 0, 'reported once')
+    assert.equal(office.askToJoin(beta).effects.length, 0, 'reported once')
     const [pending] = office.admission.pending()
     assert.equal(pending?.words, words(office.swarm.root.self, beta.self))
     const name = { name: 'beta', id: beta.self, words: pending?.words ?? '' }[by]
     assert.ok(office.admission.approve(name, null, 'owner').result.ok)
-    const { reply } = office.knock(beta)
+    const { reply } = office.askToJoin(beta)
     assert.ok(reply?.is === 'admitted')
     assert.equal(office.admission.pending().length, 0)
     const judged = office.admission.authority.judge(beta.self, reply.membership.certificate)
@@ -96,7 +101,7 @@ test('a machine waits until it is approved by name, id or words, and then has a 
 test('a machine that another member admitted does not wait here', () => {
   const office = new Office()
   const beta = generateNodeKey()
-  assert.equal(said(office.knock(beta).reply), 'pending')
+  assert.equal(said(office.askToJoin(beta).reply), 'pending')
   assert.equal(office.admission.pending().length, 1)
   assert.ok(office.admission.judge(beta.self, office.swarm.admission(beta).shown).ok)
   assert.deepEqual(office.admission.pending(), [])
@@ -105,9 +110,9 @@ test('a machine that another member admitted does not wait here', () => {
 test('a machine approved as a worker may not admit others', () => {
   const office = new Office()
   const beta = generateNodeKey()
-  office.knock(beta)
+  office.askToJoin(beta)
   office.admission.approve('beta', 'worker', 'owner')
-  const { reply } = office.knock(beta)
+  const { reply } = office.askToJoin(beta)
   assert.ok(reply?.is === 'admitted')
   assert.deepEqual([reply.membership.certificate.roles, reply.membership.mandates], [['worker'], null])
   assert.match(office.admission.objection(beta.self, 'beta', 'auto') ?? '', /its certificate allows worker/)
@@ -118,8 +123,8 @@ test('a machine approved as a worker may not admit others', () => {
 test('machines with the same name are distinguished, ignored ones hidden, blocked ones refused', () => {
   const office = new Office()
   const [one, other] = [generateNodeKey(), generateNodeKey()]
-  office.knock(one)
-  office.knock(other)
+  office.askToJoin(one)
+  office.askToJoin(other)
   const twice = office.admission.approve('beta', null, 'owner').result
   assert.ok(!twice.ok && /2 machines called "beta"/.test(twice.error.why))
   assert.ok(office.admission.ignore(one.self).result.ok)
@@ -127,20 +132,20 @@ test('machines with the same name are distinguished, ignored ones hidden, blocke
     office.admission.pending().map(({ node }) => node),
     [other.self],
   )
-  assert.equal(said(office.knock(one).reply), 'pending')
+  assert.equal(said(office.askToJoin(one).reply), 'pending')
   assert.ok(office.admission.block(other.self, 'owner').result.ok)
-  assert.match(said(office.knock(other).reply), /blocked here/)
+  assert.match(said(office.askToJoin(other).reply), /blocked here/)
 })
 
 test('a few dozen machines can wait, and those that go away are forgotten', () => {
   const office = new Office()
-  for (let count = 0; count < 40; count++) office.knock(generateNodeKey())
+  for (let count = 0; count < 40; count++) office.askToJoin(generateNodeKey())
   assert.equal(office.admission.pending().length, 8, 'of one address')
-  for (let count = 0; count < 40; count++) office.knock(generateNodeKey(), {}, `10.0.1.${count}`)
+  for (let count = 0; count < 40; count++) office.askToJoin(generateNodeKey(), {}, `10.0.1.${count}`)
   assert.equal(office.admission.pending().length, 32)
-  assert.match(said(office.knock(generateNodeKey()).reply), /too many machines wait/)
+  assert.match(said(office.askToJoin(generateNodeKey()).reply), /too many machines wait/)
   office.now += 61_000
-  assert.equal(said(office.knock(generateNodeKey()).reply), 'pending')
+  assert.equal(said(office.askToJoin(generateNodeKey()).reply), 'pending')
   assert.equal(office.admission.pending().length, 1)
 })
 
@@ -148,15 +153,15 @@ test('a token admits its holder with its role, until it expires', () => {
   const office = new Office()
   const [beta, thief] = [generateNodeKey(), generateNodeKey()]
   const token = office.ticket(0)
-  assert.match(said(office.knock(beta, { ticket: token.for(beta.self) }).reply), /admits worker, not auto/)
-  const { reply } = office.knock(beta, { role: 'worker', ticket: token.for(beta.self) })
+  assert.match(said(office.askToJoin(beta, { ticket: token.for(beta.self) }).reply), /admits worker, not auto/)
+  const { reply } = office.askToJoin(beta, { role: 'worker', ticket: token.for(beta.self) })
   assert.ok(reply?.is === 'admitted' && reply.membership.mandates === null)
   assert.match(
-    said(office.knock(thief, { role: 'worker', ticket: token.for(beta.self) }).reply),
+    said(office.askToJoin(thief, { role: 'worker', ticket: token.for(beta.self) }).reply),
     /made for another node/,
   )
   office.now += DAY
-  assert.match(said(office.knock(thief, { role: 'worker', ticket: token.for(thief.self) }).reply), /expired/)
+  assert.match(said(office.askToJoin(thief, { role: 'worker', ticket: token.for(thief.self) }).reply), /expired/)
 })
 
 test('the uses of a token are counted in the swarm', () => {
@@ -173,13 +178,13 @@ test('the uses of a token are counted in the swarm', () => {
     version: '1',
     ticket: token.for(beta.self),
   }
-  const effects = office.admission.knock(beta.self, 'x', request, (reply) => (heard = reply))
+  const effects = office.admission.handleJoinRequest(beta.self, 'x', request, (reply) => (heard = reply))
   const redeem = effects.find((effect) => effect.do === 'redeem')
   assert.ok(redeem && heard === undefined, 'nothing before the leader has answered')
   assert.deepEqual([redeem.redeem.uses, redeem.redeem.node], [1, beta.self])
   redeem.done({ ok: true, value: undefined })
   assert.equal(said(heard), 'admitted')
-  assert.ok(office.knock(gamma, { role: 'worker', ticket: token.for(gamma.self) }).reply === undefined)
+  assert.ok(office.askToJoin(gamma, { role: 'worker', ticket: token.for(gamma.self) }).reply === undefined)
 })
 
 test('a forged token, or one of a revoked member, admits no node', () => {
@@ -192,11 +197,14 @@ test('a forged token, or one of a revoked member, admits no node', () => {
     .ticket(key.self, { roles: ['auto'], ttlMs: DAY, uses: 0, actor: 'x' })
   assert.ok(foreign.result.ok)
   const proof = proveTicket(foreign.result.value, beta.self, createIdentity(key))
-  assert.match(said(office.knock(beta, { ticket: { ticket: foreign.result.value, proof } }).reply), /another swarm/)
+  assert.match(
+    said(office.askToJoin(beta, { ticket: { ticket: foreign.result.value, proof } }).reply),
+    /another swarm/,
+  )
   const relabelled = { ...foreign.result.value, swarm: office.swarm.root.self }
   const again = proveTicket(relabelled, beta.self, createIdentity(key))
   assert.match(
-    said(office.knock(beta, { ticket: { ticket: relabelled, proof: again } }).reply),
+    said(office.askToJoin(beta, { ticket: { ticket: relabelled, proof: again } }).reply),
     /not signed by a member/,
   )
 })
@@ -206,13 +214,13 @@ test('an invalid join request, or one for another version or swarm, is refused w
   const who = generateNodeKey()
   const ask = (request: unknown): string => {
     let reply: JoinReply | undefined
-    office.admission.knock(who.self, 'x', request, (reported) => (reply = reported))
+    office.admission.handleJoinRequest(who.self, 'x', request, (reported) => (reply = reported))
     return said(reply)
   }
   assert.match(ask(undefined), /uses version 1 of join requests/)
   assert.match(ask({ v: 0 }), /uses version 1 of join requests/)
   assert.match(ask({ v: 1, role: 'king' }), /cannot be read/)
-  assert.match(said(office.knock(who, { swarm: who.self }).reply), /another swarm/)
+  assert.match(said(office.askToJoin(who, { swarm: who.self }).reply), /another swarm/)
   fc.assert(
     fc.property(fc.jsonValue(), (request) => {
       assert.notEqual(ask(request), 'nothing')
@@ -223,7 +231,7 @@ test('an invalid join request, or one for another version or swarm, is refused w
 
 test('open admission accepts every request, and writes it to the audit log', () => {
   const office = new Office({ policy: 'open' })
-  const { effects, reply } = office.knock(generateNodeKey())
+  const { effects, reply } = office.askToJoin(generateNodeKey())
   assert.equal(said(reply), 'admitted')
   assert.ok(
     effects.some(
@@ -264,16 +272,16 @@ test('a revocation disconnects the node at once, and reaches offline nodes with 
     [beta.self],
   )
   assert.equal(there.authority.digest, office.admission.authority.digest)
-  assert.match(said(office.knock(beta).reply), /was revoked/)
+  assert.match(said(office.askToJoin(beta).reply), /was revoked/)
 })
 
 test('nodes admitted by a revoked one stay, unless they are revoked too', () => {
   for (const withAdmitted of [false, true]) {
     const office = new Office()
     const [beta, child] = [generateNodeKey(), generateNodeKey()]
-    office.knock(beta)
+    office.askToJoin(beta)
     office.admission.approve('beta', null, 'owner')
-    const { reply } = office.knock(beta)
+    const { reply } = office.askToJoin(beta)
     assert.ok(reply?.is === 'admitted')
     const { certificate, mandates } = reply.membership
     const there = office.swarm.admission(beta, {
@@ -281,9 +289,9 @@ test('nodes admitted by a revoked one stay, unless they are revoked too', () => 
     })
     const inside: JoinReply[] = []
     const request = { v: 1, swarm: null, of: null, name: 'child', role: 'auto', version: '1', ticket: null }
-    there.knock(child.self, 'x', request, () => {})
+    there.handleJoinRequest(child.self, 'x', request, () => {})
     there.approve('child', null, 'owner')
-    there.knock(child.self, 'x', request, (reported) => inside.push(reported))
+    there.handleJoinRequest(child.self, 'x', request, (reported) => inside.push(reported))
     const [entry] = inside
     assert.ok(entry?.is === 'admitted')
     const entered = entry.membership.certificate
@@ -501,16 +509,16 @@ test('a node that revokes its admitter stays, with all nodes that it admitted', 
   for (const withAdmitted of [false, true]) {
     const office = new Office()
     const [beta, gamma] = [generateNodeKey(), generateNodeKey()]
-    office.knock(beta)
+    office.askToJoin(beta)
     office.admission.approve('beta', null, 'owner')
-    const { reply } = office.knock(beta)
+    const { reply } = office.askToJoin(beta)
     assert.ok(reply?.is === 'admitted')
     const { certificate, mandates } = reply.membership
     const kept = { certificate, mandates, revocations: [], successions: [], blocked: [], known: [] }
     const there = office.swarm.admission(beta, { kept, policy: 'open' })
     const inside: JoinReply[] = []
     const request = { v: 1, swarm: null, of: null, name: 'gamma', role: 'auto', version: '1', ticket: null }
-    there.knock(gamma.self, 'x', request, (reported) => inside.push(reported))
+    there.handleJoinRequest(gamma.self, 'x', request, (reported) => inside.push(reported))
     const [entry] = inside
     assert.ok(entry?.is === 'admitted')
     assert.ok(there.revoke(office.key.self, withAdmitted, 'owner').result.ok)
@@ -525,7 +533,7 @@ test('a guest cannot admit or revoke, and its earlier revocations count', () => 
   const beta = generateNodeKey()
   const made = office.admission.revoke(beta.self, false, 'owner')
   assert.ok(made.result.ok)
-  const revocations = office.admission.authority.rolls.revocations.slice()
+  const revocations = office.admission.authority.trustLists.revocations.slice()
   const seenAs = (guestSince: number | undefined): boolean => {
     const other = office.swarm.admission(generateNodeKey())
     other.heedGuests((node) => (node === office.key.self ? guestSince : undefined))
@@ -535,7 +543,7 @@ test('a guest cannot admit or revoke, and its earlier revocations count', () => 
   assert.deepEqual([seenAs(undefined), seenAs(office.now - DAY), seenAs(office.now + DAY)], [true, false, true])
 
   office.admission.heedGuests(() => office.now)
-  assert.match(said(office.knock(generateNodeKey()).reply), /may not admit machines/)
+  assert.match(said(office.askToJoin(generateNodeKey()).reply), /may not admit machines/)
   assert.ok(!office.admission.mayAdmit)
   assert.ok(!office.admission.revoke(generateNodeKey().self, false, 'owner').result.ok)
 })

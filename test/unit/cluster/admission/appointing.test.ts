@@ -109,7 +109,7 @@ test('two parts of a swarm that both replaced the key end with the same one', ()
     part.perform(part.all[1] as Admission, part.all[1]?.tick() ?? [])
   }
   const [one, other] = parts.map(({ all }) => all[1] as Admission) as [Admission, Admission]
-  const [first, second] = [one, other].map(({ authority }) => authority.rolls) as [TrustLists, TrustLists]
+  const [first, second] = [one, other].map(({ authority }) => authority.trustLists) as [TrustLists, TrustLists]
   one.authority.merge(second)
   other.authority.merge(first)
   assert.equal(one.authority.root, other.authority.root)

@@ -26,7 +26,7 @@ class World {
 
   authority(rolls: TrustLists = NOTHING, swarm = this.root.self): Authority {
     const verify = (node: NodeId, text: string, sig: string): boolean => this.#identity.verify(node, text, sig)
-    return new Authority({ swarm, verify, clock: this.clock, rolls })
+    return new Authority({ swarm, verify, clock: this.clock, trustLists: rolls })
   }
   /** Issues a certificate with the swarm's key, or as a node with these mandates. */
   issue(
@@ -193,11 +193,11 @@ test('two parts of a swarm end with the same revocations, in any order', () => {
       for (const revocation of left) one.merge({ revocations: [revocation], successions: [] })
       for (const revocation of right) other.merge({ revocations: [revocation], successions: [] })
       const before = nodes.filter(({ self }) => one.isRevoked(self))
-      one.merge(other.rolls)
-      other.merge(one.rolls)
+      one.merge(other.trustLists)
+      other.merge(one.trustLists)
       assert.equal(one.digest, other.digest)
       for (const { self } of before) assert.ok(one.isRevoked(self) && other.isRevoked(self))
-      assert.deepEqual(one.merge(other.rolls), NOTHING, 'reported again it is no news')
+      assert.deepEqual(one.merge(other.trustLists), NOTHING, 'reported again it is no news')
     }),
   )
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
-import { foundingState, Joining } from '../../../../src/cluster/leadership/moves.ts'
+import { foundingState, JoinProcess } from '../../../../src/cluster/leadership/moves.ts'
 import type { CoordinationMessage, GroupPosition } from '../../../../src/cluster/leadership/messages.ts'
 import { Peers } from '../../../../src/cluster/leadership/peers.ts'
 import { GroupMember } from '../../../../src/cluster/leadership/group-member.ts'
@@ -41,7 +41,7 @@ function asked(dormant: boolean, seat: GroupMember) {
   const peers = new Peers()
   peers.up(nodeId('b'))
   peers.heard(nodeId('b'), { role: 'auto', place } as never)
-  const joining = new Joining(self, place, dormant, random)
+  const joining = new JoinProcess(self, place, dormant, random)
   const message = joining.tick(peers, seat)?.message
   assert.ok(message?.kind === 'join')
   const { config, index, term } = there.snapshot

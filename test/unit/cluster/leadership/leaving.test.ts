@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { LeaderRequests } from '../../../../src/cluster/leadership/leader-requests.ts'
-import { Leaving, type Left } from '../../../../src/cluster/leadership/moves.ts'
+import { LeaveProcess, type LeaveResult } from '../../../../src/cluster/leadership/moves.ts'
 import type { Reply } from '../../../../src/cluster/leadership/messages.ts'
 import type { GroupMember } from '../../../../src/cluster/leadership/group-member.ts'
 import type { MemberId } from '../../../../src/raft/index.ts'
@@ -14,11 +14,11 @@ class Departure {
   readonly asks = new LeaderRequests()
   readonly asked: string[] = []
   kind: GroupMember['kind'] = 'voter'
-  left: Left | null = null
+  left: LeaveResult | null = null
   handOvers = 0
   #leader: MemberId | null = null
   #blocked: string | null = null
-  readonly #leaving = new Leaving({
+  readonly #leaving = new LeaveProcess({
     asks: this.asks,
     random: seededRandom(1),
     done: (result) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { patienceOf } from '../../../../src/cluster/leadership/autopilot.ts'
+import { electionDelayOf } from '../../../../src/cluster/leadership/autopilot.ts'
 import type { SwarmState } from '../../../../src/cluster/leadership/state.ts'
 import type { Role } from '../../../../src/cluster/membership/index.ts'
 import type { MemberId } from '../../../../src/raft/index.ts'
@@ -12,7 +12,7 @@ const group = (roles: Readonly<Record<string, Role>>): [MemberId[], SwarmState['
   ) as unknown as SwarmState['roster'],
 ]
 const patience = (self: string, roles: Readonly<Record<string, Role>>): number =>
-  patienceOf(self as MemberId, 'auto', ...group(roles))
+  electionDelayOf(self as MemberId, 'auto', ...group(roles))
 
 test('equal voters do not wait for each other', () => {
   assert.equal(patience('a', { a: 'auto', b: 'auto', c: 'auto' }), 0)
@@ -28,10 +28,10 @@ test('a less preferred voter waits longer, up to 0.3 s', () => {
 
 test('a preferred member without a vote delays no election', () => {
   const [, roster] = group({ a: 'auto', b: 'auto', c: 'auto', d: 'leader' })
-  assert.equal(patienceOf('a' as MemberId, 'auto', ['a', 'b', 'c'] as MemberId[], roster), 0)
+  assert.equal(electionDelayOf('a' as MemberId, 'auto', ['a', 'b', 'c'] as MemberId[], roster), 0)
 })
 
 test('a member that is not enrolled here yet uses its own role', () => {
   const [voters, roster] = group({ a: 'leader' })
-  assert.equal(patienceOf('b' as MemberId, 'backup', voters, roster), 6)
+  assert.equal(electionDelayOf('b' as MemberId, 'backup', voters, roster), 6)
 })

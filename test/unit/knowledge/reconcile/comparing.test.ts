@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId } from '../../../../src/common/index.ts'
-import { Comparing, type CompareEffect } from '../../../../src/knowledge/reconcile/comparing.ts'
+import { Initiator, type CompareEffect } from '../../../../src/knowledge/reconcile/initiator.ts'
 import { Schedule } from '../../../../src/knowledge/reconcile/schedule.ts'
 import { Sketch } from '../../../../src/knowledge/reconcile/sketch.ts'
 import { Wants } from '../../../../src/knowledge/reconcile/wants.ts'
@@ -55,12 +55,12 @@ test('an answer without any element, or none at all, drops the requests to that 
   assert.equal(wants.waiting(other), 0)
 })
 
-function fresh(): { readonly comparing: Comparing; readonly schedule: Schedule; readonly wants: Wants } {
+function fresh(): { readonly comparing: Initiator; readonly schedule: Schedule; readonly wants: Wants } {
   const wants = new Wants()
   const schedule = new Schedule(nodeId('self'))
   schedule.up(PEER)
   const parts = { salt: SALT, sketch: new Sketch(SALT), schedule, wants, id: () => ++id }
-  return { schedule, wants, comparing: new Comparing({ ...parts, secret: (bytes) => new Uint8Array(bytes) }) }
+  return { schedule, wants, comparing: new Initiator({ ...parts, secret: (bytes) => new Uint8Array(bytes) }) }
 }
 const kinds = (effects: readonly CompareEffect[]): readonly string[] => effects.map((effect) => effect.do)
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Filling } from '../../../../src/knowledge/reconcile/element.ts'
+import { SketchLoader } from '../../../../src/knowledge/reconcile/element.ts'
 
 const element = (...bytes: number[]): Uint8Array => Uint8Array.of(...bytes, ...new Uint8Array(16 - bytes.length))
 const page = (...elements: Uint8Array[]): Uint8Array => Uint8Array.from(elements.flatMap((one) => [...one]))
 
 test('the sketch holds the elements up to the current position', () => {
-  const filling = new Filling()
+  const filling = new SketchLoader()
   assert.equal(filling.holds(element(0, 0)), false)
   filling.took({ elements: page(element(0, 3), element(2, 7)), more: true })
   assert.deepEqual([filling.after, filling.isDone], [element(2, 7), false])
@@ -19,7 +19,7 @@ test('the sketch holds the elements up to the current position', () => {
 
 test('filling ends with the last page; an empty page that promises more counts as the last one', () => {
   for (const more of [true, false]) {
-    const filling = new Filling()
+    const filling = new SketchLoader()
     filling.took({ elements: page(element(9)), more: true })
     filling.took({ elements: new Uint8Array(), more })
     assert.equal(filling.isDone, true)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { type ItemId, itemId, type OriginId } from '../../../../src/common/index.ts'
-import { Claims, type Writing } from '../../../../src/knowledge/trust/claims.ts'
+import { Claims, type AuthorClaim } from '../../../../src/knowledge/trust/claims.ts'
 
 const items = ['a', 'b', 'c', 'd'].map((letter) => itemId(`k_${letter.repeat(16)}`))
 const stamp = fc.maxSafeNat()
@@ -25,7 +25,7 @@ test('claims are read as they were set, whether kept as a row or as a list', () 
   fc.assert(
     fc.property(fc.array(change, { maxLength: 30, size: 'max' }), (changes) => {
       const claims = new Claims()
-      const expected = new Map<ItemId, readonly Writing[]>()
+      const expected = new Map<ItemId, readonly AuthorClaim[]>()
       for (const [item, fields] of changes) {
         const writings = fields.map((one) => ({ ...one, item }))
         claims.set(item, writings)

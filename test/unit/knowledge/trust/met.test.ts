@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { DAY_MS } from '../../../../src/common/index.ts'
-import { errorsTried, type MetError } from '../../../../src/knowledge/trust/index.ts'
+import { errorsTried, type TriedError } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
 
-const error = (template: string): MetError => ({ tool: 'node', template, fingerprints: [] })
+const error = (template: string): TriedError => ({ tool: 'node', template, fingerprints: [] })
 const [QUOTA, SPACE] = [error('disk quota exceeded'), error('no space left on device')]
 const templates = (office: Office, result: 'failed' | 'helped' = 'helped'): string[] => {
   const { authors } = office.judged()

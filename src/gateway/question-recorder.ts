@@ -4,7 +4,7 @@ import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
 import type { Ask } from './traffic.ts'
 
 /** Where this node's questions are remembered. */
-export interface Remembering {
+export interface QuestionRecorder {
   /** Returns similar past questions. */
   recall(question: string, projects: readonly string[]): Promise<readonly Recalled[]>
   /** Stores in the background; never rejects. */
@@ -25,8 +25,8 @@ const RESPONSE_CHARS = 8_000
  * Wraps `ask` with the memory. Similar past questions are looked up in parallel, and listed if they had a different
  * answer. Questions with a known answer are then stored in the background.
  */
-export function remembering(ask: Ask, memory: Remembering): Ask {
-  const around = async (kind: 'resolve' | 'guide', asked: Asked): Promise<Answer | GuideAnswer> => {
+export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
+  const around = async (kind: 'resolve' | 'guide', asked: AskedQuestion): Promise<Answer | GuideAnswer> => {
     const visibility = memory.visibilityFor(asked.project)
     if (visibility === null || asked.agent === LEARN_AGENT) return ask(kind, asked)
     const projects = memory.projects(asked.project)
@@ -52,12 +52,12 @@ export function remembering(ask: Ask, memory: Remembering): Ask {
     return added.length === 0 ? answer : { ...answer, recalled: added }
   }
   function remembered(kind: keyof Exchange, input: unknown): Promise<unknown> {
-    return kind === 'resolve' || kind === 'guide' ? around(kind, input as Asked) : ask(kind, input as never)
+    return kind === 'resolve' || kind === 'guide' ? around(kind, input as AskedQuestion) : ask(kind, input as never)
   }
   return remembered as Ask
 }
 
-interface Asked {
+interface AskedQuestion {
   readonly text?: string
   readonly goal?: string
   readonly command?: string
@@ -67,7 +67,7 @@ interface Asked {
 }
 
 async function recalled(
-  memory: Remembering,
+  memory: QuestionRecorder,
   question: string,
   projects: readonly string[],
 ): Promise<readonly Recalled[]> {
@@ -85,11 +85,14 @@ function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNul
 }
 
 /** Uses the end of a log, where a command says why it failed. */
-const questionIn = ({ goal, report, text }: Asked): string =>
+const questionIn = ({ goal, report, text }: AskedQuestion): string =>
   (goal ?? report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '').trim()
 
 /** Returns what is stored of an answer: the problem in one line, and the solution. */
-function pairOf(asked: Asked, answer: Answer | GuideAnswer): Pick<GivenMemory, 'question' | 'response'> | null {
+function pairOf(
+  asked: AskedQuestion,
+  answer: Answer | GuideAnswer,
+): Pick<GivenMemory, 'question' | 'response'> | null {
   if ('guide' in answer) {
     const { guide } = answer
     if (!guide || guide.band !== 'known' || !asked.goal) return null

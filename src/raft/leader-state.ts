@@ -9,7 +9,7 @@ import { ANSWER_EVERY, type Entry, type GroupTarget, type MemberId, type RaftLim
 /** A learner this close to the end of the log may become a voter. Entries. */
 const CAUGHT_UP = 16
 
-export interface LeadingParts {
+export interface LeaderStateParts {
   readonly self: MemberId
   readonly term: number
   readonly log: RaftLog
@@ -23,8 +23,8 @@ export interface LeadingParts {
 }
 
 /** State that only a leader has: created when an election is won, dropped with the leadership. */
-export class Leading {
-  readonly #parts: LeadingParts
+export class LeaderState {
+  readonly #parts: LeaderStateParts
   readonly #progress = new Map<MemberId, Progress>()
   readonly #reads: { readonly id: number; readonly index: number; readonly round: number }[] = []
   /** Delays of the quorum's answers. */
@@ -37,7 +37,7 @@ export class Leading {
   /** Index of this term's first entry. Older entries count as committed only once it is (Raft §5.4.2). */
   readonly #firstIndex: number
 
-  constructor(parts: LeadingParts) {
+  constructor(parts: LeaderStateParts) {
     this.#parts = parts
     this.#stalls = new Stalls(parts.timing)
     this.#stalls.note(parts.stalled)

@@ -1,9 +1,9 @@
 import { type NodeId, pick } from '../common/index.ts'
 import type { World } from './world.ts'
 import type { LeaderView } from '../engine/index.ts'
-import { LIFE_ROLES, type Mix } from './faults.ts'
+import { SIMULATED_ROLES, type FaultRates } from './faults.ts'
 
-type GroupMember = NonNullable<ReturnType<World['node']>['seat']>
+type GroupMember = NonNullable<ReturnType<World['node']>['groupMember']>
 
 /* Disks and quorums: which disks may fail without losing data, and which nodes can make progress alone. */
 
@@ -13,8 +13,8 @@ const isMajority = (few: number, all: number): boolean => all === 0 || few > all
 const membersOn = (world: World, lineage: string, nodes: readonly string[]): ReadonlySet<string> =>
   new Set(
     nodes.flatMap((name) => {
-      const { seat } = world.node(name)
-      return seat?.lineage === lineage ? [seat.member] : []
+      const { groupMember } = world.node(name)
+      return groupMember?.lineage === lineage ? [groupMember.member] : []
     }),
   )
 
@@ -25,15 +25,15 @@ function hasMajorities({ config: { outgoing, voters } }: GroupMember, intact: Re
 
 /** Returns whether every voter set that any node knows keeps a quorum of intact disks if this one is lost. */
 function mayLose(world: World, name: NodeId): boolean {
-  const own = world.node(name).seat
+  const own = world.node(name).groupMember
   if (!own) return false
   const others = world.names.filter((other) => other !== name)
   return world.names.every((viewer) => {
-    const { seat } = world.node(viewer)
-    if (!seat) return true
-    const { outgoing, voters } = seat.config
+    const { groupMember } = world.node(viewer)
+    if (!groupMember) return true
+    const { outgoing, voters } = groupMember.config
     if (!voters.includes(own.member) && !outgoing.includes(own.member)) return true
-    return hasMajorities(seat, membersOn(world, seat.lineage, others))
+    return hasMajorities(groupMember, membersOn(world, groupMember.lineage, others))
   })
 }
 
@@ -54,7 +54,7 @@ export function healthyCore(world: World): readonly NodeId[] | null {
 
 /** Returns whether one of these nodes can win an election with only their votes. */
 function canElect(world: World, core: readonly NodeId[]): boolean {
-  const seats = core.flatMap((name) => world.node(name).seat ?? [])
+  const seats = core.flatMap((name) => world.node(name).groupMember ?? [])
   return seats.some((candidate) => {
     if (candidate.kind !== 'voter') return false
     const peers = seats.filter(({ lineage }) => lineage === candidate.lineage)
@@ -99,15 +99,15 @@ export function write(
 }
 
 /** Injects faults, one virtual second at a time. */
-export class Trouble {
+export class FaultInjector {
   readonly #world: World
-  readonly #mix: Mix
+  readonly #mix: FaultRates
   readonly #lans: number
   /** Nodes that a rolling restart has still to stop and start. */
   #rolling: NodeId[] = []
   #second = 0
 
-  constructor(world: World, mix: Mix, lans: number) {
+  constructor(world: World, mix: FaultRates, lans: number) {
     this.#world = world
     this.#mix = mix
     this.#lans = lans
@@ -185,7 +185,7 @@ export class Trouble {
     if (!this.#chance(mix.churn)) return
     if (this.#chance(0.5) && mayLose(world, victim)) world.retire(victim)
     else if (world.names.length + world.gone.length < NODES_MAX)
-      world.grow(pick(world.random, LIFE_ROLES) ?? 'auto', `lan ${world.random.below(this.#lans)}`)
+      world.grow(pick(world.random, SIMULATED_ROLES) ?? 'auto', `lan ${world.random.below(this.#lans)}`)
   }
 
   #operators(asked: NodeId): void {
@@ -202,8 +202,8 @@ export class Trouble {
         if (result.ok) world.say(`${asked} recovers the swarm on request`)
       })
     const { engine } = world.node(asked)
-    if (this.#chance(mix.assign) && engine?.seat?.isLeading)
-      engine.seat.propose(`assign ${this.#second} ${asked}`, {
+    if (this.#chance(mix.assign) && engine?.groupMember?.isLeading)
+      engine.groupMember.propose(`assign ${this.#second} ${asked}`, {
         do: 'assign',
         job: `job-${world.random.below(3)}`,
         node: drained ?? null,

@@ -6,7 +6,7 @@ import type { Schedule } from './schedule.ts'
 import { bucketsFrom, Session, type SessionEffect, type SessionEnd } from './session.ts'
 import type { Wants } from './wants.ts'
 
-export interface ComparingParts {
+export interface InitiatorParts {
   readonly salt: Salt
   readonly sketch: Sketch
   readonly schedule: Schedule
@@ -36,11 +36,11 @@ interface Active {
 }
 
 /** The sessions that this node starts, one at a time, and the handling of their results. */
-export class Comparing {
-  readonly #parts: ComparingParts
+export class Initiator {
+  readonly #parts: InitiatorParts
   #active: Active | undefined
 
-  constructor(parts: ComparingParts) {
+  constructor(parts: InitiatorParts) {
     this.#parts = parts
   }
 

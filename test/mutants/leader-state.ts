@@ -5,7 +5,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'commit of entries of an older term',
     why: 'figure 8: a majority holds it, and a later leader replaces it',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (index <= log.commit || log.termAt(index) !== term) return',
     replace: 'if (index <= log.commit) return',
     seedsMax: 0,
@@ -22,7 +22,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'an acknowledgement counts for all that was sent',
     why: 'batches go ahead of their acknowledgements',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (message.ok) this.#accepted(from, progress, message.index)',
     replace: 'if (message.ok) this.#accepted(from, progress, this.#parts.log.last)',
     seedsMax: 500,
@@ -47,7 +47,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'no entry at the start of a term',
     why: 'what an older term left is not committed before a user proposes, and nothing is read till then',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: "    this.#append({ kind: 'noop' })\n",
     replace: '',
     seedsMax: 1000,
@@ -56,7 +56,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'CheckQuorum off',
     why: 'a leader that is heard and hears no node keeps the group from electing another (R5)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'else if (this.#sinceCheck >= this.timeout) return false',
     replace: '',
     seedsMax: 0,
@@ -65,7 +65,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'quorum never forgotten',
     why: 'CheckQuorum counts answers of long ago',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'for (const progress of this.#progress.values()) progress.checked()',
     replace: '',
     seedsMax: 0,
@@ -83,7 +83,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'transfer without catching up',
     why: 'the target cannot be elected: an election for nothing (R13)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (progress?.match === log.last) out.send',
     replace: 'if (progress) out.send',
     seedsMax: 0,
@@ -92,7 +92,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'proposals during a transfer',
     why: 'the target never has everything while they go on (R13)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (this.#transfer !== null || log.last - log.commit >= limits.uncommittedEntriesMax) return null',
     replace: 'if (log.last - log.commit >= limits.uncommittedEntriesMax) return null',
     seedsMax: 0,
@@ -101,7 +101,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'transfer never given up',
     why: 'the target is gone, and the leader refuses proposals for ever (R13)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (this.#transfer !== null && ++this.#sinceTransfer >= timing.electionMin) {',
     replace: 'if (0 > 1) {',
     seedsMax: 0,
@@ -110,7 +110,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'the word to stand is said once',
     why: 'it is lost on the way, and no node leads until the time-outs run out (R13)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'else if (this.#transfer === from) this.#continueTransfer(from)',
     replace: '',
     seedsMax: 0,
@@ -128,7 +128,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'read without a round',
     why: 'a leader that was replaced answers from the past (R10)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (!this.#hasQuorum((progress) => progress.round >= round)) return\n',
     replace: '\n',
     seedsMax: 2000,
@@ -137,7 +137,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'read answered by an earlier round',
     why: 'the answer to a heartbeat that was sent before the read proves nothing about the time of the read (R10)',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: '    this.#round += 1\n',
     replace: '',
     seedsMax: 2000,
@@ -146,7 +146,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'read before the term is settled',
     why: 'a new leader does not know yet what is committed: thesis §6.4',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: 'if (!this.isSettled) return false',
     replace: '',
     seedsMax: 50,
@@ -164,7 +164,7 @@ export const leading: readonly Mutant[] = [
   {
     name: 'no second try after a loss',
     why: 'an append that was lost is sent again only when a user proposes',
-    file: 'leading.ts',
+    file: 'leader-state.ts',
     find: "if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.canSend))",
     replace: 'if (0 > 1)',
     seedsMax: 500,
