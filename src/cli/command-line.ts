@@ -64,9 +64,16 @@ async function runVerb(): Promise<void> {
   }
 }
 
+/** Explains the failures of system calls that any command makes. */
+function explained(thrown: unknown): unknown {
+  const call = (thrown as NodeJS.ErrnoException | null)?.syscall
+  if (call === 'uv_cwd') return wrongUsage('the current folder was deleted', 'Change to another folder: cd')
+  if (call === 'uv_os_homedir') return wrongUsage('this user has no home folder', 'Set HOME to a writable folder.')
+  return thrown
+}
+
 function fail(thrown: unknown): void {
-  const isFolderGone = (thrown as NodeJS.ErrnoException | null)?.syscall === 'uv_cwd'
-  const error = isFolderGone ? wrongUsage('the current folder was deleted', 'Change to another folder: cd') : thrown
+  const error = explained(thrown)
   if (own.includes('--json')) outJson(errorJson(error))
   leave(printError(error, verbose))
 }

@@ -88,7 +88,7 @@ const endpoint = (
     })
     .refine(({ model, url }) => url === '' || model !== undefined, {
       path: ['model'],
-      message: `${name}.url is set, but ${name}.model is not`,
+      message: `${name}.url needs a model: set ${name}.model first`,
     })
     .prefault({})
 
