@@ -54,7 +54,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { item, met } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
   const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readTriedError(met) : undefined
-  // The record goes to the whole swarm.
+  // The record goes to the whole swarm, unless the item is private (`Replica.record`).
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input
   const claim = trust.judge.standingClaim(item, trust.now)

@@ -45,7 +45,7 @@ function actions(world: World, name: string): readonly string[] {
   return (answer?.fixes ?? []).map(({ solution }) => solution?.action ?? '')
 }
 
-test('no byte of a private item leaves its node, which still finds it', () => {
+test('no byte of a private item or its outcomes leaves its node, which still finds it', () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { tap, text } = overheard()
     const world = simulate({ seed, nodes: 3, tap, faults: rough })
@@ -54,6 +54,7 @@ test('no byte of a private item leaves its node, which still finds it', () => {
       world.share(name, { error: ERROR, action: `open words of ${name} ${seed}` })
       return world.share(name, { error: ERROR, action: `quiet words of ${name} ${seed}`, visibility: 'private' })
     })
+    world.wait('a', 'outcome', { of: kept[0]?.id ?? '', result: 'worked', verified: false, note: 'quiet words' })
     trouble(world, seed)
     world.runUntil(() => world.replicasEqual(), { ticksMax: 600 }).run(30)
     const sent = text()
