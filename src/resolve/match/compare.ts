@@ -39,6 +39,8 @@ export interface Comparison {
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
+  /** The messages differ, and the title is too short to name a problem: "npm install". */
+  readonly isByTitle: boolean
   /** Share of the libraries in the problem's text that the item names. */
   readonly libraries: number
   /** The feature values that the weights in `weights.ts` are multiplied by. */
@@ -133,6 +135,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isPart: isPart && isSample,
         isQuoted: isSample && repeats(variant.template),
         isAround,
+        isByTitle: isAround && levels.size === 0 && stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN,
         libraries,
         features: {
           bias: 1,
@@ -189,6 +192,10 @@ const PART_WEIGHT_MIN = 15
 const PART_SHARE_MIN = 0.9
 /** Minimum weight of the message's words that an item about it has: two rare words. */
 const SHARED_WEIGHT_MIN = 10
+/** A title of this weight, three rare words, can identify a problem. */
+const TITLE_WEIGHT_MIN = 15
+/** Share of an item's message that a text about the same problem has. */
+const STATED_MIN = 0.75
 /** An item with the same message and more than this share of the text's words shows the same output. */
 const WHOLE_MIN = 0.99
 

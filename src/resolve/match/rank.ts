@@ -46,7 +46,7 @@ const POSSIBLE_MIN = 0.1
 const LOGIT_MIN = -0.1
 const AROUND_WEIGHT = 10
 const MATCHES_MAX = 20
-/** Maximum confidence of an item without a sample that shares neither message nor code. */
+/** Maximum confidence of an item that shares neither message nor code, and has no sample or only a short title. */
 const LEXICAL_MAX = 0.8
 
 /** Minimum confidence of an item whose sample contains the asked message, or whose message the question contains. */
@@ -98,6 +98,7 @@ const relevance = ({ best, candidate }: ScoredCandidate): number =>
 const LIBRARIES_BASE = 0.3
 
 function judge({
+  isByTitle,
   isLookAlike,
   isPart,
   isQuoted,
@@ -110,7 +111,7 @@ function judge({
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
   const least = (isPart || isQuoted) && features.codeConflict + features.commandConflict === 0 ? PART_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
-  const isIdentified = isSample || features.template + features.exact + features.code > 0
+  const isIdentified = isSample ? !isByTitle : features.template + features.exact + features.code > 0
   return { weights, confidence: isIdentified ? confidence : Math.min(confidence, LEXICAL_MAX) }
 }
 

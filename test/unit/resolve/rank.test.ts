@@ -52,6 +52,13 @@ test('an unknown error has no known fix', () => {
   }
 })
 
+test('a short title that the text contains does not make another error known', () => {
+  const denied = "npm error code EACCES\nnpm error Error: EACCES: permission denied, mkdir '/usr/lib/node_modules'"
+  const ask = knowing({ denied: { ...fix(denied), title: 'npm install' } })
+  const [match] = ask({ text: '$ npm install\nnpm error Unsupported URL Type "workspace:": workspace:*' })
+  assert.equal(match?.band, 'similar')
+})
+
 /** The first text is known; the second one reads like it and needs another fix. */
 const alike: readonly (readonly [string, string])[] = [
   [
