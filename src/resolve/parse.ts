@@ -11,12 +11,12 @@ import { placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
 import { choose, isSymptom, repeatKey } from './primary.ts'
-import { afterScript, failedSteps, testNoise } from './steps.ts'
+import { afterScript, failedSteps, passedFiles, testNoise } from './steps.ts'
 import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
 const TRIGGER =
-  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
+  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|are ignored|no tracking|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
 
 export interface Parsed {
   readonly cleaned: CleanedText
@@ -102,8 +102,10 @@ function scan({ lines, levels }: CleanedText): Found {
   const drafts: Draft[] = []
   const counts = new Map<string, number>()
   const cache = new Map<string, LineReaders | null>()
+  const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
   let count = 0
   for (let at = 0; at < lines.length;) {
+    while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
     const draft = isQuiet(lines[at]) ? undefined : draftAt(lines, levels, at, cache)
     if (draft && draft.weight > 0) {

@@ -1,3 +1,5 @@
+import { endOf } from './parse/tool.ts'
+
 /** A step of a CI service or a test: its first line, and the line that reports its end. */
 export interface Step {
   readonly start: number
@@ -46,6 +48,10 @@ const TEST_ENDED = /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME)
 /** Jest's heading of what a test logged, whether or not it passed. */
 const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 
+/** Vitest's heading of the same; the text ends with an empty line. */
+const VITEST_LOGGED = /^std(?:out|err) \| \S/
+const LOGGED_LINES_MAX = 40
+
 /** Returns the line ranges whose errors failed no test: the output of passing tests, and what tests logged. */
 export function testNoise(lines: readonly string[]): readonly Step[] {
   const noise: Step[] = []
@@ -58,6 +64,26 @@ export function testNoise(lines: readonly string[]): readonly Step[] {
     if (isStart) start = at
     else if (hasPassed || TEST_ENDED.test(line)) start = undefined
     else if (LOGGED.test(line)) noise.push({ start: at, exit: at + 2 })
+    else if (VITEST_LOGGED.test(line)) noise.push({ start: at, exit: endOf(lines, at + 1, /./, LOGGED_LINES_MAX) })
   }
   return noise
+}
+
+/** Bun's heading of a test file, and the first line of its summary. */
+const BUN_FILE = /^(?:::group::|##\[group\])?\S{1,300}[._](?:test|spec)\.[cm]?[jt]sx?:$/
+const BUN_SUMMARY = /^ \d+ pass$|^\d+ tests? (?:failed|skipped|todo):$/
+const BUN_FAILED = /^(?:\(fail\) |✗ |# Unhandled error |panic)/
+
+/** Returns the output of the test files that Bun ran without a failure. Their errors were expected by the tests. */
+export function passedFiles(lines: readonly string[]): readonly Step[] {
+  const passed: Step[] = []
+  let start: number | undefined
+  for (const [at, line] of lines.entries()) {
+    const isHeading = BUN_FILE.test(line)
+    if (start !== undefined && (isHeading || BUN_SUMMARY.test(line))) passed.push({ start, exit: at })
+    if (isHeading) start = at
+    else if (BUN_FAILED.test(line) || BUN_SUMMARY.test(line)) start = undefined
+    if (passed.length >= STEPS_MAX) break
+  }
+  return passed
 }

@@ -9,7 +9,7 @@ const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error)|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =
@@ -150,7 +150,7 @@ const DECORATION =
   /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
-  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):) *(?=\S)/i
+  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?!\/\/)) *(?=\S)/i
 /** Text after a message: an opening brace, or the type or SQLSTATE in parentheses. */
 const TRAILER = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
 /** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */

@@ -4,7 +4,7 @@ import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LI
 import { repaired } from './encoding.ts'
 import type { Severity, LinesWithLevels } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
-import { dedent, peel, quiet } from './prefix.ts'
+import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
 import { rejoin } from './screen.ts'
 import { translated } from './translated.ts'
 
@@ -68,7 +68,7 @@ export function clean(input: string): CleanedText {
     // Escape sequences inside a record only appear once it is unpacked.
     marked = records ? renderRecords(records) : peeled
   }
-  return { ...markQuietLines(dedent(marked)), layers, cut }
+  return { ...markQuietLines(dedentHooks(dedent(marked))), layers, cut }
 }
 
 /** Returns the range to cut from the middle of an overlong text; undefined if the text fits. */

@@ -85,8 +85,8 @@ export const SHAPES: readonly Shape[] = [
     not: /^(?:\w+(?:Error|Exception)|(?:error|warning|fatal):\w+):/i,
   }),
   shape('pnpm', String.raw`^(?<source>[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
-  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./ -]{0,60})\]:?(?: |$)`, {
-    not: /^\[(?:[A-Z_]+|[a-z]+: .*|Err|error|warning|info|debug|fatal)\]/,
+  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: |$)`, {
+    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|Err|error|warning|info|debug|fatal)\]/,
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),
 ]

@@ -144,6 +144,20 @@ function sample(lines: readonly string[]): string[] {
   return Array.from({ length: PROBE_LINES }, (_, at) => lines[Math.floor(at * step)] ?? '')
 }
 
+/** The last line of the heading that pre-commit and prek print above the output of a hook. */
+const HOOK_HEADING = /^- (?:hook id: |exit code: |duration: |files were modified)/
+
+/** Removes the two spaces by which prek indents the output of a hook. */
+export function dedentHooks(text: LinesWithLevels): LinesWithLevels {
+  let isInHook = false
+  const lines = text.lines.map((line) => {
+    if (isInHook && (line === '' || line.startsWith('  '))) return line.slice(2)
+    isInHook = HOOK_HEADING.test(line)
+    return line
+  })
+  return { ...text, lines }
+}
+
 /** Removes the indentation that all lines share, as in quoted text. */
 export function dedent(text: LinesWithLevels): LinesWithLevels {
   let common = Infinity

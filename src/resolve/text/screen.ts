@@ -11,7 +11,7 @@ const HORIZONTAL_RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{
 const TABLE = /\S {3,}\S.* {3,}\S/
 /** Starts of lines that do not continue the row above. */
 const OWN_LINE =
-  /^(?:\s{2}|\t|$| ❯ |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|warning|note|help|fatal|Caused by|Traceback|make|npm|at)\b|[A-Z]\w*(?:Error|Exception)\b|\[|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}:\d+:(?:\d+:)? |[\w.-]{1,80}\s*\| )/
+  /^(?:\s{2}|\t|$| ❯ |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|warning|note|help|fatal|Caused by|Traceback|make|npm|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}:\d+:(?:\d+:)? |[\w.-]{1,80}\s*\| )/
 
 /** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
 export function rejoin(text: NumberedLines): NumberedLines {
@@ -33,8 +33,9 @@ export function rejoin(text: NumberedLines): NumberedLines {
       !startsNewLine(line, next)
     )
   }
-  const wrapped = lines.flatMap((_, at) => (isWrapped(at) ? [at] : []))
-  if (wrapped.length === 0 || (wrapped.length === 1 && !COMMON_WIDTHS.has(width))) return text
+  // A repeated line is no evidence: agents often get the same output twice.
+  const { size } = new Set(lines.filter((_, at) => isWrapped(at)))
+  if (size === 0 || (size === 1 && !COMMON_WIDTHS.has(width))) return text
   const out: string[] = []
   const outOrigins: number[] = []
   for (let at = 0; at < lines.length; at++) {

@@ -107,6 +107,28 @@ const isFromPassingTest = (lines: readonly string[], at: number): boolean => {
   return verdict !== undefined && !verdict.includes('FAIL')
 }
 
+/** Words of a failed check. Go prints these and the lines of `t.Log` in the same form. */
+const GO_FAILURE =
+  /^(?!warning)(?:.*\b(?:want(?:ed)?|got|expected|should|must|err(?:or)?|fail\w*|mismatch|not)\b|.* != )/i
+const TESTIFY_ERROR = /^\s+Error: +\t/
+/** Go's own reports rank above the errors of other programs that its tests print. */
+const GO_WEIGHT = 92
+/** Weight of a line that a failed test probably only logged. */
+const GO_LOG_WEIGHT = 58
+
+/** Reads a line that a Go test printed. Testify leaves it empty, and prints a table below. */
+const readGoTestLine: ContextReader = (draft, lines, at) => {
+  const row = lines.slice(at, at + 12).findIndex((line) => TESTIFY_ERROR.test(line))
+  const isTable = draft.message === '' && row > 0
+  if (draft.message === '' && !isTable) return undefined
+  const cell = { ...draft, message: (lines[at + row] ?? '').replace(TESTIFY_ERROR, '') }
+  const read = (isTable && continued(cell, lines, at + row)) || draft
+  const end = endOf(lines, at + 1, /^\s+(?!\S+_test\.go:\d|--- )\S/, 12)
+  const isLast = /^\s*--- FAIL/.test(lines[end] ?? '')
+  const weight = isTable || GO_FAILURE.test(read.message) ? GO_WEIGHT : isLast ? 85 : GO_LOG_WEIGHT
+  return { ...read, end, firstWins: true, weight: isFromPassingTest(lines, at) ? 0 : weight }
+}
+
 /** Rust and Go. */
 export const compiled: readonly Tool[] = [
   {
@@ -185,13 +207,10 @@ export const compiled: readonly Tool[] = [
       // Compiler errors have a column and test failures are indented; a line with neither is just a program's log
       // output.
       [
-        /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \(truncated\))?$/,
-        (draft, lines, at) => continued({ ...draft, firstWins: true }, lines, at),
+        /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d|:\d+: .* \(\w+\)$)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \((?:truncated|typecheck)\))?$/,
+        (draft, lines, at) => continued({ ...draft, firstWins: true, weight: GO_WEIGHT }, lines, at),
       ],
-      [
-        /^\s+(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}): (?<message>.+)$/,
-        (draft, lines, at) => ({ ...draft, firstWins: true, weight: isFromPassingTest(lines, at) ? 0 : 90 }),
-      ],
+      [/^\s+(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):(?: (?<message>.+))?$/, readGoTestLine],
       [
         /^go: (?<message>(?!finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
         (draft, lines, at) => {

@@ -32,6 +32,7 @@ export const git: readonly Tool[] = [
         },
       ],
       [/^git: '(?<name>[^']{1,100})' is not a git command/, "is not a git command: '$<name>'"],
+      /^(?<message>The following paths are ignored by one of your \.gitignore files|There is no tracking information for the current branch)/,
       // Ansible prints `fatal: [host]: FAILED!`.
       /^fatal: (?<message>(?!\[|Could not read from remote|Exiting because|early EOF|fetch-pack|index-pack|[Tt]he remote end|clone of).{3,600})/,
       new RegExp(`^error: (?<message>(?:${GIT_MESSAGES}).{0,400})`),

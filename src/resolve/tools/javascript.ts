@@ -1,3 +1,4 @@
+import { SPAN_LINES_MAX } from '../limits.ts'
 import { endOf, findBelow, type ContextReader, type Tool, WARNING_WEIGHT } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
@@ -32,7 +33,7 @@ const readBiomeMessage: ContextReader = (draft, lines, at) => {
       ...draft,
       message: hit[2] ?? '',
       weight: /[!⚠]/.test(hit[1] ?? '') ? WARNING_WEIGHT : draft.weight,
-      end: at + 3,
+      end: endOf(lines, at + 1, /^(?!.*━{3})(?: {2}|$)/, SPAN_LINES_MAX),
     }
   )
 }
@@ -119,20 +120,32 @@ export const javascript: readonly Tool[] = [
   },
   {
     ...compiler,
+    names: 'markdownlint markdownlint-cli2',
+    errors: [
+      /^(?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,7})? (?:error )?(?<code>MD\d{3})\/\S{1,120} (?<message>[^[]{3,300})/,
+    ],
+  },
+  {
+    ...compiler,
     names: 'biome',
     errors: [
       [
-        /^(?<file>[^\s:]{1,300})(?::(?<line>\d{1,7}):\d{1,7})? (?<code>(?:lint|assist|suppressions|fs|parse|format|syntax|configuration|organizeImports|deserialize|internalError)[\w/]{0,80})(?: {2}FIXABLE)? +━{3,}/,
+        /^(?: at )?(?<file>[^\s:]{1,300})(?::(?<line>\d{1,7}):\d{1,7})? (?<code>(?:lint|assist|suppressions|fs|parse|format|syntax|configuration|organizeImports|deserialize|internalError)[\w/]{0,80})(?: {2}FIXABLE)? +━{3,}/,
         readBiomeMessage,
       ],
     ],
+    wrappers: [/^ {2}× (?<message>Some (?:errors|warnings) were emitted .*)$/],
   },
   {
     ...compiler,
     names: 'jest mocha ava tap playwright',
     errors: [
       /^\s*(?:● {2})?(?<message>No tests? (?:files )?found, exiting with code 1|process\.exit called with .{1,20})/,
-      [/^\s*● (?!Console|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/, readJestFailure],
+      /^Jest: (?<message>.{1,300} coverage threshold for .{1,60} not met.*)$/,
+      [
+        /^\s*● (?!Console| ?\((?:SSG|ISR)\)|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/,
+        readJestFailure,
+      ],
     ],
   },
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
@@ -210,6 +223,7 @@ export const javascript: readonly Tool[] = [
     names: 'pnpm pnpx',
     errors: [/(?<code>ERR_PNPM_[A-Z0-9_]{1,80})[\]\s:\u2009\u202f]{1,9}(?<message>\S.*)$/],
     wrappers: [
+      /ERR_PNPM_RECURSIVE_RUN_FIRST_FAIL\W{1,9}?(?<message>[@\w].*)$/,
       /^(?!npm )(?<message>.{0,80}(?:ELIFECYCLE|Command failed with exit code \d).*|error: script "[^"]{1,100}" (?:exited with code|was terminated by) .*)$/,
     ],
   },
@@ -237,6 +251,7 @@ export const javascript: readonly Tool[] = [
     names: 'bun',
     errors: [
       /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) (?:"|'\S{1,300}' from ')|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected |expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
+      /^(?<message>The following filters did not match any test files)/,
     ],
   },
   {

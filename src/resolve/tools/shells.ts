@@ -30,6 +30,9 @@ const readPowershellDetails: ContextReader = (draft, lines, at) => {
   return { ...draft, type, code, file: place?.[1], line: Number(place?.[2] ?? 0) || undefined, end: at + 6 }
 }
 
+/** Coding agents run their commands with `eval`, which zsh then prints instead of its name. */
+const asZsh: ContextReader = (draft) => ({ ...draft, tool: 'zsh' })
+
 /** Programs whose errors have the form `program: message`. */
 const PROGRAMS = new Set(
   '[ ar awk gawk mawk base64 basename bzip2 cat chattr chgrp chmod chown chroot cmp comm cp cpio crontab cut date dd df diff dirname dmesg du env expr fdisk file find findmnt flock fuser getent gpg gpg2 grep egrep groupadd gunzip gzip head hostname iconv id ifconfig install ip iptables join jq kill killall ln locale ls lsof md5sum mkdir mkfifo mkfs mknod mktemp modprobe more mount mv nano nc netstat nice nohup nproc nslookup objcopy objdump passwd paste patch pgrep pidof ping pkill ps readelf readlink realpath renice rm rmdir rsync screen sed seq setfacl sha1sum sha256sum shred shuf sleep sort split ss stat strace strip stty su sudo swapon sync sysctl tac tail tar tee telnet test time timeout tmux top touch tr truncate tty ulimit umount uniq unlink unshare unxz unzip useradd userdel usermod vi vim watch wc which who xargs xmllint xz yq zcat zip zstd'.split(
@@ -41,7 +44,7 @@ const GNU_KEYWORD =
   /error|\bnot\b|operand|only |expects?\b|extra |range|overwrite|same file|itself|must |too |bad |exists|Is a |looks like/i
 /** Follow-up messages, warnings and usage hints, which are not errors in themselves. */
 const SECONDARY =
-  /^(?:Exiting with failure|Error is not recoverable|Child returned|Error exit delayed|connection unexpectedly|Removing leading|WARNING: |warning: |[Tt]ry |option may|file changed as we read it|see |[Uu]sage)/
+  /^(?:\d+ compile errors?|Exiting with failure|Error is not recoverable|Child returned|Error exit delayed|connection unexpectedly|Removing leading|WARNING: |warning: |[Tt]ry |option may|file changed as we read it|see |[Uu]sage)/
 
 /** A launcher that cannot find the program to run: `sudo: foo: command not found`. */
 const NOT_STARTED =
@@ -81,7 +84,7 @@ export const shells: readonly Tool[] = [
         "command not found: '$<name>'",
       ],
       [
-        /^(?:[\w./-]{1,120}:(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
+        /^(?:(?:[\w./-]{1,120}|\(eval\)):(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
         "command not found: '$<name>'",
       ],
       [
@@ -93,10 +96,17 @@ export const shells: readonly Tool[] = [
         /^(?<file>[^\s:]{1,200}):(?: line (?<line>\d+):| \d+:|\d+:)? (?<name>\w{1,80}): (?:parameter not set|unbound variable)$/,
         '$<name>: unbound variable',
       ],
-      /^(?<tool>zsh)(?::\d{1,7})?: (?<message>no matches found: .*)$/,
+      [
+        /^(?:zsh|\(eval\))(?::\d{1,7})?: (?<message>(?:no matches found:|parse error near|bad \w+|unmatched) ?.*)$/,
+        asZsh,
+      ],
+      [
+        /^(?:zsh|\(eval\)):(?:\w{1,30}:)?(?:\d{1,7}:)? no such file or directory: (?<name>\S.{0,300})$/,
+        '$<name>: No such file or directory',
+      ],
       // zsh puts the reason before the name; the template restores bash's order.
       [
-        /^(?:[\w./-]{1,120}:(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
+        /^(?:(?:[\w./-]{1,120}|\(eval\)):(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
         '$<name>: Permission denied',
       ],
 

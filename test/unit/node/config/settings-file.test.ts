@@ -54,7 +54,7 @@ test('the 20 newest versions are kept', async (t) => {
 
 test('the address of an endpoint can be set once the file has its model', async (t) => {
   const file = fileWith(t)
-  await assert.rejects(file.set('adviser.url', 'http://127.0.0.1:1/v1'), /adviser.model is not/)
+  await assert.rejects(file.set('adviser.url', 'http://127.0.0.1:1/v1'), /set adviser.model first/)
   await file.set('adviser.model', 'small')
   await file.set('adviser.url', 'http://127.0.0.1:1/v1')
   assert.equal(file.text, 'adviser:\n  model: small\n  url: http://127.0.0.1:1/v1\n')
