@@ -97,7 +97,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
       /\sbranch\s(?:.*\s)?(?:-[a-zA-Z]*D|-[a-zA-Z]*d|--delete|-M|-f|--force)(?=\s)|\stag\s(?:.*\s)?(?:-d|--delete|-f|--force)(?=\s)/,
       D,
     ],
-    [/\sstash (?:drop|clear|pop)\s|\sreflog (?:expire|delete)\s|\sgc\s.*--prune|\sprune\s|\supdate-ref\s.*-d\s/, D],
+    [/\sstash (?:drop|clear)\s|\sreflog (?:expire|delete)\s|\sgc\s.*--prune|\sprune\s|\supdate-ref\s.*-d\s/, D],
     [
       /\s(?:filter-branch|filter-repo|lfs prune|replace|fast-import)\s|\sworktree (?:remove|prune)\s|^\s(?:-C \S+ )?rm\s(?!.*--cached)/,
       D,

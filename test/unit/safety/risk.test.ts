@@ -97,6 +97,7 @@ git add .
 git commit -m "fix"
 git checkout main
 git stash
+git stash pop
 git config --global user.name me
 git merge topic
 pytest -x
