@@ -25,6 +25,8 @@ export const POSSIBLE_MAX = 0.84
 const SAME_MIN = 0.5
 /** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
 const POSSIBLE_MIN = 0.2
+/** Threshold for a fix that shares neither message, type nor tool with the error. */
+const WORDS_ONLY_MIN = 0.35
 /** A fix becomes known from this confidence if the error repeats its message, and that of no other fix. */
 const QUOTED_MIN = 0.6
 /** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
@@ -132,8 +134,9 @@ export class Matcher {
   }
 }
 
-const isQuestion = ({ detail: { excerpt } }: Problem): boolean =>
-  [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
+/** Returns whether a person typed a few words. The output of a command is no question, however short it is. */
+const isQuestion = ({ detail: { excerpt, program } }: Problem): boolean =>
+  program.name === '' && [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
 
 /** Returns the best match of each fix that is close enough. */
 function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId, Match> {
@@ -149,7 +152,8 @@ function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId,
   const shown = near.some(isRelated) ? matches.filter(isRelated) : near.filter(({ isStated }) => isStated)
   for (const match of matches) {
     const first = best.get(match.item) ?? match
-    if (isShortQuestion || (first.confidence >= POSSIBLE_MIN && shown.some(({ item }) => item === match.item)))
+    const least = first.why.includes('similar words') ? WORDS_ONLY_MIN : POSSIBLE_MIN
+    if (isShortQuestion || (first.confidence >= least && shown.some(({ item }) => item === match.item)))
       best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
   }
   return best
