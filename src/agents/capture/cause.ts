@@ -3,7 +3,7 @@ import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
-import { type Period, mayHoldSecret, type Step } from './steps.ts'
+import { isCheck, type Period, type Step } from './steps.ts'
 import type { FileChange } from './workspace.ts'
 
 /*
@@ -77,14 +77,14 @@ export function causeOf(
   )
   if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
   const commands = [...new Set(steps.map(({ command }) => command))]
+  const files = [...new Set(edited.map(({ file }) => file))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
   // Nothing changed between failure and success, so the command is flaky.
   if (edited.length === 0 && commands.length === 0) return undefined
-  if (commands.length > STEPS_MAX || edited.length > FILES_MAX || lines > LINES_MAX) return undefined
+  if (commands.length > STEPS_MAX || files.length > FILES_MAX || lines > LINES_MAX) return undefined
   const patch = edited.map((one) => one.patch).join('')
   if (patch.length > PATCH_CHARS_MAX) return undefined
-  const files = edited.map(({ file }) => file)
-  return { steps: commands, lines: publicLines(edited), patch, files, places: edited.map(placeOf) }
+  return { steps: commands, lines: publicLines(edited), patch, files, places: [...new Set(edited.map(placeOf))] }
 }
 
 /** Git commands that stash or revert edits. */
@@ -104,10 +104,10 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
   const isPrivate = cause.files.length > 0 && cause.lines.length === 0
   const commands = cause.steps.length > 0 ? ', and run the commands' : ''
   // The command cannot verify the fix if it is unknown, as in Git history, or if the fix is to invoke it differently.
-  const isCheck =
+  const canVerify =
     command !== '' &&
     !isTooLong(command) &&
-    !mayHoldSecret(command) &&
+    isCheck(command) &&
     !cause.steps.some((step) => isVariantOf(command, step))
   return {
     kind: 'fix' as const,
@@ -115,7 +115,7 @@ export function fixOf(cause: Cause, { command, output }: { readonly command: str
     // Fixes with the same error and action are one item, so the action names the lines.
     action: isPrivate ? `Change ${cause.places.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
-    ...(isCheck ? { verify: command } : {}),
+    ...(canVerify ? { verify: command } : {}),
     // Source code stays on this machine until a person shares it.
     ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
   }

@@ -114,7 +114,7 @@ export function hookAnswer(client: HookClient | undefined, event: string, text: 
 const EXIT_CODE =
   /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
 const WRAPPING =
-  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output)$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
+  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output|Shell cwd was reset to .*)$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
 /** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
 const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
 /** Tool results for a command that runs in the background, was cancelled, or whose output is cut off. */

@@ -11,6 +11,11 @@ export interface BareCommand extends Command {
   readonly tail?: string
 }
 
+/** Comments above a command. */
+const COMMENTS = /^(?:\s*#.*\n)+/
+const LINE_BREAK = / ?\\\n */g
+/** `rtk` runs a command and shortens its output for the agent. */
+const PROXY = /(?<=^|&& |[;|] )rtk (?:proxy )?/g
 const CHANGE_FOLDER = /^cd\s+["']?([^"'&;|$~]+?)["']?\s*&&\s*(.+)$/s
 /** Filters that write no file, except a log. */
 const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|tee(?=[^|]*(?:log|/tmp/)))\b[^|&;>]*`
@@ -18,11 +23,12 @@ const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|tee(?=[^|]*(?:log|/tmp/)))\
 const ENDING = String.raw`(?:;|\|\|)\s*(?:true|echo\b[^|&;>]*)`
 const TAIL = new RegExp(String.raw`(?<!\|)(?:(?:${FILTER})+(?:${ENDING})?|${ENDING})$`)
 const TIMED = /^(?:time|timeout(?: -[ks] ?\w+| --[\w=-]+)* [\d.]+[smh]?) +(?!-)/
-const QUOTED = /'[^']*'|"[^"]*"/g
+const QUOTED = /'[^']*'|"(?:[^"\\]|\\.)*"/gs
 
 /** Returns a command as a person would type it, with its folder. */
-export function bareCommand({ command: line, cwd }: Command): BareCommand {
-  const [, folder = '.', rest = line.trim()] = CHANGE_FOLDER.exec(line.trim()) ?? []
+export function bareCommand({ command: given, cwd }: Command): BareCommand {
+  const line = given.replace(COMMENTS, '').replaceAll(LINE_BREAK, ' ').replaceAll(PROXY, '').trim()
+  const [, folder = '.', rest = line] = CHANGE_FOLDER.exec(line) ?? []
   const tail = TAIL.exec(rest)
   const isInQuotes = /['"]/.test(rest.slice(0, tail?.index).replaceAll(QUOTED, ''))
   const cut = isInQuotes ? undefined : tail
@@ -42,14 +48,25 @@ export function bareCommand({ command: line, cwd }: Command): BareCommand {
 /** Programs that only look at files, and other simple ones. */
 const LOOKING = /^(?:\[|cat|cd|diff|du|echo|file|find|grep|head|less|ls|pwd|rg|stat|tail|test|tree|wc|which)$/
 const SIMPLE =
-  /^(?:awk|chmod|cp|curl|date|env|export|false|git|jq|kill|ln|mkdir|mv|printf|ps|rm|sed|sleep|sort|tee|touch|true|uniq|xargs)$/
+  /^(?:awk|chmod|cp|curl|cut|date|env|export|false|gh|git|jq|kill|ln|mkdir|mv|printf|ps|rm|sed|sleep|sort|tee|touch|tr|true|uniq|xargs)$/
+
+/** The first word of a command, after variables and keywords of the shell. `gh run` prints the logs of other programs. */
+const PROGRAM = /^(?:(?:\w+=\S*|do|if|then|else) +)*(gh run\b|\S+)/
+const KEYWORD = /^(?:#.*|for|while|done|fi|\w+=\S*)$/
 
 const programsOf = (command: string): readonly string[] =>
-  command.split(/&&|\|\|?|;/).map((part) => /^(?:\w+=\S* )*(\S+)/.exec(part.trim())?.[1] ?? 'true')
+  command
+    .replaceAll(PROXY, '')
+    .replaceAll(LINE_BREAK, ' ')
+    .replace(COMMENTS, '')
+    .replaceAll(QUOTED, '""')
+    .split(/&&|\|\|?|[;\n]/)
+    .flatMap((part) => PROGRAM.exec(part.trim())?.[1] ?? [])
+    .filter((word) => !KEYWORD.test(word))
 
 /** Returns whether a command only looks at files. Its failure, such as finding nothing, needs no fix. */
 export const isLooking = (command: string): boolean =>
-  programsOf(command).every((one) => LOOKING.test(one)) && riskOf(command) === 'none'
+  programsOf(command).every((one) => LOOKING.test(one)) && riskOf(command.replaceAll(PROXY, '')) === 'none'
 
 export const isTrivial = (command: string): boolean =>
   programsOf(command).every((one) => LOOKING.test(one) || SIMPLE.test(one))
@@ -96,8 +113,11 @@ function linesKeptBy(filter: string): number {
 
 const ERROR_CHARS = 64 * 1024
 
-/** Returns `file:line` of an error whose message has no parameters, as with many failed tests; otherwise an empty string. */
+/**
+ * Returns what tells failures with one message apart: the file, the number of errors, and the line if the message has no
+ * parameters, as with many failed tests.
+ */
 export function placeOfError(output: string): string {
-  const { primary } = understand({ text: output.slice(-ERROR_CHARS), exitCode: 1 }).detail
-  return primary?.params.length === 0 ? `${primary.file}:${primary.line}` : ''
+  const { occurrences, primary } = understand({ text: output.slice(-ERROR_CHARS), exitCode: 1 })
+  return `${primary?.file} ${occurrences.length} ${primary?.params.length === 0 ? primary.line : ''}`
 }

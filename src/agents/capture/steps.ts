@@ -33,7 +33,7 @@ export interface Step extends Period {
 const CHECKS = new RegExp(
   String.raw`(?:^|[\s/:])(?:${[
     'tests?|test[A-Z]\\w*|e2e|verify|pytest|jest|vitest|mocha|cypress|rspec|phpunit|nextest|ctest|tox',
-    'lint|check|type-?check|eslint|oxlint|golangci-lint|ruff|flake8|pylint|mypy|pyright|tsc|clippy|vet|pre-commit|status',
+    '\\w*lint|analyze|validate|check|type-?check|golangci-lint|ruff|flake8|mypy|pyright|tsc|clippy|vet|pre-commit|status',
     'fmt|format|(?<=run |cargo |fixer )fix(?!\\S)|prettier|biome|dprint|black|isort|(?:go|rust|ox|sh)fmt|goimports|clang-format|rubocop|pint|spotless\\w*',
   ].join('|')})\b`,
 )
@@ -45,12 +45,13 @@ const SETS_UP =
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
 const INVESTIGATES = new RegExp(
   [
-    String.raw`^git (?:add|branch|commit|push)\b|^gh (?:api|pr|issue|run) `,
+    String.raw`^git (?:add|branch|commit|push|show-ref|tag(?: -|$)|config .*--(?:get|list))|^gh (?:api|pr|issue|run|search|\w+ (?:view|list))\b`,
+    String.raw`^go build(?: -tags[ =]\S+)? \S*\.\.\.$|^(?:ba|z)?sh -n |^nc -\w*z`,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
-    String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)| \.(?:schema|tables)\b| showmigrations\b`,
+    String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)|[ "']\.(?:schema|tables)\b| showmigrations\b`,
     String.raw` --(?:help|explain|dry-run|list[\w-]*)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
-    String.raw`\b(?:python[\d.]*|node|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
+    String.raw`\b(?:python[\d.]*|node|bun|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
 )
@@ -63,10 +64,20 @@ const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|[
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 const SWITCHES =
-  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)\b/
+  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b)/
 /** Commands with the name of one person, or the id of one process or container. */
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
+
+/** Commands that publish something or act on another machine. Repeating them does not repair a colleague's project. */
+const PUBLISHES =
+  /\b(?:(?:npm|pnpm|yarn|bun|cargo|poetry|uv|pub) publish|twine upload|(?:docker|podman|gem) push|gh (?:release create|workflow run|secret set))\b|(?:^|[;&|] *)(?:ssh|scp) |(?<!migrate)[ :]deploy(?![\w./-])/
+/** Commands that record or send the work. They hold private text, and do not check a fix. */
+const RECORDS = /\bgit (?:-C \S+ )?(?:commit|push)\b|\bgh \w+ (?:create|comment|edit|merge)\b/
+
+/** Returns whether a colleague can run a command to check a fix. */
+export const isCheck = (command: string): boolean =>
+  !command.includes('\n') && !PUBLISHES.test(command) && !RECORDS.test(command) && !mayHoldSecret(command)
 
 /** Folders that tools regenerate, or anything inside them. */
 export const GENERATED =
@@ -105,7 +116,9 @@ function inAnyClone({ command, cwd }: Command, root: string): string {
   // After `cd` and in a link, a relative path means something else.
   if (/\b(?:cd|ln) /.test(command)) return command
   const paths = new RegExp(String.raw`(?<=^|[\s='"])${RegExp.escape(root)}(?:/[\w./@-]*)?(?![\w./@-])`, 'g')
-  return command.replaceAll(paths, (path) => `./${relative(cwd, path)}`.replace(/^\.\/(?=\.\.(?:\/|$))/, ''))
+  return command
+    .replaceAll(paths, (path) => `./${relative(cwd, path)}`.replace(/^\.\/(?=\.\.(?:\/|$))/, ''))
+    .replaceAll('git -C ./ ', 'git ')
 }
 
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
@@ -128,7 +141,11 @@ export const lastArgumentOf = (command: string): string | undefined =>
 
 /** Returns whether a command edits files. */
 export const isEditing = (command: string): boolean =>
-  EDITS.test(command.replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
+  EDITS.test(withoutMessages(command).replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
+
+/** Replaces the texts that agents pass to `git commit` and `gh` as `"$(cat <<EOF …)"`. */
+const withoutMessages = (command: string): string =>
+  command.replaceAll(/"\$\(cat <<["']?(\w+)["']?\n[\s\S]*?\n\1\n\s*\)"/g, '""')
 
 const HEREDOC_BODY = /(<<-? ?["']?(\w+)["']?[^\n]*)\n[\s\S]*?\n\s*\2$/gm
 
@@ -138,13 +155,16 @@ export function isOnlyEditing(line: string): boolean {
   return parts.some(isEditing) && parts.every((part) => isEditing(part) || riskOf(part) === 'none')
 }
 
-function useOf(command: string): Use {
+function useOf(line: string): Use {
+  const command = withoutMessages(line).replaceAll(/\bgit (?:-C \S+|--no-pager) /g, 'git ')
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
   if (isEditing(command)) return 'none'
+  // The parts of a loop cannot be judged alone.
+  if (!/\bexport /.test(command) && riskOf(command) === 'none') return 'none'
   const uses = (command.replaceAll(LOGGED, '').match(PART) ?? []).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'
-  return uses.includes('aside') ? 'unrepeatable' : 'repeatable'
+  return uses.includes('aside') || command.includes('\n') ? 'unrepeatable' : 'repeatable'
 }
 
 /**
@@ -170,7 +190,7 @@ function useOfPart(command: string): Use | 'aside' {
 const riskWithoutSudo = (command: string): string => riskOf(command.replace(/^sudo /, ''))
 
 export const isSafeToRepeat = (command: string): boolean =>
-  riskWithoutSudo(command) !== 'destructive' && !mayHoldSecret(command)
+  riskWithoutSudo(command) !== 'destructive' && !PUBLISHES.test(command) && !mayHoldSecret(command)
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line
@@ -178,7 +198,7 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
     .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
 /** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
-export const mayHoldSecret = (line: string): boolean =>
+const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
   (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
 

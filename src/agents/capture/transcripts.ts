@@ -1,5 +1,5 @@
 import { globSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { agentHomes, readText } from '../../common/files/index.ts'
 import { type Fields, isObject, readJson } from '../../common/index.ts'
@@ -37,7 +37,7 @@ const timeOf = (value: unknown): number => (typeof value === 'number' ? value : 
 
 /** Tool results for a command that the agent never started; they are not errors of the command. */
 const NOT_STARTED =
-  /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled)/
+  /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled|Hook PreToolUse:|PreToolUse:\w+ hook)/
 
 const pastCommand = (
   cwd: unknown,
@@ -237,6 +237,18 @@ function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnTyp
   return hasFailed ? 'failed' : bare.tail ? endByOutput(bare, output) : 'passed'
 }
 
+/** Files in which agents keep their plans and notes. */
+const NOTES = /(?:^|\/)\.(?:claude|codex|gemini)\/(?:plans|projects)\//
+
+/** Returns the edits with paths relative to the project of a failure, as they are in other clones. */
+const inProject = (edits: readonly FileChange[], { root }: Failure): readonly FileChange[] =>
+  edits
+    .filter(({ file }) => !NOTES.test(file))
+    .map((one) => {
+      const file = one.file.startsWith(root + sep) ? relative(root, one.file) : one.file
+      return { ...one, file, patch: one.patch.replace(one.file, () => file) }
+    })
+
 /** Finds fixes in the events of one session, by the rules of `capture.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
   const failures = new Failures<PastFailure>()
@@ -270,7 +282,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     }
     failures.close(failure.ran)
     return [failure, ...withLaterSteps(failure)].flatMap((one) => {
-      const cause = causeOf(edits.slice(one.editsBefore), one.steps, period, one.ran.output)
+      const cause = causeOf(inProject(edits.slice(one.editsBefore), one), one.steps, period, one.ran.output)
       // It is unclear which of several errors an edit was for.
       return cause && (one === failure || cause.files.length === 0) ? [{ failure: one.ran, cause }] : []
     })

@@ -9,7 +9,7 @@ import {
   transcripts,
 } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError } from '../../common/index.ts'
+import { asSwarmError, oneLine } from '../../common/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { counted, out, plain, say, show } from '../print.ts'
@@ -63,6 +63,8 @@ export async function learn(flags: LearnFlags): Promise<number> {
     if (verdict === 'known') known += 1
     else found.push({ agent, command, cwd, problem: problem.message, project, fix: fixOf(cause, failure), words })
   }
+  // Most are patches, which stay on this machine. The few fixes that colleagues get come first.
+  found.sort((a, b) => Number(isPatch(a)) - Number(isPatch(b)))
   if (flags.json !== true) printFound(found, known)
   const wanted = flags.yes === true ? found : isAtTerminal() && flags.json !== true ? await chosen(found) : []
   const kept: string[] = []
@@ -88,13 +90,19 @@ export async function learn(flags: LearnFlags): Promise<number> {
   })
 }
 
+const COMMAND_CHARS = 60
+
+const isPatch = ({ fix }: LearnedFix): boolean => fix.visibility === 'private'
+
 const fixes = (count: number): string => counted(count, 'fix', 'fixes')
 
 function printFound(found: readonly LearnedFix[], known: number): void {
   const more = known > 0 ? `; ${known} known already` : ''
   out(`${fixes(found.length)} found in past sessions of agents and in the history of this project${more}`)
-  for (const [at, { agent, command, problem, words }] of found.entries()) {
-    const failed = command === '' ? '' : `${plain(command)}: `
+  for (const [at, one] of found.entries()) {
+    const { agent, command, problem, words } = one
+    if (isPatch(one) && at === found.findIndex(isPatch)) out('changes of source code, which stay on this machine:')
+    const failed = command === '' ? '' : `${oneLine(command).slice(0, COMMAND_CHARS)}: `
     out(`${String(at + 1).padStart(3)}  ${failed}${plain(problem).split('\n')[0]?.slice(0, 100)}`)
     out(`     fixed by ${plain(words)}  (${agent})`)
   }

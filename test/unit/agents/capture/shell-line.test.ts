@@ -15,6 +15,7 @@ test('a command is found inside what agents write around it', () => {
     ['make; echo done > stamp', 'make; echo done > stamp', '/srv/web'],
     ['sh -c "make; echo ok"', 'sh -c "make; echo ok"', '/srv/web'],
     ['cd $APP && make', 'cd $APP && make', '/srv/web'],
+    ['# Build it\nrtk proxy make \\\n  all 2>&1', 'make all', '/srv/web'],
     ['make || cat build.log', 'make || cat build.log', '/srv/web'],
   ]
   for (const [line, ...expected] of cases) {
@@ -38,6 +39,10 @@ test('where the line hides the exit code the output decides, and a part of it pr
     ['./sync.sh | tail -1; echo $?', 'Another sync runs\n0', 'unclear'],
     ['timeout 5 npm start; echo $?', 'listening\n124', 'unclear'],
     ['npm test; echo EXIT=$?', `${crash}\nEXIT=0`, 'passed'],
+    ['grep -rn "run\\|start" /srv | head', '/srv/a.py:3: def run(self):', 'unclear'],
+    ['gh pr view 3 | head', crash, 'unclear'],
+    ['gh run view --log | tail', crash, 'failed'],
+    ['next build | tail', '●  (SSG)      prerendered as static HTML\nƒ  (Dynamic)  rendered on demand', 'passed'],
     ['tsc | tail', 'Found 0 errors.', 'passed'],
     ['make | tee log', 'cc -c a.c\n'.repeat(50), 'passed'],
     ['npm test | tail -n 1', 'Tests:       6 passed, 6 total', 'passed'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { stepsIn } from '../../../../src/agents/capture/steps.ts'
+import { isCheck, isEditing, stepsIn } from '../../../../src/agents/capture/steps.ts'
 
 const isStep = (command: string): boolean =>
   stepsIn(
@@ -22,4 +22,27 @@ test('read-only probes are not steps of a fix, but their writing relatives are',
   assert.deepEqual(probes.filter(isStep), [])
   const steps = ['sudo ldconfig', 'go mod tidy', 'python -m pip install six', 'docker compose up -d && pg_isready']
   assert.deepEqual(steps.filter(isStep), steps)
+})
+
+test('checks, commits and publications are not steps that a colleague repeats', () => {
+  const others = [
+    'go build ./...',
+    'npx textlint README.md',
+    'dart analyze',
+    'git -C /srv/shop add a.c',
+    'git config --get core.hooksPath',
+    'for f in *.md; do wc -l "$f"; done',
+    'npm publish',
+    'npm run deploy',
+    'ssh root@192.0.2.1 "systemctl restart shop"',
+  ]
+  assert.deepEqual(others.filter(isStep), [])
+  const steps = ['go build -o bin/shop ./cmd/shop', 'npm install -D eslint', 'npx prisma migrate deploy']
+  assert.deepEqual(steps.filter(isStep), steps)
+})
+
+test('a commit is no check for a fix, and its message is no edit', () => {
+  const commit = `git commit -m "$(cat <<'EOF'\nAdd the price of tea\nEOF\n)"`
+  assert.deepEqual([commit, 'git push', 'npm test'].filter(isCheck), ['npm test'])
+  assert.equal(isEditing(commit), false)
 })

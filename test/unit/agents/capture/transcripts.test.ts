@@ -84,6 +84,22 @@ test('fixed failures are found in past sessions of agents', (t) => {
   ])
 })
 
+test('edits are named once, by their path in the project; plans of the agent are left out', (t) => {
+  const { home, write } = sessions(t)
+  const edit = (id: number, file: string) =>
+    claude(id, 'Edit', { file_path: file, old_string: 'a()', new_string: `b${id}()` }, 'ok')
+  write('.claude/projects/-shop/a.jsonl', [
+    ...claude(1, 'Bash', { command: 'make' }, "Exit code 2\nerror: 'a' is not declared", true),
+    ...edit(2, '/shop/src/a.c'),
+    ...edit(3, '/shop/src/a.c'),
+    ...edit(4, `${home}/.claude/plans/plan.txt`),
+    ...claude(5, 'Bash', { command: 'make' }, 'done'),
+  ])
+  const [fix] = [...transcripts(home)].flatMap(({ events }) => pastFixes(events))
+  assert.equal(fix && causeInWords(fix.cause), 'a change of src/a.c')
+  assert.match(fix?.cause.patch ?? '', /^--- src\/a\.c\n/)
+})
+
 test('a command that was refused has not failed, and one that still runs has not succeeded', (t) => {
   const { home, write } = sessions(t)
   const ends = [
