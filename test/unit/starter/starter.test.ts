@@ -119,27 +119,27 @@ test('beside a good match, fixes that only share a word are left out', () => {
 test('a fix for any name fits what the message says with other names', () => {
   for (const [text, title] of [
     ['Traceback (most recent call last):\n  File "a.py", line 2, in <module>\nKeyError: \'name\'', /no such key/],
-    ["TypeError: unsupported operand type(s) for +: 'coroutine' and 'int'", /does not fit the types/],
+    ["TypeError: unsupported operand type(s) for +: 'coroutine' and 'int'", /does not support these operand types/],
     ["App.java:1: error: ';' expected\nclass App { int a }\n                 ^\n1 error", /^Java/],
     ["Command 'hexyl' not found, but can be installed with:\nsudo apt install hexyl", /finds no such command/],
     ['sudo: hexyl: command not found', /finds no such command/],
     ["timeout: failed to run command 'hexyl': No such file or directory", /finds no such command/],
     ['sh: 1: hexyl: not found', /finds no such command/],
-    ['Illegal instruction (core dumped)', /The processor does not know/],
+    ['Illegal instruction (core dumped)', /The CPU does not support/],
   ] as const)
     assert.match(firstOf(text)?.title ?? '', title, text)
 })
 
 test('a name, a code or a short message alone is answered', () => {
   for (const [text, title] of [
-    ['segfault', /read memory/],
-    ['SIGSEGV', /read memory/],
+    ['segfault', /accessed invalid memory/],
+    ['SIGSEGV', /accessed invalid memory/],
     ['42P01', /the table does not exist/],
     ['23505', /must be unique/],
     ['EADDRINUSE', /port is taken/],
     ['LNK2019', /unresolved external symbol/],
     ['error 0x80070005', /access is denied/],
-    ['torch.cuda.OutOfMemoryError: CUDA out of memory.', /no memory left/],
+    ['torch.cuda.OutOfMemoryError: CUDA out of memory.', /GPU is out of memory/],
   ] as const)
     assert.match(firstOf(text)?.title ?? '', title, text)
 })
@@ -295,7 +295,7 @@ test('the general fix for a message comes before those for its special cases', (
     at Object.<anonymous> (/srv/shop/a.js:1:16)
     at Module._compile (node:internal/modules/cjs/loader:1903:14)`
   const titles = titlesOf(text)
-  assert.match(titles[0] ?? '', /a property of undefined is read/)
+  assert.match(titles[0] ?? '', /reading a property of undefined/)
   assert.doesNotMatch(titles.join(), /SlowBuffer/)
 })
 
@@ -307,7 +307,7 @@ test('a fix for one library is not offered for the same message about another na
     "TypeError: Cannot read properties of undefined (reading 'total')",
     "TypeError: null is not an object (evaluating 'van.seats')",
   ])
-    assert.deepEqual(titlesOf(text), ['JavaScript: a property of undefined is read'], text)
+    assert.deepEqual(titlesOf(text), ['JavaScript: reading a property of undefined or null'], text)
   assert.deepEqual(titlesOf('No configuration provided for /srv/shop/a.css'), [])
 })
 
