@@ -1,34 +1,34 @@
 - id: react-start
   title: Start a React app with Vite and tests
-  goal: A React app that reloads while you write, is tested without a browser, and is built into static files.
+  goal: A React app with hot reload, tests that need no browser, and a static build.
   also: [new React project from scratch, set up a single-page application, Vite with React and TypeScript]
   for: { react: '>=19' }
   tags: [react, vite, frontend]
-  fits: An application behind a login or an internal tool. Pages that search engines must read want rendering on the server.
+  fits: An application behind a login or an internal tool. Pages that search engines must index need server-side rendering.
   steps:
     - do: Create it with `npm create vite@latest my-app -- --template react-ts`, or install `react`, `react-dom`, `vite` and `@vitejs/plugin-react` yourself.
       files: [package.json, vite.config.ts]
       check: { dep: react-dom }
-    - do: Render the component `App` into the element `#root` of index.html.
+    - do: Render the `App` component into the `#root` element of index.html.
       files: [index.html, src/main.tsx]
       check: { js: 'createRoot\(' }
     - do: Install `vitest`, `jsdom` and `@testing-library/react`, and set `test.environment` to jsdom in vite.config.ts.
       files: [package.json, vite.config.ts]
       check: { js: 'jsdom' }
-    - do: Write a test that renders `App` and finds something by its role or text. Set the script `test` to `vitest run`.
-      why: A test that reads the page as people do survives changes of the markup.
+    - do: Write a test that renders `App` and finds something by its role or text. Set the `test` script to `vitest run`.
+      why: A test that queries the page the way users see it survives markup changes.
       files: [src/App.test.tsx]
       check: { js: 'from .@testing-library/react', run: npm test }
-    - do: Build with `npm run build`, and look at the result with `npx vite preview`.
+    - do: Build with `npm run build`, and check the result with `npx vite preview`.
       files: [package.json]
       check: { in: package.json, text: 'vite build', run: npm run build }
-      beware: ['When the app does not live at the root of its host, set `base`.']
+      beware: ['If the app is not served from the site root, set `base`.']
   done: [npm test passes, npm run build writes dist]
   instead: { Next.js or React Router as a framework: pages must be rendered on the server }
 
 - id: react-router
   title: Add pages and navigation to a React app
-  goal: Each page has an address that can be opened, shared and gone back to.
+  goal: Each page has a URL that can be opened, shared and reached with the back button.
   also: [client-side routing, URLs for views, React Router setup, split an app into routes]
   for: { react: '>=18' }
   tags: [react, routing, navigation]
@@ -36,30 +36,30 @@
     - do: Install `react-router`.
       files: [package.json]
       check: { run: "grep -snE '\"react-router(-dom)?\"' package.json" }
-    - do: Make the routes with `createBrowserRouter`, with a frame for all pages that has an `<Outlet />`, and one for unknown addresses.
+    - do: Define the routes with `createBrowserRouter`, with a layout route that has an `<Outlet />` and a catch-all route for unknown URLs.
       files: [src/routes.tsx]
       check: { js: 'createBrowserRouter\(|<Routes' }
-    - do: Use `<Link>` for navigation, and keep filters and pages in the address with `useSearchParams`.
-      why: What is in the address survives a reload and can be sent to a colleague.
+    - do: Use `<Link>` for navigation, and keep filters and pagination in the URL with `useSearchParams`.
+      why: State in the URL survives a reload and can be shared.
       files: [src]
       check: { js: '<(Nav)?Link ' }
-    - do: Let the web server answer unknown paths with index.html.
+    - do: Make the web server serve index.html for unknown paths.
       files: [nginx.conf]
       check: { any: 'try_files|historyApiFallback|"rewrites"|/index\.html +200' }
-      beware: [Without it a reload of any page but the first is a 404.]
-    - do: Test with `createMemoryRouter` that an address shows its page.
+      beware: ['Without this, reloading any page except the home page returns 404.']
+    - do: Test with `createMemoryRouter` that a URL renders its page.
       files: [src]
       check: { js: 'createMemoryRouter\(|MemoryRouter', run: npm test }
-  done: [Every page survives a reload, An unknown address shows a page that says so]
+  done: [Every page survives a reload, An unknown URL shows a not-found page]
 
 - id: react-dark-mode
   title: Add dark mode to a React app
-  goal: The app follows the colour scheme of the system, and a switch overrides it for good.
+  goal: The app follows the system color scheme, and a switch overrides it permanently.
   also: [dark theme, light and dark colours, theme switcher]
   for: { react: '>=18' }
   tags: [react, css, theme]
   steps:
-    - do: Move every colour into CSS custom properties on `:root`.
+    - do: Move every color into CSS custom properties on `:root`.
       why: A theme is then one block of values.
       files: [src/theme.css]
       check: { css: '^ *--[a-z-]+:' }
@@ -69,18 +69,18 @@
     - do: Read the stored choice in a small script in the head of index.html and set `data-theme` there.
       files: [index.html]
       check: { in: index.html, text: 'localStorage|data-theme|dataset' }
-      beware: [Done in an effect of React the page flashes white first.]
+      beware: ['If you do this in a React effect, the page flashes white first.']
     - do: Add a switch with the choices system, light and dark, which writes to localStorage.
       files: [src/ThemeSwitch.tsx]
       check: { js: 'localStorage\.setItem\(.*([Tt]heme|THEME|[Ss]cheme|[Mm]ode)' }
-    - do: Test that the choice is applied and kept. Look at every page in both themes, pictures and shadows too, and measure the contrast.
+    - do: Test that the choice is applied and persisted. Check every page in both themes, including images and shadows, and measure the contrast.
       files: [src]
       check: { js: 'expect\(.*([Tt]heme|dark)', run: npm test }
   done: [The choice survives a reload without a flash, Text has a contrast of 4.5 to 1 in both themes]
 
 - id: react-i18n
   title: Translate a React app into several languages
-  goal: All texts come from files per language, with right plurals, dates and numbers.
+  goal: All texts come from one file per language, with correct plurals, dates and numbers.
   also: [internationalization, multilingual interface, localization with i18next]
   for: { react: '>=18' }
   tags: [react, i18n]
@@ -88,14 +88,14 @@
     - do: Install `i18next` and `react-i18next`.
       files: [package.json]
       check: { dep: react-i18next }
-    - do: Move the texts into one file per language, with whole sentences and names for what varies.
-      why: Sentences put together from pieces cannot be translated.
+    - do: Move the strings into one file per language, as whole sentences with named placeholders.
+      why: Sentences concatenated from fragments cannot be translated.
       files: [src/locales/en.json]
       check: { run: ls src/locales/*.json public/locales/*/*.json 2>/dev/null | grep . }
     - do: Read them with `t("key", { count })`, and let i18next choose the plural.
       files: [src]
       check: { js: 'useTranslation\(' }
-      beware: [Polish has three plurals and Arabic six; never write `count === 1` yourself.]
+      beware: [Polish has four plural forms and Arabic six; never write `count === 1` yourself.]
     - do: Format dates, numbers and money with `Intl`, and set `lang` and `dir` on the html element.
       files: [src/i18n.ts]
       check: { js: 'Intl\.|documentElement\.lang' }
@@ -106,7 +106,7 @@
 
 - id: react-form
   title: Build a validated form in React
-  goal: The form says what is wrong beside the field, works with the keyboard, and sends once.
+  goal: The form shows errors next to each field, works with the keyboard, and submits once.
   also: [form validation, input errors, React Hook Form with zod]
   for: { react: '>=18' }
   tags: [react, form, validation]
@@ -115,19 +115,19 @@
       files: [package.json]
       check: { dep: react-hook-form }
     - do: Write the schema once and use it in the form and on the server.
-      why: The browser's check is for comfort, the server's is the one that counts.
+      why: Client-side validation is a convenience; only the server's can be trusted.
       files: [src/schema.ts]
       check: { js: 'zodResolver\(' }
-    - do: Give each input a label, and its message an id that `aria-describedby` names, with `aria-invalid`.
+    - do: Give each input a label, link its error message with `aria-describedby`, and set `aria-invalid`.
       files: [src/SignUp.tsx]
       check: { js: 'aria-describedby' }
-    - do: Disable the button while sending, keep what was typed when it fails, and show errors of the server at their fields with `setError`.
+    - do: Disable the button while submitting, keep the input if it fails, and show server errors on their fields with `setError`.
       files: [src/SignUp.tsx]
       check: { js: 'isSubmitting|setError\(' }
-    - do: Test a wrong and a good form with `user-event`.
+    - do: Test an invalid and a valid submission with `user-event`.
       files: [src/SignUp.test.tsx]
       check: { js: 'userEvent', run: npm test }
-  done: [A wrong field is named and focused, Two clicks send once]
+  done: [An invalid field shows its error and gets focus, A double click submits once]
 
 - id: react-query
   title: Load and refresh server data in React with TanStack Query
@@ -136,10 +136,10 @@
   for: { react: '>=18' }
   tags: [react, data, fetch]
   steps:
-    - do: Install `@tanstack/react-query` and put a `QueryClientProvider` around the app.
+    - do: Install `@tanstack/react-query` and wrap the app in a `QueryClientProvider`.
       files: [package.json, src/main.tsx]
       check: { js: 'QueryClientProvider' }
-    - do: Write a function per request that throws for a status that is not ok.
+    - do: Write one function per request that throws if the response is not ok.
       files: [src/api.ts]
       check: { js: '\.ok[^a-zA-Z]' }
       beware: ['`fetch` resolves for 404 and 500, so errors would look like data.']
@@ -149,7 +149,7 @@
     - do: Write with `useMutation` and call `invalidateQueries` afterwards.
       files: [src]
       check: { js: 'invalidateQueries\(' }
-    - do: 'Test with a client of its own per test and `retry: false`.'
+    - do: 'Test with a new client per test and `retry: false`.'
       files: [src]
       check: { js: 'retry: false', run: npm test }
   done: [Two components with the same data make one request, A failed request shows an error and a way to retry]
@@ -161,14 +161,14 @@
   for: { react: '>=18' }
   tags: [react, accessibility, a11y, wcag]
   steps:
-    - do: Install `eslint-plugin-jsx-a11y` and mend what it reports.
+    - do: Install `eslint-plugin-jsx-a11y` and fix what it reports.
       files: [package.json, eslint.config.js]
       check: { dep: eslint-plugin-jsx-a11y }
     - do: Use `button`, `a`, `label` and headings in order, instead of `div` with a click handler.
-      why: The browser gives them focus, keys and a role.
+      why: The browser gives them focus, keyboard handling and a role.
       files: [src]
       check: { run: "git grep --untracked -qE '<button' -- '*.[jt]sx' && ! git grep --untracked -nE '<(div|span)[^>]* onClick' -- '*.[jt]sx'" }
-    - do: Show a visible focus, move it into dialogs and back, and after navigation to the heading of the new page.
+    - do: Show a visible focus indicator. Move focus into dialogs and back, and to the new page's heading after navigation.
       files: [src]
       check: { any: 'focus-visible' }
     - do: Run `axe` over each page in the tests.
@@ -179,7 +179,7 @@
 
 - id: react-code-splitting
   title: Load parts of a React app on demand
-  goal: The first page loads only what it shows; the rest comes when it is needed.
+  goal: The first page loads only what it shows; the rest loads on demand.
   also: [lazy loading, reduce bundle size, faster first load]
   for: { react: '>=18' }
   tags: [react, performance, vite, bundle]
@@ -187,20 +187,20 @@
     - do: See what is large with `npx vite-bundle-visualizer`, and replace or drop the largest dependencies first.
       files: [package.json]
       check: { any: 'visualizer|bundle-?analyzer' }
-    - do: Import pages with `lazy(() => import("./Page"))` (or `lazy` of the router), with a `<Suspense>` around them.
+    - do: Import pages with `lazy(() => import("./Page"))` (or the router's `lazy`), with a `<Suspense>` around them.
       files: [src/routes.tsx]
       check: { js: 'lazy[:(]' }
-      beware: ['Call `lazy` outside components, or the page loses its state at each render.']
-    - do: Load a page's code when the pointer is over its link.
+      beware: ['Call `lazy` outside components, or the page loses its state on each render.']
+    - do: Prefetch a page's code when the user hovers over its link.
       files: [src]
       check: { js: 'on(Mouse|Pointer)Enter.*(import|[Ll]oad|fetch)|(prefetch|preload)="intent"' }
     - do: After a deployment old files are gone; catch `vite:preloadError` and reload the page once.
       files: [src/main.tsx]
       check: { js: 'preloadError' }
-    - do: Set a limit for the first bundle in CI, for example with `size-limit`.
+    - do: Set a size limit for the initial bundle in CI, for example with `size-limit`.
       files: [package.json]
       check: { in: package.json, text: 'size-limit' }
-  done: [The first page loads no code of other pages, CI fails when the bundle grows past its limit]
+  done: [The first page loads no code for other pages, CI fails when the bundle grows past its limit]
 
 - id: react-error-boundary
   title: Show a helpful page when a React component fails
@@ -212,21 +212,21 @@
     - do: Install `react-error-boundary`.
       files: [package.json]
       check: { dep: react-error-boundary }
-    - do: Put a boundary around the whole app and one around each independent part, with a text that says what to do and a button to try again.
+    - do: Put a boundary around the whole app and one around each independent part, with a message that says what to do and a retry button.
       files: [src/App.tsx]
       check: { js: '<ErrorBoundary' }
       beware: [Errors in event handlers and promises do not reach a boundary; show them where they happen.]
-    - do: Send errors from `onError`, `window.onerror` and `unhandledrejection` to your server, with the version of the app.
+    - do: Send errors from `onError`, `window.onerror` and `unhandledrejection` to your server, with the app version.
       files: [src/report.ts]
       check: { js: 'unhandledrejection' }
-    - do: Build with source maps and keep them where only you can read them.
+    - do: Build with source maps and keep them private.
       files: [vite.config.ts]
       check: { js: 'sourcemap' }
-  done: [A failing part leaves the navigation usable, A reported stack names files of the source]
+  done: [A failing part leaves the navigation usable, A reported stack trace shows source file names]
 
 - id: playwright-tests
   title: Test a web app end to end with Playwright
-  goal: The main tasks of users are tried in a real browser, in CI and on every machine alike.
+  goal: The main user flows are tested in a real browser, the same way in CI and on every machine.
   also: [browser automation tests, UI tests, e2e testing]
   for: { '@playwright/test': '>=1.40' }
   tags: [test, browser, e2e, playwright]
@@ -238,21 +238,21 @@
       files: [playwright.config.ts]
       check: { js: 'webServer' }
     - do: Write a test per task, and find elements by role and name with `getByRole`.
-      why: The test breaks when users would be lost, and not when a class changes.
+      why: The test then breaks when users would be affected, not when a CSS class changes.
       files: [e2e]
       check: { js: 'getByRole\(' }
-      beware: ['Wait with `await expect(…).toBeVisible()`, never for a number of seconds.']
+      beware: ['Wait with `await expect(…).toBeVisible()`, never for a fixed time.']
     - do: Log in once in a setup project, and reuse the stored state in the other tests.
       files: [e2e/auth.setup.ts]
       check: { js: 'storageState' }
-    - do: Run them in CI with a trace for the first retry, and keep the report.
+    - do: Run them in CI with a trace on the first retry, and keep the report.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'playwright' }
   done: [npx playwright test passes, A failed run leaves a trace to look at]
 
 - id: vite-pwa
   title: Make a web app installable and usable offline
-  goal: The app can be installed, opens without a connection, and takes new versions safely.
+  goal: The app can be installed, opens without a connection, and updates safely.
   also: [progressive web app, service worker, offline support]
   for: { vite: '>=5' }
   tags: [pwa, offline, vite, service worker]
@@ -260,21 +260,21 @@
     - do: Install `vite-plugin-pwa` and add it to vite.config.ts.
       files: [package.json, vite.config.ts]
       check: { js: 'VitePWA\(' }
-    - do: Fill in the manifest with name, colours, and icons of 192 and 512 pixels, one of them maskable.
+    - do: Fill in the manifest with name, colors, and icons of 192 and 512 pixels, one of them maskable.
       files: [vite.config.ts]
       check: { any: 'maskable' }
-    - do: Keep the app's own files in the cache, and answers of the API only where old data does no harm.
+    - do: Precache the app's own files. Cache API responses only where stale data is harmless.
       files: [vite.config.ts]
       check: { js: 'runtimeCaching|globPatterns' }
     - do: Ask users to reload when a new version is ready.
       files: [src/main.tsx]
       check: { js: 'registerSW\(|useRegisterSW\(' }
-      beware: [Serve the service worker itself without caching; an old one can keep users on an old version for good.]
-  done: [The app opens in flight mode, A new version arrives with one reload]
+      beware: [Serve the service worker itself without caching; an old one can keep users on an old version indefinitely.]
+  done: [The app opens offline, A new version arrives with one reload]
 
 - id: react-table
   title: Show thousands of rows smoothly in React
-  goal: A long list scrolls without delay, because only the visible rows are in the page.
+  goal: A long list scrolls without delay, because only the visible rows are in the DOM.
   also: [virtualized list, windowing for large tables, slow rendering of many items, a table with thousands of rows is slow, scrolling stutters]
   for: { react: '>=18' }
   tags: [react, performance, virtualization]
@@ -282,20 +282,20 @@
     - do: Install `@tanstack/react-virtual`.
       files: [package.json]
       check: { dep: '@tanstack/react-virtual' }
-    - do: Give the list a fixed height with its own scrolling, and render only the rows of `getVirtualItems()`.
+    - do: Put the list in a fixed-height scroll container, and render only the rows from `getVirtualItems()`.
       files: [src/LongList.tsx]
       check: { js: 'useVirtualizer\(' }
     - do: Use ids as keys, and set `aria-rowcount` and `aria-rowindex`.
-      why: Screen readers else count only the rows that are there.
+      why: Otherwise screen readers count only the rendered rows.
       files: [src/LongList.tsx]
       check: { js: 'aria-row' }
-      beware: [The search of the browser finds only visible rows; offer a search of your own.]
+      beware: [The browser's find-in-page only sees rendered rows; provide your own search.]
   done: [Ten thousand rows scroll without jumps]
-  instead: { pages: people look at the first rows only }
+  instead: { pagination: users only look at the first rows }
 
 - id: storybook
   title: Document UI components with Storybook
-  goal: Every component can be seen and tried by itself, in all its states.
+  goal: Every component can be viewed and tried in isolation, in all its states.
   also: [component library, design system, catalogue of components, show all our buttons and inputs in one place]
   for: { react: '>=18' }
   tags: [react, storybook, components, design system]
@@ -303,14 +303,14 @@
     - do: Run `npm create storybook@latest`.
       files: [.storybook/main.ts]
       check: { run: ls .storybook/main.* 2>/dev/null }
-    - do: Write a file of stories beside each component, with one story per state, loading, empty and error among them.
+    - do: Write a stories file next to each component, with one story per state, including loading, empty and error.
       files: [src]
       check: { run: "git ls-files -co --exclude-standard '*.stories.*' | grep ." }
-    - do: Hand data in as properties instead of fetching inside the component.
+    - do: Pass data in as props instead of fetching inside the component.
       why: A component that fetches cannot be shown in every state.
       files: [src]
       check: { run: "git grep --untracked -n 'args:' -- '*.stories.*'" }
-    - do: Build it in CI with `storybook build`, and publish the folder for review.
+    - do: Build it in CI with `storybook build`, and publish the output directory for review.
       files: [package.json]
       check: { in: package.json, text: 'storybook build' }
   done: [Each component has a page with all its states]
@@ -322,10 +322,10 @@
   for: { next: '>=14' }
   tags: [next, seo, metadata]
   steps:
-    - do: Set `metadataBase` and a title template in the layout at the top.
+    - do: Set `metadataBase` and a title template in the root layout.
       files: [app/layout.tsx]
       check: { js: 'metadataBase' }
-    - do: Export `generateMetadata` from pages whose content comes from data, with a canonical address.
+    - do: Export `generateMetadata` from pages whose content comes from data, with a canonical URL.
       files: [app]
       check: { js: 'generateMetadata' }
     - do: Add app/sitemap.ts with the public pages and app/robots.ts.
@@ -334,8 +334,8 @@
     - do: Add an `opengraph-image` of 1200 by 630 pixels.
       files: [app/opengraph-image.png]
       check: { run: "git ls-files -co --exclude-standard '*opengraph-image*' | grep ." }
-      beware: [Previews are cached for days; try them before you publish the link.]
-  done: [A shared link shows title and picture, The sitemap lists every public page]
+      beware: [Previews are cached for days; test them before you publish the link.]
+  done: [A shared link shows title and image, The sitemap lists every public page]
 
 - id: vue-state
   title: Share state between components in Vue with Pinia
@@ -347,15 +347,15 @@
     - do: Install `pinia` and add it with `app.use(createPinia())`.
       files: [package.json, src/main.ts]
       check: { js: 'createPinia\(' }
-    - do: Write one store per subject with `defineStore` and a setup function.
+    - do: Write one store per domain with `defineStore` and a setup function.
       files: [src/stores]
       check: { js: 'defineStore\(' }
-    - do: Read state in components with `storeToRefs`, and change it by the functions of the store.
+    - do: Read state in components with `storeToRefs`, and change it through the store's actions.
       files: [src]
       check: { run: "git grep --untracked -n storeToRefs -- '*.vue' '*.ts' '*.js'" }
-      beware: [Taking values out of the store without `storeToRefs` loses reactivity.]
+      beware: [Destructuring the store without `storeToRefs` loses reactivity.]
     - do: Test stores without components, with a new Pinia per test.
       files: [src/stores]
       check: { js: 'setActivePinia\(', run: npm test }
   done: [Two components show the same change]
-  instead: { properties and events: only a parent and its child need it }
+  instead: { props and events: only a parent and its child need it }

@@ -1,6 +1,6 @@
 - id: go-service
   title: Start an HTTP service in Go
-  goal: A small Go service with routes, time-outs, structured logs and tests, from the standard library.
+  goal: A small Go service with routes, timeouts, structured logs and tests, using only the standard library.
   also: [new REST API in Go, net/http server, bootstrap a Go web service]
   for: { go: '>=1.22' }
   tags: [go, api]
@@ -8,25 +8,25 @@
     - do: 'Run `go mod init example.com/app`, and write cmd/app/main.go, which reads the settings and calls `run()`.'
       files: [go.mod, cmd/app/main.go]
       check: { go: 'func main\(' }
-    - do: 'Make the routes in a function that returns `http.Handler`, with patterns such as `"GET /items/{id}"`.'
+    - do: 'Define the routes in a function that returns `http.Handler`, with patterns such as `"GET /items/{id}"`.'
       why: Tests can call the handler without a port.
       files: [internal/server/server.go]
       check: { go: 'http\.Handler' }
-    - do: Make an `http.Server` with `ReadHeaderTimeout`, `ReadTimeout` and `IdleTimeout`.
+    - do: Create an `http.Server` with `ReadHeaderTimeout`, `ReadTimeout` and `IdleTimeout`.
       files: [cmd/app/main.go]
       check: { go: 'ReadHeaderTimeout' }
-      beware: ['`http.ListenAndServe` has no time-outs; slow clients use up all connections.']
+      beware: ['`http.ListenAndServe` has no timeouts, so slow clients can exhaust all connections.']
     - do: Stop with `signal.NotifyContext` and `server.Shutdown`, and log with `log/slog`.
       files: [cmd/app/main.go]
       check: { go: '\.Shutdown\(' }
     - do: Test the handler with `httptest`.
       files: [internal/server/server_test.go]
       check: { go: 'httptest\.', run: go test ./... }
-  done: [go test passes with -race, SIGTERM ends open requests properly]
+  done: [go test passes with -race, In-flight requests finish after SIGTERM]
 
 - id: go-container
   title: Build a small container image for a Go program
-  goal: An image of some megabytes that holds the program and nothing else.
+  goal: An image of a few megabytes that contains the binary and nothing else.
   also: [Dockerfile for Go, static binary in a distroless image, dockerize a Go service, tiny image for a Go binary]
   for: { go: '>=1.21' }
   tags: [go, docker, container]
@@ -38,15 +38,15 @@
     - do: 'Build with `CGO_ENABLED=0 go build -trimpath -ldflags="-s -w"`.'
       files: [Dockerfile]
       check: { in: Dockerfile, text: 'CGO_ENABLED=0' }
-    - do: 'Copy the program into `gcr.io/distroless/static:nonroot`.'
+    - do: 'Copy the binary into `gcr.io/distroless/static:nonroot`.'
       files: [Dockerfile]
       check: { in: Dockerfile, text: 'distroless|scratch' }
       beware: ['`scratch` has no certificates and no time zones.']
-  done: [The image is smaller than 20 MB and runs as an ordinary user]
+  done: [The image is smaller than 20 MB and runs as a non-root user]
 
 - id: spring-security
   title: Secure a Spring Boot API with JSON web tokens
-  goal: Every route needs a valid token of your identity provider, except those named as public.
+  goal: Every route needs a valid token from your identity provider, except those listed as public.
   also: [Spring Security configuration, OAuth2 resource server, authentication in Java]
   for: { spring: '>=6' }
   tags: [java, spring, auth, jwt]
@@ -54,43 +54,43 @@
     - do: Add `spring-boot-starter-oauth2-resource-server`.
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn oauth2-resource-server pom.xml build.gradle build.gradle.kts | grep .' }
-    - do: Set `spring.security.oauth2.resourceserver.jwt.issuer-uri`, from which keys are read.
+    - do: Set `spring.security.oauth2.resourceserver.jwt.issuer-uri`, from which the signing keys are discovered.
       files: [src/main/resources/application.yml]
       check: { any: 'issuer-uri' }
     - do: 'Write a `SecurityFilterChain` with the public paths, `anyRequest().authenticated()` and `oauth2ResourceServer(o -> o.jwt(withDefaults()))`.'
       files: [src/main/java]
       check: { java: 'anyRequest\(\)' }
-      beware: [Without sessions and cookies CSRF protection may be off; with them it may not.]
-    - do: Check permissions at methods with `@PreAuthorize` and `@EnableMethodSecurity`.
+      beware: [You can disable CSRF protection only if the API uses no sessions or cookies.]
+    - do: Check permissions on methods with `@PreAuthorize` and `@EnableMethodSecurity`.
       files: [src/main/java]
       check: { java: '@PreAuthorize' }
-    - do: Test with `mockMvc` without a token and with `jwt()` of spring-security-test.
+    - do: Test with `mockMvc` without a token and with `jwt()` from spring-security-test.
       files: [src/test/java]
       check: { java: 'jwt\(\)' }
-  done: [A route answers 401 without a token and 403 without the permission]
+  done: [A route returns 401 without a token and 403 without the permission]
 
 - id: spring-flyway
   title: Manage the database schema of a Spring Boot app with Flyway
-  goal: Every change of the schema is a numbered file, applied once at start; Hibernate only checks.
+  goal: Every schema change is a numbered file, applied once at startup; Hibernate only validates.
   also: [database migrations in Java, schema versioning, Liquibase alternative]
   for: { spring: '>=6' }
   tags: [java, spring, database, migrations]
   steps:
-    - do: Add `flyway-core` and the module of your database, such as `flyway-database-postgresql`.
+    - do: Add `flyway-core` (with Spring Boot 4, `spring-boot-starter-flyway`) and the module for your database, such as `flyway-database-postgresql`.
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn flyway pom.xml build.gradle build.gradle.kts | grep .' }
     - do: 'Write src/main/resources/db/migration/V1__first_tables.sql.'
       files: [src/main/resources/db/migration]
       check: { run: 'ls src/main/resources/db/migration/V*__*.sql 2>/dev/null | grep .' }
-      beware: [A migration that ran must never be edited; its checksum is compared.]
+      beware: [Never edit a migration that has run; Flyway compares its checksum.]
     - do: 'Set `spring.jpa.hibernate.ddl-auto: validate`.'
-      why: Hibernate would else change tables by itself.
+      why: Otherwise Hibernate may change tables by itself.
       files: [src/main/resources/application.yml]
       check: { any: 'ddl-auto[:=] *validate' }
     - do: Run the tests against a real database with Testcontainers.
       files: [src/test/java]
       check: { java: 'Testcontainers|@ServiceConnection|PostgreSQLContainer' }
-  done: [An empty database gets the whole schema at start]
+  done: [An empty database gets the whole schema at startup]
 
 - id: spring-metrics
   title: Publish health and metrics of a Spring Boot app
@@ -102,17 +102,17 @@
     - do: Add `spring-boot-starter-actuator` and `micrometer-registry-prometheus`.
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn micrometer-registry-prometheus pom.xml build.gradle build.gradle.kts | grep .' }
-    - do: 'Open only what is needed: `management.endpoints.web.exposure.include: health,prometheus`, on a port of its own.'
+    - do: 'Expose only what is needed: `management.endpoints.web.exposure.include: health,prometheus`, on a separate port.'
       files: [src/main/resources/application.yml]
       check: { any: 'exposure\.include|^ +exposure:' }
-      beware: ['`heapdump` and `env` hold passwords; never open `*` to the network.']
-    - do: 'Switch on `management.endpoint.health.probes.enabled`, and name /actuator/health/readiness and /liveness in the deployment.'
+      beware: ['`heapdump` and `env` can contain passwords; never expose `*` to the network.']
+    - do: 'Enable `management.endpoint.health.probes.enabled`, and point the deployment probes at /actuator/health/readiness and /liveness. Add `db` to `management.endpoint.health.group.readiness.include`, next to `readinessState`.'
       files: [src/main/resources/application.yml]
       check: { any: 'probes(\.enabled|:)|health/readiness' }
-    - do: Count what matters to the business with `MeterRegistry`.
+    - do: Record business metrics with `MeterRegistry`.
       files: [src/main/java]
       check: { java: 'MeterRegistry' }
-  done: [Readiness fails while the database is away, Prometheus shows request durations]
+  done: [Readiness fails while the database is down, Prometheus shows request durations]
 
 - id: rust-service
   title: Start an HTTP service in Rust with axum
@@ -131,18 +131,18 @@
     - do: 'Write an error type that implements `IntoResponse`, and return `Result` from the handlers.'
       files: [src/error.rs]
       check: { rs: 'impl IntoResponse for' }
-      beware: [Blocking work in a handler stops others; use `spawn_blocking`.]
-    - do: Stop with `with_graceful_shutdown`, and add `TraceLayer` and `TimeoutLayer` of tower-http.
+      beware: [Blocking work in a handler stalls other requests; use `spawn_blocking`.]
+    - do: Stop with `with_graceful_shutdown`, and add `TraceLayer` and `TimeoutLayer` from tower-http.
       files: [src/main.rs]
       check: { rs: 'with_graceful_shutdown' }
-    - do: Test with `oneshot` of tower.
+    - do: Test with tower's `oneshot`.
       files: [tests/api.rs]
       check: { rs: 'oneshot\(', run: cargo test }
-  done: [cargo test passes, SIGTERM ends open requests properly]
+  done: [cargo test passes, In-flight requests finish after SIGTERM]
 
 - id: rust-cli
   title: Write a command-line tool in Rust with clap
-  goal: A single program file that explains itself, and works in pipes and scripts.
+  goal: A single binary that has help text, and works in pipes and scripts.
   also: [terminal program in Rust, argument parsing with clap derive, subcommands, command in Rust that takes arguments]
   for: { rust: '>=1.75' }
   tags: [rust, cli]
@@ -150,13 +150,13 @@
     - do: 'Run `cargo new tool`, and add `clap` with `derive`, and `anyhow`.'
       files: [Cargo.toml]
       check: { in: Cargo.toml, text: '^clap' }
-    - do: 'Describe the arguments as a struct with `#[derive(Parser)]`; its comments become the help text.'
+    - do: 'Describe the arguments as a struct with `#[derive(Parser)]`; its doc comments become the help text.'
       files: [src/main.rs]
       check: { rs: 'derive\(.*Parser' }
     - do: 'Return `anyhow::Result<()>` from `main`, with `.context("what was tried")` where something can fail.'
       files: [src/main.rs]
       check: { rs: 'context\(' }
-      beware: ['`println!` panics when the reader of a pipe is gone; write to a locked stdout and handle the error.']
+      beware: ['`println!` panics when the pipe is closed; write to a locked stdout and handle the error.']
     - do: Test the program with `assert_cmd`.
       files: [tests/cli.rs]
       check: { rs: 'assert_cmd', run: cargo test }
@@ -164,22 +164,22 @@
 
 - id: rust-ci
   title: Test a Rust project in GitHub Actions
-  goal: Every push is formatted, linted and tested, with the compiled dependencies kept between runs.
+  goal: Every push is formatted, linted and tested, with the compiled dependencies cached between runs.
   also: [continuous integration for cargo, clippy and rustfmt in CI, automated checks for Rust]
   for: { rust: '>=1.75' }
   tags: [rust, ci, github]
   steps:
-    - do: Name the compiler in rust-toolchain.toml, with the components rustfmt and clippy.
+    - do: Pin the toolchain in rust-toolchain.toml, with the components rustfmt and clippy.
       files: [rust-toolchain.toml]
       check: { in: rust-toolchain.toml, text: 'channel' }
     - do: 'Write .github/workflows/ci.yml with `cargo fmt --check`, `cargo clippy --all-targets -- -D warnings` and `cargo test --locked`.'
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'cargo clippy' }
-      beware: ['Keep `-D warnings` out of the source; a new compiler would break old versions.']
-    - do: Keep compiled dependencies with Swatinem/rust-cache.
+      beware: ['Keep `-D warnings` out of the source; new compiler warnings would break builds of old releases.']
+    - do: Cache compiled dependencies with Swatinem/rust-cache.
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'rust-cache|actions/cache' }
-  done: [A warning of clippy fails the pull request]
+  done: [A clippy warning fails the pull request]
 
 - id: cmake-tests
   title: Add unit tests to a C++ project with CMake
@@ -188,25 +188,25 @@
   for: { cmake: '>=3.20' }
   tags: [cpp, cmake, test]
   steps:
-    - do: Move the code into a library target, so that program and tests both link it.
+    - do: Move the code into a library target, so that the executable and the tests both link it.
       files: [CMakeLists.txt]
       check: { in: CMakeLists.txt, text: 'add_library' }
-    - do: Fetch GoogleTest or Catch2 with `FetchContent`, at a fixed version.
+    - do: Fetch GoogleTest or Catch2 with `FetchContent`, at a pinned version.
       files: [CMakeLists.txt, tests/CMakeLists.txt]
       check: { run: "grep -rsn --include=CMakeLists.txt -E 'GTest|googletest|Catch2' . | head -3 | grep ." }
-    - do: Call `enable_testing()` at the top, and find the tests with `gtest_discover_tests`.
+    - do: Call `enable_testing()` in the top-level CMakeLists.txt, and register the tests with `gtest_discover_tests`.
       files: [CMakeLists.txt]
       check: { in: CMakeLists.txt, text: 'enable_testing' }
-      beware: ['In a lower folder `enable_testing()` hides the tests from ctest at the top.']
+      beware: ['If `enable_testing()` is only called in a subdirectory, ctest finds no tests at the top level.']
     - do: 'Build a second time with `-fsanitize=address,undefined`, and run `ctest --output-on-failure` in both.'
-      why: Many faults of memory pass every test without them.
+      why: Many memory bugs pass every test without sanitizers.
       files: [CMakePresets.json]
       check: { any: 'fsanitize' }
   done: [ctest passes with and without sanitizers]
 
 - id: dotnet-api
   title: Start a web API in ASP.NET Core
-  goal: A small C# service with checked input, errors in one form, and tests in memory.
+  goal: A small C# service with validated input, a uniform error format, and in-memory tests.
   also: [new REST API in C#, minimal API project, .NET web service, JSON service in C#]
   for: { dotnet: '>=8' }
   tags: [csharp, dotnet, api]
@@ -218,18 +218,18 @@
       files: [Api/Program.cs]
       check: { cs: 'MapGroup\(' }
     - do: 'Add `AddProblemDetails()` and `UseExceptionHandler()`.'
-      why: Clients then find every error in the same form.
+      why: Clients then get every error in the same format.
       files: [Api/Program.cs]
       check: { cs: 'AddProblemDetails' }
     - do: Test with `WebApplicationFactory<Program>`.
       files: [Api.Tests]
       check: { cs: 'WebApplicationFactory', run: dotnet test }
-      beware: ['Take `HttpClient` from `IHttpClientFactory`; a new one per request uses up all ports.']
+      beware: [Get `HttpClient` from `IHttpClientFactory`; creating one per request exhausts sockets.]
   done: [dotnet test passes]
 
 - id: rails-jobs
   title: Run slow work in background jobs in Rails
-  goal: Requests answer at once; slow work is done by a worker, and is tried again when it fails.
+  goal: Requests return immediately; slow work is done by a worker, and is retried when it fails.
   also: [Active Job setup, Sidekiq or Solid Queue, asynchronous tasks in Ruby, a long task blocks the web requests, do the work after the response was sent]
   for: { rails: '>=7' }
   tags: [ruby, rails, queue, jobs]
@@ -237,41 +237,41 @@
     - do: 'Choose the queue with `config.active_job.queue_adapter`: `:solid_queue` uses the database, `:sidekiq` uses Redis.'
       files: [config/application.rb]
       check: { rb: 'queue_adapter' }
-    - do: 'Make a job with `bin/rails generate job NAME`, with `retry_on` and `discard_on`.'
+    - do: 'Create a job with `bin/rails generate job NAME`, with `retry_on` and `discard_on`.'
       files: [app/jobs]
       check: { rb: 'retry_on|sidekiq_options' }
-      beware: [A job may run twice; make that harmless.]
-    - do: Start it after the transaction is committed, with the record as argument.
-      why: The worker may else look for a row that is not there yet.
+      beware: [A job may run twice; make it idempotent.]
+    - do: Enqueue it after the transaction is committed, with the record as argument.
+      why: Otherwise the worker may look for a row that does not exist yet.
       files: [app/models, app/controllers]
       check: { rb: 'perform_later|perform_async' }
     - do: Test with `assert_enqueued_with` and `perform_enqueued_jobs`.
       files: [test/jobs]
       check: { rb: 'perform_enqueued_jobs|assert_enqueued', run: bin/rails test }
-  done: [The request answers before the work is done]
+  done: [The request returns before the work is done]
 
 - id: flask-app
   title: Structure a Flask app with blueprints and tests
-  goal: Routes are grouped in blueprints, settings come from outside, and tests make an app of their own.
+  goal: Routes are grouped in blueprints, settings come from the environment, and each test creates its own app.
   also: [Flask project layout, application factory, organise a growing Flask app]
   for: { flask: '>=2.3' }
   tags: [python, flask, api]
   steps:
-    - do: Write `create_app(config=None)` in app/__init__.py, which makes the `Flask` object, reads settings and registers blueprints.
+    - do: Write `create_app(config=None)` in app/__init__.py, which creates the `Flask` object, reads settings and registers blueprints.
       why: A global app keeps its state from one test to the next.
       files: [app/__init__.py]
       check: { py: 'def create_app\(' }
     - do: Move each group of routes into a `Blueprint`.
       files: [app/routes]
       check: { py: 'Blueprint\(' }
-    - do: Add error handlers that answer in JSON with a status.
+    - do: Add error handlers that return JSON with a status code.
       files: [app/errors.py]
       check: { py: 'errorhandler\(' }
-    - do: Write a fixture that makes the app and its `test_client()`.
+    - do: Write a fixture that creates the app and its `test_client()`.
       files: [tests/conftest.py]
       check: { py: 'test_client\(', run: python -m pytest -q }
     - do: In production start it with gunicorn or waitress.
       files: [Dockerfile, requirements.txt]
       check: { any: 'gunicorn|waitress' }
-      beware: ['`flask run` and debug mode are for development; the debugger runs any code.']
+      beware: ['`flask run` and debug mode are for development; the debugger allows arbitrary code execution.']
   done: [pytest passes, The app starts under gunicorn]

@@ -1,32 +1,32 @@
 - id: fastapi-start
   title: Start a FastAPI service with tests
-  goal: A small FastAPI service with checked input, tests, and a description at /docs.
+  goal: A small FastAPI service with validated input, tests, and API docs at /docs.
   also: [new Python REST API from scratch, set up a FastAPI project, bootstrap a web service in Python]
   for: { fastapi: '>=0.100' }
   tags: [python, api]
   steps:
-    - do: 'Make a virtual environment with `python -m venv .venv`, name `fastapi`, `uvicorn`, `pytest` and `httpx` in pyproject.toml or requirements.txt, and install them.'
+    - do: 'Create a virtual environment with `python -m venv .venv`, list `fastapi`, `uvicorn`, `pytest` and `httpx` in pyproject.toml or requirements.txt, and install them.'
       files: [pyproject.toml, requirements.txt]
       check: { run: 'grep -sni fastapi pyproject.toml requirements.txt | grep .' }
-    - do: Write `create_app()` in app/main.py, which makes the `FastAPI` object and adds the routers, and `app = create_app()` below it.
-      why: Tests can make an app of their own with other settings.
+    - do: Write `create_app()` in app/main.py, which creates the `FastAPI` object and adds the routers, and `app = create_app()` below it.
+      why: Tests can create their own app with different settings.
       files: [app/main.py]
       check: { py: 'FastAPI\(' }
     - do: Add a route `GET /health` that returns `{"status":"ok"}`.
       files: [app/main.py]
       check: { py: '/health' }
-    - do: Describe bodies and answers with Pydantic models, with limits on lengths.
+    - do: Describe request and response bodies with Pydantic models, with length limits.
       files: [app/models.py]
       check: { py: '\(BaseModel\)' }
     - do: Test the routes with `TestClient`.
       files: [tests/test_app.py]
       check: { py: 'TestClient\(', run: python -m pytest -q }
-      beware: ['An `async def` route that calls blocking code stops all others; use `def` for these.']
-  done: [uvicorn app.main:app answers on /health, pytest passes]
+      beware: ['An `async def` route that calls blocking code blocks all other requests; use `def` for such routes.']
+  done: [uvicorn app.main:app responds on /health, pytest passes]
 
 - id: fastapi-auth
   title: Protect FastAPI routes with a login and tokens
-  goal: Users log in with a password and get a short-lived token; protected routes answer 401 without it.
+  goal: Users log in with a password and get a short-lived token; protected routes return 401 without it.
   also: [authentication for a Python API, bearer token dependency, current user in FastAPI, hash and store the passwords of users]
   for: { fastapi: '>=0.100' }
   tags: [python, auth, jwt]
@@ -37,18 +37,18 @@
     - do: Add `POST /token`, which takes `OAuth2PasswordRequestForm`, checks the hash, and returns a token with `sub` and `exp`.
       files: [app/auth.py]
       check: { py: 'OAuth2PasswordRequestForm' }
-      beware: [Read the secret from the environment; every reader of the source could sign tokens else.]
-    - do: Write a dependency `current_user` that decodes the token with the expected algorithm named, and raises 401.
+      beware: [Read the secret from the environment; otherwise anyone who can read the source can sign tokens.]
+    - do: Write a dependency `current_user` that decodes the token with an explicit list of algorithms, and raises 401 if it is invalid.
       files: [app/auth.py]
       check: { py: 'algorithms=' }
-    - do: 'Put it on the router of everything protected: `APIRouter(dependencies=[Depends(current_user)])`.'
-      why: A new route is then protected unless you decide otherwise.
+    - do: 'Put it on the router for all protected routes: `APIRouter(dependencies=[Depends(current_user)])`.'
+      why: New routes are then protected by default.
       files: [app/routes]
       check: { py: 'dependencies=\[' }
-    - do: Test without a token, with an expired one and with a good one.
+    - do: Test without a token, with an expired one and with a valid one.
       files: [tests/test_auth.py]
       check: { py: '401', run: python -m pytest -q }
-  done: [A protected route answers 401 without a token, /docs has a working login button]
+  done: [A protected route returns 401 without a token, /docs has a working login button]
 
 - id: fastapi-pagination
   title: Split long lists of a FastAPI service into pages
@@ -57,7 +57,7 @@
   for: { fastapi: '>=0.100' }
   tags: [python, api, pagination, sqlalchemy]
   steps:
-    - do: 'Choose an order that is unique, such as `created_at, id`, with an index on these columns.'
+    - do: 'Choose a unique sort order, such as `created_at, id`, with an index on these columns.'
       files: [app/models.py]
       check: { py: 'Index\(.*id' }
     - do: 'Accept `limit: Annotated[int, Query(ge=1, le=100)] = 20` and an optional `cursor`.'
@@ -68,10 +68,10 @@
       files: [app/routes]
       check: { py: 'limit *\+ *1' }
       beware: ['`offset` reads all rows before the page, and repeats rows when some are added.']
-    - do: Return `items` and `next`, and test that all pages together hold each row once.
+    - do: Return `items` and `next`, and test that all pages together contain each row once.
       files: [tests]
       check: { py: 'cursor', run: python -m pytest -q }
-  done: [Pages together hold every row once, The last page has no cursor]
+  done: [Pages together contain every row once, The last page has no cursor]
 
 - id: fastapi-upload
   title: Accept file uploads in FastAPI
@@ -83,22 +83,22 @@
     - do: Install `python-multipart`.
       files: [pyproject.toml, requirements.txt]
       check: { run: 'grep -sni python-multipart pyproject.toml requirements.txt | grep .' }
-    - do: 'Take `file: UploadFile`, read it in pieces and stop with 413 when it gets too big.'
+    - do: 'Take `file: UploadFile`, read it in chunks and stop with 413 when it gets too big.'
       files: [app/routes/upload.py]
       check: { py: '[(=]413|HTTP_413' }
       beware: ['`await file.read()` without a size reads all of it into memory.']
-    - do: Look at the first bytes for the type, and store under a random name outside the program's folder.
-      why: Name and type are whatever the client says.
+    - do: Detect the type from the first bytes, and store the file under a random name outside the app directory.
+      why: The file name and content type come from the client and can be anything.
       files: [app/routes/upload.py]
       check: { py: 'uuid4\(' }
-    - do: Test a good file and one that is too big.
+    - do: Test a valid file and one that is too big.
       files: [tests]
       check: { py: 'files=', run: python -m pytest -q }
   done: [A file that is too big gets 413]
 
 - id: fastapi-rate-limit
   title: Limit how often clients may call a FastAPI service
-  goal: A client that sends too many requests gets 429 and the time of the next try.
+  goal: A client that sends too many requests gets 429 and is told when to retry.
   also: [throttle requests in Python, slowapi, request quota per user, slow down scrapers and bots, too many calls from one client]
   for: { fastapi: '>=0.100' }
   tags: [python, api, rate limit]
@@ -106,25 +106,25 @@
     - do: Install `slowapi`.
       files: [pyproject.toml, requirements.txt]
       check: { run: 'grep -sni slowapi pyproject.toml requirements.txt | grep .' }
-    - do: 'Make a `Limiter(key_func=get_remote_address)`, put it on `app.state.limiter`, and add its handler for `RateLimitExceeded`.'
+    - do: 'Create a `Limiter(key_func=get_remote_address)`, put it on `app.state.limiter`, and add its handler for `RateLimitExceeded`.'
       files: [app/main.py]
       check: { py: 'Limiter\(' }
-      beware: ['Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients are one.']
-    - do: 'Decorate costly routes with `@limiter.limit("5/minute")`; they need a parameter `request`.'
+      beware: ['Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients share one limit.']
+    - do: 'Decorate expensive routes with `@limiter.limit("5/minute")`; they need a `request` parameter.'
       files: [app/routes]
       check: { py: 'limiter\.limit\(' }
-    - do: Name a Redis address in `storage_uri` when there is more than one process.
-      why: Each process else counts for itself.
+    - do: Set `storage_uri` to a Redis URL when there is more than one process.
+      why: Otherwise each process counts separately.
       files: [app/main.py]
       check: { py: 'storage_uri' }
-    - do: Test that one request more than allowed gets 429.
+    - do: Test that the first request over the limit gets 429.
       files: [tests]
       check: { py: '429', run: python -m pytest -q }
   done: [The first request over the limit gets 429]
 
 - id: alembic-migrations
   title: Manage the database schema with Alembic
-  goal: Every change of the models is a reviewed migration, applied once and in order on every database.
+  goal: Every model change is a reviewed migration, applied once and in order on every database.
   also: [SQLAlchemy migrations, schema versioning in Python, alter tables safely]
   for: { sqlalchemy: '>=2' }
   tags: [python, database, migrations, sqlalchemy]
@@ -132,48 +132,48 @@
     - do: Install `alembic` and run `alembic init migrations`.
       files: [alembic.ini, migrations/env.py]
       check: { file: alembic.ini }
-    - do: In migrations/env.py set `target_metadata` to the metadata of your models, and read the address of the database from the environment.
+    - do: In migrations/env.py set `target_metadata` to your models' metadata, and read the database URL from the environment.
       files: [migrations/env.py]
       check: { py: 'target_metadata = [A-Za-z_]+\.' }
-    - do: 'Give constraints names by a `naming_convention` of the metadata.'
-      why: Constraints without a name cannot be dropped later.
+    - do: Name constraints with a `naming_convention` on the metadata.
+      why: Migrations cannot reliably drop unnamed constraints later.
       files: [app/models.py]
       check: { py: 'naming_convention' }
-    - do: 'Make a migration with `alembic revision --autogenerate -m "what"`, read it and correct it.'
+    - do: 'Generate a migration with `alembic revision --autogenerate -m "what"`, then review and correct it.'
       files: [migrations/versions]
       check: { run: ls migrations/versions/*.py alembic/versions/*.py 2>/dev/null | grep . }
-      beware: ['A renamed column is written as drop and add, which loses its data.']
-    - do: Run `alembic upgrade head` before the new program starts, and `alembic check` in CI.
+      beware: ['A renamed column is generated as drop and add, which loses its data.']
+    - do: Run `alembic upgrade head` before the new version starts, and `alembic check` in CI.
       files: [.github/workflows]
       check: { any: 'alembic (upgrade|check)' }
   done: [An empty database gets the whole schema with one command, alembic check finds no difference]
 
 - id: celery-jobs
   title: Run slow work in background jobs with Celery
-  goal: Requests answer at once; slow work is done by a worker, and is tried again when it fails.
+  goal: Requests return immediately; slow work is done by a worker, and is retried when it fails.
   also: [task queue for Python, asynchronous tasks, worker for long computations, a long computation blocks the web requests, generate reports in the background]
   for: { celery: '>=5' }
   tags: [python, queue, jobs, redis]
   steps:
-    - do: Install `celery[redis]` and make the `Celery` object with the broker's address from the environment.
+    - do: Install `celery[redis]` and create the `Celery` object with the broker URL from the environment.
       files: [app/worker.py]
       check: { py: 'Celery\(' }
-    - do: 'Write tasks with `autoretry_for`, `retry_backoff=True`, `max_retries` and a `time_limit`. Hand them ids, not objects.'
+    - do: 'Write tasks with `autoretry_for`, `retry_backoff=True`, `max_retries` and a `time_limit`. Pass them ids, not objects.'
       files: [app/tasks.py]
       check: { py: 'autoretry_for|retry_backoff' }
-    - do: 'Set `task_acks_late=True` and `worker_prefetch_multiplier=1` for long tasks.'
-      why: A task whose worker dies is then given to another.
+    - do: 'Set `task_acks_late=True`, `task_reject_on_worker_lost=True` and `worker_prefetch_multiplier=1` for long tasks.'
+      why: A task whose worker dies is then redelivered to another.
       files: [app/worker.py]
       check: { py: 'acks_late' }
-      beware: [A task may run twice; make that harmless.]
-    - do: Start the task after the transaction is committed, and return its id with 202.
+      beware: [A task may run twice; make it idempotent.]
+    - do: Enqueue the task after the transaction is committed, and return its id with 202.
       files: [app/routes]
       check: { py: '\.delay\(|apply_async\(' }
-    - do: Test the function of the task directly, and one whole run with a real worker.
+    - do: Test the task's function directly, and one end-to-end run with a real worker.
       files: [tests]
       check: { py: 'tasks', run: python -m pytest -q }
-  done: [The request answers before the work is done, A killed worker loses no task]
-  instead: { BackgroundTasks of FastAPI: the work takes a second and may be lost }
+  done: [The request returns before the work is done, A killed worker loses no task]
+  instead: { FastAPI's BackgroundTasks: the work takes a second and may be lost }
 
 - id: pytest-tests
   title: Test a Python project with pytest
@@ -185,22 +185,22 @@
     - do: 'Install `pytest` and set `testpaths = ["tests"]` in pyproject.toml.'
       files: [pyproject.toml]
       check: { run: 'grep -sn "pytest" pyproject.toml pytest.ini setup.cfg | grep .' }
-    - do: Put what several tests need into fixtures in tests/conftest.py, with the clean-up after `yield`.
+    - do: Put shared setup in fixtures in tests/conftest.py, with the cleanup after `yield`.
       files: [tests/conftest.py]
       check: { py: '@pytest\.fixture' }
-    - do: 'Write cases as rows of `@pytest.mark.parametrize`, edge cases among them.'
+    - do: 'Write cases as rows of `@pytest.mark.parametrize`, including edge cases.'
       files: [tests]
       check: { py: 'parametrize\(' }
-    - do: Use `tmp_path` for files, and hand clocks and clients in instead of patching modules.
-      why: A patch names a module path, and breaks silently when code moves.
+    - do: Use `tmp_path` for files, and inject clocks and clients instead of patching modules.
+      why: A patch depends on a module path, and breaks silently when code moves.
       files: [tests]
       check: { py: 'def test_', run: python -m pytest -q }
-      beware: [Tests that depend on their order hide faults; try pytest-randomly.]
+      beware: [Tests that depend on their order hide bugs; try pytest-randomly.]
   done: [pytest passes in any order]
 
 - id: python-lint
   title: Lint, format and type-check Python with ruff and mypy
-  goal: One command each finds mistakes, writes the format and checks types; CI refuses what does not pass.
+  goal: One command each finds mistakes, formats the code and checks types; CI rejects anything that does not pass.
   also: [static analysis for Python, code style, type hints]
   for: { python: '>=3.10' }
   tags: [python, lint, types, format]
@@ -212,13 +212,13 @@
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[tool\.ruff', run: ruff check . }
     - do: 'Set `strict = true` in `[tool.mypy]`, with exceptions for old modules in `[[tool.mypy.overrides]]`.'
-      why: New code is strict from the first day, and the list of exceptions can only shrink.
+      why: New code is strict from the start, and the list of exceptions can only shrink.
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[tool\.mypy' }
     - do: Run all three in CI.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'mypy' }
-  done: [ruff and mypy report nothing, CI fails for a wrong type]
+  done: [ruff and mypy report nothing, CI fails on a type error]
 
 - id: python-ci
   title: Test a Python project in GitHub Actions
@@ -235,7 +235,7 @@
       check: { in: .github/workflows, text: 'setup-python' }
       beware: [Without quotes 3.10 is read as the number 3.1.]
     - do: Install from a lockfile or with constraints, then run the linter and `python -m pytest`.
-      why: Else a new release of a dependency breaks the build overnight.
+      why: Otherwise a new release of a dependency can break the build at any time.
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'pytest' }
     - do: Start databases that the tests need under `services`, with a health check.
@@ -245,16 +245,16 @@
 
 - id: python-package
   title: Package a Python project for pip
-  goal: The project can be installed with pip, brings its command along, and is published from CI.
+  goal: The project can be installed with pip, installs its command, and is published from CI.
   also: [publish to PyPI, pyproject.toml for a library, distribute a Python tool]
   for: { python: '>=3.10' }
   tags: [python, package, release, pip]
   steps:
     - do: 'Move the code to src/NAME, and write pyproject.toml with `[build-system]` (hatchling) and `[project]`: name, version, requires-python, dependencies.'
-      why: With src/ the tests use the installed package and not the folder.
+      why: With src/, the tests use the installed package, not the working directory.
       files: [pyproject.toml, src]
       check: { in: pyproject.toml, text: '^\[build-system\]' }
-    - do: 'Name the command in `[project.scripts]`: `mytool = "mytool.cli:main"`.'
+    - do: 'Declare the command in `[project.scripts]`: `mytool = "mytool.cli:main"`.'
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[project\.scripts\]' }
     - do: Build with `python -m build`, and install the wheel in a new environment.
@@ -264,7 +264,7 @@
     - do: Publish from a workflow that runs on tags, as a trusted publisher, with pypa/gh-action-pypi-publish.
       files: [.github/workflows/publish.yml]
       check: { in: .github/workflows, text: 'pypi-publish|twine' }
-  done: [pip install in a new environment brings a working command]
+  done: [pip install in a new environment provides a working command]
 
 - id: python-logging
   title: Write structured logs in a Python service
@@ -273,25 +273,25 @@
   for: { python: '>=3.10' }
   tags: [python, logging, observability]
   steps:
-    - do: Install `structlog`, or a JSON formatter for the module `logging`.
+    - do: Install `structlog`, or a JSON formatter for the `logging` module.
       files: [pyproject.toml, requirements.txt]
       check: { run: 'grep -sniE "structlog|json-logger" pyproject.toml requirements.txt | grep .' }
-    - do: Configure it once at the start of the program, to standard output, with time, level and logger's name.
+    - do: Configure it once at startup to write to standard output, with the time, level and logger name.
       files: [app/logs.py]
       check: { py: 'structlog\.configure\(|dictConfig\(' }
-      beware: [Modules that log while they are imported come before the configuration.]
+      beware: [Messages logged at import time are emitted before the configuration applies.]
     - do: Bind a request id in a middleware with `contextvars`, and return it in a header.
-      why: Every line below it has the id without handing it around.
+      why: Every log line in the request then has the id without passing it around.
       files: [app/main.py]
       check: { py: 'bind_contextvars\(|ContextVar\(' }
-    - do: Log events with fields (`log.info("order_paid", order=id)`) in place of sentences, and exceptions with `log.exception`.
+    - do: Log events with fields (`log.info("order_paid", order=id)`) instead of sentences, and exceptions with `log.exception`.
       files: [app]
       check: { py: 'log(ger)?\.exception\(' }
   done: [One id finds all lines of a request]
 
 - id: python-cli
   title: Write a command-line tool in Python
-  goal: The tool is called by its name, explains itself, and works in pipes and scripts.
+  goal: The tool runs by name, has help text, and works in pipes and scripts.
   also: [argparse or Typer program, terminal command in Python, subcommands and options, turn a Python script into a command]
   for: { python: '>=3.10' }
   tags: [python, cli]
@@ -302,18 +302,18 @@
     - do: Print results to standard output and messages to standard error, and return an exit code.
       files: [src]
       check: { py: 'sys\.exit\(|SystemExit|typer\.Exit' }
-      beware: ['`tool | head` closes the pipe; end quietly on BrokenPipeError.']
-    - do: Name the function in `[project.scripts]` of pyproject.toml.
+      beware: ['`tool | head` closes the pipe; exit quietly on BrokenPipeError.']
+    - do: Register the function under `[project.scripts]` in pyproject.toml.
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[project\.scripts\]' }
-    - do: Test `main([...])` with `capsys`, with good and bad arguments.
+    - do: Test `main([...])` with `capsys`, with valid and invalid arguments.
       files: [tests]
       check: { py: 'capsys|CliRunner', run: python -m pytest -q }
-  done: [--help lists every option, Wrong options exit with an error]
+  done: [--help lists every option, Invalid options exit with an error]
 
 - id: django-api
   title: Add a REST API to a Django project
-  goal: Models are read and written as JSON, with permissions, pages and a description.
+  goal: Models are read and written as JSON, with permissions and pagination.
   also: [Django REST framework, serializers and viewsets, JSON endpoints for Django models]
   for: { django: '>=4.2' }
   tags: [python, django, api]
@@ -322,38 +322,38 @@
       files: [settings.py]
       check: { py: 'rest_framework' }
     - do: 'Set a default permission and pagination in `REST_FRAMEWORK`, such as `IsAuthenticated`.'
-      why: A new view is then closed unless you open it.
+      why: New views are then protected by default.
       files: [settings.py]
       check: { py: 'DEFAULT_PERMISSION_CLASSES' }
-    - do: Write a serializer with its fields named, and a viewset whose `get_queryset` returns only what the user may see.
+    - do: Write a serializer with an explicit field list, and a viewset whose `get_queryset` returns only what the user may see.
       files: [serializers.py, views.py]
       check: { py: 'ModelSerializer' }
-      beware: ['`fields = "__all__"` publishes columns that are added later.', 'Use `select_related` and `prefetch_related`, or each row makes further queries.']
+      beware: ['`fields = "__all__"` also exposes columns that are added later.', 'Use `select_related` and `prefetch_related`, or each row causes extra queries.']
     - do: Register it with a router in urls.py.
       files: [urls.py]
       check: { py: 'Router\(' }
-    - do: Test with `APIClient` as a stranger, as the owner and as another user.
+    - do: Test with `APIClient` as an anonymous user, as the owner and as another user.
       files: [tests]
       check: { py: 'APIClient|APITestCase', run: python manage.py test }
-  done: [A user sees only what belongs to them, Strangers get 401 or 403]
+  done: [A user sees only what belongs to them, Anonymous users get 401 or 403]
 
 - id: django-cache
   title: Cache pages and queries in Django
-  goal: Pages that are the same for many users are made once and then read from the cache.
+  goal: Pages that are the same for many users are rendered once and then read from the cache.
   also: [speed up a Django site, cache framework with Redis, slow views, pages of our Django site load slowly]
   for: { django: '>=4.2' }
   tags: [python, django, cache, performance]
   steps:
-    - do: 'Set `CACHES` in settings.py to `django.core.cache.backends.redis.RedisCache` with its address.'
+    - do: 'Set `CACHES` in settings.py to `django.core.cache.backends.redis.RedisCache` with the Redis URL.'
       files: [settings.py]
       check: { py: 'CACHES' }
-    - do: Find out what is slow with django-debug-toolbar first; a missing `select_related` is not cured by a cache.
+    - do: Find out what is slow with django-debug-toolbar first; a cache does not fix a missing `select_related`.
       files: [settings.py]
       check: { py: 'debug_toolbar|silk' }
     - do: 'Use `cache.get_or_set(key, make, seconds)` for results, and `cache_page` for whole pages that do not depend on the user.'
       files: [views.py]
       check: { py: 'get_or_set\(|cache_page\(' }
-      beware: [A cached page of one user must never reach another; name what it depends on in `Vary`.]
+      beware: [One user's cached page must never reach another; list the headers it depends on in `Vary`.]
     - do: Delete the key where the data is saved.
       files: [models.py]
       check: { py: 'cache\.delete' }
