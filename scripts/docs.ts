@@ -1,13 +1,12 @@
 /**
  * Writes documents that are generated from the code: docs/config.md, config/default.yaml, docs/item.schema.json,
- * docs/schema, docs/errors.md, docs/cli.md, docs/openapi.json. `node scripts/docs.ts` writes, `node scripts/docs.ts
- * --check` compares and exits 1 when a file is out of date.
+ * docs/schema, docs/errors.md, docs/cli.md, docs/mcp-swarm.1, docs/openapi.json.
+ * With `--check` it only compares, and exits with 1 when a file is out of date.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { z } from 'zod'
 import { errorTable } from '../src/common/index.ts'
-import { Config, leafKeys, loadConfig, readSources } from '../src/node/config/index.ts'
+import { Config, leafKeys } from '../src/node/config/index.ts'
 import { VERSION } from '../src/cli/version.ts'
 import { openapi } from '../src/gateway/contract/openapi.ts'
 import { cliPage } from './cli-page.ts'
@@ -22,7 +21,7 @@ interface Leaf {
   readonly key: string
   readonly type?: string
   readonly enum?: readonly string[]
-  readonly items?: { readonly type?: string }
+  readonly items?: { readonly enum?: readonly string[] }
   readonly minimum?: number
   readonly maximum?: number
   readonly maxItems?: number
@@ -44,6 +43,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   'discovery.mdns': '--no-mdns',
   'discovery.beacon': '--no-beacon',
   specialize: '--specialize',
+  with: '--with',
   'coordination.timing': '--timing',
   'log.level': '--log-level',
 }
@@ -80,7 +80,8 @@ function leaves(): readonly Leaf[] {
 
 function valuesOf({ enum: words, items, maximum, maxItems, minimum, pattern, type }: Leaf): string {
   if (words) return words.map((word) => `\`${word}\``).join(', ')
-  if (type === 'array') return `list of at most ${maxItems} texts (${items?.type ?? 'any'})`.replace(' (string)', '')
+  if (items?.enum) return `list of ${items.enum.map((word) => `\`${word}\``).join(', ')}`
+  if (type === 'array') return `list of at most ${maxItems} texts`
   if (type === 'boolean') return '`true`, `false`'
   // zod gives every whole number the limits of a safe integer, which are not limits of the setting.
   const upper = maximum !== undefined && maximum < Number.MAX_SAFE_INTEGER ? ` to ${maximum}` : ' or more'
@@ -88,28 +89,13 @@ function valuesOf({ enum: words, items, maximum, maxItems, minimum, pattern, typ
   return pattern === undefined ? 'text' : `text like \`${pattern}\``
 }
 
-/** Returns whether a variable can set this. Some lists cannot; the configuration loader decides. */
-async function hasVariable(leaf: Leaf): Promise<boolean> {
-  if (leaf.type !== 'array') return true
-  const nowhere = '/nonexistent'
-  const env = { [variableOf(leaf.key)]: '192.0.2.1', XDG_CONFIG_HOME: nowhere, CONFIGURATION_DIRECTORY: nowhere }
-  try {
-    loadConfig(await readSources({}, env, nowhere))
-    return true
-  } catch {
-    return false
-  }
-}
-
-async function configPage(): Promise<string> {
-  const rows = await Promise.all(
-    leaves().map(async (leaf) => {
-      const variable = (await hasVariable(leaf)) ? `\`${variableOf(leaf.key)}\`` : 'files only'
-      const flag = FLAGS[leaf.key] ? `\`${FLAGS[leaf.key]}\`` : ''
-      const value = leaf.default === undefined ? '' : `\`${JSON.stringify(leaf.default)}\``
-      return `| \`${leaf.key}\` | ${value} | ${valuesOf(leaf)} | ${variable} | ${flag} | ${leaf.description ?? ''} |`
-    }),
-  )
+function configPage(): string {
+  const rows = leaves().map((leaf) => {
+    const variable = `\`${variableOf(leaf.key)}\``
+    const flag = FLAGS[leaf.key] ? `\`${FLAGS[leaf.key]}\`` : ''
+    const value = leaf.default === undefined ? '' : `\`${JSON.stringify(leaf.default)}\``
+    return `| \`${leaf.key}\` | ${value} | ${valuesOf(leaf)} | ${variable} | ${flag} | ${leaf.description ?? ''} |`
+  })
   return `# Settings
 
 ${WRITTEN}
@@ -149,7 +135,7 @@ Other variables: \`MCP_SWARM_STATE_DIR\` (or \`--state-dir\`) is the folder of a
 `
 }
 
-/** A schema with which editors complete and check a settings file. */
+/** Returns the schema with which editors complete and check a settings file. */
 function settingsSchema(): string {
   const schema = z.toJSONSchema(Config, { io: 'input' })
   return `${JSON.stringify({ title: 'mcp-swarm settings', ...schema }, null, 2)}\n`
@@ -215,9 +201,9 @@ found, and 128 plus the number of the signal that ended it.
 }
 
 /** Returns the generated files: path in the repository → content. */
-export async function generated(): Promise<ReadonlyMap<string, string>> {
+function generated(): ReadonlyMap<string, string> {
   return new Map([
-    ['docs/config.md', await configPage()],
+    ['docs/config.md', configPage()],
     ['config/default.yaml', defaultYaml()],
     ['docs/item.schema.json', `${JSON.stringify(itemJsonSchema(), null, 2)}\n`],
     ['docs/schema/settings.schema.json', settingsSchema()],
@@ -232,11 +218,11 @@ export async function generated(): Promise<ReadonlyMap<string, string>> {
 }
 
 /** Returns the files whose committed text is out of date. */
-export async function outdated(): Promise<readonly string[]> {
-  return [...(await generated())].filter(([file, text]) => readOr(file) !== text).map(([file]) => file)
+export function outdated(): readonly string[] {
+  return [...generated()].filter(([file, text]) => readIfPresent(file) !== text).map(([file]) => file)
 }
 
-function readOr(file: string): string | undefined {
+function readIfPresent(file: string): string | undefined {
   try {
     return readFileSync(new URL(file, ROOT), 'utf8')
   } catch {
@@ -244,20 +230,20 @@ function readOr(file: string): string | undefined {
   }
 }
 
-async function main(): Promise<void> {
-  const late = await outdated()
+function main(): void {
+  const stale = outdated()
   if (process.argv.includes('--check')) {
-    for (const file of late) console.error(`${file} is out of date; run: node scripts/docs.ts`)
-    process.exitCode = late.length === 0 ? 0 : 1
+    for (const file of stale) console.error(`${file} is out of date; run: node scripts/docs.ts`)
+    process.exitCode = stale.length === 0 ? 0 : 1
     return
   }
-  const files = await generated()
-  for (const file of late) {
+  const files = generated()
+  for (const file of stale) {
     const target = new URL(file, ROOT)
-    mkdirSync(dirname(target.pathname), { recursive: true })
+    mkdirSync(new URL('.', target), { recursive: true })
     writeFileSync(target, files.get(file) ?? '')
     console.log(`wrote ${file}`)
   }
 }
 
-if (import.meta.main) await main()
+if (import.meta.main) main()

@@ -32,8 +32,8 @@ const pages = tracked.filter((file) => file.endsWith('.md') && existsSync(file))
 const settingsOf = (file: string): Settings => parse(read(file)) as Settings
 const load = (settings: Settings): object => loadConfig([{ origin: 'user', name: 'a file', settings }]).config
 
-test('generated files are as the code says now (node scripts/docs.ts)', async () => {
-  assert.deepEqual(await outdated(), [])
+test('generated files are up to date (node scripts/docs.ts)', () => {
+  assert.deepEqual(outdated(), [])
 })
 
 test('docs/errors.md names every code, and no other', () => {
@@ -135,11 +135,14 @@ test('source files named in the design pages and in the architecture exist', () 
   assert.deepEqual(wrong, [])
 })
 
-test('flags in docs/config.md are flags of start', () => {
+test('docs/config.md names the flags of start that are settings, and no others', () => {
   const start = createProgram().commands.find((command) => command.name() === 'start')
   const flags = new Set(start?.options.map((option) => option.long))
   const named = [...read('docs/config.md').matchAll(/`(--[a-z-]+)`/g)].map((match) => match[1] ?? '')
-  assert.ok(named.length > 5)
+  assert.deepEqual(
+    [...flags].filter((flag) => !named.includes(flag ?? '')),
+    ['--json', '--verbose', '--detach', '--restart-after-fault'],
+  )
   assert.deepEqual(
     named.filter((flag) => !flags.has(flag)),
     [],
