@@ -8,7 +8,7 @@ interface Entry {
   readonly command: Command
 }
 
-/** Every command below this one, with its full name, in the order of `--help`. */
+/** Returns all commands below `parent` with their full names, in the order in which they are defined. */
 export function commandsOf(parent: Command, path: readonly string[] = []): readonly Entry[] {
   return parent.commands.flatMap((command) => {
     const name = [...path, command.name()]
@@ -21,7 +21,7 @@ const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('<
 const ownFlags = (command: Command): readonly Option[] =>
   command.options.filter(({ hidden, long }) => !hidden && !COMMON_OPTIONS.has(long ?? ''))
 
-/** Flags in common above which a command refers to an earlier one instead of repeating them. */
+/** A command with at least this many flags refers to an earlier command that has them all, instead of repeating them. */
 const SHARED_MIN = 10
 
 function flagsOf({ command, name }: Entry, entries: readonly Entry[]): readonly string[] {
@@ -105,7 +105,8 @@ ${contents.join('\n')}
 ${[...COMMON_OPTIONS].map(([, { description, flags }]) => `| \`${flags}\` | ${cell(description)} |`).join('\n')}
 
 Without \`--name\` a command uses the node that \`MCP_SWARM_NAME\` names, else the one with the host's name, else the only one that
-runs. \`logs\`, \`audit\`, \`keys\`, \`doctor\`, \`simulate\` and \`version\` work without a node.
+runs. \`logs\`, \`audit\`, \`keys\` and \`doctor\` also work while the node is stopped. \`completion\`, \`simulate\` and \`version\` use no
+node, and take only their own flags.
 
 ${entries
   .map((entry) => section(entry, entries))

@@ -5,9 +5,17 @@ import { createProgram } from '../src/cli/program.ts'
 import { VERSION } from '../src/cli/version.ts'
 import { commandsOf } from './cli-page.ts'
 
-const SIGNS: Readonly<Record<string, string>> = { '…': '...', '✓': '+', '●': '*', '→': '->', '×': 'x', '·': '|' }
+const SIGNS: Readonly<Record<string, string>> = {
+  '…': '...',
+  '✓': '+',
+  '✗': 'x',
+  '●': '*',
+  '→': '->',
+  '×': 'x',
+  '·': '|',
+}
 
-/** Escapes text for roff, which reads backslashes, hyphens, and dots and quotes at the start of a line. */
+/** Escapes what is special in roff: backslashes, hyphens, and a dot or quote at the start of a line. */
 const roff = (text: string): string =>
   text
     .replaceAll(/[^\n\x20-\x7e]/g, (sign) => SIGNS[sign] ?? '?')

@@ -18,7 +18,7 @@ import {
  * load libp2p.
  */
 
-/** The arguments and flags of a command: what they are for, and how their values are read. */
+/** Arguments and flags of a command: the help text of each, and optionally its parser. */
 type Parts = Readonly<Record<string, string | readonly [about: string, set: SetUp]>>
 
 type Verb = (...given: readonly unknown[]) => Promise<number>
@@ -38,14 +38,14 @@ const grouped =
   (group?: string) =>
   (usage: string, about: string, verb?: Verb, parts: Parts = {}): CommandRow => ({ group, usage, about, verb, parts })
 const everyday = grouped('Everyday:')
-const ofKnowledge = grouped('Knowledge:')
-const ofNode = grouped('Node:')
-const ofSwarm = grouped('Swarm:')
-const ofMemory = grouped('Memory:')
+const knowledgeCommand = grouped('Knowledge:')
+const nodeCommand = grouped('Node:')
+const swarmCommand = grouped('Swarm:')
+const memoryCommand = grouped('Memory:')
 const tool = grouped('Tools:')
 const sub = grouped()
 
-/** Returns a function that names a command in a file. It gets the arguments, then the flags. */
+/** Returns a selector of a file's exported commands, which load the file when called with arguments and flags. */
 const verbsIn =
   <File extends object>(load: () => Promise<File>) =>
   (name: keyof File): Verb =>
@@ -122,8 +122,8 @@ const START_FLAGS: Parts = {
 }
 
 const SCOPE_FLAGS: Parts = {
-  '--user': ['service of this user, without root', (flag) => flag.conflicts('system')],
-  '--system': 'service of the machine, with a user of its own',
+  '--user': ['user service; needs no root', (flag) => flag.conflicts('system')],
+  '--system': 'system service, which runs as its own user',
 }
 
 const FILTER_FLAGS: Parts = {
@@ -134,19 +134,16 @@ const FILTER_FLAGS: Parts = {
   '--code <code>': 'error code, such as ENOSPC or TS2345',
   '--author <author>': 'author: name or id of a node, or the owner of several',
   '--node <node>': 'name or id of a node',
-  '--since <time>': 'written since then: 2026-11-22, 2026-11-22T16:00:00Z, or 7d ago',
-  '--until <time>': 'written before then',
-  '--status <states>': ['status on this node, comma separated', read(states)],
-  '--package <name>': [
-    'package that the item names a version for: typescript or typescript@5.7; repeatable',
-    repeatable,
-  ],
-  '--runtime <name>': ['runtime that it names a version for: node or node@24; repeatable', repeatable],
-  '--os <system>': 'operating system that it names',
-  '--visibility <who>': ['who may see it', VISIBILITY],
+  '--since <time>': 'written since this date or age: 2026-11-22, 2026-11-22T16:00:00Z, 7d',
+  '--until <time>': 'written before this date or age',
+  '--status <states>': ['status on this node, comma separated: offered, failing, review …', read(states)],
+  '--package <name>': ['package that the item applies to: typescript or typescript@5.7; repeatable', repeatable],
+  '--runtime <name>': ['runtime that the item applies to: node or node@24; repeatable', repeatable],
+  '--os <system>': 'operating system that the item applies to',
+  '--visibility <who>': ['who can see it', VISIBILITY],
   '--project': 'only items of the project in this folder',
   '--starter': 'built-in fixes and guides; combine with --kind, --tool and --tag',
-  '--limit <count>': ['how many, 1 to 100 (default: 20)', read(between(1, 100))],
+  '--limit <count>': ['items per page, 1 to 100 (default: 20)', read(between(1, 100))],
   '--cursor <cursor>': 'continue where the last page ended',
   '--all': 'print all pages',
 }
@@ -170,7 +167,7 @@ const ITEM_FLAGS: Parts = {
 const TOKEN_FLAGS: Parts = {
   '--role <role>': ['role of the machine (default: any)', ROLE],
   '--ttl <time>': ['how long the token is valid: 90s, 12h, 7d (default: 24h)', read(duration)],
-  '--uses <count>': ['how many nodes can join with it, 0 for any number (default: 1)', read(count)],
+  '--uses <count>': ['how many nodes can join with it: up to 256, or 0 for no limit (default: 1)', read(count)],
   '--guest': GUEST,
 }
 
@@ -180,26 +177,26 @@ export const COMMANDS: readonly CommandRow[] = [
     '-d, --detach': 'run in the background; returns when the node answers',
     '--restart-after-fault': ['', (flag) => flag.hideHelp()],
   }),
-  ofNode(
+  nodeCommand(
     'restart',
-    'restart the node in the background; given flags are added to its own',
+    'restart the node in the background; new flags are added to its current ones',
     start('restart'),
     START_FLAGS,
   ),
-  ofNode('service', 'run the node as a service of systemd or macOS', service('serviceStatus'), SCOPE_FLAGS),
+  nodeCommand('service', 'run the node as a service of systemd or macOS', service('serviceStatus'), SCOPE_FLAGS),
   sub('service install', 'install and start the service; takes the flags of `start`', service('serviceInstall'), {
     ...START_FLAGS,
     ...SCOPE_FLAGS,
-    '--print': 'print its file and change nothing',
+    '--print': 'print the unit file and change nothing',
   }),
-  sub('service status', 'show whether the service runs and starts by itself', service('serviceStatus'), SCOPE_FLAGS),
+  sub('service status', 'show whether the service is running and enabled', service('serviceStatus'), SCOPE_FLAGS),
   sub(
     'service uninstall',
     "stop the service and remove its unit; the node's files stay",
     service('serviceUninstall'),
     SCOPE_FLAGS,
   ),
-  ofNode('stop', 'stop the node', stop('stop'), {
+  nodeCommand('stop', 'stop the node', stop('stop'), {
     '--all': 'all nodes that you run on this machine',
     '--leave': 'leave the swarm for good',
   }),
@@ -207,7 +204,7 @@ export const COMMANDS: readonly CommandRow[] = [
   everyday('dashboard', 'open the dashboard in a browser', status('dashboard'), {
     '--print': 'print its address, which works once, within a minute',
   }),
-  ofSwarm('jobs', 'show background jobs', status('jobs')),
+  swarmCommand('jobs', 'show background jobs', status('jobs')),
   everyday('nodes', 'list the nodes of the swarm', nodes('nodes')),
   sub('nodes remove', 'remove a node from the swarm', nodes('nodesRemove'), {
     '<node>': 'name or id of the node',
@@ -236,20 +233,20 @@ export const COMMANDS: readonly CommandRow[] = [
   }),
   sub(
     'nodes new-identity',
-    'create a new identity for a node whose state directory was copied',
+    'give a stopped node a new identity, after it was copied, renamed or revoked',
     newIdentity('newIdentity'),
   ),
   sub('nodes drain', 'take a node out of service, or return it with --off', nodes('nodesDrain'), {
     '<node>': 'name or id of the node',
     '--off': 'return it to service',
   }),
-  ofSwarm('token', 'create a token that lets a machine join without approval', nodes('tokenNew'), TOKEN_FLAGS),
+  swarmCommand('token', 'create a token that lets a machine join without approval', nodes('tokenNew'), TOKEN_FLAGS),
   sub('token new', 'the same as `token`', nodes('tokenNew'), TOKEN_FLAGS),
-  ofSwarm('leader', 'show the leader and the voters', leader('leader')),
+  swarmCommand('leader', 'show the leader and the voters', leader('leader')),
   sub('leader step-down', 'hand leadership to another voter', leader('stepDown'), {
     '--to <node>': 'name or id of the next leader',
   }),
-  ofSwarm('config', 'show and change settings of the node or the swarm', config('configList'), {
+  swarmCommand('config', 'show and change settings of the node or the swarm', config('configList'), {
     '--swarm': 'settings of the whole swarm',
   }),
   sub('config list', 'list all settings', config('configList'), { '--swarm': 'settings of the whole swarm' }),
@@ -276,26 +273,28 @@ export const COMMANDS: readonly CommandRow[] = [
   sub('config rollback', 'restore an earlier version of your settings file', config('configRollback'), {
     '[number]': ['number from `config history`; 1 is the previous version', read(count)],
   }),
-  ofSwarm('recover', 'restore leadership when most voters are lost', leader('recover'), {
-    '--yes': 'do it; without this, only show what would happen',
+  swarmCommand('recover', 'restore leadership when most voters are lost', leader('recover'), {
+    '--yes': 'recover; without this, only show what would happen',
   }),
-  ofNode('logs', 'show the log of the node', logs('logs'), {
+  nodeCommand('logs', 'show the log of the node', logs('logs'), {
     '-f, --follow': 'print new lines as they come',
-    '--all': 'of all connected nodes, sorted by time',
-    '-n, --lines <count>': ['number of old lines', read(count)],
-    '--since <time>': 'only lines since then: 10m, 7d or 2026-11-22T16:00:00Z',
+    '--all': 'merge the logs of all connected nodes by time',
+    '-n, --lines <count>': ['number of recent lines (default: 50)', read(count)],
+    '--since <time>': 'only lines since this date or age: 2026-11-22T16:00:00Z, 10m, 7d',
     '--level <level>': ['lowest level shown', LEVEL],
   }),
-  ofNode('report', 'show errors that recur in the swarm, and the time that known fixes saved', status('report'), {
-    '--days <count>': ['number of days, 1 to 7 (default: 7)', read(count)],
-    '--week': 'the last 7 days',
-  }),
-  tool('bench', 'measure how fast the node and its swarm answer', bench('bench'), {
-    '--seconds <count>': ['duration, 1 to 600 (default: 20)', read(between(1, 600))],
-  }),
-  ofNode('doctor', 'find problems, and say how to solve them', doctor('doctor')),
-  ofNode('keys', 'manage API keys', keys('keysList')),
-  sub('keys list', 'list all', keys('keysList')),
+  nodeCommand(
+    'report',
+    'show errors that recur in the swarm, and the time that known fixes saved',
+    status('report'),
+    {
+      '--days <count>': ['number of days, 1 to 7 (default: 7)', read(count)],
+      '--week': 'the last 7 days',
+    },
+  ),
+  nodeCommand('doctor', 'find problems, and say how to solve them', doctor('doctor')),
+  nodeCommand('keys', 'manage API keys', keys('keysList')),
+  sub('keys list', 'list API keys', keys('keysList')),
   sub('keys new', 'create an API key; it is printed once', keys('keysNew'), {
     '--label <text>': ['who or what uses the key', required],
     '--scope <scopes>': ['read, contribute, admin or metrics; comma separated (default: read)', read(list)],
@@ -307,10 +306,10 @@ export const COMMANDS: readonly CommandRow[] = [
     '--grace <time>': ['how long the old secret stays valid: 24h, 0s (default: 24h)', read(duration)],
   }),
   sub('keys revoke', 'revoke a key', keys('keysRevoke'), { '<id>': 'id of the key' }),
-  ofNode('audit', 'show the audit log: who changed what', audit('audit'), {
+  nodeCommand('audit', 'show the audit log: who changed what', audit('audit'), {
     '--limit <count>': ['number of entries, 1 to 1000 (default: 50)', read(between(1, 1000))],
     '--action <word>': 'only this action',
-    '--since <time>': 'only entries since then: 2026-11-22, 2026-11-22T16:00:00Z, or 7d ago',
+    '--since <time>': 'only entries since this date or age: 2026-11-22, 2026-11-22T16:00:00Z, 7d',
     '--verify': 'only check that the log was not changed',
   }),
   everyday('ask', 'answer an error, a goal or a question (text, file or pipe)', ask('ask'), {
@@ -340,19 +339,24 @@ export const COMMANDS: readonly CommandRow[] = [
     ],
     '--max-tokens <count>': ['limit the output, 50 to 100000 tokens', read(between(50, 100_000))],
   }),
-  ofKnowledge('explain', 'show how an error was parsed and matched', explain('explain'), {
+  knowledgeCommand('explain', 'show how an error was parsed and matched', explain('explain'), {
     '[text...]': 'the error, or a file that contains it',
     '-f, --file <file>': 'read the output of the command from a file (- is standard input)',
     '--command <command>': 'the command that failed',
   }),
   everyday('run', 'run a command, and show the known fix when it fails', run('run'), {
-    '<command...>': 'after --',
-    '--no-pty': 'do not run the command in a terminal of its own',
+    '<command...>': 'the command and its arguments, after --',
+    '--no-pty': 'do not run the command in a pseudo-terminal',
   }),
-  ofKnowledge('compare', 'show what differs between machines where a command fails and passes', compare('compare'), {
-    '<command...>': 'after --',
-  }),
-  ofKnowledge(
+  knowledgeCommand(
+    'compare',
+    'show what differs between machines where a command fails and passes',
+    compare('compare'),
+    {
+      '<command...>': 'the command and its arguments, after --',
+    },
+  ),
+  knowledgeCommand(
     'forecast',
     'show which changed packages broke other projects, before you upgrade',
     forecast('forecast'),
@@ -360,20 +364,20 @@ export const COMMANDS: readonly CommandRow[] = [
       '[range]': 'Git revision or range, such as main...HEAD, or the old lockfile (default: HEAD)',
       '[file]': 'the new lockfile',
       '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
-      '--code-quality <file>': "write the result as GitLab's report of code quality",
+      '--code-quality <file>': 'write the result as a GitLab Code Quality report',
     },
   ),
-  ofKnowledge('ci', 'run a build command in CI, and annotate its failure with the known fix', ci('ci'), {
-    '<command...>': 'after --',
+  knowledgeCommand('ci', 'run a build command in CI, and annotate its failure with the known fix', ci('ci'), {
+    '<command...>': 'the command and its arguments, after --',
     '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
-    '--code-quality <file>': "write the known fix as GitLab's report of code quality",
+    '--code-quality <file>': 'write the known fix as a GitLab Code Quality report',
   }),
-  ofKnowledge(
+  knowledgeCommand(
     'learn',
     'import fixes from past sessions of coding agents and from the Git history of this project',
     learn('learn'),
     {
-      '--yes': 'save all of them without asking',
+      '--yes': 'save all found fixes without asking',
     },
   ),
   everyday('share', 'save a fix, guide or note for everyone (flags, JSON file or pipe)', share('share'), {
@@ -388,7 +392,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '--project': 'offer it only in clones of this project',
     '--visibility <who>': ['who can see it', VISIBILITY],
   }),
-  ofKnowledge('knowledge', 'list, edit and search the shared knowledge'),
+  knowledgeCommand('knowledge', 'list, edit and search the shared knowledge'),
   sub('knowledge list', 'list items, newest first; filter them by flags', knowledge('knowledgeList'), FILTER_FLAGS),
   sub(
     'knowledge search <words...>',
@@ -401,7 +405,7 @@ export const COMMANDS: readonly CommandRow[] = [
     'make a private or project item visible to the whole swarm',
     knowledge('knowledgePublish'),
     {
-      '--project': 'only in clones of this project; moves an item of another project here',
+      '--project': 'offer it only in clones of this project; moves an item of another project here',
     },
   ),
   sub('knowledge get <id>', 'show one item', knowledge('knowledgeGet')),
@@ -424,10 +428,10 @@ export const COMMANDS: readonly CommandRow[] = [
       '--into <id>': ['id of the item that stays', required],
     },
   ),
-  sub('knowledge split <id>', 'split an error off into an item of its own', knowledge('knowledgeSplit'), {
+  sub('knowledge split <id>', 'move one error of an item into a new item', knowledge('knowledgeSplit'), {
     '--error-file <file>': ['file with the output that contains the error (- is standard input)', required],
     '--action <text>': ['what to do about it', required],
-    '--title <text>': 'its title',
+    '--title <text>': 'title of the new item',
   }),
   sub('knowledge alike', 'list items with similar errors, which may be duplicates', knowledge('knowledgeAlike'), {
     '--tool <name>': 'only errors of this tool',
@@ -463,28 +467,33 @@ export const COMMANDS: readonly CommandRow[] = [
     '--author <author>': 'all waiting items of this node or owner',
   }),
   sub('knowledge review reject <id>', 'reject an item', knowledge('reviewReject')),
-  ofKnowledge('backup', 'back up the knowledge of the running node', bulk('backup'), {
+  knowledgeCommand('backup', 'back up the knowledge of the running node', bulk('backup'), {
     '[file]': "file to write (default: in the node's folder)",
     '--force': 'replace an existing file',
   }),
-  ofKnowledge('restore', 'restore a backup; newer items are kept', bulk('restore'), {
+  knowledgeCommand('restore', 'restore a backup; newer items are kept', bulk('restore'), {
     '<file>': 'file written by `mcp-swarm backup`',
     '--from-another-swarm': 'accept a backup of another swarm',
   }),
-  ofKnowledge('export', 'export all items as JSON lines', bulk('exportItems'), {
+  knowledgeCommand('export', 'export all items as JSON lines', bulk('exportItems'), {
     '[file]': 'file to write (default: standard output)',
     '--kind <kind>': ['', KIND],
-    '--since <time>': 'written since then: 2026-11-22, or 7d',
+    '--since <time>': 'written since this date or age: 2026-11-22, 7d',
     '--private': 'include private items of this node',
     '--force': 'replace an existing file',
   }),
-  ofKnowledge('import', 'import items from JSON lines, Markdown notes or other memory tools', bulk('importItems'), {
-    '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
-    '--visibility <who>': ['who can see them', VISIBILITY],
-    '--project': 'offer them only in clones of this project; private items stay private',
-    '--restore': 'replace newer and deleted items too',
-  }),
-  ofKnowledge('outcome', 'report whether a fix worked', trust('outcome'), {
+  knowledgeCommand(
+    'import',
+    'import items from JSON lines, Markdown notes or other memory tools',
+    bulk('importItems'),
+    {
+      '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
+      '--visibility <who>': ['who can see them', VISIBILITY],
+      '--project': 'offer them only in clones of this project; private items stay private',
+      '--restore': 'replace newer and deleted items too',
+    },
+  ),
+  knowledgeCommand('outcome', 'report whether a fix worked', trust('outcome'), {
     '<of>': 'receipt of an answer (r_…) or id of an item (k_…)',
     '<result>': [
       'inapplicable: the fix was for another problem',
@@ -495,18 +504,23 @@ export const COMMANDS: readonly CommandRow[] = [
     '--item <id>': 'id of the item, if the answer had several',
     '--error-file <file>': 'output with the error that it was tried on (- is standard input)',
   }),
-  ofKnowledge('purge', 'withdraw everything by an author from the whole swarm', trust('purge'), {
+  knowledgeCommand('purge', 'withdraw everything by an author from the whole swarm', trust('purge'), {
     '--author <author>': 'name or id of a node, or the owner of several',
     '--dry-run': 'show what would be withdrawn, and who has seen it',
     '--reason <text>': 'reason, shown to others',
     '--show <id>': 'show the effect of a purge on this node',
     '--undo <id>': 'undo a purge',
   }),
-  ofKnowledge('block', 'ignore an author on your nodes; without an author, list the blocked ones', trust('block'), {
-    '[author]': 'name or id of a node, or the owner of several',
-  }),
-  ofKnowledge('unblock', 'unblock an author', trust('unblock'), { '<author>': 'the author, as it was blocked' }),
-  ofMemory('folders', "keep agents' memories and instructions equal on your machines", folders('folders')),
+  knowledgeCommand(
+    'block',
+    'ignore an author on your nodes; without an author, list the blocked ones',
+    trust('block'),
+    {
+      '[author]': 'name or id of a node, or the owner of several',
+    },
+  ),
+  knowledgeCommand('unblock', 'unblock an author', trust('unblock'), { '<author>': 'the author, as it was blocked' }),
+  memoryCommand('folders', "synchronise agents' memories and instructions across your machines", folders('folders')),
   sub('folders add <path>', 'share a folder or file with your other machines', folders('foldersAdd'), {
     '--as <name>': 'its name on all machines (default: the path in your home directory)',
     '--key <file>': 'file with the key of another machine of yours (- is standard input)',
@@ -515,16 +529,16 @@ export const COMMANDS: readonly CommandRow[] = [
     '<path>': 'path or name',
   }),
   sub('folders key', 'print the key that your other machines need', folders('foldersKey')),
-  ofMemory('memory', 'past questions and answers (module memory)', memory('memoryStatus')),
+  memoryCommand('memory', 'manage past questions and answers (module memory)', memory('memoryStatus')),
   sub('memory status', 'show the state of the memory', memory('memoryStatus')),
   sub('memory search <words...>', 'search past questions', memory('memorySearch'), {
     '--mode <mode>': [
-      'match the exact question, similar questions, or both and words',
+      'exact: the same question; semantic: similar ones; hybrid: both, and by words',
       choices('exact', 'semantic', 'hybrid'),
     ],
     '--tag <word>': 'only questions with this tag',
     '--project': 'only questions of the project in this folder',
-    '--limit <count>': ['how many, 1 to 100 (default: 10)', read(between(1, 100))],
+    '--limit <count>': ['number of results, 1 to 100 (default: 10)', read(between(1, 100))],
   }),
   sub('memory show <question_id>', 'show a question with its answer', memory('memoryShow'), {
     '--rev <number>': ['an earlier version', read(between(1, 1_000_000))],
@@ -564,11 +578,11 @@ export const COMMANDS: readonly CommandRow[] = [
       '--to-file <file>': 'file that contains the address',
     },
   ),
-  ofSwarm('personality', 'list personalities and show the active one', personality('personalityList')),
+  swarmCommand('personality', 'list personalities and show the active one', personality('personalityList')),
   sub('personality list', 'list all personalities', personality('personalityList')),
   sub(
     'personality show [name]',
-    'show one with its prompt (default: the one used in this folder)',
+    'show a personality with its prompt (default: the one used in this folder)',
     personality('personalityShow'),
     {
       '--lang <language>': 'language, if the personality has it: de, pt-BR',
@@ -576,7 +590,7 @@ export const COMMANDS: readonly CommandRow[] = [
       '--versions': 'list the stored versions',
     },
   ),
-  sub('personality use', 'choose one for the swarm, or for a project or an agent', personality('personalityUse'), {
+  sub('personality use', 'choose a personality for the swarm, a project or an agent', personality('personalityUse'), {
     '[name]': 'name of a personality; not with --off',
     '--project': 'for the project in this folder',
     '--agent <name>': 'for the agent with this name',
@@ -584,35 +598,35 @@ export const COMMANDS: readonly CommandRow[] = [
   }),
   sub(
     'personality edit <name>',
-    'change one in your editor or from a file; built-in ones too',
+    'change a personality, also a built-in one, in your editor or from a file',
     personality('personalityEdit'),
     {
       '-f, --from <file>': 'read it from this file, YAML or JSON (- is standard input)',
       '--if-version <version>': 'fail if it has another version',
     },
   ),
-  sub('personality new', 'create one in your editor or from a file', personality('personalityNew'), {
+  sub('personality new', 'create a personality in your editor or from a file', personality('personalityNew'), {
     '<name>': 'up to 32 characters: a-z, 0-9 and -, starting with a letter',
     '-f, --from <file>': 'read it from this file, YAML or JSON (- is standard input)',
   }),
   sub(
     'personality delete <name>',
-    'delete one; a built-in one returns to its original text',
+    'delete a personality; a built-in one returns to its original text',
     personality('personalityDelete'),
     {
       '--if-version <version>': 'fail if it has another version',
     },
   ),
-  tool('mcp', 'MCP server over standard input and output', mcp('mcp')),
+  tool('mcp', 'run the MCP server on standard input and output', mcp('mcp')),
   everyday('connect', 'set up your coding agents (Claude Code, Codex, Cursor …)', connect('connect'), {
-    '[agent...]': 'claude, codex, cursor, vscode, copilot, opencode, gemini …',
+    '[agent...]': 'claude, codex, cursor, vscode, copilot, opencode, gemini, qwen, cline or agents-md',
     '--all': 'all agents found on this machine',
     '--scope <scope>': [
       'connect for this user, or for the project in this folder',
       (flag) => flag.choices(['user', 'project']).default('user'),
     ],
     '--dry-run': 'show what would be written',
-    '--no-hooks': 'do not show known fixes after failed commands',
+    '--no-hooks': 'do not install the hooks that show known fixes and save new ones',
     '--no-test': 'do not start the server as a test',
   }),
   tool('disconnect', 'undo `connect`', connect('disconnect'), {
@@ -635,12 +649,15 @@ export const COMMANDS: readonly CommandRow[] = [
     ],
     '--json': 'print JSON',
   }),
-  tool('top', 'show the nodes and the newest requests, every second', status('top')),
+  tool('bench', 'measure how fast the node and its swarm answer', bench('bench'), {
+    '--seconds <count>': ['duration, 1 to 600 (default: 20)', read(between(1, 600))],
+  }),
+  tool('top', 'show the nodes and the newest requests, refreshed every second', status('top')),
   tool('bugreport', 'write a file with the state of the node and its log, without secrets', bugreport('bugreport'), {
     '[file]': 'default: mcp-swarm-report-DATE.txt in this folder',
   }),
   tool('uninstall', 'remove all files, the service and the settings of agents', uninstall('uninstall'), {
-    '--yes': 'do it; otherwise it only shows what would be removed',
+    '--yes': 'remove them; without this, only show what would be removed',
   }),
   tool('completion', 'print a completion script for your shell', completion('completion'), {
     '<shell>': ['', choices('bash', 'zsh', 'fish')],

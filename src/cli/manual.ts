@@ -1,6 +1,6 @@
 /**
- * What `--help` and docs/cli.md say about a command besides its description and flags, by its name: paragraphs with
- * behaviour that the flags do not show, then an example that works as written, from the first line with a `$`.
+ * Extra help for `--help` and docs/cli.md, by command name: paragraphs on behaviour that the flags do not show, then an
+ * example, which starts at the first line that begins with `$`.
  */
 export const MANUAL: Readonly<Record<string, string>> = {
   ask: `Searches fixes, guides and past questions together. A text of more than 3 lines or 500 characters is treated as the output of a program, and only fixes are searched.
@@ -17,7 +17,7 @@ $ mcp-swarm ask "how do we release"
 
 A mark after a command says what it may do: network, writes or destructive.
 
-Of an input over 7 MiB the first 3 and the last 4 MiB are read. Exit code 4: nothing known, or no error in the text.
+Input over 7 MiB is cut to its first 3 MiB and last 4 MiB. Exit code 4: nothing known, or no error in the text.
 $ npm test 2>&1 | mcp-swarm resolve
 ✓ known fix  Cannot find module 'left-pad'
   Install the missing package
@@ -28,25 +28,28 @@ $ npm test 2>&1 | mcp-swarm resolve
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
   guide: `Searches shared guides, then 99 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names are sent to the node. The first steps of a built-in guide are marked "may be done" if their checks find something here.
 
---check runs the check of each step in this project. Most checks of built-in guides search for a word, so look at the line that they found. A step is done, open (nothing found), failed, or unchecked (no check, or it needs --allow). Checks that only read have 10 s, others 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
+--check runs the check of each step in this project. Most checks of built-in guides search for a word, so look at the line that they found. A step is done, open (nothing found), failed, or unchecked (no check, or it needs --allow). Read-only checks time out after 10 s, others after 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
 
 --from-commits makes a draft with one step per commit. Edit it, then save it: mcp-swarm share guide.json.
 
 Exit code 4: nothing known. 5: checks refused.
 $ mcp-swarm guide "support a dark theme in our frontend"
 ✓ known guide  Add dark mode to a React app
-  1/3  Move every colour into CSS custom properties
-  2/3  Set the dark values under prefers-color-scheme
-  3/3  Add a switch that is remembered
-       beware: done in an effect, the page flashes white
+  1/5  Move every colour into CSS custom properties on \`:root\`.
+       files: src/theme.css (new)
+  …
 
 $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
-  explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Of the built-in fixes it lists the best three that match. Exit code 4: no error in the text.
+  explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Lists the three best matching built-in fixes too. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
-  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command gets a terminal of its own.
+  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal.
 
-If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Commands, plain settings and the dependencies in build files are shared like other items; a variable only if it is on or off, or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits. Nothing is saved if the cause is unclear. Of each project 50 shared and 50 private fixes are kept; older ones are deleted unless they have helped a colleague or were published. Set capture to ask or off to change this; it needs git.
+If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
+
+Commands, plain settings and the dependencies in build files are shared like other items. A variable is shared only if it is an on/off switch or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
+
+Each project keeps 50 shared and 50 private captured fixes; older ones are deleted unless they have helped a colleague or were published.
 
 Put the flags of run before the command.
 $ mcp-swarm run -- npm test
@@ -63,11 +66,11 @@ Exit code 4: no difference explains it.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares the lockfiles of the working tree with the last commit, of two revisions (main...HEAD), or two files. Known are the first results of commands after an upgrade, as "run" and the hooks of agents saw them on the connected machines, and fixes for the new version. Other machines do not answer a guest.
+  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Other machines do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
-Supported: package-lock.json, pnpm-lock.yaml, yarn.lock, bun.lock, Cargo.lock, uv.lock, poetry.lock, pdm.lock, Pipfile.lock, requirements.txt, composer.lock, go.mod, Gemfile.lock, gradle.lockfile, pom.xml.
+Supported files: package-lock.json, pnpm-lock.yaml, yarn.lock, bun.lock, Cargo.lock, uv.lock, poetry.lock, pdm.lock, Pipfile.lock, requirements.txt, composer.lock, go.mod, Gemfile.lock, gradle.lockfile, pom.xml.
 $ npm install --package-lock-only react@19
 $ mcp-swarm forecast
 4 packages changed
@@ -90,15 +93,15 @@ $ npm test 2>&1 | mcp-swarm share --action "npm install left-pad" --verify "npm 
 $ mcp-swarm share --question "Which port does the API use?" --response "Any free one; --port sets it."
 $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/common" --done-when "the tests pass"`,
   knowledge: `Without a subcommand it lists items.`,
-  'knowledge list': `All filters must match. A value that no item has is an error that names existing ones. Items of blocked or removed authors are only shown with --status.
+  'knowledge list': `All filters must match. A filter value that no item has is an error, which lists the existing values. Items of blocked or removed authors are only shown with --status.
 $ mcp-swarm knowledge list --tool npm --since 7d`,
-  'knowledge search': `Items must contain all words. For the output of a failed command use "resolve". A cursor is valid for the last 32 searches of a node; after that exit code 4.
+  'knowledge search': `Items must contain all words. For the output of a failed command use "resolve". A node keeps the cursors of its last 32 searches. Exit code 4: the cursor has expired.
 $ mcp-swarm knowledge search left-pad --kind fix`,
   'knowledge get': `Prints text on a terminal, and JSON to a pipe or file. Exit code 4: no such item.
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   'knowledge publish': `This cannot be undone.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
-  'knowledge edit': `Flags change their fields and leave others; an empty text removes a field, and a repeatable flag replaces the whole list. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
+  'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
 
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
@@ -106,14 +109,14 @@ $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base ima
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
   'knowledge fold': `The first item is deleted. Both must be visible to the whole swarm.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
-  'knowledge split': `The first item is not offered for that error any more.
+  'knowledge split': `The original item stops being offered for that error.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
   'knowledge alike': `Changes nothing.
 $ mcp-swarm knowledge alike --tool npm`,
   'knowledge history': `The newest 16 versions and all conflicting ones are kept.
 $ mcp-swarm knowledge history k_hgiypcu65rixvxuc`,
   'knowledge diff': `$ mcp-swarm knowledge diff k_hgiypcu65rixvxuc 93a2`,
-  'knowledge restore': `Exit code 6: that version was private, and the item is visible to others now.
+  'knowledge restore': `Exit code 6: that version was private, but the item has been shared since.
 $ mcp-swarm knowledge restore k_hgiypcu65rixvxuc 37bc`,
   'knowledge conflicts': `The newer version is shown everywhere until you choose. Changes that guests propose are listed too.
 $ mcp-swarm knowledge conflicts k_hgiypcu65rixvxuc
@@ -129,7 +132,11 @@ $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge review accept': `$ mcp-swarm knowledge review accept --all`,
   'knowledge review reject': `Applies to your nodes. Accept it later to undo this.
 $ mcp-swarm knowledge review reject k_hgiypcu65rixvxuc`,
-  outcome: `Others see how often a fix worked, and the fix is then known for that error too; after five different names in one message, for any name. If it did not help against another error than its own, it is only a possible match for that one. Only the form of the error is shared: tool, type, code, the message without names, paths and numbers, and a checksum of 15 bits of the names. A verified result counts twice.
+  outcome: `Others see how often a fix worked. A verified result counts twice.
+
+A fix that worked becomes a known fix for the reported error too. Once it has worked for the same message with five different names, it is known for any name. A fix that failed for an error other than its own is only a possible match for that error.
+
+Only the form of the error is shared: tool, type, code, the message without names, paths and numbers, and a 15-bit checksum of the names.
 $ mcp-swarm outcome r_dat7ueehj2tokfgd worked --verified`,
   backup: `Includes private items, but no keys. Exit code 6: the file exists.
 $ mcp-swarm backup /backups/alpha.backup`,
@@ -137,7 +144,7 @@ $ mcp-swarm backup /backups/alpha.backup`,
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and units of cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
 On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. The rest of the page is a note.
 $ mcp-swarm import items.ndjson
@@ -151,7 +158,7 @@ $ mcp-swarm block mallory`,
   unblock: `$ mcp-swarm unblock mallory`,
   start: `If another swarm is on the network, a new machine asks to join it and shows four words. Compare them on a member and run "nodes approve" there; the machine then joins automatically. It works alone until then. A machine that has knowledge of its own, or sees several swarms, needs --join, a token or --open.
 
-A detached node writes its output to node.log.start in its folder. To change flags of a running node, use "restart". Exit code 7: it does not answer within 30 s, but is still starting.
+A detached node writes its output to node.log.start in its folder. To change flags of a running node, use "restart". Exit code 7: the node does not answer within 30 s, but is still starting.
 $ mcp-swarm start
 ● gamma started in 0.9 s  role auto · http://127.0.0.1:7700 · 12D3Ko…TRLagd
   looking for other nodes on this network; Ctrl-C stops; machines that ask to join: mcp-swarm nodes pending
@@ -163,7 +170,7 @@ $ mcp-swarm restart --with memory`,
   service: `Without a subcommand it shows the status.`,
   'service install': `The service restarts after a failure, and reads settings files, but not the variables of this terminal. Run the command again to change its flags.
 
---system needs root. That service has a user of its own, can write only to /var/lib/mcp-swarm, and reads /etc/mcp-swarm/config.yaml. Keep the file of --token-file: systemd reads it at every start, and passes it on as a credential.
+--system needs root. That service runs as its own user, can write only to /var/lib/mcp-swarm, and reads /etc/mcp-swarm/config.yaml. Keep the file of --token-file: systemd reads it at every start, and passes it on as a credential.
 
 With --name the unit is called mcp-swarm-<name>. Exit code 4: systemd does not run here.
 $ mcp-swarm service install
@@ -213,13 +220,15 @@ $ mcp-swarm audit --limit 2
 TIME (UTC)           ACTION           BY      WHAT        DETAIL
 2026-11-22 17:02:42  node-started     user 0  alpha       version 0.1.0, process 4863
 2026-11-22 17:02:44  setting-changed  owner   voters.max  set to 3`,
-  jobs: `One node runs horizon for the swarm (removes deleted items for good). Every node answers the others itself: audit (compares the nodes' knowledge), fold (finds duplicates among the newest 5,000 fixes), digest (summary of yesterday), index and vectors (its search index). fold and digest are renewed when you ask, at most once a minute; while they are working, ask again.`,
+  jobs: `The job horizon removes deleted items for good; one node runs it for the whole swarm. Every node runs the other jobs itself: audit compares its knowledge with other nodes, fold finds duplicates among the newest 5,000 fixes, digest summarises yesterday, index and vectors build its search index.
+
+This command starts fold and digest, at most once a minute. If they are still working, run it again for their results.`,
   nodes: `LAG is the number of changes that one node has and the other lacks. HEALTH: suspect (does not answer at the moment), dead (ended unexpectedly), left (stopped).
 $ mcp-swarm nodes
 NAME          ROLE  STANDING  STAGE    HEALTH   RTT   LAST CONTACT  ITEMS  LAG   UP   VERSION  ID
 alpha (this)  auto  member    serving  healthy  0 ms  -             1      -     4 s  0.1.0    12D3Ko…dUxEp7
 beta          auto  member    serving  healthy  3 ms  1 s ago       1      none  3 s  0.1.0    12D3Ko…r2p67C`,
-  'nodes remove': `For a node that will not return. --revoke also works while it runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return.
+  'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return.
 $ mcp-swarm nodes remove gamma`,
   'nodes pending': `The other machine must show the same four words.
 $ mcp-swarm nodes pending
@@ -227,15 +236,15 @@ NAME  WORDS                 ROLE  FROM                      WAITS  VERSION  ID
 beta  bullet talk few wrap  auto  /ip4/10.0.0.7/tcp/58482   4 s    0.1.0    12D3Ko…4wPy2W`,
   'nodes approve': `Compare the four words first. Edits and deletions of a member apply on every node. Exit code 5: this node may not admit machines.
 $ mcp-swarm nodes approve beta`,
-  'nodes trust': `Also applies to what it wrote before: its proposed changes and deletions take effect. See them first with "knowledge conflicts".
+  'nodes trust': `Also applies to the node's earlier items: its proposed changes and deletions take effect. See them first with "knowledge conflicts".
 $ mcp-swarm nodes trust beta`,
-  'nodes guest': `Also applies to what it wrote before.
+  'nodes guest': `Also applies to the node's earlier items.
 $ mcp-swarm nodes guest beta`,
   'nodes ignore': `$ mcp-swarm nodes ignore beta`,
   'nodes block': `$ mcp-swarm nodes block beta`,
   'nodes rekey': `Run it on the machine with swarm.key. If that machine is lost, run it on another member: more than half of the members that may admit must be connected. Connected members get new certificates automatically.
 $ mcp-swarm nodes rekey --grace 7d`,
-  'nodes new-identity': `Two nodes with one identity exclude each other. Stop one of them, and run this there.
+  'nodes new-identity': `Two nodes with one identity cannot both be in the swarm. Stop one of them, and run this on its machine.
 $ mcp-swarm nodes new-identity --name alpha`,
   'nodes drain': `Other nodes take over its requests, its vote and its leadership. It stays a member.
 $ mcp-swarm nodes drain gamma
@@ -252,7 +261,7 @@ $ mcp-swarm leader
 $ mcp-swarm leader step-down --to beta`,
   'config list': `Shows each setting of the running node and where it comes from, or what the next start would use.`,
   'config get': `$ mcp-swarm config get --swarm voters.max`,
-  'config set': `A setting of the node applies after a restart. A setting of the swarm applies on all nodes when the command returns. Exit code 6: the version was another one. 7: the leader did not answer, so read the setting again.
+  'config set': `A setting of the node applies after a restart. A setting of the swarm applies on all nodes when the command returns. Exit code 6: --if-version does not match. 7: the leader did not answer, so read the setting again.
 $ mcp-swarm config set log.level warn
 $ mcp-swarm config set --swarm voters.max 3`,
   'config unset': `$ mcp-swarm config unset log.level`,
@@ -263,39 +272,39 @@ $ mcp-swarm config set --swarm voters.max 3`,
   bugreport: `$ mcp-swarm bugreport
 wrote /home/you/mcp-swarm-report-2026-12-22.txt
   without secrets, addresses and your name. It has names of nodes: read it before you send it`,
-  uninstall: `Knowledge that no other node has is lost. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. The program itself stays, and so does a system service: mcp-swarm service uninstall --system.
+  uninstall: `Knowledge that no other node has is lost. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. The program itself stays. So does a system service; remove it with: sudo mcp-swarm service uninstall --system. Exit code 1 without --yes.
 $ mcp-swarm uninstall
 $ mcp-swarm uninstall --yes`,
-  recover: `Shows what may be lost; --yes does it. Refused while there is a leader or enough voters.`,
-  'personality list': `The first that was chosen is used: for the agent, the project, the swarm, the node. Nodes started with --with personality add a sentence to their answers.`,
+  recover: `Without --yes it shows what may be lost, and exits with 1. Exit code 6: there is a leader, or enough voters to elect one.`,
+  'personality list': `The most specific choice applies: for the agent, else the project, the swarm, the node. Nodes started with --with personality add a sentence to their answers.`,
   'personality show': `$ mcp-swarm personality show mentor --prompt`,
-  'personality use': `An agent has the name that it gives as an MCP client, or that a request gives as "agent".
+  'personality use': `An agent's name is its MCP client name, or the field "agent" of a REST request.
 $ mcp-swarm personality use mentor --agent claude-code`,
-  'personality edit': `A refused text stays in a file that the error names.
+  'personality edit': `If the node refuses the text, it stays in a file that the error names.
 $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,
   'personality delete': `$ mcp-swarm personality delete captain`,
-  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Texts that another machine replaced or deleted are in "replaced" in the node's folder, the newest 200.
+  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. The last 200 files that another machine replaced or deleted are kept in "replaced" in the node's folder.
 
-Limits: 500 files of 256 KiB in a folder; links are left out. With "questions: local" nothing is shared.
+Limits: 500 files per folder, 256 KiB per file; symbolic links are skipped. With "questions: local" nothing is shared.
 $ mcp-swarm folders
 .claude/CLAUDE.md  1 file, equal on laptop
   /home/you/.claude/CLAUDE.md`,
-  'folders add': `Add it on each machine. The first needs no key, the others need the key of the first once. They get its texts, and keep a copy of each text that differed. Files that seem to contain a secret are named, and copied like all others.
+  'folders add': `Add the folder on each machine. The first machine needs no key; the others need its key once. They get its files, and keep a copy of each of their own files that differed. Files that seem to contain a secret are named, and copied like all others.
 $ mcp-swarm folders add ~/.claude/CLAUDE.md
 $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md --key -`,
   'folders remove': `$ mcp-swarm folders remove ~/.claude/CLAUDE.md`,
   'folders key': `Anyone who has this key and is a member of the swarm can read and change the shared files.`,
-  memory: `Nodes started with --with memory store questions and answers. Other nodes ask them, except for the commands status and migrate.`,
-  'memory status': `"waiting": questions to store when the server is back. Exit code 10: the store cannot be reached.`,
+  memory: `Nodes started with --with memory store questions and answers. Other nodes forward memory commands to them, except status and migrate.`,
+  'memory status': `"waiting" counts questions that will be stored when the database is back. Exit code 10: the store cannot be reached.`,
   'memory search': `$ mcp-swarm memory search free disk space on the builder`,
   'memory show': `$ mcp-swarm memory show disk-space --history`,
   'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
 $ mcp-swarm memory store --question "How do I free disk space?" --response "docker system prune" --tag docker`,
   'memory forget': `All versions are deleted and cannot be restored.
 $ mcp-swarm memory forget disk-space npm-cache`,
-  'memory pin': `Other questions expire by memory.keepDays and memory.countMax.
+  'memory pin': `Unpinned questions expire by memory.keepDays and memory.countMax.
 $ mcp-swarm memory pin disk-space`,
   'memory export': `Writes the newest versions, with the names of their projects, also private ones.
 $ mcp-swarm memory export memories.ndjson`,
@@ -304,11 +313,11 @@ $ mcp-swarm memory import memories.ndjson`,
   'memory migrate': `Copies all versions and compares them. The old store is not changed. Then change the setting that the command names, and start the node. Other users of the machine can see a password in --to.
 $ mcp-swarm stop
 $ mcp-swarm memory migrate --to-file /etc/mcp-swarm/memory.url`,
-  mcp: `For the configuration of an agent. Starts a node in the background if none runs.`,
+  mcp: `Agents start this command; "connect" adds it to their settings. Starts a node in the background if none runs.`,
   connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine.
 $ mcp-swarm connect --all`,
   disconnect: `Restores the agents' settings files.`,
-  hook: `"connect" adds this command to the agents. It prints nothing if no node answers within 300 ms.
+  hook: `"connect" uses this command in the agents' hooks if curl is not installed. It prints nothing if no node answers within 300 ms.
 $ mcp-swarm hook < event.json`,
   dev: `Ctrl-C stops all of them.
 $ mcp-swarm dev --nodes 3`,
