@@ -1,6 +1,6 @@
 /**
  * Bundles the sources into dist/, which needs no packages: the command line in small chunks that are loaded when a
- * command needs them, the storage workers, native modules of every system, the dashboard and the page of the API.
+ * command needs them, the storage workers, native modules of every system, the dashboard and Swagger UI.
  */
 import { copyFileSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -16,7 +16,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const outdir = new URL('../dist/', import.meta.url)
 rmSync(outdir, { recursive: true, force: true })
 mkdirSync(outdir)
-// A node runs from a copy below the home folder, where `npm init` may have left a package of CommonJS.
+// A node runs from a copy below the home folder, where `npm init` may have left a CommonJS package.json.
 writeFileSync(new URL('package.json', outdir), '{"type":"module"}\n')
 const knowledge = fileURLToPath(new URL('../knowledge/', import.meta.url))
 // A text with only ASCII is read and hashed in half the time.
@@ -28,16 +28,16 @@ writeFileSync(new URL('starter.json', outdir), starter)
 /** Leaves out the messages of zod in other languages, 300 kB that each process would load. */
 const englishOnly: Plugin = {
   name: 'english-only',
-  setup: (made) => made.onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: '' })),
+  setup: (bundler) => bundler.onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: '' })),
 }
 /**
- * Takes of a module of Node.js only what each file uses. An import evaluates all exports, and so loads what few commands
+ * Imports only the used exports of Node.js modules. A plain import evaluates all exports, and so loads what few commands
  * need: readline for `node:fs`, workers for `node:util`, a WebSocket client of 14 MiB for `node:http`.
  */
 const usedBuiltins: Plugin = {
   name: 'used-builtins',
-  setup(made) {
-    made.onResolve({ filter: /^(?:node:)?[a-z_\d/]+$/ }, ({ importer, kind, path }) =>
+  setup(bundler) {
+    bundler.onResolve({ filter: /^(?:node:)?[a-z_\d/]+$/ }, ({ importer, kind, path }) =>
       kind === 'import-statement' && isBuiltin(path)
         ? {
             namespace: 'builtin',
@@ -47,7 +47,7 @@ const usedBuiltins: Plugin = {
           }
         : undefined,
     )
-    made.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
       contents: [
         `const all = process.getBuiltinModule('${path}'), get = (name) => all[name]`,
         'export default all',
@@ -71,8 +71,8 @@ const forNode = {
   minifyWhitespace: true,
   legalComments: 'none',
   external: ['pg-native'],
-  // Its CommonJS form loads its parts in a way that no bundler follows.
   define: { STARTER_SHA256: JSON.stringify(sha256(starter)) },
+  // The CommonJS build of jsonc-parser loads its parts in a way that no bundler follows.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   // CommonJS inside the bundle asks for node's own modules by require. Native modules are looked for relative to
   // __dirname: those of better-sqlite3 in ../prebuilds, those of classic-level in prebuilds.
@@ -98,8 +98,8 @@ const program = await build({
 })
 const frequentOnly: Plugin = {
   name: 'frequent-only',
-  setup: (made) =>
-    made.onResolve({ filter: /^\.\/verbs\// }, ({ kind, path }) =>
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /^\.\/verbs\// }, ({ kind, path }) =>
       kind === 'dynamic-import' && !FREQUENT.includes(basename(path, '.ts')) ? { external: true } : undefined,
     ),
 }
@@ -111,7 +111,7 @@ await build({
   plugins: [usedBuiltins, frequentOnly],
 })
 const dist = fileURLToPath(outdir)
-// V8 would leave each function until its first call.
+// V8 would otherwise compile each function only at its first call.
 setFlagsFromString('--no-lazy')
 const compiled = loadFrequent(dist)
 // Bytecode is accepted only with the flags that were set when it was saved.
@@ -128,7 +128,7 @@ mkdirSync(join(dist, 'docs'))
 for (const file of ['swagger-ui.css', 'swagger-ui-bundle.js'])
   copyFileSync(join(packages, '@fastify/swagger-ui/static', file), join(dist, 'docs', file))
 
-/** Builds the dashboard: files with content hashes in their names, and the page that loads them. */
+// The dashboard: files with content hashes in their names, and the page that loads them.
 const web = new URL('../web/', import.meta.url)
 const { metafile } = await build({
   absWorkingDir: fileURLToPath(web),
@@ -147,14 +147,14 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 })
-const madeOf = (source: string): string => {
+const urlOf = (source: string): string => {
   const [file = ''] = Object.entries(metafile.outputs).find(([, { entryPoint }]) => entryPoint === source) ?? []
   return `/dashboard/${basename(file)}`
 }
 const page = readFileSync(new URL('index.html', web), 'utf8')
 writeFileSync(
   new URL('web/index.html', outdir),
-  page.replace('{style}', madeOf('style.css')).replace('{script}', madeOf('main.tsx')),
+  page.replace('{style}', urlOf('style.css')).replace('{script}', urlOf('main.tsx')),
 )
 
 /** Folders of all packages that the bundles contain. */
@@ -164,7 +164,7 @@ export const bundledPackages: ReadonlySet<string> = new Set(
   ),
 )
 
-/** The manifest of `src/cli/own-copy.ts`, written last. */
+// The manifest for `src/cli/own-copy.ts` is written last.
 const files = globSync('**/*', { cwd: dist })
   .filter((file) => !file.endsWith('.map') && statSync(join(dist, file)).isFile())
   .map((file) => file.replaceAll('\\', '/'))

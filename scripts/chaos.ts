@@ -15,15 +15,16 @@ import { until } from '../test/support/cli.ts'
 import { Trial } from '../test/support/fault-world.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
 import { FAULTS } from '../test/support/swarm-faults.ts'
+import { wholeNumber } from './options.ts'
 
 const { values } = parseArgs({
   options: { minutes: { type: 'string', default: '10' }, seed: { type: 'string', default: '1' } },
 })
 const minutes = Number(values.minutes)
-const seed = Number(values.seed)
-if (!(minutes > 0) || !Number.isSafeInteger(seed)) throw new Error('--minutes and --seed take numbers')
+if (!(minutes > 0)) throw new Error('--minutes takes a number above 0')
+const seed = wholeNumber('seed', values.seed, 0)
 
-const say = (text: string): void => console.log(`${new Date().toISOString().slice(11, 19)} ${text}`)
+const log = (text: string): void => console.log(`${new Date().toISOString().slice(11, 19)} ${text}`)
 
 const why = whyNoNetwork()
 if (why !== undefined) throw new Error(why)
@@ -34,26 +35,26 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
 const random = seededRandom(seed)
 const trial = await Trial.open({ after: (close) => stack.defer(async () => void (await close())) }, seed)
 const faults = FAULTS.filter(({ unable }) => unable === undefined)
-for (const { name, unable } of FAULTS) if (unable !== undefined) say(`without "${name}": ${unable}`)
-say(`five voters; ${minutes} minutes, seed ${seed}`)
-// Reports are made first: one with the time of a wrong clock would count only when that time has come.
+for (const { name, unable } of FAULTS) if (unable !== undefined) log(`without "${name}": ${unable}`)
+log(`five voters; ${minutes} minutes, seed ${seed}`)
+// Outcomes are reported before the faults begin: one dated by a clock that is ahead would count only later.
 await until('all reports are made', () => trial.knowledge.hasReported)
 const end = performance.now() + minutes * 60_000
 while (performance.now() < end) {
   const fault = faults[random.below(faults.length)]
   if (!fault) break
-  // The next one starts 5 to 15 s after this one.
+  // Faults start 5 to 15 s apart.
   const ms = 500 + random.below(4_500)
   const silenceMs = await trial.suffer(fault, ms)
-  say(`${fault.name}, ${ms} ms: writes failed for ${silenceMs.toFixed(0)} ms`)
+  log(`${fault.name}, ${ms} ms: writes failed for ${silenceMs.toFixed(0)} ms`)
   await sleep(4_500 + random.below(10_000 - ms))
 }
 await trial.verdict()
 const { acknowledged, unknown } = trial.load.counts
 const { deleted, items, memories, reported, requests } = trial.knowledge.acknowledged
-say(
+log(
   `nothing lost: ${items.size} items, ${deleted.size} deletions, ${reported.size} reports, ${memories.size} memories, ${requests.size} requests`,
 )
-say(
-  `linearizable: ${acknowledged} answered, ${unknown} not; ${trial.watch.terms} terms, one leader in each; one lineage`,
+log(
+  `linearizable: ${acknowledged} answered, ${unknown} not; ${trial.watch.terms} terms, one leader in each; one Raft history`,
 )

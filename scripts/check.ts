@@ -16,11 +16,11 @@ export function check(): readonly string[] {
     console.log(`${status === 0 ? 'ok    ' : 'FAILED'} ${name}`)
     if (status === 0) return []
     // A tool without its package for this platform prints a stack trace without the reason.
-    const said = `${stdout ?? ''}${stderr ?? ''}`
-    const unable = error?.message ?? /Cannot find (?:module|native binding)[^\n]*/.exec(said)?.[0]
-    if (unable === undefined) console.log(said)
+    const output = `${stdout ?? ''}${stderr ?? ''}`
+    const unable = error?.message ?? /Cannot find (?:module|native binding)[^\n]*/.exec(output)?.[0]
     if (unable !== undefined)
       return [`${name}: ${command} cannot start (${unable}); run rm -r node_modules and try again`]
+    console.log(output)
     return [signal ? `${name}: ended by ${signal}` : name]
   })
 }

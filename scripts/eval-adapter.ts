@@ -1,6 +1,6 @@
 /**
- * Speaks the JSON lines of `evaluate.mjs` (beside the evaluation sets), and answers with the code of a node and a
- * new, empty index:
+ * Answers the JSON-lines requests of `evaluate.mjs` (in the folder of the evaluation sets) with the code of a node and
+ * a new, empty index:
  *   node evaluate.mjs --set d4 --cmd "node scripts/eval-adapter.ts"
  */
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -58,7 +58,7 @@ const index = openSearchIndex({ file: join(folder, 'search.db') })
 await index.open()
 let row = 0
 
-/** Makes an item from an explanation and its occurrences; without a code, a fix of the first occurrence. */
+/** Returns a note with its errors as confirmed samples; without error codes, a fix for the first error. */
 function toItem({
   codes,
   errors = [],
@@ -92,7 +92,7 @@ function toItem({
   return [item, met]
 }
 
-async function take(items: readonly Given[]): Promise<void> {
+async function importItems(items: readonly Given[]): Promise<void> {
   for (let at = 0; at < items.length; at += SLICE) {
     const documents = items.slice(at, at + SLICE).map((given) => {
       const [item, met] = toItem(given)
@@ -108,7 +108,7 @@ async function take(items: readonly Given[]): Promise<void> {
 async function answer(asked: Asked): Promise<object> {
   if (asked.op === 'read') {
     const { occurrences } = understand({ text: asked.text })
-    // The message of a traceback is its last line, and the judge reads only the first lines of a range.
+    // The message of a traceback is its last line, and evaluate.mjs reads only the first lines of a range.
     const lines = occurrences.map(({ span: [first, last], tool }) => [
       tool === 'python' ? Math.max(first, last - JUDGED_LINES + 1) : first,
       last,
@@ -116,7 +116,7 @@ async function answer(asked: Asked): Promise<object> {
     return { id: asked.id, lines }
   }
   if (asked.op === 'import') {
-    await take(asked.items)
+    await importItems(asked.items)
     return { ok: true }
   }
   const problem = understand({ text: asked.text, command: asked.command })

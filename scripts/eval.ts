@@ -1,6 +1,6 @@
 /**
- * Runs the judge over the evaluation sets, and prints a line for each with the baseline:
- *   npm run eval [-- folder of the sets] [dev|heldout]
+ * Runs `evaluate.mjs` on the evaluation sets in FOLDER, and prints our scores beside those of the baseline:
+ *   npm run eval -- FOLDER [dev|heldout]
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
@@ -41,12 +41,13 @@ const RUNS: readonly (readonly string[])[] = [
 const adapter = (name: string): string => `"${process.execPath}" "${join(import.meta.dirname, name)}"`
 type Scores = Readonly<Record<string, number>>
 
-function judge(run: readonly string[], command: string): Scores | undefined {
+function evaluate(run: readonly string[], command: string): Scores | undefined {
   const words = [join(folder, 'evaluate.mjs'), '--set', ...run, '--split', split, '--cmd', command]
   const done = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 2 ** 28 })
   const [line = ''] = done.stdout.split('\n')
   if (line.startsWith('{')) return JSON.parse(line) as Scores
   process.stderr.write(`${run.join(' ')}: ${done.stderr.split('\n').slice(0, 3).join(' ')}\n`)
+  process.exitCode = 1
   return undefined
 }
 
@@ -72,12 +73,12 @@ for (const run of RUNS)
     const isStarter = run[0]?.endsWith('starter') === true
     const own = isStarter ? '--starter' : run.find((word) => word === '--untitled')
     const words = run.filter((word) => word !== own)
-    const scores = own === undefined ? judge(run, command) : by === 'ours' && judge(words, `${command} ${own}`)
+    const scores = own === undefined ? evaluate(run, command) : by === 'ours' && evaluate(words, `${command} ${own}`)
     if (scores)
       row([run.filter((word) => word !== '--field').join(' '), by, ...COLUMNS.map(([, key]) => scores[key] ?? '')])
   }
 for (const by of ['baseline', 'ours'] as const) {
-  const scores = judge(['d9'], by === 'ours' ? adapter('eval-adapter.ts') : baseline)
+  const scores = evaluate(['d9'], by === 'ours' ? adapter('eval-adapter.ts') : baseline)
   if (scores)
     process.stdout.write(`d9, lines named, ${by}: first ${scores['named1']}, one of three ${scores['named3']}\n`)
 }
@@ -107,7 +108,7 @@ interface Results {
   readonly results?: readonly { readonly id: string; readonly confidence: number }[]
 }
 
-/** Starts the adapter, for questions that the judge does not ask. */
+/** Starts the adapter, for questions that evaluate.mjs does not ask. */
 function startAdapter(): { call(message: object): Promise<Results>; end(): void } {
   const child = spawn('sh', ['-c', adapter('eval-adapter.ts')], { stdio: ['pipe', 'pipe', 'inherit'] })
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
@@ -120,13 +121,13 @@ function startAdapter(): { call(message: object): Promise<Results>; end(): void 
   }
 }
 
-/** Adds every other question to its explanation, and asks the rest without the code. */
+/** Adds every second error to the explanation of its code as a confirmed sample, and asks the rest without the code. */
 async function learnt(items: string, queries: string): Promise<void> {
   const { call, end } = startAdapter()
   const rows = read<Row>(`${queries}.dev`)
-  const isTold = (at: number): boolean => at % 2 === 0
+  const isTaught = (at: number): boolean => at % 2 === 0
   const learned = Map.groupBy(
-    rows.filter((_, at) => isTold(at)),
+    rows.filter((_, at) => isTaught(at)),
     ({ code }) => code,
   )
   await call({
@@ -142,7 +143,7 @@ async function learnt(items: string, queries: string): Promise<void> {
   })
   const ranks: number[] = []
   const known: number[] = []
-  for (const { code, id, raw_noid: text } of rows.filter((_, at) => !isTold(at))) {
+  for (const { code, id, raw_noid: text } of rows.filter((_, at) => !isTaught(at))) {
     const { results = [] } = await call({ op: 'query', id, text, k: 5 })
     const rank = results.findIndex((result) => result.id === code)
     ranks.push(rank)
@@ -152,7 +153,7 @@ async function learnt(items: string, queries: string): Promise<void> {
   const share = (of: readonly number[], test: (rank: number) => boolean): string =>
     ((100 * of.filter(test).length) / (of.length || 1)).toFixed(1)
   process.stdout.write(
-    `| ${queries.split('_')[0]} raw_noid, half of it learnt | | ${share(ranks, (rank) => rank === 0)} (${share(known, (rank) => rank === 0)} of the ${known.length} whose code was learnt) | ${share(ranks, (rank) => rank >= 0)} | | | | | | |\n`,
+    `| ${queries.split('_')[0]} raw_noid, half of it learnt | | ${share(ranks, (rank) => rank === 0)} (${share(known, (rank) => rank === 0)} of the ${known.length} whose code was learnt) | ${share(ranks, (rank) => rank >= 0)} | | | | | |\n`,
   )
 }
 
@@ -166,7 +167,7 @@ interface Thread {
   readonly accept?: readonly string[]
 }
 
-/** Shares a fix for the first report of each problem of d7, and confirms it for the second. Asks that and the look-alikes. */
+/** Shares a fix for the first report of each d7 problem and confirms it for the second; asks the second and look-alikes. */
 async function confirmed(): Promise<void> {
   const { call, end } = startAdapter()
   const rows = read<Thread>(`d7_threads.${split}`)

@@ -1,20 +1,21 @@
 /**
  * Property-based fuzz of the API: `npm run fuzz -- --cases 12000 --seed 7`. First sends requests to every REST route
- * of a gateway in this process, which is fast; then to every REST route and MCP method of a real node, with almost
- * valid HTTP too. Prints the number of answers by status. Exits with 1 and prints the smallest failing case.
+ * of a gateway in this process, which is fast; then to every REST route and MCP method of a real node, including
+ * malformed HTTP. Prints the number of answers by status. On a failure it prints the smallest case and exits with 1.
  */
+import { parseArgs } from 'node:util'
 import { fuzz } from '../test/support/fuzz/index.ts'
 import { fuzzInside } from '../test/support/fuzz/inside.ts'
+import { wholeNumber } from './options.ts'
 
-function option(name: string, usual: number): number {
-  const at = process.argv.indexOf(`--${name}`)
-  const given = at < 0 ? usual : Number(process.argv[at + 1])
-  if (!Number.isSafeInteger(given) || given < 1) throw new Error(`--${name} takes a whole number from 1`)
-  return given
-}
-
-const cases = option('cases', 12_000)
-const seed = option('seed', Math.floor(Date.now() / 1000))
+const { values } = parseArgs({
+  options: {
+    cases: { type: 'string', default: '12000' },
+    seed: { type: 'string', default: String(Math.floor(Date.now() / 1000)) },
+  },
+})
+const cases = wholeNumber('cases', values.cases)
+const seed = wholeNumber('seed', values.seed)
 console.log(`seed ${seed}`)
 await using closing = new AsyncDisposableStack()
 const scope = { after: (close: () => unknown): void => closing.defer(async () => void (await close())) }

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'))
 const libc = process.report?.getReport().header.glibcVersionRuntime ? 'glibc' : 'musl'
 
-/** A field is a text, a list, or absent for any value. */
+/** Tests `os`, `cpu` or `libc` of a package: a string, a list, or undefined for any value. */
 const fits = (wanted, own) => wanted === undefined || [wanted].flat().includes(own)
 
 const missing = Object.entries(packages).filter(
@@ -17,4 +17,4 @@ const missing = Object.entries(packages).filter(
     (process.platform !== 'linux' || fits(library, libc)) &&
     !existsSync(`${folder}/package.json`),
 )
-for (const [folder] of missing) console.log(folder.replace(/^.*node_modules\//, ''))
+console.log(missing.map(([folder]) => folder.replace(/^.*node_modules\//, '')).join(' '))

@@ -3,17 +3,18 @@
  * (test/mutants): random runs, or the scenario written for a fault, must fail. Exits with 1 when a fault passes, or
  * when the unchanged code fails.
  *
- *   node scripts/mutants.ts [--workers 2] [--ticks 3000] [--lives N] [name or a part of it]...
+ *   node scripts/mutants.ts [--workers 2] [--ticks 3000] [--runs N] [name or a part of it]...
  *
- * `--lives N` tries N random runs on each named mutant, also where a scenario should catch it.
+ * `--runs N` (or `--lives N`) tries N random runs on each named mutant, also where a scenario should catch it.
  */
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { type Mutant, mutants } from '../test/mutants/index.ts'
 import { mutate } from '../test/mutants/mutant.ts'
+import { wholeNumber } from './options.ts'
 
-/** A run of the core takes some 40 ms, one of a swarm 300. A fault that multiplies messages never ends by itself. */
+/** Time limit of one run: Raft alone takes about 40 ms and a swarm 300, but a fault that multiplies messages never ends. */
 const SEED_MS_MAX = { raft: 10_000, 'cluster/leadership': 60_000, 'cluster/admission': 10_000, knowledge: 60_000 }
 const HEAP_MB_MAX = 512
 
@@ -29,7 +30,7 @@ interface Task {
 
 type Report = { readonly begun: number } | { readonly caught: string; readonly seed: number }
 
-/** Result: the failure and its seed, or nothing when all runs passed. */
+/** The failure and its seed; `caught` is undefined when all runs passed. */
 interface Outcome {
   readonly caught: string | undefined
   readonly seed: number
@@ -42,21 +43,21 @@ async function work({ mutant, module, scenario, seedFirst, seedLast, ticks }: Ta
   const { withFault, withoutTests } = await import('../test/mutants/hooks.ts')
   withoutTests()
   if (mutant) withFault(mutant)
-  const { life, scenarios } = await trials(module, ticks)
-  const say = (report: Report): void => parentPort?.postMessage(report)
+  const { randomRun, scenarios } = await trials(module, ticks)
+  const send = (report: Report): void => parentPort?.postMessage(report)
   for (let seed = seedFirst; seed <= seedLast; seed++) {
-    say({ begun: seed })
+    send({ begun: seed })
     try {
-      if (scenario === undefined) life(seed)
+      if (scenario === undefined) randomRun(seed)
       else scenarios[scenario]?.()
     } catch (error) {
-      return say({ caught: firstLine(error), seed })
+      return send({ caught: firstLine(error), seed })
     }
   }
 }
 
 interface Trials {
-  readonly life: (seed: number) => unknown
+  readonly randomRun: (seed: number) => unknown
   readonly scenarios: Readonly<Record<string, () => unknown>>
 }
 
@@ -69,24 +70,24 @@ function trials(module: Task['module'], ticks: number): Promise<Trials> {
 async function knowledge(): Promise<Trials> {
   const { simulateKnowledge } = await import('../test/sim/knowledge.ts')
   const { scenarios } = await import('../test/sim/horizon.ts')
-  return { life: (seed) => simulateKnowledge({ seed, nodes: 2 + (seed % 4) }), scenarios }
+  return { randomRun: (seed) => simulateKnowledge({ seed, nodes: 2 + (seed % 4) }), scenarios }
 }
 
 async function admission(): Promise<Trials> {
   const { simulateAdmission } = await import('../test/sim/admission.ts')
-  return { life: simulateAdmission, scenarios: {} }
+  return { randomRun: simulateAdmission, scenarios: {} }
 }
 
 async function raft(ticks: number): Promise<Trials> {
   const { life } = await import('../test/sim/raft.test.ts')
   const { scenarios } = await import('../test/mutants/directed.ts')
-  return { life: (seed) => life(seed, ticks), scenarios }
+  return { randomRun: (seed) => life(seed, ticks), scenarios }
 }
 
 async function coordination(): Promise<Trials> {
   const { life } = await import('../test/sim/coordination.test.ts')
   const { stories } = await import('../test/support/swarm-stories.ts')
-  return { life, scenarios: stories }
+  return { randomRun: life, scenarios: stories }
 }
 
 function run(task: Task): Promise<Outcome> {
@@ -113,12 +114,12 @@ function run(task: Task): Promise<Outcome> {
   })
 }
 
-/** Undefined: random runs. */
+/** The name of a scenario, or undefined for random runs. */
 type Trial = string | undefined
 
-/** Returns both where a mutant names both; then each of them must catch it. */
-const trialsOf = ({ directed, seedsMax }: Mutant, lives: number | undefined): readonly Trial[] =>
-  lives !== undefined || directed === undefined ? [undefined] : seedsMax > 0 ? [directed, undefined] : [directed]
+/** Returns a mutant's scenario, random runs, or both; each of them must catch it. */
+const trialsOf = ({ directed, seedsMax }: Mutant, runs: number | undefined): readonly Trial[] =>
+  runs !== undefined || directed === undefined ? [undefined] : seedsMax > 0 ? [directed, undefined] : [directed]
 
 /** Returns the seed at which the fault was caught, or why it was not. */
 async function judge(mutant: Mutant, scenario: Trial, seedLast: number, ticks: number): Promise<string> {
@@ -130,8 +131,9 @@ async function judge(mutant: Mutant, scenario: Trial, seedLast: number, ticks: n
     `${how.padEnd(9)} ${mutant.name.padEnd(52)} ${String(ms).padStart(7)}  ${by}`
   if (caught === undefined) return row('SURVIVES', scenario ?? `${seedLast} seeds`)
   // A failure that also happens without the fault proves nothing.
-  const core = await run({ mutant: undefined, module, scenario, seedFirst: seed, seedLast: seed, ticks })
-  if (core.caught !== undefined) return row('THE CORE', `fails at seed ${seed}: ${core.caught}`)
+  const unchanged = await run({ mutant: undefined, module, scenario, seedFirst: seed, seedLast: seed, ticks })
+  if (unchanged.caught !== undefined)
+    return row('UNCHANGED', `the unchanged code fails at seed ${seed}: ${unchanged.caught}`)
   return scenario === undefined ? row(`seed ${seed}`, caught) : row('directed', scenario)
 }
 
@@ -141,6 +143,7 @@ async function main(): Promise<void> {
     options: {
       workers: { type: 'string', default: '2' },
       ticks: { type: 'string', default: '3000' },
+      runs: { type: 'string' },
       lives: { type: 'string' },
     },
   })
@@ -150,21 +153,24 @@ async function main(): Promise<void> {
   // A mutant that cannot be applied would fail its run, and so count as caught.
   for (const mutant of chosen)
     mutate(readFileSync(new URL(`../src/${mutant.module ?? 'raft'}/${mutant.file}`, import.meta.url), 'utf8'), mutant)
-  const lives = values.lives === undefined ? undefined : Number(values.lives)
-  const waiting = chosen.flatMap((mutant) => trialsOf(mutant, lives).map((trial) => ({ mutant, trial })))
+  const given = values.runs ?? values.lives
+  const runs = given === undefined ? undefined : wholeNumber('runs', given)
+  const ticks = wholeNumber('ticks', values.ticks)
+  const workers = wholeNumber('workers', values.workers)
+  const waiting = chosen.flatMap((mutant) => trialsOf(mutant, runs).map((trial) => ({ mutant, trial })))
   const survivors = new Set<Mutant>()
   const lane = async (): Promise<void> => {
     for (let next = waiting.shift(); next; next = waiting.shift()) {
       const { mutant, trial } = next
-      const seedLast = trial === undefined ? (lives ?? mutant.seedsMax) : 1
+      const seedLast = trial === undefined ? (runs ?? mutant.seedsMax) : 1
       // oxlint-disable-next-line eslint/no-await-in-loop -- one mutant per worker at a time
-      const row = await judge(mutant, trial, seedLast, Number(values.ticks))
-      if (/^(?:SURVIVES|THE CORE)/.test(row)) survivors.add(mutant)
+      const row = await judge(mutant, trial, seedLast, ticks)
+      if (/^(?:SURVIVES|UNCHANGED)/.test(row)) survivors.add(mutant)
       console.log(row)
     }
   }
   console.log(`${'seed'.padEnd(9)} ${'mutant'.padEnd(52)} ${'ms'.padStart(7)}  caught by`)
-  await Promise.all(Array.from({ length: Number(values.workers) }, lane))
+  await Promise.all(Array.from({ length: workers }, lane))
   console.log(`${chosen.length - survivors.size} of ${chosen.length} mutants caught`)
   process.exitCode = survivors.size === 0 && chosen.length > 0 ? 0 : 1
 }

@@ -16,7 +16,7 @@ import type { Counted } from './run-files.ts'
 
 /** Integration tests that measure how soon nodes notice something; two of them never run at once. */
 const ALONE = ['coordination', 'requests', 'routing']
-/** Integration tests mostly wait. */
+/** Integration test files that run at once; more than the cores, because they mostly wait. */
 const WAITING_AT_ONCE = availableParallelism() + 2
 
 /**
@@ -39,7 +39,7 @@ interface Batch {
 }
 
 const counts: Counted[] = []
-const trouble: string[] = []
+const problems: string[] = []
 /** Names of the test files that ran. */
 const started = new Set<string>()
 
@@ -56,7 +56,7 @@ const FAST: Readonly<Record<string, readonly string[]>> = {
 }
 
 const fastFiles = (): readonly string[] =>
-  globSync(['test/{sim,unit,contract,golden}/**/*.test.ts', 'test/*.test.ts']).filter(isAsked).sort()
+  globSync(['test/{sim,unit,contract,golden}/**/*.test.ts', 'test/*.test.ts']).filter(isSelected).sort()
 
 function fast(): readonly Batch[] {
   const groups = Object.entries(FAST)
@@ -72,8 +72,8 @@ const thorough = (): readonly Batch[] =>
     .filter((file) => readFileSync(file, 'utf8').includes('support/effort.ts'))
     .map((file) => ({ name: relative('test', file), files: [file], isThorough: true }))
 
-/** `alone`: batches of which two never run at once; the first lane begins with them. */
-async function all(batches: readonly Batch[], atOnce: number, alone: readonly Batch[] = []): Promise<void> {
+/** Runs batches in `atOnce` lanes. The first lane begins with `alone`, so that no two of those run at once. */
+async function runAll(batches: readonly Batch[], atOnce: number, alone: readonly Batch[] = []): Promise<void> {
   const left = [...batches]
   const work = async (own: Batch[]): Promise<void> => {
     for (let batch = own.shift() ?? left.shift(); batch; batch = own.shift() ?? left.shift()) await runBatch(batch)
@@ -81,7 +81,7 @@ async function all(batches: readonly Batch[], atOnce: number, alone: readonly Ba
   await Promise.all(Array.from({ length: atOnce }, (_, lane) => work(lane === 0 ? [...alone] : [])))
 }
 
-/** Hundreds of commands and threads are started. All use the code that the first one compiled. */
+// The tests start hundreds of commands and threads, which share one compile cache.
 process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'mcp-swarm-compiled')
 
 function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
@@ -104,49 +104,49 @@ async function runBatch(batch: Batch): Promise<void> {
   await new Promise((resolve) => child.once('close', resolve))
   const seconds = ((performance.now() - begun) / 1000).toFixed(1)
   if (counted) counts.push(counted)
-  else trouble.push(`${name} ended without a result`)
-  const isFine = counted !== undefined && counted.failed.length === 0
-  if (!isFine) process.stdout.write(Buffer.concat(output))
-  console.log(`${isFine ? 'ok    ' : 'FAILED'} ${name}  ${counted?.passed ?? 0} passed, ${seconds} s`)
+  else problems.push(`${name} ended without a result`)
+  const hasPassed = counted !== undefined && counted.failed.length === 0
+  if (!hasPassed) process.stdout.write(Buffer.concat(output))
+  console.log(`${hasPassed ? 'ok    ' : 'FAILED'} ${name}  ${counted?.passed ?? 0} passed, ${seconds} s`)
 }
 
 const PARTS = ['check', 'fast', 'integration', 'long']
 const parts = process.argv.slice(2).filter((word) => PARTS.includes(word))
 const names = process.argv.slice(2).filter((word) => !PARTS.includes(word))
 const nameOf = (file: string): string => basename(file, '.test.ts')
-const isAsked = (file: string): boolean => names.length === 0 || names.includes(nameOf(file))
-if (parts.includes('check')) trouble.push(...check().map((name) => `check: ${name}`))
+const isSelected = (file: string): boolean => names.length === 0 || names.includes(nameOf(file))
+if (parts.includes('check')) problems.push(...check().map((name) => `check: ${name}`))
 
 /** Returns the test files of a part with real processes. */
 const withNodes = (part: 'integration' | 'long'): readonly Batch[] =>
   parts.includes(part)
     ? globSync(`test/${part}/*.test.ts`)
-        .filter(isAsked)
+        .filter(isSelected)
         // Large files first, since they tend to take longest: otherwise one core would wait at the end.
         .sort((a, b) => statSync(b).size - statSync(a).size)
         .map((file) => ({ name: relative('test', file), files: [file], hasNodes: true }))
     : []
 const integration = withNodes('integration')
 const isAlone = ({ name }: Batch): boolean => ALONE.includes(nameOf(name))
-// Tests that only keep one core busy do not disturb them.
-await all(parts.includes('fast') ? fast() : [], availableParallelism(), integration.filter(isAlone))
-await all(
+// The timing-sensitive files run beside the fast tests, which keep only one core busy.
+await runAll(parts.includes('fast') ? fast() : [], availableParallelism(), integration.filter(isAlone))
+await runAll(
   integration.filter((batch) => !isAlone(batch)),
   WAITING_AT_ONCE,
 )
-await all(parts.includes('long') ? thorough() : [], availableParallelism())
-await all(withNodes('long'), 1)
+await runAll(parts.includes('long') ? thorough() : [], availableParallelism())
+await runAll(withNodes('long'), 1)
 
 for (const name of names)
-  if (!started.has(name)) trouble.push(`${parts.join(', ')}: there is no file ${name}.test.ts`)
+  if (!started.has(name)) problems.push(`${parts.join(', ')}: there is no file ${name}.test.ts`)
 const failed = counts.flatMap((one) => one.failed)
 const skipped = counts.flatMap((one) => one.skipped)
 const passed = counts.reduce((sum, one) => sum + one.passed, 0)
 const strict = process.env['CI'] === 'true'
 console.log()
 for (const line of skipped) console.log(`skipped${strict ? ' (a failure with CI=true)' : ''} ${line}`)
-for (const line of [...trouble, ...failed]) console.log(`failed  ${line}`)
+for (const line of [...problems, ...failed]) console.log(`failed  ${line}`)
 const hasTests = parts.some((part) => part !== 'check')
 if (hasTests) console.log(`tests: ${passed} passed, ${failed.length} failed, ${skipped.length} skipped`)
 process.exitCode =
-  trouble.length + failed.length > 0 || (hasTests && passed === 0) || (strict && skipped.length > 0) ? 1 : 0
+  problems.length + failed.length > 0 || (hasTests && passed === 0) || (strict && skipped.length > 0) ? 1 : 0

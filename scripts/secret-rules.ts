@@ -9,7 +9,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   'generic-api-key': 'own rule `secret`; this one needs a list of 1,400 stop words',
   'private-key': 'own rule',
   jwt: 'own rule',
-  'jwt-base64': 'a start alone tells it, and text in base64 often has it',
+  'jwt-base64': 'matches only a prefix, which other base64 text often contains',
   'curl-auth-header': 'own rule `authorization`',
   'curl-auth-user': 'own rule `curl-user`; this one spans lines, in more than linear time',
   'kubernetes-secret-yaml': 'spans lines, in more than linear time',

@@ -1,24 +1,26 @@
 /**
- * Runs the simulations of Raft, the swarm, its knowledge, coordination, admission, months of a team, and messages on
- * the wire, one of each per seed, on all cores.
+ * Runs each simulation once per seed, on all cores: Raft, the swarm, its knowledge, coordination, admission, months of
+ * a team's work, and messages on the wire.
  *
  *   npm run sim -- --seeds 1000 [--seed 1] [--workers N] [--only raft|swarm|knowledge|coordination|admission|team|wire]
  *
  * Prints the number of seeds per minute. Stops at the first failure, and prints what is needed to repeat it: seed,
  * kind, commit, and the end of the transcript.
  */
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
+import { oneOf, wholeNumber } from './options.ts'
 
 /** Seeds that a worker gets at a time. */
 const BATCH = 5
 const TRANSCRIPT_LINES = 40
-const LIFE_TICKS = 3000
+const RAFT_TICKS = 3000
+const KINDS = ['raft', 'swarm', 'knowledge', 'coordination', 'admission', 'team', 'wire'] as const
 
 interface Failure {
-  readonly kind: 'raft' | 'swarm' | 'knowledge' | 'coordination' | 'admission' | 'team' | 'wire'
+  readonly kind: (typeof KINDS)[number]
   readonly seed: number
   readonly text: string
   readonly transcript: readonly string[]
@@ -27,16 +29,16 @@ interface Failure {
 /** Null when every seed of the batch passed. */
 type Report = Failure | null
 
-interface Speaker {
+interface Transcribed {
   readonly transcript: readonly string[]
   say(text: string): void
 }
 
-/** Remembers the last simulation that spoke, because a failing one is not returned. */
-function listen(prototype: Speaker): () => readonly string[] {
+/** Returns a reader of the most recently written transcript. A simulation that throws does not return its own. */
+function watchTranscript(prototype: Transcribed): () => readonly string[] {
   let last: readonly string[] = []
   const say = prototype.say
-  prototype.say = function (this: Speaker, text) {
+  prototype.say = function (this: Transcribed, text) {
     last = this.transcript
     say.call(this, text)
   }
@@ -56,20 +58,24 @@ async function work(): Promise<void> {
   const { simulateWire } = await import('../test/sim/wire.ts')
   const { story, World } = await import('../src/simulation/index.ts')
   const kinds = [
-    { kind: 'raft', one: (seed: number) => life(seed, LIFE_TICKS), end: listen(RaftWorld.prototype) },
-    { kind: 'swarm', one: (seed: number) => story({ seed, nodes: 3 + (seed % 4) }), end: listen(World.prototype) },
+    { kind: 'raft', one: (seed: number) => life(seed, RAFT_TICKS), end: watchTranscript(RaftWorld.prototype) },
+    {
+      kind: 'swarm',
+      one: (seed: number) => story({ seed, nodes: 3 + (seed % 4) }),
+      end: watchTranscript(World.prototype),
+    },
     {
       kind: 'knowledge',
       one: (seed: number) => simulateKnowledge({ seed, nodes: 2 + (seed % 4) }),
-      end: listen(World.prototype),
+      end: watchTranscript(World.prototype),
     },
-    { kind: 'coordination', one: coordination.life, end: listen(World.prototype) },
+    { kind: 'coordination', one: coordination.life, end: watchTranscript(World.prototype) },
     { kind: 'admission', one: simulateAdmission, end: () => [] },
-    { kind: 'team', one: simulateTeam, end: listen(World.prototype) },
+    { kind: 'team', one: simulateTeam, end: watchTranscript(World.prototype) },
     {
       kind: 'wire',
       one: (seed: number) => simulateWire({ seed, nodes: 2 + (seed % 4) }),
-      end: listen(World.prototype),
+      end: watchTranscript(World.prototype),
     },
   ] as const
   const chosen = kinds.filter(({ kind }) => only === undefined || kind === only)
@@ -95,10 +101,13 @@ async function main(): Promise<void> {
       only: { type: 'string' },
     },
   })
-  const seeds = Number(values.seeds)
-  const seedLast = Number(values.seed) + seeds - 1
-  const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim()
-  let next = Number(values.seed)
+  const kinds = values.only === undefined ? KINDS : oneOf('simulation', [values.only], KINDS)
+  const seeds = wholeNumber('seeds', values.seeds)
+  const workers = wholeNumber('workers', values.workers)
+  let next = wholeNumber('seed', values.seed, 0)
+  const seedLast = next + seeds - 1
+  const git = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' })
+  const commit = git.status === 0 ? git.stdout.trim() : '(unknown)'
   const failures: Failure[] = []
   const begun = performance.now()
   const lane = (): Promise<void> =>
@@ -117,16 +126,14 @@ async function main(): Promise<void> {
       worker.on('exit', () => resolve())
       go()
     })
-  await Promise.all(Array.from({ length: Number(values.workers) }, lane))
+  await Promise.all(Array.from({ length: workers }, lane))
   for (const { kind, seed, text, transcript } of failures) {
     console.log(`${kind} seed ${seed} at commit ${commit} fails: ${text}\n${transcript.join('\n')}\n`)
-    console.log(`again: npm run sim -- --seeds 1 --seed ${seed}\n`)
+    console.log(`repeat it with: npm run sim -- --seeds 1 --seed ${seed} --only ${kind}\n`)
   }
   const minutes = (performance.now() - begun) / 60_000
   if (failures.length === 0)
-    console.log(
-      `${seeds} seeds (${values.only ?? 'raft, swarm, knowledge, coordination, admission, team and wire'}) passed at ${commit}, ${Math.round(seeds / minutes)} seeds/min`,
-    )
+    console.log(`${seeds} seeds (${kinds.join(', ')}) passed at ${commit}, ${Math.round(seeds / minutes)} seeds/min`)
   process.exitCode = failures.length === 0 ? 0 : 1
 }
 

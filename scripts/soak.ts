@@ -1,5 +1,5 @@
 /**
- * Runs three nodes under a steady load that adds no new data in the end: `npm run soak -- [--minutes 60]`. Memory,
+ * Runs three nodes under a steady load on a fixed set of data: `npm run soak -- [--minutes 60]`. Memory,
  * open files and the size of the state directory must stop growing. Prints a line a minute; exits with 1 if the
  * peak of one of them grew by more than a tenth in the second half. Needs root for network namespaces.
  */
@@ -11,6 +11,7 @@ import { until } from '../test/support/cli.ts'
 import { agreement, type HostNode, hostSwarm } from '../test/support/host-swarm.ts'
 import type { Ask } from '../test/support/http-api.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
+import { wholeNumber } from './options.ts'
 
 const NODES = 3
 /** Different texts of each kind. Every item is changed, and soon has as many old versions as are kept. */
@@ -18,14 +19,13 @@ const TEXTS = 40
 /** Reports on each item. */
 const REPORTED = 5
 const PAUSE_MS = 500
-/** Deleted items are forgotten after this time, seconds, so that the run reaches it. */
+/** The setting `deletes.keep`: short, so that deleted items are removed for good during the run. */
 const KEEP_S = 60
 const GROWTH_MAX = 1.1
 const MIB = 1024 * 1024
 
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '60' } } })
-const minutes = Number(values.minutes)
-if (!Number.isSafeInteger(minutes) || minutes < 4) throw new Error('--minutes takes a whole number from 4')
+const minutes = wholeNumber('minutes', values.minutes, 4)
 const why = whyNoNetwork()
 if (why !== undefined) throw new Error(why)
 
@@ -64,7 +64,7 @@ async function call(node: HostNode, ask: Ask): Promise<string | undefined> {
   return undefined
 }
 
-/** Requests that agents and people repeat. */
+/** Sends one round of the requests that agents and people repeat. */
 async function work(node: HostNode, round: number): Promise<void> {
   const number = round % TEXTS
   const post = (path: string, body: object): Promise<string | undefined> => call(node, { method: 'POST', path, body })
@@ -142,5 +142,7 @@ const grown = nodes.flatMap((node, at) =>
     return last > third * GROWTH_MAX ? [`${what} of ${node.name}: ${third.toFixed(1)} → ${last.toFixed(1)}`] : []
   }),
 )
-console.log(grown.length === 0 ? 'level: memory, open files, disk' : `still growing: ${grown.join('; ')}`)
+console.log(
+  grown.length === 0 ? 'memory, open files and disk have stopped growing' : `still growing: ${grown.join('; ')}`,
+)
 if (grown.length > 0) process.exitCode = 1

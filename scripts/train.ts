@@ -3,7 +3,7 @@
  *   npm run train -- [--untitled] [--write] FILE...
  * Each file has JSON lines: `id`, `family_id` (the problem), `family` (its title), `query` (the output), `fix`,
  * `accept` (other problems with an equally right fix), and `looks_like` (the id of another problem that reads alike).
- * Prints the results of the present weights and of weights fitted to the other problems, then the new weights.
+ * Prints the results of the current weights and of weights fitted to the other problems, then the new weights.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -42,20 +42,20 @@ type Vector = readonly number[]
 const args = process.argv.slice(2)
 const isUntitled = args.includes('--untitled')
 const TABLE = isUntitled ? 'UNTITLED' : 'SHOWN'
-const present: Weights = { SHOWN, UNTITLED }[TABLE]
-const names = Object.keys(present) as Feature[]
+const current: Weights = { SHOWN, UNTITLED }[TABLE]
+const names = Object.keys(current) as Feature[]
 /** Features that few reports show keep the values set by hand. */
 const isFitted = (name: Feature): boolean => !(name in RARE)
 const FOLDS = 5
 /** Candidates of a question that are used for fitting. */
 const CHOICES_MAX = 5
 const ROUNDS = 800
-/** Regularisation towards the present weights: per logit squared, against the mean loss. */
-const DRAWN = 0.0005
+/** Strength of the L2 penalty that pulls towards the current weights, relative to the mean loss. */
+const REGULARISATION = 0.0005
 
 const files = args.filter((arg) => !arg.startsWith('--'))
 if (files.length === 0) {
-  process.stderr.write('Name the files with the errors: npm run train -- [--write] FILE...\n')
+  process.stderr.write('Name the files with the errors: npm run train -- [--untitled] [--write] FILE...\n')
   process.exit(2)
 }
 const reports = files.flatMap((file) =>
@@ -75,8 +75,8 @@ const promised = <T>(call: (done: Done<T>) => void): Promise<T> =>
   new Promise((resolve, reject) => call((answer) => (answer.ok ? resolve(answer.value) : reject(answer.error))))
 
 /**
- * Asks every report except the first of each problem. The fixes of all problems are known, or those of every other
- * one.
+ * Indexes the first report of each problem that `isKnown` selects as a fix, and returns the candidates for all other
+ * reports.
  */
 async function questions(isKnown: (at: number) => boolean): Promise<readonly Question[]> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-train-'))
@@ -122,12 +122,12 @@ const chance = (weights: Vector, values: Vector): number =>
 
 /** Logistic regression by Adagrad, in which rare features move as far as frequent ones. */
 function fitted(from: readonly Question[]): Vector {
-  const start = names.map((name) => present[name] ?? 0)
+  const start = names.map((name) => current[name] ?? 0)
   const weights = [...start]
   const seen = names.map(() => 1e-8)
   const rows = from.flatMap(({ choices }) => choices)
   for (let round = 0; round < ROUNDS; round++) {
-    const slope = weights.map((weight, at) => DRAWN * (weight - (start[at] ?? 0)))
+    const slope = weights.map((weight, at) => REGULARISATION * (weight - (start[at] ?? 0)))
     for (const { isRight, values } of rows) {
       const error = (chance(weights, values) - Number(isRight)) / rows.length
       for (const [at, value] of values.entries()) slope[at] = (slope[at] ?? 0) + error * value
@@ -165,10 +165,10 @@ const foldOf = new Map([...new Set(all.map(({ problem }) => problem))].map((prob
 const fits = Array.from({ length: FOLDS }, (_, fold) =>
   fitted(all.filter(({ problem }) => foldOf.get(problem) !== fold)),
 )
-const now = names.map((name) => present[name] ?? 0)
-process.stderr.write(`as they are: ${scores(asked, () => now)}\n`)
+const currentWeights = names.map((name) => current[name] ?? 0)
+process.stderr.write(`current weights: ${scores(asked, () => currentWeights)}\n`)
 process.stderr.write(
-  `fitted to the other problems: ${scores(asked, (problem) => fits[foldOf.get(problem) ?? 0] ?? now)}\n`,
+  `fitted to the other problems: ${scores(asked, (problem) => fits[foldOf.get(problem) ?? 0] ?? currentWeights)}\n`,
 )
 const weights = fitted(all)
 const table = names

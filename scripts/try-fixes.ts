@@ -13,19 +13,28 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { understand } from '../src/resolve/index.ts'
 import { packOf, readEntries, readTrials, Starter, type Trial } from '../src/starter/index.ts'
+import { oneOf } from './options.ts'
 
 const project = join(import.meta.dirname, '..')
 const knowledge = join(project, 'knowledge')
-/** Enough for the slowest one, a build. */
+/** Time limit of one command; the slowest is a build. */
 const RUN_MS_MAX = 60_000
+
+const trials = readTrials(knowledge)
+const named = oneOf(
+  'tried fix',
+  process.argv.slice(2).filter((word) => word !== '--write'),
+  trials.map(({ id }) => id),
+)
 
 const base = mkdtempSync(join(tmpdir(), 'tried-'))
 chmodSync(base, 0o755)
-const { stdout: python } = spawnSync('python3', ['-c', 'import sys; print(sys.prefix)'], { encoding: 'utf8' })
+const python = spawnSync('python3', ['-c', 'import sys; print(sys.prefix)'], { encoding: 'utf8' })
+const pythonBin = python.status === 0 ? [join(python.stdout.trim(), 'bin')] : []
 const home = homedir()
 const env: NodeJS.ProcessEnv = {
   // Skips the launchers of version managers, which take longer than the tools.
-  PATH: [join(project, 'node_modules/.bin'), join(python.trim(), 'bin'), process.env['PATH']].join(delimiter),
+  PATH: [join(project, 'node_modules/.bin'), ...pythonBin, process.env['PATH']].join(delimiter),
   HOME: base,
   RUSTUP_HOME: process.env['RUSTUP_HOME'] ?? join(home, '.rustup'),
   CARGO_HOME: process.env['CARGO_HOME'] ?? join(home, '.cargo'),
@@ -49,7 +58,7 @@ const env: NodeJS.ProcessEnv = {
 }
 
 interface Ran {
-  readonly isDone: boolean
+  readonly isOk: boolean
   readonly output: string
 }
 function run(command: string, cwd: string): Ran {
@@ -59,7 +68,7 @@ function run(command: string, cwd: string): Ran {
     encoding: 'utf8',
     timeout: RUN_MS_MAX,
   })
-  return { isDone: status === 0, output: `${stdout}${stderr}` }
+  return { isOk: status === 0, output: `${stdout}${stderr}` }
 }
 
 const TOOLS =
@@ -72,7 +81,7 @@ const toolsOf = ({ before, fails }: Trial): readonly string[] =>
   )
 
 /** Returns what went wrong; undefined on success. `printed` gets the output of the failing command. */
-export function tryFix(trial: Trial, printed: (output: string) => string | undefined): string | undefined {
+function tryFix(trial: Trial, printed: (output: string) => string | undefined): string | undefined {
   const folder = join(base, trial.id)
   mkdirSync(folder)
   const prepare = (steps: Trial['before']): string | undefined => {
@@ -81,8 +90,8 @@ export function tryFix(trial: Trial, printed: (output: string) => string | undef
         mkdirSync(dirname(join(folder, step.file)), { recursive: true })
         writeFileSync(join(folder, step.file), step.text)
       } else {
-        const { isDone, output } = run(step.command, folder)
-        if (!isDone) return `${step.command}: ${output.trim().slice(-300)}`
+        const { isOk, output } = run(step.command, folder)
+        if (!isOk) return `${step.command}: ${output.trim().slice(-300)}`
       }
     return undefined
   }
@@ -90,20 +99,20 @@ export function tryFix(trial: Trial, printed: (output: string) => string | undef
     const unready = prepare(trial.before)
     if (unready !== undefined) return `cannot prepare: ${unready}`
     const broken = run(trial.fails, folder)
-    if (broken.isDone) return `does not fail: ${trial.fails}`
+    if (broken.isOk) return `does not fail: ${trial.fails}`
     const wrong = printed(broken.output)
     if (wrong !== undefined) return wrong
     const unfixed = prepare(trial.after)
     if (unfixed !== undefined) return `cannot fix: ${unfixed}`
     const fixed = run(trial.passes, folder)
-    return fixed.isDone ? undefined : `still fails: ${fixed.output.trim().slice(-300)}`
+    return fixed.isOk ? undefined : `still fails: ${fixed.output.trim().slice(-300)}`
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
 /** Starts a PostgreSQL server without a port. Returns a function that stops it; undefined where there is none. */
-export function startPostgres(): (() => void) | undefined {
+function startPostgres(): (() => void) | undefined {
   const [bin] = globSync('/usr/lib/postgresql/*/bin')
   if (bin === undefined) return undefined
   const data = join(base, 'pg')
@@ -114,65 +123,61 @@ export function startPostgres(): (() => void) | undefined {
   if (isRoot) run(`chown postgres ${data}`, '/')
   own(`${bin}/initdb -D ${data} -U postgres -A trust`)
   const started = own(`${bin}/pg_ctl -D ${data} -w -l ${data}/log -o "-k ${data} -c listen_addresses='' -F" start`)
-  if (!started.isDone) return undefined
+  if (!started.isOk) return undefined
   return () => void own(`${bin}/pg_ctl -D ${data} -m immediate stop`)
 }
 
-export const cleanUp = (): void => rmSync(base, { recursive: true, force: true })
+const cleanUp = (): void => rmSync(base, { recursive: true, force: true })
 
-if (import.meta.main) {
-  const named = process.argv.slice(2).filter((word) => !word.startsWith('--'))
-  const entries = readEntries(knowledge)
-  const titles = new Map(entries.map(({ id, title }) => [id, title]))
-  const starter = new Starter(packOf(entries))
-  const stop = startPostgres()
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
-    process.once(signal, () => {
-      stop?.()
-      cleanUp()
-      process.exit(1)
-    })
-  const there = new Map([['psql', stop !== undefined]])
-  const isThere = (tool: string): boolean => {
-    const known = there.get(tool) ?? run(`command -v ${tool} || python3 -c 'import ${tool}'`, base).isDone
-    there.set(tool, known)
-    return known
-  }
-  const passed = new Set<string>()
-  const failed: string[] = []
-  const left: string[] = []
-  for (const trial of readTrials(knowledge)) {
-    if (named.length > 0 && !named.includes(trial.id)) continue
-    // Lets signals arrive between two trials.
-    await setImmediate()
-    const missing = toolsOf(trial).find((tool) => !isThere(tool))
-    if (missing !== undefined) {
-      left.push(`${trial.id} (${missing})`)
-      continue
-    }
-    const wrong = tryFix(trial, (output) => {
-      const found = starter.answer(understand({ text: output }), 3).fixes.map(({ title }) => title)
-      const title = titles.get(trial.id) ?? ''
-      return found.includes(title) ? undefined : `leads to ${found[0] ?? 'nothing'}: ${output.trim().slice(0, 300)}`
-    })
-    if (wrong === undefined) passed.add(trial.id)
-    else failed.push(`${trial.id}: ${wrong}`)
-  }
-  stop?.()
-  cleanUp()
-  if (process.argv.includes('--write'))
-    for (const file of globSync(join(knowledge, '*.jsonl'))) {
-      const lines = readFileSync(file, 'utf8').split('\n')
-      const marked = lines.map((line) => {
-        const entry =
-          line === '' ? undefined : (JSON.parse(line) as { readonly id: string; readonly verified?: true })
-        return entry && passed.has(entry.id) && !entry.verified ? `${line.slice(0, -1)}, "verified": true}` : line
-      })
-      writeFileSync(file, marked.join('\n'))
-      console.log(`${basename(file)}: ${marked.filter((line) => line.endsWith('"verified": true}')).length} verified`)
-    }
-  for (const line of failed) console.log(`✗ ${line}`)
-  if (left.length > 0) console.log(`left out, their tools are missing: ${left.join(', ')}`)
-  console.log(`${passed.size} passed, ${failed.length} failed`)
-  process.exitCode = failed.length > 0 ? 1 : 0
+const entries = readEntries(knowledge)
+const titles = new Map(entries.map(({ id, title }) => [id, title]))
+const starter = new Starter(packOf(entries))
+const stop = startPostgres()
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.once(signal, () => {
+    stop?.()
+    cleanUp()
+    process.exit(1)
+  })
+const installed = new Map([['psql', stop !== undefined]])
+const isInstalled = (tool: string): boolean => {
+  const known = installed.get(tool) ?? run(`command -v ${tool} || python3 -c 'import ${tool}'`, base).isOk
+  installed.set(tool, known)
+  return known
 }
+const passed = new Set<string>()
+const failed: string[] = []
+const skipped: string[] = []
+for (const trial of trials) {
+  if (named.length > 0 && !named.includes(trial.id)) continue
+  // Lets signals arrive between two trials.
+  await setImmediate()
+  const missing = toolsOf(trial).find((tool) => !isInstalled(tool))
+  if (missing !== undefined) {
+    skipped.push(`${trial.id} (${missing})`)
+    continue
+  }
+  const wrong = tryFix(trial, (output) => {
+    const found = starter.answer(understand({ text: output }), 3).fixes.map(({ title }) => title)
+    const title = titles.get(trial.id) ?? ''
+    return found.includes(title) ? undefined : `leads to ${found[0] ?? 'nothing'}: ${output.trim().slice(0, 300)}`
+  })
+  if (wrong === undefined) passed.add(trial.id)
+  else failed.push(`${trial.id}: ${wrong}`)
+}
+stop?.()
+cleanUp()
+if (process.argv.includes('--write'))
+  for (const file of globSync(join(knowledge, '*.jsonl'))) {
+    const lines = readFileSync(file, 'utf8').split('\n')
+    const marked = lines.map((line) => {
+      const entry = line === '' ? undefined : (JSON.parse(line) as { readonly id: string; readonly verified?: true })
+      return entry && passed.has(entry.id) && !entry.verified ? `${line.slice(0, -1)}, "verified": true}` : line
+    })
+    writeFileSync(file, marked.join('\n'))
+    console.log(`${basename(file)}: ${marked.filter((line) => line.endsWith('"verified": true}')).length} verified`)
+  }
+for (const line of failed) console.log(`✗ ${line}`)
+if (skipped.length > 0) console.log(`skipped because their tools are missing: ${skipped.join(', ')}`)
+console.log(`${passed.size} passed, ${failed.length} failed`)
+process.exitCode = failed.length > 0 ? 1 : 0

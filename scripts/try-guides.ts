@@ -11,12 +11,14 @@ import { dirname, join } from 'node:path'
 import { checkSteps } from '../src/cli/guide-check.ts'
 import { planOf } from '../src/resolve/guide/index.ts'
 import { packOf, readGuides, readSamples, type Step } from '../src/starter/index.ts'
+import { oneOf } from './options.ts'
 
 const knowledge = join(import.meta.dirname, '../knowledge')
 const entries = readGuides(knowledge)
 const { guides } = packOf([], entries)
 const steps = readSamples(knowledge)
-const wanted = process.argv.slice(2)
+const samples = [...new Set(steps.map((one) => one.sample))]
+const wanted = oneOf('sample project', process.argv.slice(2), samples)
 
 function work(step: Step, folder: string): void {
   if ('file' in step) {
@@ -29,7 +31,7 @@ function work(step: Step, folder: string): void {
 }
 
 let failures = 0
-for (const sample of new Set(steps.map((one) => one.sample))) {
+for (const sample of samples) {
   if (wanted.length > 0 && !wanted.includes(sample)) continue
   const folder = mkdtempSync(join(tmpdir(), `${sample}-`))
   try {
