@@ -45,7 +45,7 @@ const coordinator = new Coordinator({
   rights: { mayGovern: () => true, isGuest: () => false },
 })
 
-/** A disk that completes every write at once. */
+/** Performs effects like a disk that completes every write at once. */
 function perform(effects: readonly CoordinationEffect[]): void {
   for (const effect of effects) {
     if (effect.do === 'create')
@@ -74,4 +74,4 @@ for (let n = 0; n < COMMANDS; n++)
 if (done !== COMMANDS + 1) throw new Error(`${done - 1} of ${COMMANDS} commands were done`)
 console.log(usedMiB() - before)
 // Uses both, so that neither is collected before it is measured.
-if (members.score < 0 || coordinator.groupMember === null) throw new Error('nothing was weighed')
+if (members.score < 0 || coordinator.groupMember === null) throw new Error('nothing was measured')

@@ -16,9 +16,9 @@ import { bench, digits, type Figure, median, option, printFigures, progress, qua
 
 const items = option('items', 10_000)
 const rounds = option('rounds', 5)
-const LOOK_MS = 5
+const POLL_MS = 5
 
-const rssMiB = (pid: number): number =>
+const peakResidentMiB = (pid: number): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1024
 
 function diskTime(home: Home, bytes: number): number {
@@ -47,23 +47,23 @@ await bench(async (scope) => {
     const name = `b${round}`
     const child = home.spawn(['start', '--name', name])
     const client = new Client(scope, socketOf(home, name))
-    let met = 0
+    let connected = 0
     let stored = 0
     for (;;) {
       const status = await client.json<Status>('GET', '/v1/status').catch(() => undefined)
       const now = performance.now()
-      if (met === 0 && status && status.swarm.nodes >= 2) met = now
+      if (connected === 0 && status && status.swarm.nodes >= 2) connected = now
       if (stored === 0 && status && status.knowledge.items >= items) {
         stored = now
-        held.push(stored - met)
+        held.push(stored - connected)
       }
       if (stored > 0 && status?.stage === 'serving') {
-        found.push(now - met)
+        found.push(now - connected)
         break
       }
-      await sleep(LOOK_MS)
+      await sleep(POLL_MS)
     }
-    memory.push(rssMiB(child.pid ?? 0))
+    memory.push(peakResidentMiB(child.pid ?? 0))
     client.close()
     const exit = once(child, 'exit')
     child.kill('SIGTERM')
@@ -80,8 +80,11 @@ await bench(async (scope) => {
   })
   printFigures(
     `A new node, ${items.toLocaleString('en')} items`,
-    `Time from the connection of the new node until it has all items and finds them in a search, checked every ${LOOK_MS} ms. ${digits(bytes / items)} bytes of JSON per item, ${digits(file / items)} on the disk of the other nodes. Median ${digits((items / median(held)) * 1000)} items/s; greatest resident size of the new node ${digits(quantile(memory, 1))} MiB. Anchor: the same bytes written to one file and synced.`,
-    [figure('met to all held', held, items === 10_000 ? 300 : undefined), figure('met to all findable', found)],
+    `Time from the connection of the new node until it has all items and finds them in a search, checked every ${POLL_MS} ms. ${digits(bytes / items)} bytes of JSON per item, ${digits(file / items)} on the disk of the other nodes. Median ${digits((items / median(held)) * 1000)} items/s; greatest resident size of the new node ${digits(quantile(memory, 1))} MiB. Anchor: the same bytes written to one file and synced.`,
+    [
+      figure('connected → has all items', held, items === 10_000 ? 300 : undefined),
+      figure('connected → finds all items', found),
+    ],
   )
   await home.cli(['stop', '--all'])
 })

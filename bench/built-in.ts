@@ -1,4 +1,7 @@
-/** Measures questions that the built-in fixes answer, as in a new installation: `node bench/built-in.ts`. */
+/**
+ * Measures questions that the built-in fixes answer, as in a new installation: `node bench/built-in.ts`. Needs root for
+ * network namespaces.
+ */
 import { fixtures } from '../test/support/resolve-fixtures.ts'
 import { Client, ensureBuilt, machines, socketOf } from './nodes.ts'
 import { bench, printFigures, timed } from './support.ts'

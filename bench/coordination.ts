@@ -11,33 +11,32 @@ import type { Scope } from '../test/support/scope.ts'
 import { etcdGroup, etcdVersion } from './failover/etcd.ts'
 import type { Member } from './failover/trials.ts'
 import { ensureBuilt } from './nodes.ts'
-import { bench, type Figure, option, printFigures, progress, timed } from './support.ts'
+import { bench, type Figure, option, printFigures, progress, selected, timed } from './support.ts'
 
 const runs = option('runs', 10)
 const writes = option('writes', 1_000)
-const given = process.argv.indexOf('--only')
-const only = given < 0 ? undefined : process.argv[given + 1]?.split(',')
-const wanted = (what: string): boolean => only?.includes(what) ?? true
+const parts = selected(['formation', 'join', 'succession', 'bridge', 'write'])
+const wanted = (part: string): boolean => parts.includes(part)
 
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 const WARM_UP = 50
 
-type Holds = (replies: readonly LeaderReply[]) => boolean
+type Condition = (replies: readonly LeaderReply[]) => boolean
 
 /** Returns the milliseconds until all nodes agree and their replies satisfy a condition. */
-const agreed = (nodes: readonly HostNode[], holds: Holds = () => true): Promise<number> =>
+const agreed = (nodes: readonly HostNode[], condition: Condition = () => true): Promise<number> =>
   timed(() =>
     until(
       'they agree',
       async () => {
         const replies = await agreement(nodes)
-        return replies !== undefined && holds(replies)
+        return replies !== undefined && condition(replies)
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     ),
   )
 
-/** Closes everything that one run opened before the next one. */
+/** Runs one trial in its own scope, which is closed before the next trial. */
 async function alone<T>(whole: Scope, run: (scope: Scope) => Promise<T>): Promise<T> {
   await using stack = new AsyncDisposableStack()
   whole.after(() => stack.disposeAsync())
@@ -72,7 +71,7 @@ async function formation(whole: Scope): Promise<Formation> {
       const three = sinceThen(agreed(nodes, (replies) => votersOf(replies) >= 3))
       all.up.push(await up)
       all.three.push(await three)
-      // The second step needs ten seconds of health, so it is measured once.
+      // Five voters need ten seconds of health, so that is measured only once.
       if (run === 0) all.five.push(await sinceThen(agreed(nodes, (replies) => votersOf(replies) === 5)))
     })
   }
@@ -138,7 +137,7 @@ async function succession(whole: Scope): Promise<Succession> {
       }
       await until('it is seen dead', health)
       all.dead.push(performance.now() - since)
-      await until('the other leads', async () => (await other.leader())?.state === 'leader', PATIENCE_MS)
+      await until('the other leads', async () => (await other.leader())?.state === 'leader', TIMEOUT_MS)
       all.coordinates.push(performance.now() - since)
     })
   }
@@ -158,7 +157,7 @@ async function bridge(whole: Scope, count: number): Promise<Bridge> {
       const { network, nodes } = hostSwarm(scope, 10, () => ({}), 5)
       for (const node of nodes) node.launch()
       await answers(nodes)
-      const three: Holds = (replies) => votersOf(replies) >= 3
+      const three: Condition = (replies) => votersOf(replies) >= 3
       await Promise.all([agreed(nodes.slice(0, 5), three), agreed(nodes.slice(5), three)])
       await sleep(1_000)
       const since = performance.now()
@@ -170,7 +169,7 @@ async function bridge(whole: Scope, count: number): Promise<Bridge> {
       const seen = until(
         'all see all',
         async () => (await Promise.all(nodes.map(sees))).every(Boolean),
-        PATIENCE_MS,
+        TIMEOUT_MS,
       ).then(() => all.seen.push(performance.now() - since))
       await agreed(nodes)
       all.one.push(performance.now() - since)
@@ -218,13 +217,13 @@ async function settings(whole: Scope): Promise<Writes> {
   const etcd = await alone(whole, async (scope) => {
     const { members } = await etcdGroup(scope, 'etcd', { heartbeatMs: 100, electionMs: 1000 })
     const never = new AbortController().signal
-    const found = await led(members)
+    const found = await leaderOf(members)
     return await sequential((value) => found.put(value, never))
   })
   return { leader, follower, etcd }
 }
 
-async function led(members: readonly Member[]): Promise<Member> {
+async function leaderOf(members: readonly Member[]): Promise<Member> {
   let found: Member | undefined
   await until('etcd has a leader', async () => {
     try {
@@ -268,7 +267,7 @@ await bench(async (scope) => {
     const { one, seen } = await bridge(scope, Math.min(runs, 5))
     figures.push(
       { what: 'two swarms of five bridged until all ten see all', unit: 'ms', samples: seen, anchor: seen },
-      { what: 'until all ten are of one lineage', unit: 'ms', samples: one, anchor: seen, aim: 5_000 },
+      { what: 'until all ten share one Raft history', unit: 'ms', samples: one, anchor: seen, aim: 5_000 },
     )
   }
   if (wanted('write')) {
@@ -283,8 +282,8 @@ await bench(async (scope) => {
     )
   }
   printFigures(
-    'How a swarm governs itself',
-    'Nodes on hosts of their own (network namespaces), started with `--open` and nothing else. Anchors: of formation the time until all processes answer; of succession the time until the loss is known; of a bridge the time until all ten see each other, which is discovery; of writes, one after the other, etcd in the same run.',
+    'Forming a swarm, failover and merging',
+    'Each node has its own network namespace and is started with only `--open`. Anchors: for formation, the time until all processes answer; for succession, the time until the failure is detected; for a bridge, the time until all ten discover each other; for sequential writes, etcd.',
     figures,
   )
 })

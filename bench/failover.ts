@@ -1,17 +1,16 @@
 /**
- * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd]`. Takes
+ * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd|swarm]`. Takes
  * about four minutes for each group. `etcd` is the anchor (Debian: etcd-server).
  */
 import { type EtcdTimers, etcdGroup, etcdVersion } from './failover/etcd.ts'
-import { swarmGroup, whyNoLeader } from './failover/swarm.ts'
-import { BLOWS, type Blow, type Group, trials } from './failover/trials.ts'
+import { swarmGroup } from './failover/swarm.ts'
+import { SIGNALS, type Signal, type Group, trials } from './failover/trials.ts'
 import type { Recovery } from './failover/writer.ts'
-import { bench, digits, median, option, printSection, progress, quantile } from './support.ts'
+import { bench, digits, median, option, printSection, progress, quantile, selected } from './support.ts'
 import type { Scope } from '../test/support/scope.ts'
 
 const count = option('trials', 15)
-const given = process.argv.indexOf('--only')
-const only = given < 0 ? undefined : process.argv[given + 1]
+const groups = selected(['etcd', 'swarm'])
 
 const ETCD: readonly EtcdTimers[] = [
   { heartbeatMs: 100, electionMs: 1000 },
@@ -20,27 +19,27 @@ const ETCD: readonly EtcdTimers[] = [
 
 interface Result {
   readonly title: string
-  readonly blow: Blow
+  readonly signal: Signal
   readonly all: readonly Recovery[]
 }
 
 async function measure(group: Group): Promise<Result[]> {
   const results: Result[] = []
-  for (const blow of BLOWS) {
-    progress(`${group.title}: ${count} times ${blow}`)
-    const all = await trials(group, blow, count)
-    results.push({ title: group.title, blow, all })
+  for (const signal of SIGNALS) {
+    progress(`${group.title}: ${count} times ${signal}`)
+    const all = await trials(group, signal, count)
+    results.push({ title: group.title, signal, all })
   }
   return results
 }
 
 /** Closes one group before the next one starts, because they must not share the machine. */
-async function alone(whole: Scope, open: (scope: Scope) => Promise<Group | undefined>): Promise<Result[]> {
+async function alone(whole: Scope, open: (scope: Scope) => Group | Promise<Group>): Promise<Result[]> {
   await using stack = new AsyncDisposableStack()
   // Also closes it when the bench is interrupted.
   whole.after(() => stack.disposeAsync())
   const group = await open({ after: (close) => stack.defer(async () => void (await close())) })
-  return group ? await measure(group) : []
+  return await measure(group)
 }
 
 await bench(async (whole) => {
@@ -48,28 +47,20 @@ await bench(async (whole) => {
   const notes: string[] = []
   const etcd = etcdVersion()
   if (!etcd.ok) notes.push(`etcd was not measured: ${etcd.text}.`)
-  else if (only !== 'swarm')
+  else if (groups.includes('etcd'))
     for (const timers of ETCD) {
       const title = `${etcd.text}, ${timers.heartbeatMs}/${timers.electionMs} ms`
       results.push(...(await alone(whole, (scope) => etcdGroup(scope, title, timers))))
     }
-  if (only !== 'etcd') {
-    const ours = async (scope: Scope): Promise<Group | undefined> => {
-      const group = swarmGroup(scope, 'mcp-swarm')
-      const why = await whyNoLeader(group)
-      if (why) notes.push(`mcp-swarm was not measured: ${why}.`)
-      return why ? undefined : group
-    }
-    results.push(...(await alone(whole, ours)))
-  }
+  if (groups.includes('swarm')) results.push(...(await alone(whole, (scope) => swarmGroup(scope, 'mcp-swarm'))))
   const anchors = new Map(
-    results.filter(({ title }) => title.endsWith(' 10/100 ms')).map((one) => [one.blow, one.all]),
+    results.filter(({ title }) => title.endsWith(' 10/100 ms')).map((one) => [one.signal, one.all]),
   )
   const times = (all: readonly Recovery[]): number[] => all.map(({ ms }) => ms)
   printSection({
-    title: 'A leader that ends',
+    title: 'Leader failover',
     about:
-      `Three members on loopback. The leader is struck; from then to the first accepted write that was started after it, at one of the two that are left; a write is begun every 10 ms, and given up after 300 ms. The longest silence is the longest time without any accepted write from the signal to a second after that, at the median: an orderly end has its pause a little later than its signal. Then the leader is started again, and the next trial waits until all three agree. Anchor: etcd with its timers set as short as they go (heartbeat 10 ms, election 100 ms). ${notes.join(' ')}`.trim(),
+      `Three members on loopback. Time from a signal to the leader until one of the other two accepts a write that began after it. A write begins every 10 ms and times out after 300 ms. Longest silence: the longest gap between accepted writes until a second after that, median of the trials; after SIGTERM this gap comes a little after the signal. Then the leader is started again, and the next trial waits until all three agree. Anchor: etcd with its shortest timers (heartbeat 10 ms, election 100 ms). ${notes.join(' ')}`.trim(),
     header: [
       'group',
       'signal',
@@ -82,13 +73,13 @@ await bench(async (whole) => {
       'longest silence',
       'failed writes',
     ],
-    rows: results.map(({ all, blow, title }) => {
+    rows: results.map(({ all, signal, title }) => {
       const ms = times(all)
-      const anchor = anchors.get(blow)
+      const anchor = anchors.get(signal)
       const figure = (value: number): string => `${digits(value)} ms`
       return [
         title,
-        blow,
+        signal,
         String(ms.length),
         figure(Math.min(...ms)),
         figure(median(ms)),

@@ -24,15 +24,23 @@ interface Load {
   readonly bad: number
 }
 
-/** Questions repeat only after the time for which an answer is cached. */
+/** Questions sent so far, on all connections. */
+let asked = 0
+
+/** Gives each request its own text: equal questions would share one search, and measure that instead of routing. */
 async function load(socket: string, forSeconds: number): Promise<Load> {
   const samples: Sample[] = []
-  const requests = Array.from({ length: 20_000 }, (_, at) => ({
-    method: 'POST' as const,
-    path: '/v1/resolve',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ error: errorAt((at * 7919) % items, `/srv/ci/${at}`) }),
-  }))
+  const requests: autocannon.Request[] = [
+    {
+      method: 'POST',
+      path: '/v1/resolve',
+      headers: { 'content-type': 'application/json' },
+      setupRequest(request) {
+        asked += 1
+        return { ...request, body: JSON.stringify({ error: errorAt((asked * 7919) % items, `/srv/ci/${asked}`) }) }
+      },
+    },
+  ]
   const { promise, reject, resolve } = Promise.withResolvers<autocannon.Result>()
   const run = autocannon(
     { url: 'http://localhost', socketPath: socket, connections: CONNECTIONS, duration: forSeconds, requests },
@@ -43,7 +51,7 @@ async function load(socket: string, forSeconds: number): Promise<Load> {
   return { samples, perSecond: made.average, bad: errors + non2xx + timeouts }
 }
 
-const p = (share: number, samples: readonly Sample[]): string =>
+const percentile = (share: number, samples: readonly Sample[]): string =>
   digits(
     quantile(
       samples.map(({ ms }) => ms),
@@ -54,14 +62,14 @@ const p = (share: number, samples: readonly Sample[]): string =>
 await bench(async (scope) => {
   ensureBuilt()
   const home = loopbackHome(scope)
-  await home.start('door', '--role=gateway')
-  const socket = socketOf(home, 'door')
-  const door = new Client(scope, socket)
+  await home.start('gateway', '--role=gateway')
+  const socket = socketOf(home, 'gateway')
+  const gateway = new Client(scope, socket)
   progress(`filling in ${items} items`)
-  await fill(door, 0, items)
+  await fill(gateway, 0, items)
   const rows: string[][] = []
   const row = (what: string, { bad, perSecond, samples }: Load): void =>
-    void rows.push([what, digits(perSecond), p(0.5, samples), p(0.99, samples), String(bad)])
+    void rows.push([what, digits(perSecond), percentile(0.5, samples), percentile(0.99, samples), String(bad)])
   row('the gateway alone', await load(socket, CURVE_SECONDS))
   for (const name of ['one', 'two', 'three']) {
     await home.start(name, '--role=worker')
@@ -95,7 +103,7 @@ await bench(async (scope) => {
   })
   printSection({
     title: 'A gateway and its workers',
-    about: `POST /v1/resolve to the gateway over its socket, ${CONNECTIONS} connections, no question twice, ${CURVE_SECONDS} s a line; then ${seconds} s with one worker killed with -9. All processes and the client share the processors of this machine: with two of them a second worker has none of its own, and the curve shows what routing costs, not what a machine more would add.`,
+    about: `POST /v1/resolve to the gateway over its socket, ${CONNECTIONS} connections, no question twice, ${CURVE_SECONDS} s per row; then ${seconds} s during which one worker gets SIGKILL. All processes and the client share this machine's cores, so with few cores the rows show the cost of routing, not the gain of more machines.`,
     header: ['what', 'per second', 'p50 ms', 'p99 ms', 'failed'],
     rows,
   })

@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import autocannon from 'autocannon'
 import { actionAt, Client, ensureBuilt, errorAt, fixAt, loopbackHome, socketOf, untilIndexed } from './nodes.ts'
-import { bench, digits, option, printSection, progress, timed } from './support.ts'
+import { bench, digits, median, option, printSection, progress, timed } from './support.ts'
 
 const items = option('items', 100_000)
 const seconds = option('seconds', 5)
@@ -63,7 +63,7 @@ async function imported(client: Client): Promise<void> {
     const lines = Array.from({ length: Math.min(CHUNK, items - from) }, (_, at) => JSON.stringify(fixAt(from + at)))
     const headers = { 'content-type': 'application/x-ndjson' }
     const { status, text } = await client.ask('POST', '/v1/knowledge', `${lines.join('\n')}\n`, headers)
-    if (status !== 200) throw new Error(`not taken in: ${text.slice(0, 300)}`)
+    if (status !== 200) throw new Error(`the import failed: ${text.slice(0, 300)}`)
   }
 }
 
@@ -72,13 +72,13 @@ await bench(async (scope) => {
   const home = loopbackHome(scope)
   await home.start('alpha', '--role=leader')
   const client = new Client(scope, socketOf(home, 'alpha'))
-  progress(`filling in ${items} items`)
+  progress(`importing ${items} items`)
   const took = await timed(() => imported(client))
-  progress(`taken in in ${(took / 1000).toFixed(0)} s`)
-  await home.start('door', '--role=gateway')
-  const door = new Client(scope, socketOf(home, 'door'))
+  progress(`imported in ${(took / 1000).toFixed(0)} s`)
+  await home.start('gateway', '--role=gateway')
+  const gateway = new Client(scope, socketOf(home, 'gateway'))
   progress('the gateway catches up')
-  await untilIndexed(door, items)
+  await untilIndexed(gateway, items)
   const known = JSON.stringify({ error: errorAt(4711 % items, '/srv/ci/shop') })
   const { text } = await client.ask('POST', '/v1/resolve', known)
   if (!text.includes(actionAt(4711 % items))) throw new Error(`not the answer: ${text.slice(0, 300)}`)
@@ -94,8 +94,11 @@ await bench(async (scope) => {
     ['bare Fastify, same schema and answer', () => load({ port }, [known])],
     ['one error again and again', () => load({ socket: socketOf(home, 'alpha') }, [known])],
     ['2,000 known errors by turns', () => load({ socket: socketOf(home, 'alpha') }, several)],
-    ['the same, each connection at another place', () => load({ socket: socketOf(home, 'alpha') }, several, 'own')],
-    ['the 2,000 by a gateway, one hop', () => load({ socket: socketOf(home, 'door') }, several)],
+    [
+      'the same, no two callers with one error at one time',
+      () => load({ socket: socketOf(home, 'alpha') }, several, 'own'),
+    ],
+    ['in the same order, through a gateway', () => load({ socket: socketOf(home, 'gateway') }, several)],
   ]
   const loads = new Map<string, Load[]>()
   for (let round = 0; round < rounds; round++)
@@ -103,20 +106,19 @@ await bench(async (scope) => {
       progress(`${name}, round ${round + 1}`)
       loads.set(name, [...(loads.get(name) ?? []), await run()])
     }
-  const middle = (all: readonly number[]): number => all.toSorted((a, b) => a - b)[all.length >> 1] ?? Number.NaN
-  const anchor = middle((loads.get(kinds[0]?.[0] ?? '') ?? []).map(({ perSecond }) => perSecond))
+  const anchor = median((loads.get(kinds[0]?.[0] ?? '') ?? []).map(({ perSecond }) => perSecond))
   printSection({
     title: 'The gateway under load',
     about: `POST /v1/resolve over the unix socket, ${items.toLocaleString('en')} items, ${CONNECTIONS} connections, ${rounds} rounds of ${seconds} s in turns, medians. The client runs on the same machine. Anchor: a Fastify server that validates the same schema and sends the same answer.`,
     header: ['what', 'per second', 'p50 ms', 'p99 ms', 'failed', '× anchor'],
     rows: kinds.map(([name]) => {
       const all = loads.get(name) ?? []
-      const rate = middle(all.map(({ perSecond }) => perSecond))
+      const rate = median(all.map(({ perSecond }) => perSecond))
       return [
         name,
         digits(rate),
-        digits(middle(all.map(({ p50 }) => p50))),
-        digits(middle(all.map(({ p99 }) => p99))),
+        digits(median(all.map(({ p50 }) => p50))),
+        digits(median(all.map(({ p99 }) => p99))),
         String(all.reduce((sum, { bad }) => sum + bad, 0)),
         digits(rate / anchor),
       ]

@@ -1,6 +1,6 @@
 /**
  * Asks for goals in other words than those of the built-in guides: `npm run bench -- guide-goals`.
- * `guide-goals.jsonl` has goals with the guide that reaches them, and goals of the same trade that none reaches; a model
+ * `guide-goals.jsonl` has goals with their matching guide, and goals of the same field that have none; a model
  * wrote and labelled them. One half (`tune`) was used to choose the words of the guides and the ranking, the other (`held`)
  * only for its result. `--wrong` lists misses.
  */
@@ -44,7 +44,7 @@ for (const half of ['tune', 'held'] as const) {
   ]
   console.log(`${half}: ${figures.join(', ')}`)
 }
-// The other half must stay unread to mean anything.
+// Misses of the held-out half are never shown, so that they cannot influence tuning.
 if (process.argv.includes('--wrong'))
   for (const { confidence, found, goal, guide, half, isKnown, isRight, isUnrelated } of rows)
     if (half === 'tune' && !isRight && (guide !== null || isKnown || isUnrelated))

@@ -10,12 +10,12 @@ import type { Scope } from '../test/support/scope.ts'
 import { Client, ensureBuilt, socketOf } from './nodes.ts'
 import { bench, option, printFigures, printSection, progress, digits } from './support.ts'
 
-const count = option('nodes', 5)
+const count = Math.max(2, option('nodes', 5))
 const rounds = option('rounds', 10)
 const seconds = option('seconds', 30)
-const LOOK_MS = 2
-const PATIENCE_MS = 60_000
-/** Time until the first announcements, the exchange of addresses and gossip's memory are over. */
+const POLL_MS = 2
+const TIMEOUT_MS = 60_000
+/** Time until the first announcements, the exchange of addresses and gossip about them are over. */
 const SETTLE_MS = 20_000
 
 interface Nodes {
@@ -34,13 +34,14 @@ async function healthAt({ client }: Machine, about: string): Promise<string | un
   return nodes.find(({ name }) => name === about)?.health
 }
 
-async function all(machines: readonly Machine[], about: string, health: string): Promise<number> {
+/** Returns the milliseconds until all machines see the node `about` with this health. */
+async function untilAllSee(machines: readonly Machine[], about: string, health: string): Promise<number> {
   const start = performance.now()
   await Promise.all(
     machines.map(async (machine) => {
       while ((await healthAt(machine, about)) !== health) {
-        if (performance.now() - start > PATIENCE_MS) throw new Error(`${machine.name}: ${about} is not ${health}`)
-        await sleep(LOOK_MS)
+        if (performance.now() - start > TIMEOUT_MS) throw new Error(`${machine.name}: ${about} is not ${health}`)
+        await sleep(POLL_MS)
       }
     }),
   )
@@ -48,8 +49,7 @@ async function all(machines: readonly Machine[], about: string, health: string):
 }
 
 /**
- * Returns the TCP segments that the host sent, with acknowledgements, and the packets of its interface in both
- * directions.
+ * Returns what the host has sent: TCP segments with acknowledgements, and all packets and bytes of its interface.
  */
 function counters(machine: Machine): { readonly tcp: number; readonly all: number; readonly bytes: number } {
   const read = (...command: string[]): string =>
@@ -78,9 +78,9 @@ async function start(scope: Scope, names: readonly string[]): Promise<Machine[]>
 async function kill(victim: Machine, others: readonly Machine[]): Promise<number> {
   const { node } = await victim.client.json<Status>('GET', '/v1/status')
   process.kill(node.pid, 'SIGKILL')
-  const ms = await all(others, victim.name, 'dead')
+  const ms = await untilAllSee(others, victim.name, 'dead')
   await victim.home.start(victim.name, '--open')
-  await all(others, victim.name, 'healthy')
+  await untilAllSee(others, victim.name, 'healthy')
   return ms
 }
 
@@ -90,7 +90,7 @@ await bench(async (scope) => {
   ensureBuilt()
   const names = Array.from({ length: count }, (_, at) => `n${at}`)
   const machines = await start(scope, names)
-  for (const name of names) await all(machines, name, 'healthy')
+  for (const name of names) await untilAllSee(machines, name, 'healthy')
   progress(`a quiet swarm of ${count}, for ${seconds} s`)
   await sleep(SETTLE_MS)
   const before = machines.map(counters)
@@ -113,14 +113,14 @@ await bench(async (scope) => {
   }
   printFigures(
     'Health of the members',
-    `${count} nodes, each on a host of its own (network namespaces). From the signal to the moment at which the last of the others says \`dead\`, asked every ${LOOK_MS} ms.`,
+    `${count} nodes, each in its own network namespace. Time from the signal until all others list the node as \`dead\`, polled every ${POLL_MS} ms.`,
     [{ what: 'kill -9 until dead for all', unit: 'ms', samples: times, aim: 500 }],
   )
   const mean = (values: readonly number[]): number => values.reduce((sum, one) => sum + one, 0) / values.length
   printSection({
     title: 'A quiet swarm',
-    about: `Sent per node and second, over ${seconds} s, nothing being asked or shared. TCP: segments, acknowledgements included.`,
-    header: ['figure', 'mean', 'most', 'aim'],
+    about: `Sent per node and second, over ${seconds} s, without requests. TCP: segments, acknowledgements included.`,
+    header: ['figure', 'mean', 'max', 'aim'],
     rows: [
       ['TCP segments', digits(mean(rate('tcp'))), digits(Math.max(...rate('tcp'))), '≤ 4'],
       ['packets, beacon and mDNS included', digits(mean(rate('all'))), digits(Math.max(...rate('all'))), ''],

@@ -2,22 +2,18 @@
  * Measures one node with many items: `node bench/large.ts [--items 100000]`. A million take half an hour and 3 GB of
  * disk. Linux.
  */
-import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import autocannon from 'autocannon'
 import type { Status } from '../test/support/cli.ts'
 import { Client, ensureBuilt, errorAt, fixAt, loopbackHome, socketOf } from './nodes.ts'
-import { bench, digits, option, printSection, progress, timed } from './support.ts'
+import { bench, digits, option, printSection, progress, residentMiB, timed } from './support.ts'
 
 const items = option('items', 100_000)
 const BATCH = 5_000
 const REST_MS = 20_000
 const QUESTIONS = 2_000
 
-const residentMiB = (pid: number): number =>
-  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
-
-/** Known errors, scattered over all items, asked one after the other. */
+/** Asks for known errors, scattered over all items, one after the other. Returns the latency as text. */
 async function ask(socketPath: string): Promise<string> {
   const requests = Array.from({ length: QUESTIONS }, (_, at) => ({
     method: 'POST' as const,

@@ -4,7 +4,6 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -12,16 +11,13 @@ import { WebSocket } from 'ws'
 import type { Status } from '../test/support/cli.ts'
 import type { Scope } from '../test/support/scope.ts'
 import { Client, ensureBuilt, loopbackHome, socketOf } from './nodes.ts'
-import { bench, option, printFigures, progress } from './support.ts'
+import { bench, option, printFigures, progress, residentMiB } from './support.ts'
 
 const clients = option('clients', 1_000)
 const events = option('events', 20)
 /** Live connections that one key may have. */
 const PER_KEY = 64
 const SETTLE_MS = 3_000
-
-const residentMiB = (pid: number | undefined): number =>
-  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 interface Round {
   /** Time from the event, by the server's clock, to the last client. */
@@ -31,7 +27,7 @@ interface Round {
   readonly bytes: number
 }
 
-/** Rejects with the text of a refusal. */
+/** Waits until the socket is open. Rejects with the server's answer if it is refused. */
 async function opened(socket: WebSocket): Promise<void> {
   const refused = once(socket, 'unexpected-response').then(async ([, response]: IncomingMessage[]) => {
     const chunks = await response?.toArray()
@@ -41,9 +37,9 @@ async function opened(socket: WebSocket): Promise<void> {
 }
 
 /** All clients run in this process, so that their work does not count for the server. */
-class Crowd {
+class Subscribers {
   readonly #sockets: WebSocket[] = []
-  #heard = 0
+  #received = 0
   #all = Promise.withResolvers<Buffer>()
 
   async open(count: number, connect: (at: number) => WebSocket, hello?: string): Promise<void> {
@@ -65,19 +61,19 @@ class Crowd {
         if (isReady) ready.resolve()
         return
       }
-      this.#heard += 1
-      if (this.#heard === this.#sockets.length) this.#all.resolve(frame)
+      this.#received += 1
+      if (this.#received === this.#sockets.length) this.#all.resolve(frame)
     })
     if (hello === undefined) return
     socket.send(hello)
     await ready.promise
   }
 
-  async round(say: () => unknown): Promise<Round> {
-    this.#heard = 0
+  async round(emit: () => unknown): Promise<Round> {
+    this.#received = 0
     this.#all = Promise.withResolvers()
     const began = Date.now()
-    await say()
+    await emit()
     const frame = await this.#all.promise
     const now = Date.now()
     const { at } = JSON.parse(frame.toString()) as { at: number }
@@ -94,18 +90,23 @@ interface Measured {
   readonly rounds: readonly Round[]
 }
 
-async function measured(pid: number, crowd: Crowd, open: () => Promise<void>, say: () => unknown): Promise<Measured> {
+async function measured(
+  pid: number,
+  subscribers: Subscribers,
+  open: () => Promise<void>,
+  emit: () => unknown,
+): Promise<Measured> {
   await sleep(SETTLE_MS)
   const before = residentMiB(pid)
   await open()
   const rounds: Round[] = []
   for (let at = 0; at < events; at++) {
-    rounds.push(await crowd.round(say))
+    rounds.push(await subscribers.round(emit))
     await sleep(50)
   }
   await sleep(SETTLE_MS)
   const addedMiB = residentMiB(pid) - before
-  crowd.close()
+  subscribers.close()
   return { addedMiB, rounds }
 }
 
@@ -119,28 +120,28 @@ async function node(scope: Scope): Promise<Measured> {
     const made = await owner.json<{ key: string }>('POST', '/v1/keys', { name: `bench ${at}`, scopes: ['admin'] })
     keys.push(made.key)
   }
-  const crowd = new Crowd()
+  const subscribers = new Subscribers()
   const address = `${api.url.replace('http', 'ws')}/v1/live`
   const open = (): Promise<void> =>
-    crowd.open(
+    subscribers.open(
       clients,
       (at) => new WebSocket(address, { headers: { 'x-api-key': keys[Math.floor(at / PER_KEY)] ?? '' } }),
       '{"subscribe":["events"]}',
     )
   let made = 0
   // An entry of the audit log is an event for administrators: written, synced and sent.
-  const say = (): Promise<unknown> =>
+  const emit = (): Promise<unknown> =>
     owner.json('POST', '/v1/keys', { name: `event ${++made} ${'x'.repeat(40)}`, scopes: ['read'] })
-  return measured(self.pid, crowd, open, say)
+  return measured(self.pid, subscribers, open, emit)
 }
 
 async function anchor(scope: Scope, bytes: number): Promise<Measured> {
   const child: ChildProcess = fork(join(import.meta.dirname, 'live-anchor.ts'))
   scope.after(() => child.kill())
   const [port] = (await once(child, 'message')) as [number]
-  const crowd = new Crowd()
-  const open = (): Promise<void> => crowd.open(clients, () => new WebSocket(`ws://127.0.0.1:${port}`))
-  return measured(child.pid ?? 0, crowd, open, () => child.send('x'.repeat(Math.max(0, bytes - 35))))
+  const subscribers = new Subscribers()
+  const open = (): Promise<void> => subscribers.open(clients, () => new WebSocket(`ws://127.0.0.1:${port}`))
+  return measured(child.pid ?? 0, subscribers, open, () => child.send('x'.repeat(Math.max(0, bytes - 35))))
 }
 
 await bench(async (scope) => {
@@ -153,13 +154,13 @@ await bench(async (scope) => {
   const scale = clients / 1_000
   printFigures(
     `${clients} live connections`,
-    `WebSockets of \`/v1/live\` over 127.0.0.1, each with the topic events, all in one other process that reads them. One event: an administrator makes a key over the owner's socket; counted from the moment the event carries to the last client that has it, and from the request on (with the audit log's sync). The anchor is a server of \`ws\` alone, in a process of its own, that sends as many bytes (${ours.rounds[0]?.bytes}) to as many clients.`,
+    `WebSockets of \`/v1/live\` over 127.0.0.1, each with the topic events, all in one other process that reads them. Each event is the creation of a key over the unix socket. It is timed until the last client has it: from the event's timestamp, and from the request (which includes syncing the audit log). Anchor: a bare \`ws\` server in its own process that sends as many bytes (${ours.rounds[0]?.bytes}) to as many clients.`,
     [
       { what: 'memory added', unit: 'MiB', samples: [ours.addedMiB], anchor: [bare.addedMiB], aim: 100 * scale },
       { what: 'the same, ws alone', unit: 'MiB', samples: [bare.addedMiB] },
-      { what: 'one event at all', unit: 'ms', samples: times(ours), anchor: times(bare), aim: 250 },
-      { what: 'the same, from the request on', unit: 'ms', samples: ours.rounds.map(({ wholeMs }) => wholeMs) },
-      { what: 'one event at all, ws alone', unit: 'ms', samples: times(bare) },
+      { what: 'an event reaches all clients', unit: 'ms', samples: times(ours), anchor: times(bare), aim: 250 },
+      { what: 'the same, from the request', unit: 'ms', samples: ours.rounds.map(({ wholeMs }) => wholeMs) },
+      { what: 'an event reaches all clients, ws alone', unit: 'ms', samples: times(bare) },
     ],
   )
 })

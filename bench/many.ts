@@ -13,14 +13,14 @@ import { bench, digits, option, printSection, progress } from './support.ts'
 
 const machines = option('machines', 20)
 const AT_REST_S = 20
-/** Few nodes start at once, because twenty starts would look like failures. */
+/** Nodes that start at once; twenty would overload the machine and look like failures. */
 const STARTS = 4
 /** Time until the first announcements and the exchange of addresses are over. */
 const SETTLE_MS = 30_000
 const ITEMS = 5_000
 /** Fixes that are shared one after the other. The first is slower, because each node compiles its code for it. */
 const FIXES = 6
-/** Questions of one node, one after the other, for which it asks the others who works on the error. */
+/** Unknown errors that one node is asked about; for each it asks all others whether they work on it. */
 const UNKNOWN = 200
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
@@ -97,12 +97,12 @@ await bench(async (scope) => {
   progress('the leader is killed while all are asked')
   const leader = await leaderAmong(nodes)
   if (!leader) throw new Error('no leader')
-  const rests = nodes.filter((node) => node !== leader)
-  const asker = rests.includes(first) ? first : second
+  const survivors = nodes.filter((node) => node !== leader)
+  const asker = survivors.includes(first) ? first : second
   // The first question of a process compiles its code, which busy nodes have done long before.
-  for (const { api } of rests) await api.ask({ method: 'POST', path: '/v1/resolve', body: { error } })
+  for (const { api } of survivors) await api.ask({ method: 'POST', path: '/v1/resolve', body: { error } })
   const over = new AbortController()
-  const busy = rests.map(async ({ api }) => {
+  const busy = survivors.map(async ({ api }) => {
     while (!over.signal.aborted)
       await api.ask({ method: 'POST', path: '/v1/resolve', body: { error } }).catch(() => sleep(10))
   })
@@ -133,7 +133,7 @@ await bench(async (scope) => {
       ['processor per item and node, with the index', `${digits(perItem)} ms`, '≤ 0.5 ms'],
       ['elections meanwhile', String(importTerms), '0'],
       ['leader killed, all nodes busy → next setting', `${digits(failoverMs)} ms`, '≤ 1000 ms'],
-      ['terms that took', String(terms), '≤ 2'],
+      ['terms of that election', String(terms), '≤ 2'],
     ],
   })
 })

@@ -38,8 +38,8 @@ const numbered = (name: string, at: number): Draft =>
   ).value
 
 async function storing(scope: Scope): Promise<void> {
-  const lack = whyNoPostgres()
-  if (lack !== undefined) return progress(`storing is left out: ${lack}`)
+  const why = whyNoPostgres()
+  if (why !== undefined) return progress(`storing is left out: ${why}`)
   const server = await Postgres.start(scope)
   const store = await openMemoryStore({ url: server.url('postgres'), file: '' })
   scope.after(() => store.close())
@@ -146,7 +146,7 @@ async function nearest(scope: Scope): Promise<void> {
   }
   printFigures(
     `The nearest 10 of ${memories} memories, in process`,
-    `SQLite, ${DIMENSIONS} dimensions, whole memories in the answer, asked from another thread. The anchor is a plain scan of all vectors in memory. Filled in ${digits(filling / 1000)} s; the first question, which reads the signs, took ${digits(first)} ms.`,
+    `SQLite, ${DIMENSIONS} dimensions, whole memories in the answer, asked from another thread. The anchor is a plain scan of all vectors in memory. Filled in ${digits(filling / 1000)} s; the first question, which loads the sign-bit index, took ${digits(first)} ms.`,
     [
       { what: 'plain scan', unit: 'ms', samples: samples.scan, anchor: samples.scan },
       { what: 'search', unit: 'ms', samples: samples.find, anchor: samples.scan, aim: 3 },

@@ -1,22 +1,18 @@
 /** Measures the resident memory of long-running processes: `node bench/memory.ts [--rounds 2]`. Linux. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LAUNCHER, type Home, type Status } from '../test/support/cli.ts'
 import type { Scope } from '../test/support/scope.ts'
 import { Client, ensureBuilt, errorAt, fill, type Machine, machines, socketOf } from './nodes.ts'
-import { bench, option, printFigures, progress } from './support.ts'
+import { bench, option, printFigures, progress, residentMiB } from './support.ts'
 
 const rounds = option('rounds', 2)
 /** Nodes that run at the same time, each with its own swarm. */
 const SIDE_BY_SIDE = 3
 const IDLE_MS = 10_000
 const BRIDGE_IDLE_MS = 1_000
-
-const residentMiB = (pid: number | undefined): number =>
-  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 /** Calls of an agent: the handshake, then one tool call. */
 const DIALOGUE: readonly object[] = [
@@ -42,7 +38,7 @@ async function bridge(home: Home): Promise<number> {
     await sleep(BRIDGE_IDLE_MS)
     return residentMiB(child.pid)
   } finally {
-    await ended(child)
+    await terminate(child)
   }
 }
 
@@ -50,11 +46,11 @@ async function bare(): Promise<number> {
   const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'])
   await sleep(BRIDGE_IDLE_MS)
   const mib = residentMiB(child.pid)
-  await ended(child)
+  await terminate(child)
   return mib
 }
 
-async function ended(child: ChildProcess): Promise<void> {
+async function terminate(child: ChildProcess): Promise<void> {
   const exit = once(child, 'exit')
   child.kill('SIGTERM')
   await exit
@@ -68,7 +64,7 @@ interface Samples {
   readonly asked: number[]
 }
 
-async function life(scope: Scope, machine: Machine, into: Samples): Promise<void> {
+async function measureNode(scope: Scope, machine: Machine, into: Samples): Promise<void> {
   const home = machine.home()
   await home.start('alpha')
   await sleep(IDLE_MS)
@@ -91,7 +87,7 @@ await bench(async (scope) => {
   const into: Samples = { bare: [], idle: [], filled: [], bridge: [], asked: [] }
   for (let round = 0; round < rounds; round++) {
     progress(`memory, round ${round + 1} of ${rounds}`)
-    await Promise.all(Array.from({ length: SIDE_BY_SIDE }, () => life(scope, machine, into)))
+    await Promise.all(Array.from({ length: SIDE_BY_SIDE }, () => measureNode(scope, machine, into)))
   }
   const figure = (what: string, samples: readonly number[], aim?: number): Parameters<typeof printFigures>[2][0] => ({
     what,

@@ -1,6 +1,6 @@
 /*
- * Nodes to measure: built, on loopback or in separate network namespaces, filled with items, and asked over their
- * socket.
+ * Helpers that build the program, start nodes on loopback or in network namespaces, fill them with items, and call their
+ * API.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,7 +13,7 @@ import { openNetwork, whyNoNetwork } from '../test/support/netns.ts'
 import type { Scope } from '../test/support/scope.ts'
 
 export const PROJECT = join(import.meta.dirname, '..')
-/** Limits nodes to the loopback interface and the registry of this user's nodes. No flags do that, only a file. */
+/** Limits nodes to the loopback interface and the registry of this user's nodes. `swarm.hosts` has no flag. */
 const LOOPBACK = 'swarm: { hosts: [127.0.0.1] }\ndiscovery: { beacon: false, mdns: false }\n'
 
 /** Builds dist/ when the launcher would run the sources, because users run the bundle. */
@@ -29,7 +29,7 @@ export function ensureBuilt(): void {
 
 /** A place for nodes: a network namespace, or loopback alone. */
 export interface Machine {
-  /** Command that runs another one there. */
+  /** Command prefix that runs a program there. */
   readonly on: readonly string[]
   home(): Home
 }

@@ -18,8 +18,8 @@ const AIM_US = 50
 
 const micros = (value: number): string => `${value.toFixed(value < 10 ? 2 : 0)} µs`
 
-/** As many personalities and choices as a swarm may have, and a caller whose first two choices do not exist. */
-async function fullHouse(): Promise<Personalities> {
+/** Sets up the worst case: as many personalities and choices as allowed, and a caller whose first two choices are deleted. */
+async function worstCase(): Promise<Personalities> {
   const { parts, send } = realGateway({ behind: { personality: { speaks: true, voice: 'terse' } } })
   const done = async (method: 'POST' | 'PUT' | 'DELETE', url: string, body?: object): Promise<void> => {
     const { payload, statusCode } = await send(method, url, body)
@@ -36,7 +36,7 @@ async function fullHouse(): Promise<Personalities> {
 }
 
 await bench(async (scope) => {
-  const speech = await fullHouse()
+  const speech = await worstCase()
   const from = { agent: 'quill', project: 'git@github.com:acme/shop.git' }
   const body = { schema: 1, fixes: [], more: 0 }
   const each: number[] = []
@@ -82,8 +82,8 @@ await bench(async (scope) => {
   }
   const anchor = median(times[0] ?? [])
   printSection({
-    title: 'A voice beside an answer',
-    about: `In process: ${calls.toLocaleString('en')} times the sentence beside an answer, with 29 own voices, 34 choices, and an asker whose first two choices lead nowhere; ${BATCH} calls are timed together. Over the socket: POST /v1/resolve, ${asks.toLocaleString('en')} known errors asked of three nodes of one swarm by turns, ${ITEMS} items; the first two have the module off, and differ by noise alone. Aim: at most ${AIM_US} µs.`,
+    title: 'Cost of a personality',
+    about: `In process: ${calls.toLocaleString('en')} times the sentence for an answer, with 29 custom personalities, 34 choices, and a caller whose first two choices are deleted; ${BATCH} calls are timed together. Over the socket: POST /v1/resolve, ${asks.toLocaleString('en')} known errors asked of three nodes of one swarm by turns, ${ITEMS} items; the first two have the module off, and differ by noise alone. Aim: at most ${AIM_US} µs.`,
     header: ['what', 'p50', 'p99', 'adds (p50)'],
     rows: [
       ['in process', micros(median(each)), micros(quantile(each, 0.99)), micros(median(each))],

@@ -68,9 +68,9 @@ for (const [store, ask] of Object.entries(STORES))
     const share = (all: typeof rows, fits: (row: (typeof rows)[number]) => boolean): string =>
       `${all.filter(fits).length} of ${all.length}`
     console.log(
-      `${store}, ${half}: right fix first ${share(some, ({ place }) => place === 0)}, among three ${share(some, ({ place }) => place >= 0)}, silence ${share(none, ({ found }) => found.length === 0)}`,
+      `${store}, ${half}: right fix first ${share(some, ({ place }) => place === 0)}, among three ${share(some, ({ place }) => place >= 0)}, rightly no answer ${share(none, ({ found }) => found.length === 0)}`,
     )
-    // The other half must stay unread to mean anything.
+    // Misses of the held-out half are never shown, so that they cannot influence tuning.
     if (half === 'tune' && process.argv.includes('--wrong'))
       for (const { fixes, found, place, question } of rows)
         if (fixes.length > 0 ? place !== 0 : found.length > 0)

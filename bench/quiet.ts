@@ -10,11 +10,11 @@ import { until } from '../test/support/cli.ts'
 import { agreement, type HostNode, hostSwarm, votersOf } from '../test/support/host-swarm.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
 import { ensureBuilt } from './nodes.ts'
-import { bench, digits, option, printSection, progress } from './support.ts'
+import { bench, digits, option, printSection, progress, residentMiB } from './support.ts'
 
 const seconds = option('seconds', 30)
 const VOTERS = 3
-/** Time until the first announcements, the exchange of addresses and gossip's memory are over. */
+/** Time until the first announcements, the exchange of addresses and gossip about them are over. */
 const SETTLE_MS = 20_000
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
@@ -45,9 +45,6 @@ function countsOf({ home, pid }: HostNode): Counts {
     cpuMs: (Number(stat[11]) + Number(stat[12])) * TICK_MS,
   }
 }
-
-const residentMiB = ({ pid }: HostNode): number =>
-  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 /** Returns the heap and buffers of coordination and membership alone; see `added.ts`. */
 function added(): number {
@@ -97,13 +94,17 @@ await bench(async (scope) => {
   printSection({
     title: 'Three voters and a worker at rest',
     about:
-      `Three voters and a worker, each on a host of its own (network namespaces), nothing being asked or shared; sent per second, over ${seconds} s. TCP: segments, acknowledgements included; packets: all of the interface, with beacon and mDNS. The processor's time is of one core. Aims: a worker 4 packets, the three voters together 60, a voter 1 %.\n\n` +
-      `Coordination and membership add ${digits(added())} MiB to a process that has loaded what the rest needs: their code, a log and state of a thousand commands, heap and buffers after a collection (aim: 8 MiB).`,
+      `Three voters and a worker, each in its own network namespace, without requests; sent per second, over ${seconds} s. TCP: segments, acknowledgements included; packets: all of the interface, with beacon and mDNS. Processor: share of one core. Aims: a worker 4 packets, the three voters together 60, a voter 1 %.\n\n` +
+      `Coordination and membership add ${digits(added())} MiB of heap and buffers after garbage collection: their code, and the log and state of a thousand commands (aim: 8 MiB).`,
     header: ['node', 'TCP segments', 'packets', 'bytes', 'processor', 'resident'],
     rows: [
       ...nodes.map((node, at) => {
         const what = replies[at]?.state === 'leader' ? 'leader' : at < VOTERS ? 'voter' : 'worker'
-        return row(what, rates[at] ?? { tcp: 0, packets: 0, bytes: 0, cpu: 0 }, `${digits(residentMiB(node))} MiB`)
+        return row(
+          what,
+          rates[at] ?? { tcp: 0, packets: 0, bytes: 0, cpu: 0 },
+          `${digits(residentMiB(node.pid))} MiB`,
+        )
       }),
       row('three voters', { tcp: sum('tcp'), packets: sum('packets'), bytes: sum('bytes'), cpu: sum('cpu') }, ''),
     ],

@@ -1,6 +1,6 @@
 /*
  * Measures the log of a Raft member: `node bench/raft-log.ts [--rounds 20] [--here]`. Each figure alternates with a
- * bare write and fdatasync of the same bytes.
+ * bare write and fdatasync of the same bytes. `--here` writes into the current folder instead of the temporary one.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
@@ -102,7 +102,7 @@ await bench(async (scope) => {
 
   printSection({
     title: 'The log of a Raft member',
-    about: `Entries of ${data.length} characters, a snapshot of 100 kB after each of ${rounds} rounds. While ${TOGETHER} wrote at a time the event loop was late by ${ms(lateMax)} ms at most, 1 ms of it the measure's own. Opening the log took ${ms(recovery)} ms.`,
+    about: `Entries of ${data.length} characters, a snapshot of 100 kB after each of ${rounds} rounds. With ${TOGETHER} writes at a time the longest event loop delay was ${ms(lateMax)} ms, including the monitor's resolution of 1 ms. Opening the log took ${ms(recovery)} ms.`,
     header: ['', 'writes', 'writes/s', 'p50 ms', 'p99 ms', 'max ms'],
     rows: [
       row('bare write + fdatasync', samples.bare.length, samples.bare, totals.bare),

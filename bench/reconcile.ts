@@ -18,12 +18,13 @@ import { compareByRanges, RangeSet } from './reconcile/ranges.ts'
 import { bench, digits, option, printSection, progress, quantile } from './support.ts'
 
 const items = option('items', 1_000_000)
-const DIFFERENCES = [0, 1, 10, 30, 100, 1000, 10_000, 50_000]
+/** Up to a tenth of the set: with many more differences a node fetches a snapshot instead. */
+const DIFFERENCES = [0, 1, 10, 30, 100, 1000, 10_000, 50_000].filter((count) => count <= items / 10)
 /** Bytes of a page. */
 const PAGE = PAGE_ELEMENTS_MAX * ELEMENT_BYTES
 /** Bytes sent per byte of differences, median. */
 const AIM_RATIO = 1.6
-const FLIGHT_BYTES = 1740
+const FIRST_ROUND_BYTES = 1740
 const EQUAL_BYTES = 64
 
 /** Sorted hashes, and the start of each bucket. */
@@ -92,7 +93,7 @@ class Node implements Side {
 
   page(bucket: number, after: Elements | undefined): ElementPage {
     const all = mergedBy(ELEMENT_BYTES, this.#common.bucket(bucket), this.#own.bucket(bucket))
-    const from = after === undefined ? 0 : placeBehind(all, after)
+    const from = after === undefined ? 0 : offsetAfter(all, after)
     return { elements: all.slice(from, from + PAGE), more: all.length > from + PAGE }
   }
 
@@ -121,7 +122,7 @@ function mergedBy(size: number, a: Uint8Array, b: Uint8Array): Uint8Array {
   return out
 }
 
-function placeBehind(list: Uint8Array, after: Elements): number {
+function offsetAfter(list: Uint8Array, after: Elements): number {
   const view = Buffer.from(list.buffer, list.byteOffset, list.length)
   let at = 0
   while (at < list.length && view.compare(after, 0, ELEMENT_BYTES, at, at + ELEMENT_BYTES) <= 0) at += ELEMENT_BYTES
@@ -130,6 +131,7 @@ function placeBehind(list: Uint8Array, after: Elements): number {
 
 interface Cost {
   readonly bytes: number
+  /** Round trips. */
   readonly flights: number
   readonly cpuMs: number
 }
@@ -177,7 +179,7 @@ function aimOf(difference: number, costs: readonly Cost[]): readonly [aim: strin
     difference === 0
       ? [EQUAL_BYTES, `≤ ${EQUAL_BYTES} B`]
       : difference <= 30
-        ? [FLIGHT_BYTES, '≤ 1.7 KiB']
+        ? [FIRST_ROUND_BYTES, '≤ 1.7 KiB']
         : [AIM_RATIO * difference * HASH_BYTES, `≤ ${AIM_RATIO} × d·32 B`]
   if (difference > 10_000) return ['', '']
   return [text, quantile(bytesOf(costs), 0.5) <= aim ? 'yes' : 'no']
@@ -235,11 +237,11 @@ function share(random: Random, difference: number, both: boolean): readonly [min
 await bench(async () => {
   progress(`${whole(items)} hashes`)
   const common = new Ordered(hashes(seededRandom(1), items))
-  const room = process.memoryUsage().arrayBuffers
+  const buffersBefore = process.memoryUsage().arrayBuffers
   const cpu = process.cpuUsage()
   const mine = new Node(common)
   const upkeep = (process.cpuUsage(cpu).user / items).toFixed(2)
-  const kibibytes = (process.memoryUsage().arrayBuffers - room) / 1024
+  const kibibytes = (process.memoryUsage().arrayBuffers - buffersBefore) / 1024
   const theirs = new Node(common)
   const rows: (readonly string[])[] = []
   for (const difference of DIFFERENCES)
@@ -257,19 +259,19 @@ await bench(async () => {
       rows.push(row(difference, difference === 0 ? '' : both ? 'two' : 'one', costs, anchors))
     }
   printSection({
-    title: 'Finding what two sets differ in',
-    about: `Two sets of ${whole(items)} hashes that are equal but for d of them, scattered; in one set only, or half of d in each. All frames of both ways are counted as they are on the wire (JSON), until one side knows both lists; a flight is a question with its answer. Equal sets send nothing but the digest in a heartbeat. Minimum / median / maximum over seeds; the processor's time is of both sides together. Anchor: range-based reconciliation, ranges split in 16, fingerprints of 16 bytes, lists of at most 32 ids of 32 bytes, in its binary form, its sums made beforehand; the median of three. What a node keeps for it: ${digits(kibibytes)} KiB (aim: 1 MB) and ${upkeep} µs of processor time per write.`,
+    title: 'Set reconciliation',
+    about: `Two sets of ${whole(items)} hashes that differ in d random ones: all in one set, or half in each. The frames of both directions are counted as sent (JSON), until one side knows all differences. Equal sets send nothing but the digest in a heartbeat. Minimum / median / maximum over seeds; processor time is the sum of both sides. Anchor: range-based reconciliation, ranges split in 16, fingerprints of 16 bytes, lists of at most 32 ids of 32 bytes, in its binary form, its sums made beforehand; the median of three. Cost for a node: ${digits(kibibytes)} KiB (aim: 1 MB) and ${upkeep} µs of processor time per write.`,
     header: [
       'd',
       'sides',
       'runs',
       'bytes',
       '× d·32 B',
-      'flights',
+      'round trips',
       'CPU ms',
       'by ranges: bytes',
       '× d·32 B',
-      'flights',
+      'round trips',
       'CPU ms',
       'fewer bytes, ×',
       'aim',

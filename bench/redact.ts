@@ -19,7 +19,7 @@ const texts: Readonly<Record<string, string>> = {
   'a prefix again and again': fill('glpat-'),
   'a service again and again': fill('asana.'),
   'dots and dashes': fill('1.1.1...a-a-a'),
-  'hosts never ending': fill('a.b.internal'),
+  'an endless host name': fill('a.b.internal'),
 }
 for (const [name, text] of Object.entries(texts)) {
   redact(text)

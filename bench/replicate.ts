@@ -52,12 +52,12 @@ await bench(async (scope) => {
     ...(aim === undefined ? {} : { aim }),
   })
   printFigures(
-    'A write on its way to another node',
-    `${writes} writes at one node, one every ${every} ms, loopback. The other node counts an item once it is on its disk, and is asked for the count as often as it answers: the asking itself stands beside. Anchor: 4 KiB written to a file on the same disk and synced, between the writes.`,
+    'Replication of one write',
+    `${writes} writes at one node, one every ${every} ms, loopback. The other node counts an item once it is on its disk, and is polled for that count without a pause; the second row is the time of one poll. Anchor: 4 KiB written to a file on the same disk and synced, between the writes.`,
     [
-      figure('sent to durable at the other node', durable, 2.5),
-      figure('the other node asked for its count', asked),
-      figure('sent to kept and findable at the first', kept),
+      figure('sent → on the disk of the other node', durable, 2.5),
+      figure('one poll of the other node', asked),
+      figure('sent → stored and findable at the first node', kept),
     ],
   )
   await home.cli(['stop', '--all'])

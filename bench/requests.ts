@@ -1,5 +1,5 @@
 /**
- * Durable requests while nodes are killed: `node bench/requests.ts [--requests 10000] [--clients 48] [--every 4000]`.
+ * Checks durable requests under kills: `node bench/requests.ts [--requests 10000] [--clients 48] [--every 4000]`.
  * There are four nodes. At each interval one of three roles is drawn (the gateway that most clients use, a worker,
  * the leader), and its node is killed with kill -9 and started again. Each client posts under its own key, tries
  * another node when one does not answer, and asks any node until it has the answer. At the end every node is asked
@@ -15,7 +15,7 @@ const requests = option('requests', 10_000)
 const clients = option('clients', 48)
 const everyMs = option('every', 4_000)
 const NODES = ['gate', 'one', 'two', 'three'] as const
-const PATIENCE_MS = 180_000
+const TIMEOUT_MS = 180_000
 const ROLES = ['gateway', 'worker', 'leader'] as const
 
 await bench(async (scope) => {
@@ -67,7 +67,7 @@ await bench(async (scope) => {
       )
       if (view === undefined) continue
       ids.push(view.id)
-      const answer = await answered(() => all, view.id, PATIENCE_MS)
+      const answer = await answered(() => all, view.id, TIMEOUT_MS)
       if (answer === undefined) lost.push(view.id)
       else seen.set(view.id, answer)
       waits.push(performance.now() - began)
@@ -103,7 +103,7 @@ await bench(async (scope) => {
     [
       `requests ${requests}, clients ${clients}, a kill -9 every ${everyMs} ms: ${JSON.stringify(kills)}`,
       `accepted ${ids.length} (${new Set(ids).size} different), answered ${seen.size}, of those failed ${failed.length}, answered twice ${twice}, lost ${lost.length}`,
-      `taken over ${epochs}; ${seconds.toFixed(0)} s, ${(requests / seconds).toFixed(0)} a second; from asking to the answer p50 ${at(0.5)}, p99 ${at(0.99)}, most ${at(1)}`,
+      `taken over ${epochs}; ${seconds.toFixed(0)} s, ${(requests / seconds).toFixed(0)} a second; from asking to the answer p50 ${at(0.5)}, p99 ${at(0.99)}, max ${at(1)}`,
       '',
     ].join('\n'),
   )

@@ -1,4 +1,4 @@
-/** Measures reading: a 5 MB log, and inputs made to be slow. `node bench/resolve-speed.ts`. */
+/** Measures parsing and redaction of a 5 MB log and of worst-case inputs: `node bench/resolve-speed.ts`. */
 import { redact } from '../src/safety/index.ts'
 import { understand } from '../src/resolve/index.ts'
 

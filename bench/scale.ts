@@ -1,7 +1,7 @@
 /**
- * What a node of a large swarm sends: production engines on simulated time, all connected to each other.
- * `node bench/scale.ts [--nodes 100]`. Simulated are the network, disks and clocks, so the processor of this computer changes no
- * count. Cost of the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it.
+ * Counts what the nodes of a large swarm send: `node bench/scale.ts [--nodes 100]`. Production engines, all connected to
+ * each other, run with a simulated network, disks and clocks, so the counts do not depend on this computer. The cost of
+ * the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it.
  */
 import { simulate, type World } from '../src/simulation/index.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'

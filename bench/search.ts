@@ -190,8 +190,8 @@ await bench(async (scope) => {
   add('list: one day, 20', await measure(browse([['day:2025-11-13']])), false)
   add('list: a word and a kind, best first, 20', await measure(browse([['kind:note']], ['w700'])), false)
   printSection({
-    title: `Finding, ${documents.toLocaleString('en')} documents`,
-    about: `Items of about 1 KB (four notes to a fix), ${digits(statSync(file).size / documents)} bytes of index each; indexed ${perSecond.toFixed(0)} per second of waiting for the index, at ${cpu.toFixed(0)} µs of processor time each. One question after the other, ${queries} of each kind, through the index's own thread. First: how often the item that the words were taken from came first.`,
+    title: `Search, ${documents.toLocaleString('en')} documents`,
+    about: `Items of about 1 KB (four notes for each fix), ${digits(statSync(file).size / documents)} bytes of index each; indexed ${perSecond.toFixed(0)} per second of waiting for the index, at ${cpu.toFixed(0)} µs of processor time each. One question after the other, ${queries} of each kind, through the index's own thread. Right one first: how often the item that the words were taken from ranked first.`,
     header: ['question', 'p50 ms', 'p99 ms', 'right one first'],
     rows,
   })

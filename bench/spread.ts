@@ -16,9 +16,9 @@ import { bench, type Figure, option, printFigures, progress, timed } from './sup
 const rounds = option('rounds', 9)
 const shares = option('shares', 100)
 const ITEMS = [1, 1_000]
-const LOOK_MS = 10
-/** B's index has to take in the fix and answers these questions too: asking more often would slow it down. */
-const SHARE_LOOK_MS = 4
+const POLL_MS = 10
+/** Polling more often would slow down B's index, which adds the fix and answers these questions too. */
+const SHARE_POLL_MS = 4
 const ARRIVAL_MS_MAX = 60_000
 const AIM_MS = 2_000
 
@@ -36,7 +36,13 @@ interface Arrival {
 
 const flags = (machine: Machine, apart: boolean): string[] => (apart && machine.on.length > 0 ? ['--open'] : [])
 
-/** A has the items already. B is new. */
+/** Returns whether a request failed because the node is starting. A new node starts again when it has joined a swarm. */
+function isStarting(error: unknown): boolean {
+  const { code = '', message } = error as NodeJS.ErrnoException
+  return ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code) || message.includes('SWARM_STOPPING')
+}
+
+/** Starts a new node B beside A, which has the items, and returns the times of its steps. */
 async function arrival(scope: Scope, home: Home, name: string, more: string[], items: number): Promise<Arrival> {
   const start = performance.now()
   const since = (): number => performance.now() - start
@@ -58,13 +64,13 @@ async function arrival(scope: Scope, home: Home, name: string, more: string[], i
       }
       return await resolves(client, items - 1)
     } catch (error) {
-      if (['ENOENT', 'ECONNREFUSED'].includes((error as NodeJS.ErrnoException).code ?? '')) return false
+      if (isStarting(error)) return false
       throw error
     }
   }
-  while (!(await look())) await sleep(LOOK_MS)
+  while (!(await look())) await sleep(POLL_MS)
   const answered = since()
-  await until('B says what happened', () => started > 0 && found > 0)
+  await until('B prints that it started and found A', () => started > 0 && found > 0)
   client.close()
   const exit = once(child, 'exit')
   child.kill('SIGTERM')
@@ -104,12 +110,12 @@ async function arrivals(scope: Scope, title: string, [a, b]: readonly [Machine, 
       ...(aim ? { aim } : {}),
     })
     figures.push(
-      of('process to `started`', ({ started }) => started),
-      of('process to `found`', ({ found }) => found),
-      of('process to all items held', (one) => one.held),
-      of('process to the last one answered', ({ answered }) => answered),
-      of('`started` to all items held', (one) => Math.max(0, one.held - one.started), AIM_MS),
-      of('`started` to the last one answered', (one) => Math.max(0, one.answered - one.started), AIM_MS),
+      of('process start → `started`', ({ started }) => started),
+      of('process start → `found`', ({ found }) => found),
+      of('process start → all items held', (one) => one.held),
+      of('process start → the last one answered', ({ answered }) => answered),
+      of('`started` → all items held', (one) => Math.max(0, one.held - one.started), AIM_MS),
+      of('`started` → the last one answered', (one) => Math.max(0, one.answered - one.started), AIM_MS),
     )
   }
   await home.cli(['stop', '--all'])
@@ -131,7 +137,14 @@ async function latency(scope: Scope, title: string, [a, b]: readonly [Machine, M
   await there.start('beta', ...flags(b, apart))
   const one = new Client(scope, socketOf(here, 'alpha'))
   const other = new Client(scope, socketOf(there, 'beta'))
-  await until('they found each other', async () => (await other.json<Status>('GET', '/v1/status')).swarm.nodes === 2)
+  await until('they found each other', async () => {
+    try {
+      return (await other.json<Status>('GET', '/v1/status')).swarm.nodes === 2
+    } catch (error) {
+      if (isStarting(error)) return false
+      throw error
+    }
+  })
   await sleep(2_000)
   progress(`${title}: ${shares} shares`)
   const alive: number[] = []
@@ -145,7 +158,7 @@ async function latency(scope: Scope, title: string, [a, b]: readonly [Machine, M
     const share = one.json('POST', '/v1/items', fixAt(n)).then(() => kept.push(performance.now() - start))
     while (!(await resolves(other, n)))
       if (performance.now() - start > ARRIVAL_MS_MAX) throw new Error(`share ${n} never reached B`)
-      else await sleep(SHARE_LOOK_MS)
+      else await sleep(SHARE_POLL_MS)
     answered.push(performance.now() - start)
     await share
     await sleep(20)
@@ -161,8 +174,8 @@ async function latency(scope: Scope, title: string, [a, b]: readonly [Machine, M
   return [
     of('4 KiB written and synced', synced),
     of('GET /livez at A', alive),
-    of('share to kept and findable at A', kept),
-    of('share to answered by B', answered),
+    of('share → stored and findable at A', kept),
+    of('share → answered by B', answered),
   ]
 }
 
@@ -182,12 +195,12 @@ await bench(async (scope) => {
       : `Two machines: not measured, ${why}.`
   printFigures(
     'A node that has just started',
-    `A runs and holds the items; B is started, with empty folders, and looks for A by itself. Times are from the start of B's process, or from its line \`started\` where the figure says so; B's socket is asked every ${LOOK_MS} ms. ${where} Anchor: \`node -e 0\` in the same place.`,
+    `A runs and holds the items; B is started, with empty folders, and looks for A by itself. Times are from the start of B's process, or from its line \`started\` where the figure says so; B's socket is asked every ${POLL_MS} ms. ${where} Anchor: \`node -e 0\` in the same place.`,
     first,
   )
   printFigures(
     'A fix shared while both run',
-    `${shares} shares at A, one after the other; B is asked for each every ${SHARE_LOOK_MS} ms until it answers with it. Anchor: 4 KiB written to a file on the same disk and synced, between the shares. Each node syncs the fix once before it counts it as kept.`,
+    `${shares} shares at A, one after the other; B is asked for each every ${SHARE_POLL_MS} ms until it answers with it. Anchor: 4 KiB written to a file on the same disk and synced, between the shares. Each node syncs the fix once before it counts it as stored.`,
     steady,
   )
 })

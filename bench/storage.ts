@@ -1,4 +1,7 @@
-/* Measures storage: `node bench/storage.ts [documents...]`. Prints a table in which every line names its anchor. */
+/*
+ * Measures the two databases: `node bench/storage.ts [--here] [documents...]`. `--here` writes into the current folder
+ * instead of the temporary one.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -80,7 +83,7 @@ const texts = (n: number): string => wordsOf(seededRandom(n), 24, 50_000).join('
 
 const documentOf = (random: Random, n: number): SearchDocument => ({
   item: itemId(`d${n}`),
-  row: n,
+  row: n + 1,
   fingerprints: [`f1:exact:${n}`, `f1:template:${random.below(5000)}`, `f1:type:${random.below(20)}`],
   terms: {
     problem: texts(n),

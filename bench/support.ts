@@ -1,11 +1,13 @@
-/* Parts of every bench: closing everything at the end, samples, and Markdown tables on standard output. */
+/* Helpers of all benches: cleanup, options, statistics, and Markdown tables on standard output. */
+import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
+import { oneOf, wholeNumber } from '../scripts/options.ts'
 import type { Scope } from '../test/support/scope.ts'
 
 /** Runs a bench. Closes what it opened in reverse order, also when it fails or is interrupted. */
 export async function bench(run: (scope: Scope) => Promise<void>): Promise<void> {
   const stack = new AsyncDisposableStack()
-  // Closing makes open calls fail, and those failures must wait for the same end.
+  // An interrupt makes pending calls fail; the `finally` below must then wait for the cleanup that has already begun.
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => (closing ??= stack.disposeAsync())
   const interrupted = (): void => {
@@ -23,12 +25,20 @@ export async function bench(run: (scope: Scope) => Promise<void>): Promise<void>
 export const progress = (text: string): void => void process.stderr.write(`… ${text}\n`)
 
 /** Returns a whole number from the command line: `--rounds 30`. */
-export function option(name: string, usual: number): number {
+export function option(name: string, fallback: number): number {
   const at = process.argv.indexOf(`--${name}`)
-  const given = at < 0 ? usual : Number(process.argv[at + 1])
-  if (!Number.isSafeInteger(given) || given < 1) throw new Error(`--${name} takes a whole number from 1`)
-  return given
+  return at < 0 ? fallback : wholeNumber(name, process.argv[at + 1])
 }
+
+/** Returns the parts that `--only a,b` selects; all of them without that flag. */
+export function selected(parts: readonly string[]): readonly string[] {
+  const at = process.argv.indexOf('--only')
+  return at < 0 ? parts : oneOf('part', (process.argv[at + 1] ?? '').split(','), parts)
+}
+
+/** Returns the resident memory of a process. Linux only. */
+export const residentMiB = (pid: number | undefined): number =>
+  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 export async function timed(run: () => Promise<unknown>): Promise<number> {
   const start = performance.now()
@@ -52,9 +62,9 @@ export interface Figure {
   readonly what: string
   readonly unit: Unit
   readonly samples: readonly number[]
-  /** Samples of the anchor in the same run. */
+  /** Samples of the anchor: a baseline that is measured in the same run. */
   readonly anchor?: readonly number[]
-  /** Greatest value that the median should have. */
+  /** Goal: the highest acceptable median. */
   readonly aim?: number
 }
 

@@ -4,7 +4,7 @@
  * between two processes, beside the same over plain TCP in the same run.
  */
 import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { createConnection } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,17 +15,15 @@ import { createLibp2pTransport } from '../src/network/libp2p/index.ts'
 import { openNetwork, whyNoNetwork } from '../test/support/netns.ts'
 import { TestSwarm } from '../test/support/test-swarm.ts'
 import { aToken, type NodeProcess, peersUp, startNode } from '../test/support/swarm-process.ts'
+import { median, residentMiB } from './support.ts'
 
 const SECONDS = 3
 const figures: Record<string, unknown> = {}
-const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1] ?? 0
 const round = (number: number): number => Math.round(number * 100) / 100
 
 const timeOf = (node: NodeProcess, is: string): number => node.said.find((event) => event.is === is)?.at ?? 0
-const residentMiB = (pid: number): number =>
-  Math.round(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024)
 
-/** Milliseconds from the moment the second process calls `start()` until both sides are up. */
+/** Returns the milliseconds from the moment the second process calls `start()` until both sides are up. */
 async function untilUp(t: TestContext, prefixes: readonly (readonly string[])[], registry: boolean): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), 'swarm-bench-'))
   const token = aToken()
@@ -140,6 +138,7 @@ async function plainTrips(t: TestContext): Promise<void> {
   figures['anchor: plain TCP, 100 B, 1 outstanding'] = await roundTrips(ask, 1)
 }
 
+let isComplete = false
 await test('figures', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'swarm-bench-'))
   t.after(() => rmSync(directory, { recursive: true, force: true }))
@@ -147,8 +146,8 @@ await test('figures', async (t) => {
   await idle.until('the start', (said) => said.some(({ is }) => is === 'started'))
   const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'])
   await new Promise((resolve) => setTimeout(resolve, 3_000))
-  figures['resident memory, idle node, MiB'] = residentMiB(idle.pid)
-  figures['anchor: resident memory, bare process, MiB'] = residentMiB(bare.pid ?? 0)
+  figures['resident memory, idle node, MiB'] = Math.round(residentMiB(idle.pid))
+  figures['anchor: resident memory, bare process, MiB'] = Math.round(residentMiB(bare.pid))
   bare.kill()
   await idle.kill('SIGKILL')
 
@@ -165,6 +164,7 @@ await test('figures', async (t) => {
   } else figures['start() to up, two namespaces, ms'] = why
   await plainTrips(t)
   await transportTrips(t)
+  isComplete = true
 })
 process.stdout.write(`${JSON.stringify(figures, undefined, 2)}\n`)
-process.exit(0)
+process.exit(isComplete ? 0 : 1)

@@ -17,7 +17,7 @@ const text = (random: Random, count: number): string => wordsOf(random, count).j
 
 export const itemIdAt = (n: number): ItemId => itemId(`k_${shortHash(`item ${n}`, 16)}`)
 
-/** Four notes for each fix: a fix has an error to parse, which takes longer than indexing its words. */
+/** Returns the n-th item; every fifth is a fix. A fix has an error to parse, which takes longer than indexing its words. */
 export function itemAt(random: Random, n: number): Item {
   const provenance = { node: 'bench', source: 'cli' as const, at: 1_763_000_000_000 + n * 1000 }
   const tags = wordsOf(random, 2)

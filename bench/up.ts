@@ -33,7 +33,7 @@ function folder(scope: Scope, what: string): string {
   return dir
 }
 
-/** Environment of a new user: a separate package cache, and no npm settings of this process. */
+/** Returns this process's environment with a separate package cache. */
 function environment(cache: string, more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
   return { ...process.env, ...more, npm_config_cache: cache }
 }
@@ -103,7 +103,7 @@ await bench(async (scope) => {
   ]
   printFigures(
     'From a fresh clone to a running node',
-    'In a new clone: ./scripts/install, which is the first step of ./scripts/up, then ./scripts/up, which finds it done and starts the node in a network of its own; then the node is stopped. The whole is the sum. The first run has an empty package cache and depends on the registry and the line to it; it is one run, so its ratios say little. Anchor: npm ci alone in another new clone. The install is that same command, so the distance between the two is the noise of the disk and the machine, and their ratio says nothing else.',
+    'In a new clone, ./scripts/install installs and builds; then ./scripts/up starts the node in its own network namespace. "Whole" is the sum. The run with an empty package cache depends on the connection to the registry and is made once, so its ratios say little. Anchor: npm ci in another new clone. The install runs the same command, so their ratio shows only the noise of the machine.',
     [
       ...figures('empty cache', [first], firstAnchor),
       ...figures('full cache', again, anchor),

@@ -29,7 +29,7 @@ interface Run {
 
 let written = 0
 const random = seededRandom(11)
-/** Made beforehand, because that is the writer's work and not the store's. */
+/** Returns new revisions. Called before timing starts, because making them is not the store's work. */
 function make(count: number): readonly Revision[] {
   const made = Array.from({ length: count }, (_, at) => revisionAt(random, written + at))
   written += count
@@ -184,7 +184,7 @@ await bench(async (scope) => {
   printSection({
     title: 'Acknowledged writes',
     about:
-      'Items of about 1 KB (four notes to a fix) into the store of a node with its text index following, each on the disk before it is acknowledged. Offered at a fixed rate whatever becomes of those before, timed from when each was due. The event loop is that of the thread which also makes the index documents, as in a node. Indexed: how many of those written could be found when the last was acknowledged; flat out, how many per second until all could.',
+      'Items of about 1 KB (four notes for each fix) are written to the store of a node while its search index follows. Each is on disk before it is acknowledged. Writes are offered at a fixed rate without waiting for earlier ones, and timed from when each was due. The event loop also builds the index documents, as in a node. Indexed: the share that could be found when the last write was acknowledged; in the last row, documents per second until all could be found.',
     header: ['writes', 'acknowledged/s', 'ack p50 / p99 / max ms', 'event loop p99 ms', 'indexed'],
     rows,
   })

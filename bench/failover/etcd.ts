@@ -18,8 +18,7 @@ const HOST = '127.0.0.1'
 /** Returns the version of etcd, or how to install it. */
 export function etcdVersion(): { readonly ok: boolean; readonly text: string } {
   const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' })
-  if (error)
-    return { ok: false, text: 'there is no etcd here; Debian and Ubuntu have it: apt-get install etcd-server' }
+  if (error) return { ok: false, text: 'it is not installed (Debian and Ubuntu: apt-get install etcd-server)' }
   return { ok: true, text: stdout.split('\n', 1)[0]?.replace(' Version:', '') ?? 'etcd' }
 }
 

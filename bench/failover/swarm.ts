@@ -61,29 +61,11 @@ class SwarmMember implements Member {
   }
 }
 
-/** Three nodes of one user on loopback, which find each other and share a key. */
+/** Starts three nodes of one user on loopback, which find each other and share a key. */
 export function swarmGroup(scope: Scope, title: string): Group {
   ensureBuilt()
   const home = loopbackHome(scope)
   const members = ['alpha', 'beta', 'gamma'].map((name) => new SwarmMember(home, name))
   for (const member of members) scope.after(() => member.close())
   return { title, members }
-}
-
-/** Explains why our own group cannot be measured; undefined when it can. */
-export async function whyNoLeader({ members }: Group): Promise<string | undefined> {
-  const [first] = members
-  for (let tries = 0; tries < 100; tries++) {
-    try {
-      // oxlint-disable-next-line eslint/no-await-in-loop -- one try after the other
-      await first?.leader(AbortSignal.timeout(1_000))
-      return undefined
-    } catch (error) {
-      const { message } = error as Error
-      if (message.includes(': 404')) return 'this build has no GET /v1/leader'
-    }
-    // oxlint-disable-next-line eslint/no-await-in-loop -- the node is starting
-    await new Promise((resolve) => setTimeout(resolve, 200))
-  }
-  return 'the node does not answer'
 }

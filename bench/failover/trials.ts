@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../test/support/cli.ts'
 import { openLoopWriter, type Recovery } from './writer.ts'
 
-/** How a leader ends: killed, stopped in order, or hung with open connections. */
-export const BLOWS = ['SIGKILL', 'SIGTERM', 'SIGSTOP'] as const
-export type Blow = (typeof BLOWS)[number]
+/** Signals to the leader: kill it, stop it gracefully, or freeze it with its connections open. */
+export const SIGNALS = ['SIGKILL', 'SIGTERM', 'SIGSTOP'] as const
+export type Signal = (typeof SIGNALS)[number]
 
 export interface Member {
   readonly name: string
@@ -29,12 +29,10 @@ const TRY_MS = 300
 const WATCH_MS = 1_000
 const RECOVERY_MS_MAX = 60_000
 const FORMATION_MS_MAX = 60_000
-/**
- * Time from formation to the signal. The same time at most is added at random, so that the signal does not follow
- * heartbeats.
- */
+/** Time from formation to the signal. */
 const SETTLE_MS = 1_000
-const SETTLE_MORE_MS = 500
+/** Longest random addition to that, so that the signal is not in step with heartbeats. */
+const JITTER_MS = 500
 /** Time of writes before the signal, so that connections are open like those of real clients. */
 const WARM_UP_MS = 300
 
@@ -57,23 +55,23 @@ async function formed({ members, title }: Group): Promise<Member> {
   return found
 }
 
-async function trial(group: Group, blow: Blow): Promise<Recovery> {
+async function trial(group: Group, signal: Signal): Promise<Recovery> {
   await formed(group)
-  await sleep(SETTLE_MS + Math.random() * SETTLE_MORE_MS)
+  await sleep(SETTLE_MS + Math.random() * JITTER_MS)
   const victim = await formed(group)
   const left = group.members.filter((member) => member !== victim)
   let turn = 0
-  const put = (value: string, signal: AbortSignal): Promise<void> =>
-    (left[turn++ % left.length] as Member).put(value, signal)
+  const put = (value: string, abort: AbortSignal): Promise<void> =>
+    (left[turn++ % left.length] as Member).put(value, abort)
   const writer = openLoopWriter({ put, everyMs: EVERY_MS, tryMs: TRY_MS })
   try {
     await sleep(WARM_UP_MS)
     const since = performance.now()
-    victim.signal(blow)
+    victim.signal(signal)
     return await writer.recovery(since, WATCH_MS, RECOVERY_MS_MAX)
   } finally {
     await writer.stop()
-    if (blow === 'SIGSTOP') victim.signal('SIGCONT')
+    if (signal === 'SIGSTOP') victim.signal('SIGCONT')
     else {
       await victim.exited
       victim.start()
@@ -81,9 +79,9 @@ async function trial(group: Group, blow: Blow): Promise<Recovery> {
   }
 }
 
-export async function trials(group: Group, blow: Blow, count: number): Promise<readonly Recovery[]> {
+export async function trials(group: Group, signal: Signal, count: number): Promise<readonly Recovery[]> {
   const all: Recovery[] = []
   // oxlint-disable-next-line eslint/no-await-in-loop -- a trial needs the group for itself
-  while (all.length < count) all.push(await trial(group, blow))
+  while (all.length < count) all.push(await trial(group, signal))
   return all
 }

@@ -116,20 +116,20 @@ export function compareByRanges(mine: RangeSet, theirs: RangeSet): RangeResult {
 /** Returns the answer to each received range, without equal ones. */
 function respond(
   set: RangeSet,
-  heard: readonly Range[],
+  received: readonly Range[],
   onList: (range: Range, from: number, to: number) => readonly Range[],
 ): readonly Range[] {
-  const said: Range[] = []
+  const replies: Range[] = []
   let from = 0
-  for (const range of heard) {
+  for (const range of received) {
     const to = set.place(range.bound)
-    if (range.ids) said.push(...onList(range, from, to))
+    if (range.ids) replies.push(...onList(range, from, to))
     else if (range.fingerprint !== undefined && set.fingerprint(from, to) !== range.fingerprint)
-      said.push(...describe(set, from, to, range.bound))
-    else said.push({ bound: range.bound })
+      replies.push(...describe(set, from, to, range.bound))
+    else replies.push({ bound: range.bound })
     from = to
   }
-  return merged(said)
+  return merged(replies)
 }
 
 /** Describes a short range as a list, and a longer one by 16 fingerprints. */
@@ -149,9 +149,9 @@ const listOf = (set: RangeSet, from: number, to: number, bound: Buffer | undefin
 
 /** Joins neighbouring ranges without content, and drops one at the end. */
 function merged(ranges: readonly Range[]): readonly Range[] {
-  const isSilent = (range: Range | undefined): boolean => range?.fingerprint === undefined && range?.ids === undefined
-  const kept = ranges.filter((range, index) => !isSilent(range) || !isSilent(ranges[index + 1]))
-  return isSilent(kept.at(-1)) ? kept.slice(0, -1) : kept
+  const isEmpty = (range: Range | undefined): boolean => range?.fingerprint === undefined && range?.ids === undefined
+  const kept = ranges.filter((range, index) => !isEmpty(range) || !isEmpty(ranges[index + 1]))
+  return isEmpty(kept.at(-1)) ? kept.slice(0, -1) : kept
 }
 
 const sum = (ranges: readonly Range[]): number => ranges.reduce((all, range) => all + bytesOf(range), 0)
