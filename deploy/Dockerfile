@@ -1,9 +1,9 @@
-# docker build -f deploy/Dockerfile -t mcp-swarm .      in the folder of the project
+# In the project's root folder: docker build -f deploy/Dockerfile -t mcp-swarm:0.1.0 .
 FROM node:24-bookworm-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts && node_modules/.bin/node scripts/build.ts && find dist -name '*.map' -delete
-# A clone that was made under umask 077 is closed to the user of the image.
+# User 1000 could not read a clone that was made with umask 077.
 RUN chmod -R a+rX bin dist
 
 FROM node:24-bookworm-slim
@@ -14,7 +14,7 @@ ENV MCP_SWARM_STATE_DIR=/state
 USER 1000:1000
 VOLUME /state
 EXPOSE 7801
-# Does not depend on other nodes.
+# The check passes without a leader or other nodes.
 HEALTHCHECK --interval=30s --timeout=10s --start-period=30s CMD ["mcp-swarm", "status"]
 ENTRYPOINT ["mcp-swarm"]
 CMD ["start"]

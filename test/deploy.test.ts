@@ -34,12 +34,12 @@ const documents = files.map((file) => {
   }
 })
 
-test('every snippet is YAML', () => {
+test('every YAML file parses', () => {
   assert.ok(files.length >= 4)
   for (const { file, problems } of documents) assert.deepEqual(problems, [], file)
 })
 
-test('flags and variables of a snippet exist, and an image has a version', () => {
+test('all flags and variables exist, and every image has a version', () => {
   const start = createProgram().commands.find((command) => command.name() === 'start')
   const flags = new Set(start?.options.map(({ long }) => long))
   const variables = new Set([...leafKeys().map(variableOf), 'MCP_SWARM_STATE_DIR'])
@@ -59,7 +59,7 @@ test('flags and variables of a snippet exist, and an image has a version', () =>
   assert.deepEqual(started, ['--role', '--with', '--token-file', '--role', '--with', '--token-file'])
 })
 
-test('no snippet holds a secret: they are files that git does not take, and each that is read is given', () => {
+test('no file contains a secret: secrets are files that git ignores, and each one that is read is mounted', () => {
   assert.deepEqual(readFileSync('deploy/.gitignore', 'utf8').trim().split('\n').toSorted(), SECRETS)
   assert.match(readFileSync('.dockerignore', 'utf8'), /^deploy$/m)
   for (const { all, file } of documents) {

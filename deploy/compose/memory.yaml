@@ -14,7 +14,7 @@ services:
     secrets: [postgres-password]
     volumes:
       - postgres:/var/lib/postgresql/data
-    # Reached by the node alone: no port is opened on the host.
+    # Only the node can reach it: no port is published.
     networks: [database]
     healthcheck:
       test: [CMD, pg_isready, -U, swarm, -d, swarm]
@@ -25,7 +25,6 @@ services:
   node:
     image: node:24-bookworm-slim
     restart: unless-stopped
-    # It does not wait for the server: while that is away, answers go on and pairs wait on disk.
     user: '1000:1000'
     command:
       - /opt/mcp-swarm/bin/mcp-swarm
@@ -52,11 +51,12 @@ services:
       timeout: 10s
       start_period: 30s
     stop_grace_period: 20s
+    # The node does not wait for PostgreSQL: while that is down, it still answers, and queues new memories on disk.
     depends_on:
       state:
         condition: service_completed_successfully
 
-  # A new volume belongs to root.
+  # Gives the new volume, which belongs to root, to the node's user.
   state:
     image: node:24-bookworm-slim
     command: [chown, '1000:1000', /state]

@@ -1,4 +1,4 @@
-# The swarm, open for machines outside the cluster: they join with a token, at the address of this service.
+# The swarm, open for machines outside the cluster: they join with a token, at the address of the service mcp-swarm-join.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

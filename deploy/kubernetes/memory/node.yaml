@@ -27,7 +27,7 @@ spec:
         app.kubernetes.io/name: memory-node
     spec:
       automountServiceAccountToken: false
-      # Variables that Kubernetes makes of a service called mcp-swarm would be read as settings.
+      # Kubernetes would otherwise set MCP_SWARM_* variables for the service mcp-swarm, which look like settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 20
       securityContext:
@@ -35,7 +35,7 @@ spec:
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
-        # Otherwise every new pod opens the keys in its volume to the group, and the node refuses them.
+        # Otherwise each mount makes the key files readable by the group, and the node refuses to start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -56,10 +56,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # A folder in the volume, which itself belongs to root.
+            # A subfolder, because the root of the volume belongs to root.
             - name: MCP_SWARM_STATE_DIR
               value: /state/mcp-swarm
-            # The service of ../swarm; for another swarm, its address. The addresses in a token end with their pods.
+            # The service of ../swarm, or the address of another swarm. The pod addresses in a token do not last.
             - name: MCP_SWARM_DISCOVERY_BOOTSTRAP
               value: mcp-swarm:7801
             - name: MCP_SWARM_MEMORY_URL_FILE
@@ -67,7 +67,7 @@ spec:
           ports:
             - name: swarm
               containerPort: 7801
-          # The API listens to the container alone.
+          # The API listens only on 127.0.0.1, which an HTTP probe cannot reach.
           livenessProbe:
             exec:
               command: [/opt/mcp-swarm/bin/mcp-swarm, status]
@@ -99,7 +99,7 @@ spec:
         - name: secret
           secret:
             secretName: memory-node
-            # 0440: what reads YAML 1.1 and 1.2 reads this alike.
+            # 0440 in decimal, because YAML 1.1 and 1.2 write octal numbers differently.
             defaultMode: 288
   volumeClaimTemplates:
     - metadata:

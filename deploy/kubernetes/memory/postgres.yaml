@@ -26,7 +26,6 @@ spec:
         app.kubernetes.io/name: memory-postgres
     spec:
       automountServiceAccountToken: false
-      # Variables that Kubernetes makes of a service called mcp-swarm would be read as settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -78,7 +77,7 @@ spec:
         - name: secret
           secret:
             secretName: memory-postgres
-            # 0440: what reads YAML 1.1 and 1.2 reads this alike.
+            # 0440 in decimal, because YAML 1.1 and 1.2 write octal numbers differently.
             defaultMode: 288
   volumeClaimTemplates:
     - metadata:
@@ -89,7 +88,7 @@ spec:
           requests:
             storage: 10Gi
 ---
-# The node alone reaches the database.
+# Only the memory node can reach the database.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# What voters and workers have in common.
+# Base of voters and workers.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -16,16 +16,16 @@ spec:
         app.kubernetes.io/name: mcp-swarm
     spec:
       automountServiceAccountToken: false
-      # Variables that Kubernetes makes of a service called mcp-swarm would be read as settings.
+      # Kubernetes would otherwise set MCP_SWARM_* variables for the service mcp-swarm, which look like settings.
       enableServiceLinks: false
-      # A leader hands over, and running requests end.
+      # Time for a leader to hand over, and for running requests to finish.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
-        # Otherwise every new pod opens the keys in its volume to the group, and the node refuses them.
+        # Otherwise each mount makes the key files readable by the group, and the node refuses to start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -54,7 +54,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # A folder in the volume, which itself belongs to root.
+            # A subfolder, because the root of the volume belongs to root.
             - name: MCP_SWARM_STATE_DIR
               value: /state/mcp-swarm
             - name: MCP_SWARM_DISCOVERY_BOOTSTRAP
@@ -109,7 +109,7 @@ spec:
         - name: secret
           secret:
             secretName: mcp-swarm
-            # 0440: what reads YAML 1.1 and 1.2 reads this alike.
+            # 0440 in decimal, because YAML 1.1 and 1.2 write octal numbers differently.
             defaultMode: 288
   volumeClaimTemplates:
     - metadata:

@@ -1,4 +1,4 @@
-# Has the addresses of all pods, also of those that are not ready: they find each other before that.
+# Lists all pods, also those that are not ready, because they must find each other first.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Nodes that elect the leader. Their number is fixed: 3, or 5 for two failures at once.
+# Nodes that elect the leader. Their number is fixed: 3, or 5 to survive two failures at once.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -1,4 +1,4 @@
-# Nodes that only answer. Their number follows the requests.
+# Nodes that answer questions and never vote. They scale with the load.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -19,6 +19,6 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/env/-
         value: { name: MCP_SWARM_ROLE, value: worker }
-      # The autoscaler decides.
+      # The autoscaler sets the number of replicas.
       - op: remove
         path: /spec/replicas
