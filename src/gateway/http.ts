@@ -218,12 +218,24 @@ export function keyIn(headers: IncomingHttpHeaders): string | undefined {
   return match?.[1] ?? (typeof key === 'string' && key !== '' ? key.slice(0, 200) : undefined)
 }
 
-export const COOKIE = 'mcp_swarm_session'
+const COOKIE = 'mcp_swarm_session'
 export const SESSION_HEADER = 'x-mcp-swarm-session'
 
+/**
+ * Returns the name of the session cookie. Browsers share cookies among the ports of a host, so the name contains the
+ * port that the browser uses, which behind a tunnel is not the node's own.
+ */
+export function cookieName({ host = '' }: IncomingHttpHeaders): string {
+  const port = /:(\d{1,5})$/.exec(host)?.[1]
+  return port === undefined ? COOKIE : `${COOKIE}_${port}`
+}
+
+/** Returns the session cookie. The name without a port is also accepted, because earlier releases set it. */
 export function cookieIn(headers: IncomingHttpHeaders): string | undefined {
   const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim())
-  const found = pairs.find((pair) => pair.startsWith(`${COOKIE}=`))?.slice(COOKIE.length + 1)
+  const valueOf = (name: string): string | undefined =>
+    pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1)
+  const found = valueOf(cookieName(headers)) ?? valueOf(COOKIE)
   return found !== undefined && /^[\w-]{43}$/.test(found) ? found : undefined
 }
 

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { iso, momentOf, SwarmError } from '../common/index.ts'
 import { keyAuditEvent, type KeyView, readKeyId, type TicketUse } from './access/index.ts'
-import { COOKIE, cookieIn, nextOf, openCursor, OWNER, subscriberOf } from './http.ts'
+import { cookieIn, cookieName, nextOf, openCursor, OWNER, subscriberOf } from './http.ts'
 import type { Limits } from './limits.ts'
 import { LIVE_PROTOCOL } from './live-routes.ts'
 import type { Feed } from './live/index.ts'
@@ -170,14 +170,17 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
     void reply
       .code(201)
       .header('cache-control', 'no-store')
-      .header('set-cookie', `${COOKIE}=${begun.cookie}; HttpOnly; SameSite=Strict; Path=/; Max-Age=${age}${secure}`)
+      .header(
+        'set-cookie',
+        `${cookieName(request.headers)}=${begun.cookie}; HttpOnly; SameSite=Strict; Path=/; Max-Age=${age}${secure}`,
+      )
     return { token: begun.token, expires: iso(begun.ends) }
   })
   mount('GET /v1/session', ({ request: { caller } }) => ({ actor: caller.actor, scopes: caller.scopes }))
   mount('DELETE /v1/session', ({ reply, request }) => {
     const cookie = cookieIn(request.headers)
     if (cookie !== undefined) sessions.end(cookie)
-    void reply.header('set-cookie', `${COOKIE}=; HttpOnly; SameSite=Strict; Path=/; Max-Age=0`)
+    void reply.header('set-cookie', `${cookieName(request.headers)}=; HttpOnly; SameSite=Strict; Path=/; Max-Age=0`)
     return { ended: cookie !== undefined }
   })
 
