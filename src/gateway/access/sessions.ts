@@ -1,5 +1,5 @@
-import { BoundedMap, type Clock, sha256 } from '../../common/index.ts'
-import { type Bytes, mintSecret, same, type Scope } from './keyring.ts'
+import { BoundedMap, type Clock, isObject, sha256 } from '../../common/index.ts'
+import { type Bytes, mintSecret, same, type Scope, SCOPES } from './keyring.ts'
 
 /**
  * Lifetime of a ticket, milliseconds. A session ticket must last from the click on the link until the page exchanges
@@ -38,6 +38,20 @@ interface Session {
 /** Sessions by the hash of their cookie. Contains no usable secret. */
 export type KeptSessions = readonly (readonly [cookieHash: string, session: Session])[]
 
+/** Returns true for a well-formed entry of `KeptSessions`. */
+function isStoredSession(entry: unknown): entry is KeptSessions[number] {
+  const [hash, session]: readonly unknown[] = Array.isArray(entry) ? entry : []
+  if (typeof hash !== 'string' || !isObject(session) || !isObject(session['principal'])) return false
+  const { actor, keyHash = '', keyId, scopes } = session['principal']
+  return (
+    [session['tokenHash'], actor, keyHash].every((text) => typeof text === 'string') &&
+    typeof session['ends'] === 'number' &&
+    (keyId === null || typeof keyId === 'string') &&
+    Array.isArray(scopes) &&
+    scopes.every((scope: Scope) => SCOPES.includes(scope))
+  )
+}
+
 /** Browser sessions: a ticket, valid once and for a minute, becomes a session. */
 export class Sessions {
   readonly #clock: Clock
@@ -52,17 +66,18 @@ export class Sessions {
   readonly #sessions = new BoundedMap<string, Session>(OPEN_MAX)
   readonly #keep: (sessions: KeptSessions) => void
 
-  /** `kept`: sessions from an earlier process. `keep` is called with all sessions whenever one begins or ends. */
+  /**
+   * `kept`: the parsed sessions file of an earlier process; malformed entries are dropped. `keep` is called with all
+   * sessions whenever one begins or ends.
+   */
   constructor(
     clock: Clock,
     bytes: Bytes,
     isValid: (keyId: string) => boolean,
-    {
-      keep = () => {},
-      kept = [],
-    }: { readonly kept?: KeptSessions; readonly keep?: (all: KeptSessions) => void } = {},
+    { keep = () => {}, kept = [] }: { readonly kept?: unknown; readonly keep?: (all: KeptSessions) => void } = {},
   ) {
-    for (const [hash, session] of kept) this.#sessions.set(hash, session)
+    for (const [hash, session] of Array.isArray(kept) ? kept.filter(isStoredSession) : [])
+      this.#sessions.set(hash, session)
     this.#keep = keep
     this.#clock = clock
     this.#bytes = bytes

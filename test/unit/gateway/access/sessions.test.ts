@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
-import { type Principal, Sessions } from '../../../../src/gateway/access/index.ts'
+import { type KeptSessions, type Principal, Sessions } from '../../../../src/gateway/access/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 
 const owner: Principal = { actor: 'owner', scopes: ['admin'], keyId: null }
@@ -45,7 +45,7 @@ test('sessions survive a restart, and stored data does not open one', () => {
   const disk: { text: string } = { text: '[]' }
   const open = (): Sessions =>
     new Sessions(clock, randomBytes, () => true, {
-      kept: JSON.parse(disk.text) as never,
+      kept: JSON.parse(disk.text),
       keep: (all) => (disk.text = JSON.stringify(all)),
     })
   const begun = open().begin(open().issue(owner).ticket) ?? undefined
@@ -81,4 +81,31 @@ test('the number of sessions is limited: the oldest end', () => {
   const tickets = Array.from({ length: 40 }, () => sessions.issue(owner).ticket)
   assert.equal(sessions.begin(tickets[0] ?? ''), undefined)
   assert.ok(sessions.begin(tickets[39] ?? ''))
+})
+
+test('malformed stored sessions are dropped, and the others are kept', () => {
+  const clock = new HandClock()
+  let stored: KeptSessions = []
+  const first = new Sessions(clock, randomBytes, () => true, { keep: (all) => (stored = all) })
+  const { cookie = '', token = '' } = first.begin(first.issue(owner).ticket) ?? {}
+  const actorWith = (kept: unknown): string | undefined =>
+    new Sessions(clock, randomBytes, () => true, { kept }).check(cookie, token)?.actor
+  const [hash, session] = stored[0] ?? []
+  const damaged = [
+    { ends: 'never' },
+    { tokenHash: 1 },
+    { principal: null },
+    { principal: { ...owner, scopes: ['x'] } },
+  ]
+  for (const kept of [
+    {},
+    7,
+    'text',
+    [1],
+    [null],
+    [[hash, null]],
+    ...damaged.map((one) => [[hash, { ...session, ...one }]]),
+  ])
+    assert.equal(actorWith(kept), undefined, JSON.stringify(kept))
+  assert.equal(actorWith([null, ...stored]), 'session of owner')
 })
