@@ -44,10 +44,10 @@ export const liveSocketOptions = {
   handleProtocols: (offered: ReadonlySet<string>) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
 }
 
-type LiveRouteParts = Pick<GatewayParts, 'keys' | 'live' | 'log'> & { readonly limits: Limits }
+type LiveRouteParts = Pick<GatewayParts, 'keys' | 'live' | 'log' | 'sessions'> & { readonly limits: Limits }
 
 /** Mounts `/v1/live`: events as a WebSocket or as an event stream, with the same frames. */
-export function mountLive(app: FastifyInstance, { keys, limits, live, log }: LiveRouteParts): void {
+export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessions }: LiveRouteParts): void {
   // Checked before the upgrade, so that a refusal is an HTTP answer.
   const checkCapacity = (): void => {
     if (live.isStopped) throw new SwarmError('SWARM_STOPPING', 'the node is shutting down', 'Use another node.')
@@ -58,7 +58,8 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
         'Use another node, or try later.',
       )
   }
-  const isLetIn = ({ keyHash, keyId }: Caller): boolean => keyId === null || keys.isValid(keyId, keyHash)
+  const isAuthorized = ({ keyHash, keyId, session }: Caller): boolean =>
+    (keyId === null || keys.isValid(keyId, keyHash)) && (session === undefined || sessions.isOpen(session))
 
   app.route({
     method: 'GET',
@@ -71,13 +72,13 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log }: Liv
     handler: async (request, reply) => {
       const subscription = streamSubscription(request)
       const { caller } = request
-      const line = openStream(reply, () => isLetIn(caller))
+      const line = openStream(reply, () => isAuthorized(caller))
       const client = live.connect(line, subscriberOf(caller))
       reply.raw.once('close', () => live.forget(client))
       await live.subscribe(client, subscription).catch(() => line.cut())
     },
     wsHandler: (socket, { caller }) => {
-      const line = socketLine(socket, () => isLetIn(caller))
+      const line = socketLine(socket, () => isAuthorized(caller))
       const client = live.connect(line, subscriberOf(caller))
       socket.once('close', () => live.forget(client))
       listen(
@@ -120,7 +121,7 @@ function streamSubscription({ caller, headers, query }: FastifyRequest): Subscri
   return subscription
 }
 
-function openStream(reply: FastifyReply, isLetIn: () => boolean): Line {
+function openStream(reply: FastifyReply, isAuthorized: () => boolean): Line {
   reply.hijack()
   const { raw } = reply
   raw.writeHead(200, {
@@ -131,10 +132,10 @@ function openStream(reply: FastifyReply, isLetIn: () => boolean): Line {
     'x-accel-buffering': 'no',
   })
   raw.flushHeaders()
-  return streamLine(raw, isLetIn)
+  return streamLine(raw, isAuthorized)
 }
 
-const streamLine = (raw: ServerResponse, isLetIn: () => boolean): Line => ({
+const streamLine = (raw: ServerResponse, isAuthorized: () => boolean): Line => ({
   send: (frame, out) => void raw.write(frame.event, out),
   waiting: () => raw.writableLength,
   close: (code, why) => {
@@ -148,10 +149,10 @@ const streamLine = (raw: ServerResponse, isLetIn: () => boolean): Line => ({
     return true
   },
   cut: () => raw.destroy(),
-  isLetIn,
+  isAuthorized,
 })
 
-function socketLine(socket: WebSocket, isLetIn: () => boolean): Line {
+function socketLine(socket: WebSocket, isAuthorized: () => boolean): Line {
   let isAlive = true
   socket.on('pong', () => (isAlive = true))
   return {
@@ -165,7 +166,7 @@ function socketLine(socket: WebSocket, isLetIn: () => boolean): Line {
       return answered
     },
     cut: () => socket.terminate(),
-    isLetIn,
+    isAuthorized,
   }
 }
 

@@ -132,7 +132,7 @@ export interface Line {
   /** Closes at once, without a goodbye. */
   cut(): void
   /** True while its key or session is valid. */
-  isLetIn(): boolean
+  isAuthorized(): boolean
 }
 
 type FrameType = 'snapshot' | 'delta' | 'ready' | 'gap' | 'error'
@@ -406,7 +406,7 @@ export class Live {
     const now = this.#clock.now()
     const why = `nothing was read for ${STALLED_MS_MAX / 1000} s; connect again and continue with since`
     for (const { isBehind, line, since } of this.#clients)
-      if (!line.isLetIn()) line.close(1008, 'the key or session is no longer valid')
+      if (!line.isAuthorized()) line.close(1008, 'the key or session is no longer valid')
       else if (!line.ping()) line.cut()
       else if (isBehind && now - since > STALLED_MS_MAX) line.close(1013, why)
   }

@@ -144,8 +144,8 @@ export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): 
     { reply, request }: Pick<Call<'POST /v1/live/tickets'>, 'reply' | 'request'>,
     use: TicketUse,
   ) => {
-    const { actor, keyHash, keyId, scopes } = request.caller
-    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes }, use)
+    const { actor, keyHash, keyId, scopes, session } = request.caller
+    const { ends, ticket } = sessions.issue({ actor, keyHash, keyId, scopes, session }, use)
     void reply.code(201).header('cache-control', 'no-store')
     return { ticket, expires: iso(ends) }
   }

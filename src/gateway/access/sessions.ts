@@ -19,6 +19,8 @@ export interface Principal {
   readonly keyId: string | null
   /** Hash of that key's secret, so that a rotation ends the session. Missing in sessions from earlier releases. */
   readonly keyHash?: string | undefined
+  /** Hash of the cookie, if the caller is a browser session; its live connections end with it. */
+  readonly session?: string | undefined
 }
 
 /** A ticket is valid for a session, or for one live connection. */
@@ -96,7 +98,7 @@ export class Sessions {
     const hash = sha256(ticket)
     const found = this.#tickets[use].get(hash)
     this.#tickets[use].delete(hash)
-    return found && this.#clock.now() < found.ends && this.#holds(found.principal) ? found.principal : undefined
+    return found && this.#clock.now() < found.ends && this.#hasValidKey(found.principal) ? found.principal : undefined
   }
 
   /** Begins a session with a ticket; undefined when it is not valid. */
@@ -105,7 +107,7 @@ export class Sessions {
     if (!found) return undefined
     const [cookie, token] = [mintSecret(this.#bytes), mintSecret(this.#bytes)]
     const ends = this.#clock.now() + SESSION_MS
-    const principal = { ...found, actor: `session of ${found.actor}` }
+    const principal = { ...found, actor: `session of ${found.actor}`, session: undefined }
     this.#sessions.set(sha256(cookie), { tokenHash: sha256(token), principal, ends })
     this.#keep([...this.#sessions])
     return {
@@ -122,10 +124,16 @@ export class Sessions {
 
   /** Returns undefined unless both belong to one valid session. */
   check(cookie: string, token: string): Principal | undefined {
-    const found = this.#sessions.get(sha256(cookie))
+    const session = sha256(cookie)
+    const found = this.#sessions.get(session)
     const fits = same(sha256(token), found?.tokenHash ?? '')
-    if (!found || !fits || this.#clock.now() >= found.ends || !this.#holds(found.principal)) return undefined
-    return found.principal
+    return found && fits && this.isOpen(session) ? { ...found.principal, session } : undefined
+  }
+
+  /** Returns true until the session with this cookie hash expires or is ended. */
+  isOpen(session: string): boolean {
+    const found = this.#sessions.get(session)
+    return found !== undefined && this.#clock.now() < found.ends && this.#hasValidKey(found.principal)
   }
 
   end(cookie: string): void {
@@ -134,7 +142,7 @@ export class Sessions {
   }
 
   /** A revoked or expired key ends its sessions. */
-  #holds({ keyId }: Principal): boolean {
+  #hasValidKey({ keyId }: Principal): boolean {
     return keyId === null || this.#isValid(keyId)
   }
 }

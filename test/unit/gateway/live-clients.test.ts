@@ -41,7 +41,7 @@ class Reader implements Line {
   ping(): boolean {
     return true
   }
-  isLetIn(): boolean {
+  isAuthorized(): boolean {
     return true
   }
 

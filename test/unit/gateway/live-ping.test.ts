@@ -25,7 +25,7 @@ function line(): Line & { isThere: boolean; isValid: boolean; pings: number; rea
       this.pings += 1
       return this.isThere
     },
-    isLetIn() {
+    isAuthorized() {
       return this.isValid
     },
   }

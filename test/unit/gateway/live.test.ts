@@ -196,6 +196,27 @@ test('a page opens it with a ticket, once, within half a minute, and from its ow
   assert.equal(statusCode, 401)
 })
 
+test('a connection of a browser session ends with that session', async (t) => {
+  const one = await world(t)
+  t.mock.timers.enable({ apis: ['setInterval'] })
+  const { ticket } = one.sessions.issue({ actor: 'owner', scopes: ['admin'], keyId: null })
+  const { cookie = '', token = '' } = one.sessions.begin(ticket) ?? {}
+  const answer = await one.app.app.inject({
+    method: 'POST',
+    url: '/v1/live/tickets',
+    headers: {
+      host: 'localhost',
+      origin: 'http://localhost',
+      cookie: `mcp_swarm_session=${cookie}`,
+      'x-mcp-swarm-session': token,
+    },
+  })
+  const { closed } = await openLive(one.address, answer.json<{ protocols: string[] }>())
+  one.sessions.end(cookie)
+  t.mock.timers.tick(20_000)
+  assert.equal((await closed).code, 1008)
+})
+
 test('invalid messages are explained, and the fourth ends the connection', async (t) => {
   const one = await world(t)
   const { closed, frames, socket } = await openLive(one.address, keyed(one.key('read')))
