@@ -7,59 +7,102 @@ import { signal } from '@preact/signals'
 
 const TOKEN = 'mcp-swarm.session'
 
-/** False without a session, or after it ended. */
-export const isSignedIn = signal(localStorage.getItem(TOKEN) !== null)
+/** State of the session. `expired`: the node refused it while the page was open. */
+export const session = signal<'none' | 'valid' | 'expired'>('none')
 
-/** Error answer of the node (RFC 9457). */
-export class Refusal extends Error {
+// All tabs share the session, so they follow when one of them signs in or out.
+addEventListener('storage', ({ key, newValue }) => {
+  if (key === TOKEN) session.value = newValue === null ? 'none' : 'valid'
+})
+
+interface ProblemDetails {
+  readonly title?: string
+  readonly detail?: string
+  readonly next?: string
+}
+
+/** Error response of the node (RFC 9457). The message includes the next step. */
+export class ApiError extends Error {
   readonly status: number
-  readonly code: string
-  readonly next: string | undefined
 
-  constructor(status: number, { code, detail, next, title }: Readonly<Record<string, string | undefined>>) {
-    super(detail ?? title ?? `the node answered ${status}`)
+  constructor(status: number, { detail, next, title }: ProblemDetails) {
+    const reason = detail ?? title ?? `The node answered with HTTP status ${status}`
+    super(next ? `${reason.replace(/\.$/, '')}. ${next}` : reason)
     this.status = status
-    this.code = code ?? ''
-    this.next = next
   }
 }
+
+export const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof ApiError && error.status === status
 
 interface Options {
   readonly body?: unknown
   readonly headers?: Readonly<Record<string, string>>
+  readonly timeoutMs?: number
+}
+
+function unreachable(): never {
+  throw new Error('The node does not answer. Check it with: mcp-swarm status')
 }
 
 export async function api<Reply = unknown>(method: string, path: string, options: Options = {}): Promise<Reply> {
   const response = await send(method, path, options)
-  return (await response.json()) as Reply
+  return (await response.json().catch(unreachable)) as Reply
 }
 
-/** Rejects with a `Refusal` for any answer that is no success. */
-export async function send(method: string, path: string, { body, headers }: Options = {}): Promise<Response> {
-  const isText = typeof body === 'string'
+/** Sends a request; a `Blob` body is sent as JSON lines. Rejects with an `ApiError` unless the status is 2xx. */
+export async function send(
+  method: string,
+  path: string,
+  { body, headers, timeoutMs }: Options = {},
+): Promise<Response> {
+  const isFile = body instanceof Blob
+  const token = localStorage.getItem(TOKEN)
   const response = await fetch(path, {
     method,
     headers: {
-      'x-mcp-swarm-session': localStorage.getItem(TOKEN) ?? '',
-      ...(body === undefined ? {} : { 'content-type': isText ? 'application/x-ndjson' : 'application/json' }),
+      'x-mcp-swarm-session': token ?? '',
+      ...(body === undefined ? {} : { 'content-type': isFile ? 'application/x-ndjson' : 'application/json' }),
       ...headers,
     },
-    ...(body === undefined ? {} : { body: isText ? body : JSON.stringify(body) }),
-  })
+    ...(body === undefined ? {} : { body: isFile ? body : JSON.stringify(body) }),
+    ...(timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(timeoutMs) }),
+  }).catch(unreachable)
   if (response.ok) return response
-  if (response.status === 401) isSignedIn.value = false
-  throw new Refusal(response.status, (await response.json().catch(() => ({}))) as Record<string, string>)
+  if (response.status !== 401)
+    throw new ApiError(response.status, (await response.json().catch(() => ({}))) as ProblemDetails)
+  // The refusal of a sign-in, or of an earlier token, says nothing about the current session.
+  const isCurrent = path !== '/v1/session' && token === localStorage.getItem(TOKEN)
+  if (isCurrent && session.value === 'valid') session.value = 'expired'
+  throw new ApiError(401, { detail: 'You are not signed in.' })
+}
+
+/** Time limit of a read, after which the node counts as unreachable. */
+export const READ_MS_MAX = 20_000
+
+/** Continues the stored session, unless the node refuses it. An unreachable node may still accept it later. */
+export async function resumeSession(): Promise<void> {
+  if (localStorage.getItem(TOKEN) === null) return
+  const isRefused = await send('GET', '/v1/session', { timeoutMs: READ_MS_MAX }).then(
+    () => false,
+    (error: unknown) => hasStatus(error, 401),
+  )
+  if (!isRefused) session.value = 'valid'
 }
 
 /** Exchanges the one-time ticket in the URL of `mcp-swarm dashboard` for a session. */
 export async function signIn(ticket: string): Promise<void> {
-  const { token } = await api<{ readonly token: string }>('POST', '/v1/session', { body: { ticket } })
-  localStorage.setItem(TOKEN, token)
-  isSignedIn.value = true
+  try {
+    const { token } = await api<{ readonly token: string }>('POST', '/v1/session', { body: { ticket } })
+    localStorage.setItem(TOKEN, token)
+    session.value = 'valid'
+  } catch (error) {
+    throw hasStatus(error, 401) ? new Error('This sign-in link has expired or was already used.') : error
+  }
 }
 
 export async function signOut(): Promise<void> {
-  await api('DELETE', '/v1/session').catch(() => {})
+  await api('DELETE', '/v1/session', { timeoutMs: READ_MS_MAX }).catch(() => {})
   localStorage.removeItem(TOKEN)
-  isSignedIn.value = false
+  session.value = 'none'
 }

@@ -113,7 +113,7 @@ export function Home(): JSX.Element {
           <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(look)}>Ignore</Action>
         </div>
       ))}
-      {notices.length + pending.length === 0 && <p class="notice good">No problems found.</p>}
+      {notices.length + pending.length === 0 && !error && <p class="notice good">No problems found.</p>}
       {status.helped && <Helped {...status.helped} />}
       <Tiles status={status} all={all} />
       <div class="columns">

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { api, Refusal } from './api.ts'
+import { api, hasStatus } from './api.ts'
 import { ItemText } from './item-text.tsx'
 import { Action, Badge, fieldsOf, Problem, Time, useApi } from './parts.tsx'
 import { go } from './route.ts'
@@ -138,7 +138,7 @@ function Edit({ item, onDone }: { readonly item: Item; readonly onDone: () => vo
       setError,
     )
   }
-  const isStale = error instanceof Refusal && error.status === 409
+  const isStale = hasStatus(error, 409)
   return (
     <form onSubmit={save} class="card">
       <label>

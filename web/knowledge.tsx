@@ -214,7 +214,7 @@ function Transfer(): JSX.Element {
   const load = async (event: Event): Promise<void> => {
     const file = (event.currentTarget as HTMLInputElement).files?.[0]
     if (!file) return
-    setTaken(await api<Taken>('POST', '/v1/knowledge', { body: await file.text() }).catch((error: Error) => error))
+    setTaken(await api<Taken>('POST', '/v1/knowledge', { body: file }).catch((error: Error) => error))
   }
   const save = async (): Promise<void> => {
     const url = URL.createObjectURL(await (await send('GET', '/v1/knowledge')).blob())

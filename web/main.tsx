@@ -1,15 +1,16 @@
+import { signal } from '@preact/signals'
 import { type JSX, render } from 'preact'
 import { useEffect } from 'preact/hooks'
-import { isSignedIn, signIn, signOut } from './api.ts'
+import { resumeSession, session, signIn, signOut } from './api.ts'
 import { Activity } from './activity.tsx'
 import { Ask } from './ask.tsx'
 import { Home } from './home.tsx'
 import { Knowledge } from './knowledge.tsx'
-import { connection, follow } from './live.ts'
+import { connection } from './live.ts'
 import { Metrics } from './metrics.tsx'
 import { Nodes } from './nodes.tsx'
-import { useApi } from './parts.tsx'
-import { go, route } from './route.ts'
+import { Problem, useApi } from './parts.tsx'
+import { route } from './route.ts'
 import { Settings } from './settings.tsx'
 import type { Status } from './types.ts'
 
@@ -24,18 +25,23 @@ const SCREENS: Readonly<Record<string, readonly [name: string, Screen: () => JSX
 }
 const CONNECTION = { connecting: 'connecting …', live: 'live', lost: 'connection lost, trying again …' }
 
+const signInError = signal<Error | undefined>(undefined)
+
+// After expiry the screen stays, so that unsaved edits survive a new sign-in.
 function App(): JSX.Element {
-  return isSignedIn.value ? <Frame /> : <SignedOut />
+  return session.value === 'none' ? <SignedOut /> : <Frame />
 }
 
 function Frame(): JSX.Element {
-  const { screen } = route.value
-  const [name, Screen] = SCREENS[screen] ?? SCREENS['']!
-  const { data: status } = useApi<Status>('/v1/status', 5_000)
-  useEffect(() => void follow(), [])
+  const screen = Object.hasOwn(SCREENS, route.value.screen) ? route.value.screen : ''
+  const [name, Screen] = SCREENS[screen]!
+  const { data: status, error } = useApi<Status>('/v1/status', 5_000)
   useEffect(() => {
     document.title = `${name} · mcp-swarm`
   }, [name])
+  const isExpired = session.value === 'expired'
+  // The socket of a frozen node stays open, but its status request fails.
+  const state = error ? 'lost' : connection.value
   const leader = status?.coordination.leader
   return (
     <>
@@ -62,8 +68,8 @@ function Frame(): JSX.Element {
               {leader ? ` · ★ ${leader.name ?? leader.id.slice(-6)} leads` : ' · no leader'}
             </span>
           )}
-          <span role="status" class={`connection ${connection.value}`}>
-            {CONNECTION[connection.value]}
+          <span role="status" class={`connection ${state}`}>
+            {isExpired ? 'signed out' : CONNECTION[state]}
           </span>
           <button type="button" class="small" onClick={() => void signOut()}>
             Sign out
@@ -72,6 +78,12 @@ function Frame(): JSX.Element {
       </header>
       <main id="main" tabIndex={-1}>
         <h1>{name}</h1>
+        {isExpired && (
+          <p class="notice bad expired" role="alert">
+            {signInError.value?.message ?? 'Your session has expired.'} Run <code>mcp-swarm dashboard</code> to sign
+            in again. Unsaved edits stay on this page.
+          </p>
+        )}
         <Screen />
       </main>
     </>
@@ -82,21 +94,25 @@ function SignedOut(): JSX.Element {
   return (
     <main class="signed-out">
       <h1>mcp-swarm</h1>
-      <p>This page needs a session. Open it from a terminal on this machine:</p>
+      <Problem error={signInError.value} />
+      <p>To sign in, run this command on the machine of the node:</p>
       <pre>mcp-swarm dashboard</pre>
     </main>
   )
 }
 
 /** Signs in with the ticket in the URL, if any, and removes it from the browser's history. */
-async function begin(): Promise<void> {
+async function signInFromUrl(): Promise<void> {
   const ticket = /^#ticket=([\w-]+)$/.exec(location.hash)?.[1]
-  if (ticket !== undefined) {
-    history.replaceState(null, '', '#/')
-    go('/')
-    await signIn(ticket).catch(() => {})
-  }
-  render(<App />, document.getElementById('app')!)
+  if (ticket === undefined) return
+  location.replace('#/')
+  await signIn(ticket).catch((error: Error) => (signInError.value = error))
 }
 
-void begin()
+session.subscribe(() => (signInError.value = undefined))
+// A link that is pasted into an open tab changes only the hash.
+addEventListener('hashchange', () => void signInFromUrl())
+
+await signInFromUrl()
+if (session.value === 'none') await resumeSession()
+render(<App />, document.getElementById('app')!)

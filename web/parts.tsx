@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { api, Refusal } from './api.ts'
+import { api, hasStatus, READ_MS_MAX, session } from './api.ts'
+import { reconnects } from './live.ts'
 
 /** Components and helpers shared by the screens. */
 
@@ -10,37 +11,55 @@ export interface Loaded<Data> {
   readonly reload: () => void
 }
 
-/** Fetches a path of the API; again every `everyMs` while the page is visible. */
+/**
+ * Fetches a path of the API. Repeats the request every `everyMs` while the page is visible, and after a new sign-in or
+ * connection. After an error the last data stays, unless the node says that it no longer exists.
+ */
 export function useApi<Data>(path: string | null, everyMs?: number): Loaded<Data> {
   const [state, setState] = useState<{ readonly path: string | null; readonly data?: Data; readonly error?: Error }>({
     path,
   })
-  const [turn, setTurn] = useState(0)
+  const [reloads, setReloads] = useState(0)
+  const isSignedIn = session.value === 'valid'
   useEffect(() => {
-    if (path === null) return undefined
+    if (path === null || !isSignedIn) return undefined
     let isCurrent = true
-    const look = (): void => {
-      if (document.hidden) return
-      api<Data>('GET', path).then(
-        (data) => isCurrent && setState({ path, data }),
-        (error: Error) => isCurrent && setState((last) => ({ ...(last.path === path ? last : {}), path, error })),
-      )
+    // One request at a time, so that a slow response cannot replace a newer one.
+    let isLoading = false
+    const load = async (): Promise<void> => {
+      if (document.hidden || isLoading) return
+      isLoading = true
+      try {
+        const data = await api<Data>('GET', path, { timeoutMs: READ_MS_MAX })
+        if (isCurrent) setState({ path, data })
+      } catch (error) {
+        // An expired session is reported once, at the top of the page.
+        if (isCurrent && !hasStatus(error, 401))
+          setState((last) => ({
+            ...(last.path === path && !hasStatus(error, 404) ? last : {}),
+            path,
+            error: error as Error,
+          }))
+      }
+      isLoading = false
     }
-    look()
-    const timer = everyMs === undefined ? 0 : window.setInterval(look, everyMs)
+    const start = (): void => void load()
+    start()
+    const timer = everyMs === undefined ? 0 : window.setInterval(start, everyMs)
     // A link that was opened in a background tab loads when the tab is shown.
-    if (document.hidden) document.addEventListener('visibilitychange', look, { once: true })
+    if (document.hidden || everyMs !== undefined)
+      document.addEventListener('visibilitychange', start, { once: everyMs === undefined })
     return () => {
       isCurrent = false
-      document.removeEventListener('visibilitychange', look)
+      document.removeEventListener('visibilitychange', start)
       clearInterval(timer)
     }
-  }, [path, everyMs, turn])
+  }, [path, everyMs, reloads, isSignedIn, reconnects.value])
   const isOld = state.path !== path
   return {
     data: isOld ? undefined : state.data,
     error: isOld ? undefined : state.error,
-    reload: () => setTurn((now) => now + 1),
+    reload: () => setReloads((count) => count + 1),
   }
 }
 
@@ -50,7 +69,6 @@ export function Problem({ error }: { readonly error: Error | undefined }): JSX.E
   return (
     <p class="notice bad" role="alert">
       {error.message}
-      {error instanceof Refusal && error.next ? ` ${error.next}` : ''}
     </p>
   )
 }
