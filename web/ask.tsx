@@ -50,6 +50,7 @@ export function Ask(): JSX.Element {
   }>({})
   const ask = (event: Event): void => {
     event.preventDefault()
+    if (state.isBusy) return
     setState({ isBusy: true })
     api<Answer>('POST', `/v1/${kind}`, { body: kind === 'resolve' ? { error: text } : { goal: text } }).then(
       (answer) => setState({ answer, asked: text, kind }),
@@ -82,7 +83,7 @@ export function Ask(): JSX.Element {
           onInput={({ currentTarget }) => setText(currentTarget.value)}
           required
         />
-        <button type="submit" class="primary" disabled={isBusy}>
+        <button type="submit" class="primary" aria-disabled={isBusy}>
           {isBusy ? 'Asking …' : 'Ask'}
         </button>
       </form>

@@ -50,7 +50,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             <Action
               kind="danger"
               run={remove}
-              ask={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions.`}
+              confirm={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions.`}
             >
               Delete
             </Action>

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, ago, Badge, Copy, number, Problem, Time, useApi } from './parts.tsx'
+import { Action, Badge, Copy, elapsed, number, Problem, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { NodeView, Status } from './types.ts'
 
@@ -65,7 +65,7 @@ export function Nodes(): JSX.Element {
               <td class="figure">{one.rtt_ms === null || one.self ? '–' : `${Math.round(one.rtt_ms)} ms`}</td>
               <td class="figure">{number(one.items)}</td>
               <td class="figure">{one.behind ?? '–'}</td>
-              <td>{ago(one.since).replace(' ago', '')}</td>
+              <td>{one.health === 'healthy' ? elapsed(one.since) : '–'}</td>
               <td>{one.version}</td>
             </tr>
           ))}
@@ -134,7 +134,7 @@ function NodeDetail({
             {node.health !== 'healthy' && (
               <Action
                 run={change('DELETE', `/v1/nodes/${node.id}`)}
-                ask={`Remove ${node.name} from the members? It can join again.`}
+                confirm={`Remove ${node.name} from the members? It can join again.`}
               >
                 Remove
               </Action>
@@ -142,7 +142,7 @@ function NodeDetail({
             <Action
               kind="danger"
               run={change('POST', `/v1/nodes/${node.id}/revoke`, {})}
-              ask={`Revoke ${node.name}? Its certificate becomes invalid, and it cannot join again.`}
+              confirm={`Revoke ${node.name}? Its certificate becomes invalid, and it cannot join again.`}
             >
               Revoke
             </Action>

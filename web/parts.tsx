@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { api, hasStatus, READ_MS_MAX, session } from './api.ts'
@@ -73,47 +74,92 @@ export function Problem({ error }: { readonly error: Error | undefined }): JSX.E
   )
 }
 
-/** Button that runs an API call and shows its error. `ask`: text of a confirmation dialog. */
+interface Task {
+  readonly isBusy: boolean
+  readonly error: Error | undefined
+  readonly start: (run: () => Promise<unknown>) => void
+}
+
+/** Runs one request at a time, and keeps its error. */
+export function useTask(): Task {
+  const [state, setState] = useState<'idle' | 'busy' | Error>('idle')
+  const isRunning = useRef(false)
+  const start = async (run: () => Promise<unknown>): Promise<void> => {
+    if (isRunning.current) return
+    isRunning.current = true
+    setState('busy')
+    try {
+      await run()
+      setState('idle')
+    } catch (error) {
+      setState(error as Error)
+    }
+    isRunning.current = false
+  }
+  return {
+    isBusy: state === 'busy',
+    error: state instanceof Error ? state : undefined,
+    start: (run) => void start(run),
+  }
+}
+
+/** Returns a submit handler that passes the form's fields to `run`, as a task. */
+export const submitTo =
+  (task: Task, run: (fields: Readonly<Record<string, string>>) => Promise<unknown>) =>
+  (event: Event): void => {
+    event.preventDefault()
+    const fields = fieldsOf(event)
+    task.start(() => run(fields))
+  }
+
+/** Ignores the second click of a double click, which would repeat a fast action or hit the button that replaced it. */
+export const singleClick =
+  (handle: () => void) =>
+  ({ detail }: MouseEvent): void => {
+    if (detail < 2) handle()
+  }
+
+/** Ref callback that focuses an element when it appears. */
+export const focusOnMount = (element: HTMLElement | null): void => element?.focus()
+
+/** Button that runs an API call and shows its error. `confirm`: text of a confirmation dialog. */
 export function Action({
-  ask,
   children,
+  confirm,
   kind = '',
   run,
 }: {
   readonly run: () => Promise<unknown>
-  readonly ask?: string
+  readonly confirm?: string
   readonly kind?: '' | 'primary' | 'danger'
   readonly children: ComponentChildren
 }): JSX.Element {
-  const [state, setState] = useState<'' | 'busy' | Error>('')
+  const { error, isBusy, start } = useTask()
   const dialog = useRef<HTMLDialogElement>(null)
   const act = (): void => {
     dialog.current?.close()
-    setState('busy')
-    run().then(
-      () => setState(''),
-      (error: Error) => setState(error),
-    )
+    start(run)
   }
   return (
     <span class="action">
+      {/* A disabled button would lose the keyboard focus. */}
       <button
         type="button"
         class={kind}
-        disabled={state === 'busy'}
-        onClick={() => (ask ? dialog.current?.showModal() : act())}
+        aria-disabled={isBusy}
+        onClick={singleClick(() => (confirm && !isBusy ? dialog.current?.showModal() : act()))}
       >
         {children}
       </button>
-      {state instanceof Error && <Problem error={state} />}
-      {ask && (
-        <dialog ref={dialog}>
-          <p>{ask}</p>
+      <Problem error={error} />
+      {confirm && (
+        <dialog ref={dialog} aria-label={confirm}>
+          <p>{confirm}</p>
           <div class="row">
-            <button type="button" class={kind} onClick={act}>
+            <button type="button" class={kind} onClick={singleClick(act)}>
               {children}
             </button>
-            <button type="button" onClick={() => dialog.current?.close()}>
+            <button type="button" autofocus onClick={singleClick(() => dialog.current?.close())}>
               Cancel
             </button>
           </div>
@@ -124,15 +170,19 @@ export function Action({
 }
 
 export function Copy({ label = 'Copy', text }: { readonly text: string; readonly label?: string }): JSX.Element {
-  const [isDone, setDone] = useState(false)
-  const copy = (): void =>
-    void navigator.clipboard.writeText(text).then(() => {
-      setDone(true)
-      setTimeout(() => setDone(false), 2_000)
-    })
+  const [result, setResult] = useState<string>()
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text)
+      setResult('Copied')
+    } catch {
+      setResult('The browser refused to copy')
+    }
+    setTimeout(() => setResult(undefined), 2_000)
+  }
   return (
-    <button type="button" class="small" onClick={copy}>
-      {isDone ? 'Copied' : label}
+    <button type="button" class="small" aria-live="polite" onClick={() => void copy()}>
+      {result ?? label}
     </button>
   )
 }
@@ -161,14 +211,19 @@ export function duration(seconds: number): string {
   return `${Math.floor(seconds / size)} ${unit}`
 }
 
-export const ago = (time: string | number): string =>
-  `${duration(Math.max(0, Math.round((Date.now() - new Date(time).getTime()) / 1_000)))} ago`
+/** Current time; updates the relative times on screens that do not change otherwise. */
+const now = signal(Date.now())
+setInterval(() => (now.value = Date.now()), 5_000)
+
+/** Returns the time since a moment, such as "3 min". */
+export const elapsed = (since: string | number): string =>
+  duration(Math.max(0, Math.round((Math.max(now.value, Date.now()) - new Date(since).getTime()) / 1_000)))
 
 export const Time = ({ at }: { readonly at: string | number }): JSX.Element => {
   const date = new Date(at)
   return (
     <time dateTime={date.toISOString()} title={date.toLocaleString()}>
-      {ago(at)}
+      {elapsed(at)} ago
     </time>
   )
 }
@@ -184,7 +239,7 @@ export function Tabs({
   readonly tabs: readonly (readonly [address: string, name: string, count?: number])[]
 }): JSX.Element {
   return (
-    <nav class="tabs" aria-label="Parts of this screen">
+    <nav class="tabs" aria-label="Tabs">
       {tabs.map(([address, name, count]) => (
         <a key={address} href={address} aria-current={address === current ? 'page' : undefined}>
           {name}

@@ -63,7 +63,7 @@ export function Personalities(): JSX.Element {
               {changed && (
                 <Action
                   kind="danger"
-                  ask={shipped ? `Restore ${name} to its built-in text?` : `Delete ${name}?`}
+                  confirm={shipped ? `Restore ${name} to its built-in text?` : `Delete ${name}?`}
                   run={() => api('DELETE', `/v1/personalities/${name}`).then(refresh)}
                 >
                   {shipped ? 'Restore' : 'Delete'}

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, fieldsOf, Problem, Tabs, Time, useApi } from './parts.tsx'
+import { Action, Badge, Copy, Problem, submitTo, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { NodeSettings } from './node-settings.tsx'
 import { Personalities } from './personalities.tsx'
 import { route } from './route.ts'
@@ -186,22 +186,19 @@ interface Key {
 
 function Keys(): JSX.Element {
   const { data, error, reload } = useApi<{ readonly keys: readonly Key[] }>('/v1/keys')
-  const [made, setMade] = useState<string>()
-  const [problem, setProblem] = useState<Error>()
-  const make = (event: SubmitEvent): void => {
-    event.preventDefault()
-    const { name, scope } = fieldsOf(event)
-    const body = { name, scopes: [scope] }
-    api<{ readonly key: string }>('POST', '/v1/keys', { body }).then(({ key }) => {
-      setProblem(undefined)
-      setMade(key)
-      reload()
-    }, setProblem)
-  }
+  const [created, setCreated] = useState<string>()
+  const form = useRef<HTMLFormElement>(null)
+  const task = useTask()
+  const create = submitTo(task, async ({ name, scope }) => {
+    const { key } = await api<{ readonly key: string }>('POST', '/v1/keys', { body: { name, scopes: [scope] } })
+    form.current?.reset()
+    setCreated(key)
+    reload()
+  })
   return (
     <>
-      <p>Programs that cannot use the socket of this machine need a key.</p>
-      <form class="row" onSubmit={make}>
+      <p>Programs that cannot use the node's Unix socket need an API key.</p>
+      <form class="row" ref={form} onSubmit={create}>
         <label>
           Label <input name="name" required maxLength={80} />
         </label>
@@ -214,15 +211,16 @@ function Keys(): JSX.Element {
             <option value="admin">admin: everything</option>
           </select>
         </label>
-        <button type="submit" class="primary">
+        <button type="submit" class="primary" aria-disabled={task.isBusy}>
           Create a key
         </button>
       </form>
-      <Problem error={problem ?? error} />
-      {made && (
-        <div class="notice info">
-          Copy it: it is not shown again.
-          <pre>{made}</pre>
+      <Problem error={task.error ?? error} />
+      {created && (
+        <div class="notice info" role="status">
+          Copy the key now. It is not shown again.
+          <pre>{created}</pre>
+          <Copy text={created} />
         </div>
       )}
       <table>
@@ -250,7 +248,7 @@ function Keys(): JSX.Element {
                   <Action
                     kind="danger"
                     run={() => api('DELETE', `/v1/keys/${id}`).then(reload)}
-                    ask={`Revoke the key "${name}"? It stops working at once.`}
+                    confirm={`Revoke the key "${name}"? It stops working at once.`}
                   >
                     Revoke
                   </Action>
