@@ -2,39 +2,52 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api, hasStatus } from './api.ts'
 import { ItemText } from './item-text.tsx'
-import { Action, Badge, fieldsOf, Problem, Time, useApi } from './parts.tsx'
-import { go } from './route.ts'
+import { Action, Badge, focusOnMount, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
 import type { Item, Version } from './types.ts'
 
 const isPrivate = ({ scope }: Item): boolean => scope?.visibility === 'private'
 
 /** Shows one item with its outcomes and versions, and a form to edit it. */
 export function ItemPage({ id }: { readonly id: string }): JSX.Element {
-  const { data: item, error, reload } = useApi<Item>(`/v1/items/${id}`)
-  const { data: history, reload: reloadHistory } = useApi<{ readonly versions: readonly Version[] }>(
-    `/v1/items/${id}/versions`,
-  )
-  const [isEditing, setEditing] = useState(false)
-  const again = (): void => {
-    setEditing(false)
-    reload()
+  const path = `/v1/items/${encodeURIComponent(id)}`
+  const { data: item, error, reload: reloadItem } = useApi<Item>(path)
+  const {
+    data: history,
+    error: historyError,
+    reload: reloadHistory,
+  } = useApi<{ readonly versions: readonly Version[] }>(`${path}/versions`)
+  /** The item as it was when the form was opened. */
+  const [edited, setEdited] = useState<Item>()
+  const reload = (): void => {
+    reloadItem()
     reloadHistory()
   }
-  const remove = (): Promise<void> =>
-    api('DELETE', `/v1/items/${id}`, { headers: { 'if-match': `"${item?.version}"` } }).then(() => go('/knowledge'))
+  // The page stays open, because a deleted item is in no list and can be restored only here.
+  const remove = (): Promise<unknown> =>
+    api('DELETE', path, { headers: { 'if-match': `"${item?.version}"` } }).finally(reload)
+  const isDeleted =
+    !item && history?.versions.some(({ change, state }) => state === 'present' && change === 'deleted')
   return (
     <>
       <p>
         <a href="#/knowledge">All items</a>
       </p>
-      <Problem error={error} />
+      {isDeleted ? (
+        <p class="notice info" role="status">
+          This item is deleted. To bring it back, restore an earlier version.
+        </p>
+      ) : (
+        <Problem error={error ?? historyError} />
+      )}
       {item && (
         <article>
           <h2>
             {item.title} <Badge kind="">{item.kind}</Badge>{' '}
             {item.scope && <Badge kind="">{item.scope.visibility}</Badge>}
           </h2>
-          {item.trust && item.trust.state !== 'offered' && <p class="notice bad">Not offered: {item.trust.why}</p>}
+          {item.trust && item.trust.state !== 'offered' && (
+            <p class="notice bad">Not used in answers: {item.trust.why}</p>
+          )}
           <ItemText item={item} />
           <p>
             <small>
@@ -44,7 +57,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             </small>
           </p>
           <p class="row">
-            <button type="button" aria-expanded={isEditing} onClick={() => setEditing(!isEditing)}>
+            <button type="button" aria-expanded={edited !== undefined} onClick={() => setEdited(edited ?? item)}>
               Edit
             </button>
             <Action
@@ -55,13 +68,13 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
               Delete
             </Action>
           </p>
-          {isEditing && <Edit item={item} onDone={again} />}
         </article>
       )}
-      <h2>Versions</h2>
+      {edited && <Edit item={edited} latest={item?.version} reload={reload} onClose={() => setEdited(undefined)} />}
+      {history && <h2>Versions</h2>}
       <ul class="plain">
         {history?.versions.map((version) => (
-          <VersionLine key={version.version} id={id} version={version} onRestored={again} />
+          <VersionLine key={version.version} id={id} version={version} onRestored={reload} />
         ))}
       </ul>
     </>
@@ -84,7 +97,7 @@ function VersionLine({
   readonly onRestored: () => void
 }): JSX.Element {
   const [isOpen, setOpen] = useState(false)
-  const { data } = useApi<{ readonly changes: readonly Change[] }>(
+  const { data, error } = useApi<{ readonly changes: readonly Change[] }>(
     isOpen ? `/v1/items/${id}/diff?to=${version.version}` : null,
   )
   const restore = (): Promise<unknown> =>
@@ -97,10 +110,11 @@ function VersionLine({
         {version.state === 'present' ? <Badge kind="">current</Badge> : <Action run={restore}>Restore</Action>}
         {version.change !== 'created' && (
           <button type="button" class="small" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-            What changed
+            Show changes
           </button>
         )}
       </span>
+      <Problem error={error} />
       {isOpen && data && (
         <dl class="diff">
           {data.changes.map(({ field, from, to }) => (
@@ -116,33 +130,50 @@ function VersionLine({
   )
 }
 
-function Edit({ item, onDone }: { readonly item: Item; readonly onDone: () => void }): JSX.Element {
-  const [error, setError] = useState<Error>()
+function Edit({
+  item,
+  latest,
+  onClose,
+  reload,
+}: {
+  readonly item: Item
+  /** Version that the page shows. */
+  readonly latest: string | undefined
+  readonly reload: () => void
+  readonly onClose: () => void
+}): JSX.Element {
+  const task = useTask()
+  const [hadConflict, setHadConflict] = useState(false)
   const hasSolution = item.solution !== undefined
-  const save = (event: SubmitEvent): void => {
-    event.preventDefault()
-    const given = fieldsOf(event)
-    const text = (name: string): string | null => given[name]?.trim() || null
-    const tags = (text('tags') ?? '')
-      .split(',')
-      .map((tag) => tag.trim())
-      .filter(Boolean)
-    const patch = {
-      title: text('title'),
-      tags,
-      ...(hasSolution ? { solution: { action: text('action'), cause: text('cause') } } : {}),
-      ...(item.text === undefined ? {} : { text: text('text') }),
+  const save = submitTo(task, async (fields) => {
+    // Only changed fields are sent, so that saving after a conflict keeps the other edit's fields.
+    const changed = (name: string, before = ''): Readonly<Record<string, string | null>> => {
+      const text = fields[name]?.trim() ?? ''
+      return text === before.trim() ? {} : { [name]: text || null }
     }
-    api('PATCH', `/v1/items/${item.id}`, { body: patch, headers: { 'if-match': `"${item.version}"` } }).then(
-      onDone,
-      setError,
-    )
-  }
-  const isStale = hasStatus(error, 409)
+    const solution = { ...changed('action', item.solution?.action), ...changed('cause', item.solution?.cause) }
+    const tags = (fields['tags'] ?? '').split(',').flatMap((tag) => tag.trim() || [])
+    const body = {
+      ...changed('title', item.title),
+      ...changed('text', item.text),
+      ...(Object.keys(solution).length > 0 ? { solution } : {}),
+      ...(tags.join() === (item.tags ?? []).join() ? {} : { tags }),
+    }
+    const version = (hadConflict ? latest : undefined) ?? item.version
+    try {
+      await api('PATCH', `/v1/items/${item.id}`, { body, headers: { 'if-match': `"${version}"` } })
+      onClose()
+    } catch (error) {
+      if (hasStatus(error, 409)) setHadConflict(true)
+      throw error
+    } finally {
+      reload()
+    }
+  })
   return (
-    <form onSubmit={save} class="card">
+    <form onSubmit={save} aria-label="Edit the item">
       <label>
-        Title <input name="title" defaultValue={item.title} required maxLength={200} />
+        Title <input name="title" ref={focusOnMount} defaultValue={item.title} required maxLength={200} />
       </label>
       {hasSolution && (
         <>
@@ -162,15 +193,22 @@ function Edit({ item, onDone }: { readonly item: Item; readonly onDone: () => vo
       <label>
         Tags, separated by commas <input name="tags" defaultValue={item.tags?.join(', ') ?? ''} />
       </label>
-      {isStale && (
-        <p class="notice warn">
-          This item was changed while you were editing it. Copy your text and open the item again.
+      {hasStatus(task.error, 409) ? (
+        <p class="notice warn" role="alert">
+          This item was changed while you were editing it. Check the current version above, then save again to apply
+          your changes to it.
         </p>
+      ) : (
+        <Problem error={task.error} />
       )}
-      <Problem error={isStale ? undefined : error} />
-      <button type="submit" class="primary">
-        {isPrivate(item) ? 'Save' : 'Save for all nodes'}
-      </button>
+      <p class="row">
+        <button type="submit" class="primary" aria-disabled={task.isBusy}>
+          {isPrivate(item) ? 'Save' : 'Save for all nodes'}
+        </button>
+        <button type="button" onClick={onClose}>
+          Cancel
+        </button>
+      </p>
     </form>
   )
 }

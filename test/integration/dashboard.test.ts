@@ -106,7 +106,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.getByRole('button', { name: 'Delete' }).click()
     assert.doesNotMatch(await page.getByRole('dialog').innerText(), /every node/)
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
-    await page.getByRole('table').waitFor()
+    await page.getByText('This item is deleted.').waitFor()
   })
 
   await t.test('an answer warns of a destructive command in its text, and has the pitfalls of a guide', async () => {
@@ -151,7 +151,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.unroute('**/v1/review')
     await page.route(`**/v1/items/${id}`, (route) => route.fulfill({ json: items[0] }))
     await open(`knowledge/${id}`)
-    await page.locator('.notice', { hasText: 'Not offered: it contradicts' }).waitFor({ timeout: 10_000 })
+    await page.locator('.notice', { hasText: 'Not used in answers: it contradicts' }).waitFor({ timeout: 10_000 })
     await page.unroute(`**/v1/items/${id}`)
     await open('knowledge')
   })
