@@ -19,14 +19,18 @@ interface ProblemDetails {
   readonly title?: string
   readonly detail?: string
   readonly next?: string
+  /** Refused fields of a request, or refused lines of a file. */
+  readonly errors?: readonly { readonly line?: number; readonly detail: string }[]
 }
 
 /** Error response of the node (RFC 9457). The message includes the next step. */
 export class ApiError extends Error {
   readonly status: number
 
-  constructor(status: number, { detail, next, title }: ProblemDetails) {
-    const reason = detail ?? title ?? `The node answered with HTTP status ${status}`
+  constructor(status: number, { detail, errors = [], next, title }: ProblemDetails) {
+    const [first] = errors
+    const example = first?.line === undefined ? '' : ` (line ${first.line}: ${first.detail})`
+    const reason = `${detail ?? title ?? `The node answered with HTTP status ${status}`}${example}`
     super(next ? `${reason.replace(/\.$/, '')}. ${next}` : reason)
     this.status = status
   }

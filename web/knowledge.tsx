@@ -1,9 +1,9 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { api, send } from './api.ts'
 import { ItemPage } from './item.tsx'
 import { ItemText } from './item-text.tsx'
-import { Action, Badge, Empty, fieldsOf, Problem, Tabs, Time, useApi } from './parts.tsx'
+import { Action, Badge, Empty, fieldsOf, Problem, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
 import type { Item, Page, Status, Version } from './types.ts'
 
@@ -11,7 +11,7 @@ const KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa']
 
 export function Knowledge(): JSX.Element {
   const [part = ''] = route.value.rest
-  const { data: status } = useApi<Status>('/v1/status')
+  const { data: status, reload } = useApi<Status>('/v1/status', 5_000)
   if (part.startsWith('k_')) return <ItemPage key={part} id={part} />
   return (
     <>
@@ -25,7 +25,7 @@ export function Knowledge(): JSX.Element {
         ]}
       />
       {part === 'conflicts' ? (
-        <Conflicts />
+        <Conflicts onResolved={reload} />
       ) : part === 'review' ? (
         <Review />
       ) : part === 'transfer' ? (
@@ -39,27 +39,32 @@ export function Knowledge(): JSX.Element {
 
 function Search(): JSX.Element {
   const { query } = route.value
-  const [cursors, setCursors] = useState<readonly string[]>([])
-  const filters = new URLSearchParams([...query].filter(([, value]) => value !== ''))
-  const address = new URLSearchParams(filters)
-  address.set('limit', '30')
-  const cursor = cursors.at(-1)
-  if (cursor !== undefined) address.set('cursor', cursor)
-  const { data, error } = useApi<Page<Item>>(`/v1/items?${address}`)
+  // The cursors of all pages so far are in the URL, so that the back button returns to the same page.
+  const cursors = query.getAll('cursor')
+  const filters = [...query].filter(([name, value]) => name !== 'cursor' && value !== '')
+  const withCursors = (some: readonly string[]): URLSearchParams =>
+    new URLSearchParams([...filters, ...some.map((cursor) => ['cursor', cursor])])
+  const { data, error, reload } = useApi<Page<Item>>(`/v1/items?limit=30&${withCursors(cursors.slice(-1))}`)
+  const form = useRef<HTMLFormElement>(null)
+  // The fields follow the URL, which the back button also changes.
+  useLayoutEffect(() => {
+    for (const field of form.current?.querySelectorAll<HTMLInputElement>('[name]') ?? [])
+      field.value = query.get(field.name) ?? ''
+  }, [query])
   const search = (event: SubmitEvent): void => {
     event.preventDefault()
-    setCursors([])
     go(`/knowledge?${new URLSearchParams(fieldsOf(event))}`)
+    reload()
   }
   return (
     <>
-      <form class="row" role="search" onSubmit={search}>
+      <form ref={form} class="row" role="search" onSubmit={search}>
         <label>
-          Words <input type="search" name="q" defaultValue={query.get('q') ?? ''} />
+          Words <input type="search" name="q" />
         </label>
         <label>
           Kind{' '}
-          <select name="kind" defaultValue={query.get('kind') ?? ''}>
+          <select name="kind">
             <option value="">all</option>
             {KINDS.map((kind) => (
               <option key={kind}>{kind}</option>
@@ -67,15 +72,25 @@ function Search(): JSX.Element {
           </select>
         </label>
         <label>
-          Tool <input name="tool" size={10} defaultValue={query.get('tool') ?? ''} />
+          Tool <input name="tool" size={10} />
         </label>
         <label>
-          Tag <input name="tag" size={10} defaultValue={query.get('tag') ?? ''} />
+          Tag <input name="tag" size={10} />
         </label>
         <button type="submit">Search</button>
       </form>
       <Problem error={error} />
-      {data?.items.length === 0 && <Empty>No item matches. Try fewer words or filters.</Empty>}
+      {data?.items.length === 0 && (
+        <Empty>
+          {filters.length > 0 ? (
+            'No item matches. Try fewer words or filters.'
+          ) : (
+            <>
+              No items yet. Save one with <code>mcp-swarm share</code>.
+            </>
+          )}
+        </Empty>
+      )}
       {data && data.items.length > 0 && (
         <table>
           <thead>
@@ -103,16 +118,8 @@ function Search(): JSX.Element {
         </table>
       )}
       <p class="row">
-        {cursors.length > 0 && (
-          <button type="button" onClick={() => setCursors(cursors.slice(0, -1))}>
-            Back
-          </button>
-        )}
-        {data?.next && (
-          <button type="button" onClick={() => setCursors([...cursors, data.next ?? ''])}>
-            More
-          </button>
-        )}
+        {cursors.length > 0 && <a href={`#/knowledge?${withCursors(cursors.slice(0, -1))}`}>Previous page</a>}
+        {data?.next && <a href={`#/knowledge?${withCursors([...cursors, data.next])}`}>Next page</a>}
       </p>
     </>
   )
@@ -125,8 +132,14 @@ interface Conflict {
   readonly others: readonly Version[]
 }
 
-function Conflicts(): JSX.Element {
+function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Element {
   const { data, error, reload } = useApi<{ readonly conflicts: readonly Conflict[] }>('/v1/conflicts')
+  // Names the versions on the page, so that one that arrived later is not discarded unseen.
+  const keep = (id: string, take: string, shown: readonly Version[]) => async (): Promise<void> => {
+    await api('POST', `/v1/items/${id}/merge`, { body: { take, versions: shown.map(({ version }) => version) } })
+    reload()
+    onResolved()
+  }
   return (
     <>
       <Problem error={error} />
@@ -138,7 +151,12 @@ function Conflicts(): JSX.Element {
           </h2>
           <div class="columns">
             {[present, ...others].map((version) => (
-              <VersionCard key={version.version} id={id} version={version} onTaken={reload} />
+              <VersionCard
+                key={version.version}
+                id={id}
+                version={version}
+                keep={keep(id, version.version, [present, ...others])}
+              />
             ))}
           </div>
         </article>
@@ -149,25 +167,31 @@ function Conflicts(): JSX.Element {
 
 function VersionCard({
   id,
-  onTaken,
+  keep,
   version,
 }: {
   readonly id: string
   readonly version: Version
-  readonly onTaken: () => void
+  readonly keep: () => Promise<void>
 }): JSX.Element {
-  const { data } = useApi<{ readonly item: Item | null }>(`/v1/items/${id}/versions/${version.version}`)
-  const take = (): Promise<unknown> =>
-    api('POST', `/v1/items/${id}/merge`, { body: { take: version.version } }).then(onTaken)
+  const { data, error } = useApi<{ readonly item: Item | null }>(`/v1/items/${id}/versions/${version.version}`)
   return (
     <div class="card">
       <p>
         {version.state === 'present' && <Badge kind="known">current</Badge>} {version.change} by{' '}
         {version.by.name ?? version.by.node.slice(-6)}, <Time at={version.at} />
       </p>
-      {data && (data.item ? <ItemText item={data.item} /> : <p>Deleted.</p>)}
-      <Action kind="primary" run={take}>
-        Keep this one
+      <Problem error={error} />
+      {data?.item === null && <p>Deleted.</p>}
+      {data?.item && (
+        <>
+          <h3>{data.item.title}</h3>
+          <ItemText item={data.item} />
+          {data.item.tags?.length ? <p>Tags: {data.item.tags.join(', ')}</p> : null}
+        </>
+      )}
+      <Action kind="primary" run={keep}>
+        Keep this version
       </Action>
     </div>
   )
@@ -201,20 +225,25 @@ function Review(): JSX.Element {
   )
 }
 
-interface Taken {
-  readonly lines: number
+interface ImportResult {
   readonly added: number
+  readonly updated?: number
+  readonly kept?: number
   readonly known: number
   readonly failed: number
   readonly errors: readonly { readonly line: number; readonly detail: string }[]
 }
 
 function Transfer(): JSX.Element {
-  const [taken, setTaken] = useState<Taken | Error>()
-  const load = async (event: Event): Promise<void> => {
-    const file = (event.currentTarget as HTMLInputElement).files?.[0]
+  const [result, setResult] = useState<ImportResult>()
+  const task = useTask()
+  const upload = (input: HTMLInputElement): void => {
+    const file = input.files?.[0]
+    // Without this, choosing the same file again fires no event.
+    input.value = ''
     if (!file) return
-    setTaken(await api<Taken>('POST', '/v1/knowledge', { body: file }).catch((error: Error) => error))
+    setResult(undefined)
+    task.start(() => api<ImportResult>('POST', '/v1/knowledge', { body: file }).then(setResult))
   }
   const save = async (): Promise<void> => {
     const url = URL.createObjectURL(await (await send('GET', '/v1/knowledge')).blob())
@@ -228,15 +257,21 @@ function Transfer(): JSX.Element {
       <Action run={save}>Save as file</Action>
       <h2>Import</h2>
       <label>
-        File with JSON lines <input type="file" onChange={(event) => void load(event)} />
+        File with JSON lines{' '}
+        <input type="file" disabled={task.isBusy} onChange={({ currentTarget }) => upload(currentTarget)} />
       </label>
-      {taken instanceof Error && <Problem error={taken} />}
-      {taken && !(taken instanceof Error) && (
-        <p role="status">
-          {taken.added} added, {taken.known} known already, {taken.failed} refused
-          {taken.errors.slice(0, 5).map(({ detail, line }) => ` · line ${line}: ${detail}`)}
-        </p>
-      )}
+      <Problem error={task.error} />
+      <p role="status">
+        {task.isBusy && 'Importing …'}
+        {result && (
+          <>
+            {result.added} added, {result.updated ? `${result.updated} updated, ` : ''}
+            {result.kept ? `${result.kept} skipped (newer or deleted here), ` : ''}
+            {result.known} already known, {result.failed} refused
+            {result.errors.slice(0, 5).map(({ detail, line }) => ` · line ${line}: ${detail}`)}
+          </>
+        )}
+      </p>
     </section>
   )
 }
