@@ -1,10 +1,11 @@
+import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { api } from './api.ts'
 import { SolutionText, Steps, Warnings } from './item-text.tsx'
-import { Action, Badge, Copy, Empty, Problem, Time } from './parts.tsx'
+import { Action, Badge, Copy, Empty, focusOnMount, Problem, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
-import type { Fix } from './types.ts'
+import type { Fix, Status } from './types.ts'
 
 interface Answer {
   readonly fixes?: readonly Fix[]
@@ -16,15 +17,17 @@ type Kind = 'resolve' | 'guide'
 
 const BANDS = { known: 'Known fix', unconfirmed: 'Not confirmed yet', similar: 'Possible match' }
 
-/** Returns the question as a command, a REST call and an MCP call. */
-const waysOf = (kind: Kind, text: string): readonly (readonly [string, string])[] => {
-  const input = kind === 'resolve' ? { error: text } : { goal: text }
-  const quoted = `'${text.replaceAll("'", `'\\''`)}'`
+const inputOf = (kind: Kind, text: string): object => (kind === 'resolve' ? { error: text } : { goal: text })
+const shellQuote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`
+
+/** Returns the question as a command, a REST call and an MCP call, each with its label. */
+function snippetsOf(kind: Kind, text: string, socket: string): readonly (readonly [string, string])[] {
+  const input = inputOf(kind, text)
   return [
-    ['Copy as command', `mcp-swarm ${kind} ${quoted}`],
+    ['Copy as command', `mcp-swarm ${kind} ${text.startsWith('-') ? '-- ' : ''}${shellQuote(text)}`],
     [
       'Copy as REST call',
-      `curl --unix-socket api.sock http://localhost/v1/${kind} -H 'content-type: application/json' -d '${JSON.stringify(input).replaceAll("'", `'\\''`)}'`,
+      `curl --unix-socket ${shellQuote(socket)} http://localhost/v1/${kind} -H 'content-type: application/json' -d ${shellQuote(JSON.stringify(input))}`,
     ],
     [
       'Copy as MCP call',
@@ -38,49 +41,68 @@ const waysOf = (kind: Kind, text: string): readonly (readonly [string, string])[
   ]
 }
 
+// The question and its answer outlive the screen, so that they are still there after a visit to an item.
+const question = signal<{ readonly kind: Kind; readonly text: string }>({ kind: 'resolve', text: '' })
+const result = signal<{
+  readonly isBusy?: boolean
+  readonly error?: Error
+  readonly answer?: Answer
+  readonly asked?: typeof question.value
+}>({})
+
+function ask(event: Event): void {
+  event.preventDefault()
+  if (result.value.isBusy) return
+  const asked = question.value
+  const pending = (result.value = { isBusy: true })
+  api<Answer>('POST', `/v1/${asked.kind}`, { body: inputOf(asked.kind, asked.text) }).then(
+    (answer) => result.value === pending && (result.value = { answer, asked }),
+    (error: Error) => result.value === pending && (result.value = { error }),
+  )
+}
+
 export function Ask(): JSX.Element {
-  const [text, setText] = useState(route.value.query.get('error') ?? '')
-  const [kind, setKind] = useState<Kind>('resolve')
-  const [state, setState] = useState<{
-    readonly answer?: Answer
-    readonly error?: Error
-    readonly isBusy?: boolean
-    readonly asked?: string
-    readonly kind?: Kind
-  }>({})
-  const ask = (event: Event): void => {
-    event.preventDefault()
-    if (state.isBusy) return
-    setState({ isBusy: true })
-    api<Answer>('POST', `/v1/${kind}`, { body: kind === 'resolve' ? { error: text } : { goal: text } }).then(
-      (answer) => setState({ answer, asked: text, kind }),
-      (error: Error) => setState({ error }),
-    )
-  }
-  const { answer, asked, error, isBusy } = state
+  const { data: status } = useApi<Status>('/v1/status')
+  const linked = route.value.query.get('error')
+  useLayoutEffect(() => {
+    if (linked === null || linked === question.value.text) return
+    question.value = { kind: 'resolve', text: linked }
+    result.value = {}
+  }, [linked])
+  const { kind, text } = question.value
+  const { answer, asked, error, isBusy = false } = result.value
   return (
     <>
       <form onSubmit={ask}>
         <fieldset class="row">
           <legend>Ask about</legend>
           <label>
-            <input type="radio" name="kind" checked={kind === 'resolve'} onChange={() => setKind('resolve')} /> an
-            error
+            <input
+              type="radio"
+              name="kind"
+              checked={kind === 'resolve'}
+              onChange={() => (question.value = { kind: 'resolve', text })}
+            />{' '}
+            an error
           </label>
           <label>
-            <input type="radio" name="kind" checked={kind === 'guide'} onChange={() => setKind('guide')} /> a goal
+            <input
+              type="radio"
+              name="kind"
+              checked={kind === 'guide'}
+              onChange={() => (question.value = { kind: 'guide', text })}
+            />{' '}
+            a goal
           </label>
         </fieldset>
         <label for="question">
-          {kind === 'resolve'
-            ? 'Output of the command that failed, as it was printed'
-            : 'What you want to build, in plain words'}
+          {kind === 'resolve' ? 'Output of the failed command' : 'Describe what you want to build'}
         </label>
         <textarea
           id="question"
           rows={kind === 'resolve' ? 10 : 3}
           value={text}
-          onInput={({ currentTarget }) => setText(currentTarget.value)}
+          onInput={({ currentTarget }) => (question.value = { kind, text: currentTarget.value })}
           required
         />
         <button type="submit" class="primary" aria-disabled={isBusy}>
@@ -88,8 +110,8 @@ export function Ask(): JSX.Element {
         </button>
       </form>
       <Problem error={error} />
-      {answer && (
-        <section aria-label="Answer" class="answer">
+      {answer && asked && (
+        <section aria-label="Answer" tabIndex={-1} ref={focusOnMount}>
           {answer.fixes?.length === 0 && (
             <Empty>
               No fix is known. When you find one, save it for everyone: <code>mcp-swarm share</code>. This page does
@@ -101,8 +123,8 @@ export function Ask(): JSX.Element {
             <FixCard key={fix.id} fix={fix} receipt={answer.receipt} />
           ))}
           <p class="row">
-            {waysOf(state.kind ?? kind, asked ?? '').map(([label, way]) => (
-              <Copy key={label} label={label} text={way} />
+            {snippetsOf(asked.kind, asked.text, status?.api.socket ?? 'api.sock').map(([label, snippet]) => (
+              <Copy key={label} label={label} text={snippet} />
             ))}
             {answer.nodes && <small>searched on {answer.nodes.map(({ name }) => name).join(', ')}</small>}
           </p>
@@ -146,7 +168,7 @@ function FixCard({ fix, receipt }: { readonly fix: Fix; readonly receipt: string
 
 function Feedback({ item, receipt }: { readonly item: string; readonly receipt: string }): JSX.Element {
   const [result, setResult] = useState<string>()
-  if (result) return <small role="status">Thank you: noted as {result}.</small>
+  if (result) return <small role="status">Recorded: it {result}.</small>
   const report = (result: string) => () =>
     api('POST', '/v1/outcomes', { body: { receipt, item, result } }).then(() => setResult(result))
   return (

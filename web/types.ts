@@ -13,6 +13,7 @@ export interface Status {
     readonly version: string
     readonly since: string
   }
+  readonly api: { readonly socket: string }
   readonly stage: string
   readonly reason: string | null
   readonly swarm: {

@@ -77,7 +77,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.getByRole('button', { name: 'Ask', exact: true }).click()
     await page.getByText('Known fix').waitFor()
     await page.getByRole('button', { name: 'It worked' }).click()
-    await page.getByText('noted as worked').waitFor()
+    await page.getByText('Recorded: it worked').waitFor()
     await page.locator('#question').fill('Error: the wombat crane is stuck')
     await page.getByRole('button', { name: 'Ask', exact: true }).click()
     await page.getByText('does not search the fixes of a project').waitFor()
