@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Empty, Problem, Time, useApi } from './parts.tsx'
+import { Action, Badge, Empty, focusOnMount, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
 
 /** Settings of the node that serves the page: those in use, and the file that the next start reads. */
 
@@ -11,9 +11,9 @@ interface Setting {
   readonly from: string
   readonly meaning: string
 }
-interface File {
+interface SettingsFile {
   readonly path: string
-  /** Null without the right to read it. */
+  /** Null if the caller may not read it. */
   readonly text: string | null
   readonly versions: readonly { readonly at: string }[]
   readonly next: readonly Setting[]
@@ -29,7 +29,7 @@ const textOf = (value: unknown): string =>
         : JSON.stringify(value)
 const shown = (value: unknown): string => textOf(value) || '–'
 
-/** The texts come from the manual, with its code marks. */
+/** Renders a description from the manual, which is Markdown. */
 const Meaning = ({ text }: { readonly text: string }): JSX.Element => (
   <small>
     {text
@@ -41,7 +41,7 @@ const Meaning = ({ text }: { readonly text: string }): JSX.Element => (
 
 export function NodeSettings(): JSX.Element {
   const { data, error } = useApi<{ readonly settings: readonly Setting[] }>('/v1/config')
-  const { data: file, reload } = useApi<File>('/v1/config/file')
+  const { data: file, error: fileError, reload } = useApi<SettingsFile>('/v1/config/file')
   const [words, setWords] = useState('')
   const [isOnlySet, setOnlySet] = useState(false)
   const change = (body: object): Promise<void> => api('PUT', '/v1/config/file', { body }).then(reload)
@@ -57,7 +57,7 @@ export function NodeSettings(): JSX.Element {
   )
   return (
     <>
-      <Problem error={error} />
+      <Problem error={error ?? fileError} />
       {pending.length > 0 && (
         <p class="notice info">
           {pending.map(({ key }) => key).join(', ')} {pending.length === 1 ? 'changes' : 'change'} with the next
@@ -74,7 +74,7 @@ export function NodeSettings(): JSX.Element {
             checked={isOnlySet}
             onChange={({ currentTarget }) => setOnlySet(currentTarget.checked)}
           />{' '}
-          Only those that are set
+          Hide defaults
         </label>
       </p>
       {rows?.length === 0 && <Empty>No setting matches.</Empty>}
@@ -101,10 +101,13 @@ export function NodeSettings(): JSX.Element {
           </tbody>
         </table>
       )}
-      {file && file.text !== null && <AsText key={file.text} file={file} change={change} />}
+      {file && file.text !== null && <FileEditor file={file} change={change} reload={reload} />}
     </>
   )
 }
+
+/** The API shows this text in place of a secret. */
+const HIDDEN = '(set)'
 
 function Row({
   change,
@@ -116,12 +119,16 @@ function Row({
   /** The value after the next start, if it differs. */
   readonly next: Setting | undefined
   readonly isInFile: boolean
-  /** Undefined without the right to change it. */
+  /** Undefined if the caller may not change the file. */
   readonly change: ((body: object) => Promise<void>) | undefined
 }): JSX.Element {
   const [text, setText] = useState<string>()
-  const save = (to: string | null) => () =>
-    change?.({ key, value: to }).then(() => setText(undefined)) ?? Promise.resolve()
+  const task = useTask()
+  const save = async (to: string | null): Promise<void> => {
+    if (to?.includes(HIDDEN)) throw new Error(`The secret is hidden. Replace ${HIDDEN} with it before you save.`)
+    await change?.({ key, value: to })
+    setText(undefined)
+  }
   return (
     <tr>
       <td class="wide">
@@ -136,21 +143,22 @@ function Row({
             {next && <Badge kind="warn">after restart: {shown(next.value)}</Badge>}
           </span>
         ) : (
-          <span class="row">
+          <form class="row" onSubmit={submitTo(task, () => save(text))}>
             <input
               aria-label={key}
               value={text}
-              ref={(input) => input?.focus()}
+              ref={focusOnMount}
               onInput={({ currentTarget }) => setText(currentTarget.value)}
             />
-            <Action kind="primary" run={save(text)}>
+            <button type="submit" class="primary" aria-disabled={task.isBusy}>
               Save
-            </Action>
-            {isInFile && <Action run={save(null)}>Use the default</Action>}
+            </button>
+            {isInFile && <Action run={() => save(null)}>Use the default</Action>}
             <button type="button" onClick={() => setText(undefined)}>
               Cancel
             </button>
-          </span>
+            <Problem error={task.error} />
+          </form>
         )}
       </td>
       <td>{from === 'default' ? <small>default</small> : from}</td>
@@ -170,32 +178,48 @@ function Row({
   )
 }
 
-/** The file itself, with its earlier versions. */
-function AsText({
+/** Edits the settings file as text, and lists its earlier versions. */
+function FileEditor({
   change,
+  reload,
   file: { path, text, versions },
 }: {
-  readonly file: File
+  readonly file: SettingsFile
   readonly change: (body: object) => Promise<void>
+  readonly reload: () => void
 }): JSX.Element {
-  const [draft, setDraft] = useState(text ?? '')
+  /** The typed text, and the file's text when typing began. */
+  const [draft, setDraft] = useState<{ readonly text: string; readonly base: string | null }>()
+  const value = draft?.text ?? text ?? ''
+  const save = async (): Promise<void> => {
+    const latest = await api<SettingsFile>('GET', '/v1/config/file')
+    if (latest.text !== draft?.base) {
+      setDraft({ text: value, base: latest.text })
+      reload()
+      throw new Error(
+        'The file was changed while you were editing it. Save again to overwrite it, or cancel to see it.',
+      )
+    }
+    await change({ text: value })
+    setDraft(undefined)
+  }
   return (
     <details>
-      <summary>As text, and earlier versions</summary>
+      <summary>Settings file and its earlier versions</summary>
       <label for="settings-file">{path}</label>
       <textarea
         id="settings-file"
-        rows={Math.min(24, Math.max(6, draft.split('\n').length + 1))}
+        rows={Math.min(24, Math.max(6, value.split('\n').length + 1))}
         spellcheck={false}
-        value={draft}
-        onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+        value={value}
+        onInput={({ currentTarget }) => setDraft({ text: currentTarget.value, base: draft?.base ?? text })}
       />
-      {draft !== text && (
+      {draft && (
         <p class="row">
-          <Action kind="primary" run={() => change({ text: draft })}>
+          <Action kind="primary" run={save}>
             Check and save
           </Action>
-          <button type="button" onClick={() => setDraft(text ?? '')}>
+          <button type="button" onClick={() => setDraft(undefined)}>
             Cancel
           </button>
         </p>

@@ -1,21 +1,20 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Empty, fieldsOf, Problem, useApi } from './parts.tsx'
+import { Action, Badge, Empty, focusOnMount, Problem, submitTo, useApi, useTask } from './parts.tsx'
 
 /** Personalities of the swarm: how answers are worded. */
 
-interface Named {
+interface Summary {
   readonly name: string
   readonly description: string
   /** True for the built-in ones. */
   readonly shipped: boolean
-  /** True when a user wrote a version of it. */
+  /** True if a user created or edited it. */
   readonly changed: boolean
 }
-interface Whole {
+interface Details {
   readonly etag: string
-  readonly prompt: string
   readonly personality: {
     readonly description: string
     readonly rules?: readonly string[]
@@ -31,8 +30,12 @@ const PHRASES = [
 ] as const
 
 export function Personalities(): JSX.Element {
-  const { data, error, reload: look } = useApi<{ readonly personalities: readonly Named[] }>('/v1/personalities')
-  const { data: voices, reload } = useApi<{ readonly swarm: string | null; readonly node: string | null }>(
+  const {
+    data,
+    error,
+    reload: reloadList,
+  } = useApi<{ readonly personalities: readonly Summary[] }>('/v1/personalities')
+  const { data: active, reload } = useApi<{ readonly swarm: string | null; readonly node: string | null }>(
     '/v1/voices',
   )
   /** Name of the personality in the form; empty for a new one. */
@@ -40,11 +43,20 @@ export function Personalities(): JSX.Element {
   const use = (name: string | null) => () => api('PUT', '/v1/voices', { body: { name } }).then(reload)
   const refresh = (): void => {
     setEdited(undefined)
-    look()
+    reloadList()
+  }
+  const remove = async (name: string): Promise<void> => {
+    await api('DELETE', `/v1/personalities/${name}`)
+    if (edited === name) setEdited(undefined)
+    reloadList()
+    reload()
   }
   return (
     <>
-      <p>A personality adds a sentence to answers, on nodes with the module personality. Facts never change.</p>
+      <p>
+        A personality adds a sentence to answers, on nodes that were started with <code>--with personality</code>. It
+        never changes facts.
+      </p>
       <Problem error={error} />
       {data?.personalities.length === 0 && <Empty>No personalities.</Empty>}
       <ul class="plain card">
@@ -52,10 +64,10 @@ export function Personalities(): JSX.Element {
           <li key={name} class="row">
             <b>{name}</b> {description}
             <span class="row last">
-              {voices?.swarm === name && <Badge kind="known">used</Badge>}
-              {voices?.swarm === null && voices.node === name && <Badge kind="known">used on this node</Badge>}
-              <Action run={use(voices?.swarm === name ? null : name)}>
-                {voices?.swarm === name ? 'Stop using' : 'Use for the swarm'}
+              {active?.swarm === name && <Badge kind="known">active</Badge>}
+              {active?.swarm === null && active.node === name && <Badge kind="known">active on this node</Badge>}
+              <Action run={use(active?.swarm === name ? null : name)}>
+                {active?.swarm === name ? 'Stop using' : 'Use for the swarm'}
               </Action>
               <button type="button" aria-label={`Edit ${name}`} onClick={() => setEdited(name)}>
                 Edit
@@ -64,7 +76,7 @@ export function Personalities(): JSX.Element {
                 <Action
                   kind="danger"
                   confirm={shipped ? `Restore ${name} to its built-in text?` : `Delete ${name}?`}
-                  run={() => api('DELETE', `/v1/personalities/${name}`).then(refresh)}
+                  run={() => remove(name)}
                 >
                   {shipped ? 'Restore' : 'Delete'}
                 </Action>
@@ -75,7 +87,7 @@ export function Personalities(): JSX.Element {
       </ul>
       {edited === undefined ? (
         <button type="button" onClick={() => setEdited('')}>
-          Write a new one
+          New personality
         </button>
       ) : (
         <Form key={edited} name={edited} onDone={refresh} />
@@ -85,31 +97,34 @@ export function Personalities(): JSX.Element {
 }
 
 function Form({ name, onDone }: { readonly name: string; readonly onDone: () => void }): JSX.Element {
-  const { data } = useApi<Whole>(`/v1/personalities/${name || 'neutral'}`)
-  const [problem, setProblem] = useState<Error>()
-  if (!data) return <p>Loading …</p>
+  const loaded = useApi<Details>(`/v1/personalities/${name || 'neutral'}`)
+  // The form keeps the version that it was opened with, so that saving detects another edit.
+  const opened = useRef<Details>(undefined)
+  const data = (opened.current ??= loaded.data)
+  const task = useTask()
+  if (!data) return loaded.error ? <Problem error={loaded.error} /> : <p>Loading …</p>
   const { description, phrases, rules = [] } = data.personality
-  const save = (event: SubmitEvent): void => {
-    event.preventDefault()
-    const { description: text = '', name: given = name, rules: lines = '', ...said } = fieldsOf(event)
+  const save = submitTo(task, (fields) => {
+    const { description: text = '', name: given = name, rules: lines = '', ...typed } = fields
     const body = {
-      // Tone and translations are kept, but not those of another personality.
+      // An edit keeps the fields that the form does not show, such as tone and translations.
       ...(name === '' ? { name: given } : data.personality),
       description: text,
       rules: lines.split('\n').filter((line) => line.trim() !== ''),
-      phrases: said,
+      phrases: typed,
     }
     const saved =
       name === ''
         ? api('POST', '/v1/personalities', { body })
         : api('PUT', `/v1/personalities/${name}`, { body, headers: { 'if-match': `"${data.etag}"` } })
-    saved.then(onDone, setProblem)
-  }
+    return saved.then(onDone)
+  })
   return (
-    <form onSubmit={save} aria-label={name === '' ? 'New personality' : name}>
+    <form tabIndex={-1} ref={focusOnMount} onSubmit={save} aria-label={name === '' ? 'New personality' : name}>
       {name === '' && (
         <label>
-          Name <input name="name" required pattern="[a-z][a-z0-9\-]*" maxLength={32} />
+          Name (lowercase letters, digits and dashes){' '}
+          <input name="name" required pattern="[a-z][a-z0-9\-]*" maxLength={32} />
         </label>
       )}
       <label>
@@ -123,9 +138,9 @@ function Form({ name, onDone }: { readonly name: string; readonly onDone: () => 
       ))}
       <label for="rules">Rules, one per line</label>
       <textarea id="rules" name="rules" rows={4} defaultValue={name === '' ? '' : rules.join('\n')} />
-      <Problem error={problem} />
+      <Problem error={task.error} />
       <p class="row">
-        <button type="submit" class="primary">
+        <button type="submit" class="primary" aria-disabled={task.isBusy}>
           Save for the swarm
         </button>
         <button type="button" onClick={onDone}>

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { api } from './api.ts'
+import { api, hasStatus } from './api.ts'
 import { Action, Badge, Copy, Problem, submitTo, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { NodeSettings } from './node-settings.tsx'
 import { Personalities } from './personalities.tsx'
@@ -43,7 +43,7 @@ const KNOWN: readonly (readonly [key: string, meaning: string, value: string])[]
   ['voters.max', 'Maximum number of voters: 1, 3, 5 or 7', '5'],
   ['voters.min', 'Minimum number of voters when nodes fail: 1, 3 or 5', '1'],
   ['deletes.keep', 'Minimum time before a deleted item is removed for good, in seconds', '86400'],
-  ['recovery.fork', 'Whether a standby continues alone when the only voter is gone: "auto" or "never"', '"auto"'],
+  ['recovery.fork', 'Lets a standby continue alone when the only voter is gone: "auto" or "never"', '"auto"'],
 ]
 
 function SwarmSettings(): JSX.Element {
@@ -55,20 +55,31 @@ function SwarmSettings(): JSX.Element {
       <Problem error={error} />
       <div class="card">
         {data &&
-          [...KNOWN, ...own.map(({ key }) => [key, 'Your own', 'null'] as const)].map(([key, meaning, fallback]) => (
-            <SettingLine
-              key={key}
-              name={key}
-              meaning={meaning}
-              fallback={fallback}
-              setting={data.settings.find((one) => one.key === key)}
-              onDone={reload}
-            />
-          ))}
+          [...KNOWN, ...own.map(({ key }) => [key, 'Custom setting', 'null'] as const)].map(
+            ([key, meaning, fallback]) => (
+              <SettingLine
+                key={key}
+                name={key}
+                meaning={meaning}
+                fallback={fallback}
+                setting={data.settings.find((one) => one.key === key)}
+                onDone={reload}
+              />
+            ),
+          )}
       </div>
       <Changes onDone={reload} />
     </>
   )
+}
+
+/** Parses JSON; other text is a string, so that a word needs no quotes. */
+function parseValue(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return text
+  }
 }
 
 function SettingLine({
@@ -84,45 +95,51 @@ function SettingLine({
   readonly setting: Setting | undefined
   readonly onDone: () => void
 }): JSX.Element {
-  const now = setting ? JSON.stringify(setting.value) : fallback
-  const [text, setText] = useState<string>()
-  const again = (): void => {
-    setText(undefined)
-    onDone()
-  }
-  const save = async (): Promise<void> => {
-    let value: unknown = text
+  const current = setting ? JSON.stringify(setting.value) : fallback
+  /** The typed text, and the version that was shown when typing began. */
+  const [draft, setDraft] = useState<{ readonly text: string; readonly version: string }>()
+  const version = setting?.version ?? '0'
+  const task = useTask()
+  const save = submitTo(task, async () => {
+    if (!draft) return
     try {
-      value = JSON.parse(text ?? '')
-    } catch {
-      // A word needs no quotes.
+      const body = { value: parseValue(draft.text) }
+      await api('PUT', `/v1/settings/${name}`, { body, headers: { 'if-match': `"${draft.version}"` } })
+      setDraft(undefined)
+    } catch (error) {
+      if (!hasStatus(error, 409)) throw error
+      throw new Error(`${name} was changed while you were editing it. Cancel to see its current value.`)
+    } finally {
+      onDone()
     }
-    await api('PUT', `/v1/settings/${name}`, {
-      body: { value },
-      headers: { 'if-match': `"${setting?.version ?? 0}"` },
-    })
-    again()
-  }
+  })
   return (
     <div class="setting">
       <label for={name}>
         <b>{name}</b>
         <small>{meaning}</small>
       </label>
-      <span class="row">
-        <input id={name} value={text ?? now} onInput={({ currentTarget }) => setText(currentTarget.value)} />
-        {text !== undefined && text !== now && (
+      <form class="row" onSubmit={save}>
+        <input
+          id={name}
+          value={draft?.text ?? current}
+          onInput={({ currentTarget: { value: text } }) =>
+            setDraft(text === current ? undefined : { text, version: draft?.version ?? version })
+          }
+        />
+        {draft && (
           <>
-            <Action kind="primary" run={save}>
+            <button type="submit" class="primary" aria-disabled={task.isBusy}>
               Save
-            </Action>
-            <button type="button" onClick={() => setText(undefined)}>
+            </button>
+            <button type="button" onClick={() => setDraft(undefined)}>
               Cancel
             </button>
+            <Problem error={task.error} />
           </>
         )}
-        {setting && text === undefined && (
-          <Action run={() => api('DELETE', `/v1/settings/${name}`).then(again)}>Use the default</Action>
+        {setting && !draft && (
+          <Action run={() => api('DELETE', `/v1/settings/${name}`).then(onDone)}>Use the default</Action>
         )}
         <small>
           {setting ? (
@@ -133,12 +150,12 @@ function SettingLine({
             'default'
           )}
         </small>
-      </span>
+      </form>
     </div>
   )
 }
 
-/** Changes of the whole swarm's settings, from the audit log of this node. */
+/** Lists the changes of swarm settings in this node's audit log. */
 function Changes({ onDone }: { readonly onDone: () => void }): JSX.Element | null {
   const { data, reload } = useApi<{
     readonly entries: readonly {
@@ -150,22 +167,23 @@ function Changes({ onDone }: { readonly onDone: () => void }): JSX.Element | nul
   }>('/v1/audit?action=setting-changed&limit=20', 5_000)
   const entries = data?.entries.filter(({ detail }) => detail !== undefined && !detail.startsWith('in the ')) ?? []
   if (entries.length === 0) return null
-  const again = (key: string, value: string) => () =>
+  const setAgain = (key: string, value: string) => () =>
     api('PUT', `/v1/settings/${key}`, { body: { value: JSON.parse(value) as unknown } }).then(
       () => (reload(), onDone()),
     )
   return (
     <details>
-      <summary>Changes on this node</summary>
+      <summary>Changes made on this node</summary>
       <ul class="plain">
         {entries.toReversed().map(({ actor, at, detail = '', subject }) => {
-          const value = /^set to (.*)$/.exec(detail)?.[1]
+          // The audit log cuts off long values with an ellipsis.
+          const value = /^set to (.*[^…])$/.exec(detail)?.[1]
           return (
             <li key={at} class="row">
               <span>
                 <b>{subject}</b> {detail} <small>{actor}</small> <Time at={at} />
               </span>
-              {value !== undefined && <Action run={again(subject, value)}>Set this value again</Action>}
+              {value !== undefined && <Action run={setAgain(subject, value)}>Set this value again</Action>}
             </li>
           )
         })}

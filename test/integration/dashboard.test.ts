@@ -196,13 +196,13 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
 
   await t.test('a personality is written and used', async () => {
     await open('settings?tab=voices')
-    await page.getByRole('button', { name: 'Write a new one' }).click()
+    await page.getByRole('button', { name: 'New personality' }).click()
     await page.getByLabel('Name').fill('gardener')
     await page.getByLabel('Description').fill('Someone who lets things grow.')
     await page.getByRole('button', { name: 'Save for the swarm' }).click()
     await page.getByText('Someone who lets things grow.').waitFor()
     await page.getByRole('listitem').filter({ hasText: 'gardener' }).getByRole('button', { name: 'Use for' }).click()
-    await page.getByRole('listitem').filter({ hasText: 'gardener' }).getByText('used', { exact: true }).waitFor()
+    await page.getByRole('listitem').filter({ hasText: 'gardener' }).getByText('active', { exact: true }).waitFor()
   })
 
   assert.deepEqual(
