@@ -55,8 +55,8 @@ function List({
   readonly empty?: string
 }): JSX.Element {
   const [words, setWords] = useState('')
-  const [held, setHeld] = useState<readonly Entry[]>()
-  const shown = (held ?? entries)
+  const [paused, setPaused] = useState<readonly Entry[]>()
+  const shown = (paused ?? entries)
     .filter((entry) => textOf(entry).toLowerCase().includes(words.toLowerCase()))
     .toReversed()
   return (
@@ -65,11 +65,11 @@ function List({
         <label>
           Filter <input type="search" value={words} onInput={({ currentTarget }) => setWords(currentTarget.value)} />
         </label>
-        <button type="button" aria-pressed={held !== undefined} onClick={() => setHeld(held ? undefined : entries)}>
-          {held ? 'Resume' : 'Pause'}
+        <button type="button" onClick={() => setPaused(paused ? undefined : entries)}>
+          {paused ? 'Resume' : 'Pause'}
         </button>
       </p>
-      {shown.length === 0 && <Empty>{empty}</Empty>}
+      {shown.length === 0 && <Empty>{(paused ?? entries).length > 0 ? 'No entry matches the filter.' : empty}</Empty>}
       <div role="log" aria-label="Newest first">
         <ol class="log">
           {shown.map((entry) => (
@@ -104,7 +104,7 @@ function pathOf(searched: Recent['nodes']): string {
   return [self?.name ?? 'this node', ...(others.length > 0 ? [others.join(', ')] : [])].join(' → ')
 }
 
-/** The last requests to this node. */
+/** Lists the latest requests to this node. */
 function Requests(): JSX.Element {
   const { data, error } = useApi<{ readonly recent: readonly Recent[] }>('/v1/activity?minutes=1', 3_000)
   return (
@@ -118,7 +118,7 @@ function Requests(): JSX.Element {
               <th>Time</th>
               <th>Request</th>
               <th>Result</th>
-              <th>Path</th>
+              <th>Nodes searched</th>
               <th class="figure">Duration</th>
             </tr>
           </thead>
@@ -147,7 +147,7 @@ function Requests(): JSX.Element {
   )
 }
 
-/** Errors that all nodes were asked about in the last week. */
+/** Lists the errors that were looked up on any node in the last week. */
 function Errors(): JSX.Element {
   const { data, error } = useApi<Report>('/v1/report', 30_000)
   return (
@@ -209,12 +209,12 @@ function Audit(): JSX.Element {
   return (
     <>
       <Problem error={error} />
-      {data && !data.chain.ok && <p class="notice bad">The audit log was changed: {data.chain.why}</p>}
-      {data?.entries.length === 0 && <Empty>Nothing was changed on this node.</Empty>}
+      {data && !data.chain.ok && <p class="notice bad">The audit log failed its integrity check: {data.chain.why}</p>}
+      {data?.entries.length === 0 && <Empty>The audit log is empty.</Empty>}
       <ol class="log">
-        {data?.entries.toReversed().map(({ action, actor, at, detail, subject }) => (
-          <li key={`${at}${action}${subject}`}>
-            <Time at={at} /> <Badge kind="">{actor}</Badge> {action} {subject} {detail}
+        {data?.entries.toReversed().map(({ action, actor, at, detail, subject }, row) => (
+          <li key={row}>
+            <Time at={at} /> <b>{actor}</b>: {action} {subject} {detail}
           </li>
         ))}
       </ol>

@@ -22,8 +22,14 @@ export interface EventData {
   readonly id?: string
 }
 
-/** The end of a node's id is enough to find it in the list of nodes. */
+/** Shortens node ids to their last six characters. */
 const shortIds = (text: string): string => text.replaceAll(/12D3KooW\w{38}(\w{6})/g, '…$1')
+
+const JOBS: Readonly<Record<string, string>> = {
+  horizon: 'cleanup of deleted items',
+  fold: 'search for duplicates',
+  digest: 'daily digest',
+}
 
 /** Returns an event of the node as a sentence. */
 export function sentence(event: EventData): string {
@@ -47,6 +53,7 @@ export function sentence(event: EventData): string {
     why,
   } = event
   const name = (typeof node === 'object' ? node?.name : node) ?? 'a node'
+  const task = JOBS[job ?? ''] ?? `job ${job}`
   const because = reason ? `: ${reason}` : ''
   switch (type) {
     case 'joined':
@@ -66,8 +73,8 @@ export function sentence(event: EventData): string {
     case 'audit':
       return shortIds(`${actor}: ${action?.replaceAll('-', ' ')}, ${subject}`)
     case 'job':
-      if (state === 'begun') return `this node runs the job ${job}`
-      return state === 'given-up' ? `this node stopped the job ${job}` : `job ${job}: ${text ?? 'done'}`
+      if (state === 'begun') return `this node runs the ${task}`
+      return state === 'given-up' ? `this node stopped the ${task}` : `${task}: ${text ?? 'done'}`
     default:
       return text ?? type ?? ''
   }

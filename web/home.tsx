@@ -9,10 +9,8 @@ import type { Item, NodeView, Page, Report, Status } from './types.ts'
 interface PendingNode {
   readonly node: string
   readonly name: string
-  readonly role: string
   readonly words: string
   readonly from: string
-  readonly since: string
 }
 
 interface Review {
@@ -24,12 +22,12 @@ interface Notice {
   readonly kind: 'bad' | 'warn' | 'info'
   readonly text: string
   readonly href?: string
-  readonly go?: string
+  readonly link?: string
 }
 
 /** Returns the current problems, worst first, each with one action. */
 function noticesOf(status: Status, all: readonly NodeView[], review: Review | undefined): readonly Notice[] {
-  const held = review?.items.length ?? 0
+  const toReview = review?.items.length ?? 0
   const { coordination, degraded, knowledge, swarm } = status
   const away = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
   const reachable = coordination.voters.filter(({ connected, id }) => connected || id === status.node.id).length
@@ -39,14 +37,18 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
       kind: 'bad',
       text: `No leader${coordination.reason ? `: ${coordination.reason}` : ''}. Questions and sharing work; settings of the swarm cannot be changed.`,
       href: '#/nodes',
-      go: 'See the nodes',
+      link: 'See the nodes',
     },
-    ...degraded.map((text): Notice => ({ kind: 'bad', text, href: '#/activity?tab=logs', go: 'See the log' })),
+    swarm.waiting !== null && {
+      kind: 'info',
+      text: `This node ${swarm.waiting.waits}.${swarm.waiting.words ? ` Approve it on a member that shows these words: ${swarm.waiting.words}` : ''}`,
+    },
+    ...degraded.map((text): Notice => ({ kind: 'bad', text, href: '#/activity?tab=logs', link: 'See the log' })),
     away.length > 0 && {
       kind: 'warn',
       text: `${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not answer.`,
       href: '#/nodes',
-      go: 'See why',
+      link: 'See the nodes',
     },
     coordination.leader !== null &&
       coordination.voters.length > 2 &&
@@ -54,31 +56,31 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
         kind: 'warn',
         text: 'If one more voter fails, settings of the swarm cannot be changed.',
         href: '#/nodes',
-        go: 'See the voters',
+        link: 'See the voters',
       },
     knowledge.conflicts > 0 && {
       kind: 'info',
       text: `${number(knowledge.conflicts)} ${knowledge.conflicts === 1 ? 'item was' : 'items were'} changed on two nodes at once.`,
       href: '#/knowledge/conflicts',
-      go: 'Choose a version',
+      link: 'Choose a version',
     },
-    held > 0 && {
+    toReview > 0 && {
       kind: 'info',
-      text: `${review?.more ? 'More than ' : ''}${number(held)} ${held === 1 ? 'item of a guest waits' : 'items of guests wait'} for review.`,
+      text: `${review?.more ? 'More than ' : ''}${number(toReview)} ${toReview === 1 ? 'item from a guest needs' : 'items from guests need'} a review.`,
       href: '#/knowledge/review',
-      go: 'Review',
+      link: 'Review',
     },
     status.backups.trouble !== null && {
       kind: 'warn',
       text: `Backups: ${status.backups.trouble}`,
       href: '#/activity?tab=logs',
-      go: 'See the log',
+      link: 'See the log',
     },
     swarm.open && {
       kind: 'warn',
       text: 'This swarm is open: any machine on this network can join and read.',
       href: '#/settings?tab=node',
-      go: 'See the setting',
+      link: 'See the setting',
     },
   ]
   return notices.filter((one) => one !== false)
@@ -86,7 +88,10 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
 
 export function Home(): JSX.Element {
   const { data: status, error, reload } = useApi<Status>('/v1/status', 3_000)
-  const { data: joining, reload: look } = useApi<{ readonly pending: readonly PendingNode[] }>('/v1/newcomers', 3_000)
+  const { data: joining, reload: reloadJoining } = useApi<{ readonly pending: readonly PendingNode[] }>(
+    '/v1/newcomers',
+    3_000,
+  )
   const { data: review } = useApi<Review>('/v1/review', 30_000)
   const { data: newest } = useApi<Page<Item>>('/v1/items?limit=6&kind=fix', 15_000)
   const all = Object.values(nodes.value) as readonly NodeView[]
@@ -96,21 +101,24 @@ export function Home(): JSX.Element {
   return (
     <>
       <Problem error={error} />
-      {notices.map(({ go, href, kind, text }) => (
+      {notices.map(({ href, kind, link, text }) => (
         <p key={text} class={`notice ${kind}`}>
-          {text} {href && <a href={href}>{go}</a>}
+          {text} {href && <a href={href}>{link}</a>}
         </p>
       ))}
       {pending.map(({ from, name, node, words }) => (
         <div key={node} class="notice info">
-          <b>{name}</b> ({from}) asks to join. Its screen must show the same words: <b>{words}</b>{' '}
+          <b>{name}</b> ({from.replace(/^\/ip[46]\/([^/]+).*/, '$1')}) asks to join. Approve it only if{' '}
+          <code>mcp-swarm status</code> on that machine shows these words: <b>{words}</b>{' '}
           <Action
             kind="primary"
-            run={() => api('POST', `/v1/newcomers/${node}/approve`, { body: {} }).then(() => (look(), reload()))}
+            run={() =>
+              api('POST', `/v1/newcomers/${node}/approve`, { body: {} }).then(() => (reloadJoining(), reload()))
+            }
           >
             Approve
           </Action>{' '}
-          <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(look)}>Ignore</Action>
+          <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(reloadJoining)}>Ignore</Action>
         </div>
       ))}
       {notices.length + pending.length === 0 && !error && <p class="notice good">No problems found.</p>}
@@ -196,7 +204,7 @@ function Tiles({ all, status }: { readonly status: Status; readonly all: readonl
     data?.steps.flatMap(({ kinds }) => [kinds['resolve'], kinds['guide']].filter((one) => one !== undefined)) ?? []
   const count = asked.reduce((sum, one) => sum + one.asked, 0)
   const known = asked.reduce((sum, one) => sum + one.known, 0)
-  // Nodes count them in memory.
+  // The counts are in memory, so they begin at the node's start.
   const isNew = Date.now() - Date.parse(status.node.since) < DAY_MS
   const healthy = all.filter(({ health }) => health === 'healthy').length
   const present = all.filter(({ health }) => health !== 'left').length

@@ -23,7 +23,7 @@ export const ItemText = ({
   </>
 )
 
-/** Warns of orders to agents, and of destructive commands anywhere in an item. */
+/** Warns of prompt injection and destructive commands anywhere in an item. */
 export const Warnings = ({ destructive, suspicious }: Pick<Item, 'destructive' | 'suspicious'>): JSX.Element => (
   <>
     {[

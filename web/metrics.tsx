@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type UPlot from 'uplot'
 import { metrics } from './live.ts'
 import { Empty, number, Problem, useApi } from './parts.tsx'
 import { go, route } from './route.ts'
@@ -25,17 +26,19 @@ interface Steps {
 
 const SPANS = [
   [60, 'last hour'],
-  [360, '6 hours'],
+  [360, 'last 6 hours'],
   [1440, 'last day'],
 ] as const
 const KINDS = ['resolve', 'guide', 'share', 'outcome', 'other'] as const
 /** Line colours, distinct in light and dark mode and for colour-blind people. */
 const COLOURS = ['#2f7ed8', '#e0861a', '#3c9d4e', '#a855c7', '#8a8f98']
+/** Pixels. */
+const CHART_HEIGHT = 200
 
 export function Metrics(): JSX.Element {
-  const minutes = Number(route.value.query.get('minutes') ?? 60)
+  const minutes = SPANS.find(([span]) => `${span}` === route.value.query.get('minutes'))?.[0] ?? 60
   const { data, error } = useApi<Steps>(`/v1/activity?nodes=all&minutes=${minutes}`, 10_000)
-  const asked = data?.steps.some(({ kinds }) => Object.keys(kinds).length > 0)
+  const kinds = KINDS.filter((kind) => data?.steps.some((step) => step.kinds[kind]))
   return (
     <>
       <p class="row">
@@ -51,19 +54,20 @@ export function Metrics(): JSX.Element {
         </label>
       </p>
       <Problem error={error} />
-      {data && !asked && <Empty>No requests in this period.</Empty>}
-      {data && asked && (
-        <>
-          <Chart title="Requests" unit="" data={data} value={(kind) => kind?.asked ?? 0} />
+      {data && kinds.length === 0 && <Empty>No requests in this period.</Empty>}
+      {data && kinds.length > 0 && (
+        <div key={kinds.join()}>
+          <Chart title="Requests" unit="" data={data} kinds={kinds} value={(kind) => kind?.asked ?? 0} />
           <Chart
             title="Processing time, 95th percentile"
             unit=" ms"
+            kinds={kinds}
             data={data}
             value={(kind) => kind?.p95_ms ?? null}
           />
           <Totals data={data} />
           <ByNode nodes={data.nodes} />
-        </>
+        </div>
       )}
       <AllMetrics />
     </>
@@ -72,31 +76,44 @@ export function Metrics(): JSX.Element {
 
 function Chart({
   data,
+  kinds,
   title,
   unit,
   value,
 }: {
   readonly title: string
   readonly unit: string
+  readonly kinds: readonly (typeof KINDS)[number][]
   readonly data: Steps
   readonly value: (kind: Kind | undefined) => number | null
 }): JSX.Element {
   const place = useRef<HTMLDivElement>(null)
-  const kinds = KINDS.filter((kind) => data.steps.some((step) => step.kinds[kind]))
+  const [chart, setChart] = useState<UPlot>()
+  const [error, setError] = useState<Error>()
+  // New data goes into the existing chart, which keeps hidden series and the scroll position.
   useEffect(() => {
-    let chart: { destroy(): void } | undefined
+    chart?.setData([
+      data.steps.map(({ at }) => Date.parse(at) / 1_000),
+      ...kinds.map((kind) => data.steps.map((step) => value(step.kinds[kind]))),
+    ])
+  }, [chart, data])
+  useEffect(() => {
+    let created: UPlot | undefined
     let isGone = false
-    void import('uplot').then(({ default: UPlot }) => {
+    const resize = new ResizeObserver(() =>
+      created?.setSize({ width: place.current?.clientWidth ?? 0, height: CHART_HEIGHT }),
+    )
+    const draw = ({ default: Plot }: { readonly default: typeof UPlot }): void => {
       const box = place.current
       if (isGone || !box) return
-      const colour = getComputedStyle(box).color
+      const colour = (): string => getComputedStyle(box).color
       const axis = { stroke: colour, grid: { stroke: 'rgb(128 128 128 / 0.2)', width: 1 } }
       const clock = (seconds: number): string =>
         new Date(seconds * 1_000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' })
-      chart = new UPlot(
+      created = new Plot(
         {
           width: box.clientWidth,
-          height: 200,
+          height: CHART_HEIGHT,
           series: [
             { value: (_: unknown, at: number | null) => (at === null ? '–' : clock(at)) },
             ...kinds.map((kind) => ({
@@ -110,21 +127,23 @@ function Chart({
           ],
           axes: [{ ...axis, values: (_: unknown, all: readonly number[]) => all.map(clock) }, axis],
         },
-        [
-          data.steps.map(({ at }) => Date.parse(at) / 1_000),
-          ...kinds.map((kind) => data.steps.map((step) => value(step.kinds[kind]))),
-        ],
+        [[], ...kinds.map(() => [])],
         box,
       )
-    })
+      resize.observe(box)
+      setChart(created)
+    }
+    import('uplot').then(draw, () => setError(new Error('The chart could not be loaded. Reload the page.')))
     return () => {
       isGone = true
-      chart?.destroy()
+      resize.disconnect()
+      created?.destroy()
     }
-  }, [data])
+  }, [])
   return (
     <section class="card" aria-label={title}>
       <h2>{title}</h2>
+      <Problem error={error} />
       <div ref={place} class="chart" aria-hidden="true" />
     </section>
   )

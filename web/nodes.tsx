@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Copy, elapsed, number, Problem, Time, useApi } from './parts.tsx'
+import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { NodeView, Status } from './types.ts'
 
@@ -18,20 +18,20 @@ interface Nodes {
 
 export function Nodes(): JSX.Element {
   const { data, error, reload } = useApi<Nodes>('/v1/nodes', 2_000)
-  const { data: status } = useApi<Status>('/v1/status', 2_000)
+  const { data: status, error: statusError } = useApi<Status>('/v1/status', 2_000)
   const [chosen] = route.value.rest
-  if (!data || !status) return <Problem error={error} />
+  if (!data || !status) return <Problem error={error ?? statusError} />
   const { coordination } = status
   const node = data.nodes.find(({ id }) => id === chosen)
-  const seatOf = (id: string): string => (coordination.voters.some((voter) => voter.id === id) ? 'voter' : '–')
+  const raftRoleOf = (id: string): string => (coordination.voters.some((voter) => voter.id === id) ? 'voter' : '–')
   return (
     <>
       <Problem error={error} />
       <p>
         {coordination.leader
-          ? `★ ${coordination.leader.name} leads, term ${coordination.term}`
+          ? `★ ${coordination.leader.name ?? coordination.leader.id.slice(-6)} leads, term ${coordination.term}`
           : `No leader${coordination.reason ? `: ${coordination.reason}` : ''}`}{' '}
-        · members: {coordination.members}, voters: {coordination.voters.length} · as {data.view.name} sees it
+        · members: {coordination.members}, voters: {coordination.voters.length} · seen from {data.view.name}
       </p>
       <table>
         <thead>
@@ -40,10 +40,10 @@ export function Nodes(): JSX.Element {
             <th>Health</th>
             <th>Stage</th>
             <th>Role</th>
-            <th>Election</th>
+            <th>Raft</th>
             <th class="figure">Round trip</th>
             <th class="figure">Items</th>
-            <th class="figure">Behind</th>
+            <th class="figure">Items behind</th>
             <th>Uptime</th>
             <th>Version</th>
           </tr>
@@ -61,7 +61,7 @@ export function Nodes(): JSX.Element {
               </td>
               <td>{one.health === 'healthy' ? (one.stage ?? '–') : '–'}</td>
               <td>{one.role}</td>
-              <td>{seatOf(one.id)}</td>
+              <td>{raftRoleOf(one.id)}</td>
               <td class="figure">{one.rtt_ms === null || one.self ? '–' : `${Math.round(one.rtt_ms)} ms`}</td>
               <td class="figure">{number(one.items)}</td>
               <td class="figure">{one.behind ?? '–'}</td>
@@ -74,9 +74,10 @@ export function Nodes(): JSX.Element {
       {node && (
         <NodeDetail key={node.id} node={node} isLeader={node.id === coordination.leader?.id} onDone={reload} />
       )}
+      {chosen !== undefined && !node && <Empty>This node is not a member of the swarm.</Empty>}
       {data.unreached.length > 0 && (
         <>
-          <h2>Not reached</h2>
+          <h2>Unreachable nodes</h2>
           <ul class="plain">
             {data.unreached.map(({ addresses, id, last_error, name }) => (
               <li key={id}>
@@ -101,30 +102,37 @@ function NodeDetail({
   readonly isLeader: boolean
   readonly onDone: () => void
 }): JSX.Element {
-  const change = (method: string, path: string, body?: object) => () => api(method, path, { body }).then(onDone)
-  const { data: leader } = useApi<{ readonly draining: readonly { readonly id: string }[] }>('/v1/leader', 3_000)
+  const { data: leader, reload } = useApi<{ readonly draining: readonly { readonly id: string }[] }>(
+    '/v1/leader',
+    3_000,
+  )
+  const change = (method: string, path: string, body?: object) => async (): Promise<void> => {
+    await api(method, path, { body })
+    reload()
+    onDone()
+  }
   const isDraining = leader?.draining.some(({ id }) => id === node.id) ?? false
   return (
-    <section class="card" aria-label={node.name}>
+    <section class="card" aria-label={node.name} tabIndex={-1} ref={focusOnMount}>
       <h2>{node.name}</h2>
       <dl class="pairs">
         <dt>Id</dt>
         <dd>
           <code>{node.id}</code>
         </dd>
-        <dt>{node.health}</dt>
+        <dt>Health</dt>
         <dd>
-          since <Time at={node.health_since} />
+          {node.health} since <Time at={node.health_since} />
         </dd>
         <dt>Addresses</dt>
         <dd>{[...new Set(node.addresses.map((one) => one.replace(/\/p2p\/.*$/, '')))].join(', ') || '–'}</dd>
-        <dt>Clock</dt>
-        <dd>{node.clock_offset_ms === null ? 'unknown' : `${Math.round(node.clock_offset_ms)} ms off`}</dd>
+        <dt>Clock offset</dt>
+        <dd>{node.clock_offset_ms === null ? 'unknown' : `${Math.round(node.clock_offset_ms)} ms`}</dd>
       </dl>
       <p class="row">
         {isLeader && <Action run={change('POST', '/v1/leader/step-down', {})}>Step down</Action>}
         <Action run={change('PUT', `/v1/nodes/${node.id}/drain`, { on: !isDraining })}>
-          {isDraining ? 'End draining' : 'Drain'}
+          {isDraining ? 'Stop draining' : 'Drain'}
         </Action>
         {!node.self && (
           <>
@@ -153,18 +161,20 @@ function NodeDetail({
   )
 }
 
-/** Form that makes a join token. */
+/** Form that creates a join token. */
 function Invite(): JSX.Element {
-  const [made, setMade] = useState<{ readonly token: string; readonly expires: string }>()
+  const [created, setCreated] = useState<{ readonly token: string; readonly expires: string }>()
   const [role, setRole] = useState('auto')
-  const make = (): Promise<void> =>
-    api<{ readonly token: string; readonly expires: string }>('POST', '/v1/tokens', { body: { role } }).then(setMade)
+  const create = (): Promise<void> =>
+    api<{ readonly token: string; readonly expires: string }>('POST', '/v1/tokens', { body: { role } }).then(
+      setCreated,
+    )
   return (
     <section aria-labelledby="invite">
       <h2 id="invite">Add a machine</h2>
       <p>
-        On this network: <code>mcp-swarm start</code> there, then approve it on <a href="#/">Home</a>. Elsewhere, or
-        unattended, with a token:
+        On this network, run <code>mcp-swarm start</code> on the new machine, then approve it on <a href="#/">Home</a>
+        . To join from another network or without approval, use a token:
       </p>
       <p class="row">
         <label>
@@ -175,18 +185,18 @@ function Invite(): JSX.Element {
             <option value="gateway">gateway: passes questions to other nodes</option>
           </select>
         </label>
-        <Action kind="primary" run={make}>
+        <Action kind="primary" run={create}>
           Create a token
         </Action>
       </p>
-      {made && (
-        <div class="notice info">
+      {created && (
+        <div class="notice info" role="status">
           <p>
-            Valid for one machine until {new Date(made.expires).toLocaleString()}. It is not shown again. Put it into
-            a file there, and start with it:
+            Valid for one machine until {new Date(created.expires).toLocaleString()}. The token is not shown again.
+            Save it in a file on that machine, then start the node with the command below.
           </p>
-          <pre>{made.token}</pre>
-          <Copy text={made.token} /> <code>mcp-swarm start --token-file FILE</code>
+          <pre>{created.token}</pre>
+          <Copy text={created.token} /> <code>mcp-swarm start --token-file FILE</code>
         </div>
       )}
     </section>

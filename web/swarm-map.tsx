@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import type { NodeView } from './types.ts'
 
-/** Most nodes in the map; the table of nodes has them all. */
+/** Maximum number of nodes in the map; the Nodes screen lists all. */
 const SHOWN_MAX = 40
 const LETTER: Readonly<Record<string, string>> = { auto: '', leader: 'L', worker: 'W', backup: 'B', gateway: 'G' }
 
@@ -22,10 +22,10 @@ export function SwarmMap({
   const place = (at: number): readonly [number, number] => {
     const angle = (2 * Math.PI * at) / shown.length - Math.PI / 2
     const radius = shown.length === 1 ? 0 : 95
-    return [200 + 1.5 * radius * Math.cos(angle), 130 + radius * Math.sin(angle)]
+    return [200 + 1.5 * radius * Math.cos(angle), 35 + radius * (1 + Math.sin(angle))]
   }
   /** Leaves space below the lowest name. */
-  const height = Math.max(120, ...shown.map((_, at) => place(at)[1] + 45))
+  const height = Math.max(80, ...shown.map((_, at) => place(at)[1] + 45))
   const letterOf = (id: string, role: string): string => (id === leader ? '★' : (LETTER[role] ?? '?'))
   const [fromX, fromY] = place(
     Math.max(
@@ -34,7 +34,7 @@ export function SwarmMap({
     ),
   )
   return (
-    <svg viewBox={`0 0 400 ${height}`} class="map" role="group" aria-label={`${nodes.length} nodes`}>
+    <svg viewBox={`0 0 400 ${height}`} class="map" role="group" aria-label="Map of the swarm">
       {shown.map(({ health, id }, at) => {
         const [x, y] = place(at)
         return <line key={id} x1={fromX} y1={fromY} x2={x} y2={y} class={health} />

@@ -1,6 +1,6 @@
 /** Fields of API answers that the page uses; docs/openapi.json describes all of them. */
 
-export interface Named {
+interface Named {
   readonly id: string
   readonly name: string | null
 }
@@ -111,7 +111,7 @@ export interface Fix {
   readonly band: 'known' | 'unconfirmed' | 'similar'
   readonly confidence: number
   readonly starter?: boolean
-  /** Missing for one that everyone sees. */
+  /** Missing if the whole swarm can see it. */
   readonly visibility?: string
   readonly steps?: readonly Step[]
   readonly why: readonly string[]
@@ -125,7 +125,7 @@ export interface Fix {
 }
 
 export interface Item {
-  /** Missing for an item that everyone sees. */
+  /** Missing if the whole swarm can see it. */
   readonly scope?: { readonly visibility: string }
   readonly id: string
   readonly kind: string
