@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { sentence } from './events.ts'
 import { type Entry, events, logs, nodes, requests } from './live.ts'
-import { Badge, Empty, number, Problem, Tabs, Time, useApi } from './parts.tsx'
+import { Badge, Empty, number, Problem, Table, Tabs, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { NodeView, Report } from './types.ts'
 
@@ -112,7 +112,7 @@ function Requests(): JSX.Element {
       <Problem error={error} />
       {data?.recent.length === 0 && <Empty>No requests since this node started.</Empty>}
       {data && data.recent.length > 0 && (
-        <table>
+        <Table label="Requests">
           <thead>
             <tr>
               <th>Time</th>
@@ -141,7 +141,7 @@ function Requests(): JSX.Element {
               </tr>
             ))}
           </tbody>
-        </table>
+        </Table>
       )}
     </>
   )
@@ -159,7 +159,7 @@ function Errors(): JSX.Element {
         </Empty>
       )}
       {data && data.errors.length > 0 && (
-        <table>
+        <Table label="Errors">
           <thead>
             <tr>
               <th>Error</th>
@@ -186,7 +186,7 @@ function Errors(): JSX.Element {
               </tr>
             ))}
           </tbody>
-        </table>
+        </Table>
       )}
       {data && data.missing.length > 0 && <p>No answer from {data.missing.join(', ')}.</p>}
     </>

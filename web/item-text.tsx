@@ -57,7 +57,7 @@ export const SolutionText = ({
   readonly solution: Solution
 }): JSX.Element => (
   <>
-    {cause && <p>{cause}</p>}
+    {cause && <p class="text">{cause}</p>}
     <p class="lead">{action}</p>
     {patch && <pre>{patch}</pre>}
     <Commands commands={[...commands, ...(verify ? [{ ...verify, why: 'checks that it worked' }] : [])]} />

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { api, send } from './api.ts'
 import { ItemPage } from './item.tsx'
 import { ItemText } from './item-text.tsx'
-import { Action, Badge, Empty, fieldsOf, Problem, Tabs, Time, useApi, useTask } from './parts.tsx'
+import { Action, Badge, Empty, fieldsOf, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
 import type { Item, Page, Status, Version } from './types.ts'
 
@@ -92,7 +92,7 @@ function Search(): JSX.Element {
         </Empty>
       )}
       {data && data.items.length > 0 && (
-        <table>
+        <Table label="Items">
           <thead>
             <tr>
               <th>Title</th>
@@ -104,7 +104,7 @@ function Search(): JSX.Element {
           <tbody>
             {data.items.map(({ id, kind, provenance, scope, title, trust }) => (
               <tr key={id}>
-                <td>
+                <td class="wide">
                   <a href={`#/knowledge/${id}`}>{title}</a> {scope && <Badge kind="">{scope.visibility}</Badge>}
                 </td>
                 <td>{kind}</td>
@@ -115,7 +115,7 @@ function Search(): JSX.Element {
               </tr>
             ))}
           </tbody>
-        </table>
+        </Table>
       )}
       <p class="row">
         {cursors.length > 0 && <a href={`#/knowledge?${withCursors(cursors.slice(0, -1))}`}>Previous page</a>}

@@ -79,7 +79,7 @@ function Frame(): JSX.Element {
       <main id="main" tabIndex={-1}>
         <h1>{name}</h1>
         {isExpired && (
-          <p class="notice bad expired" role="alert">
+          <p class="notice bad" role="alert">
             {signInError.value?.message ?? 'Your session has expired.'} Run <code>mcp-swarm dashboard</code> to sign
             in again. Unsaved edits stay on this page.
           </p>

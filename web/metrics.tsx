@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type UPlot from 'uplot'
 import { metrics } from './live.ts'
-import { Empty, number, Problem, useApi } from './parts.tsx'
+import { Empty, number, Problem, Table, useApi } from './parts.tsx'
 import { go, route } from './route.ts'
 
 interface Kind {
@@ -156,7 +156,7 @@ function Totals({ data }: { readonly data: Steps }): JSX.Element {
     return { name, asked: sum('asked'), known: sum('known'), failed: sum('failed') }
   }).filter(({ asked }) => asked > 0)
   return (
-    <table>
+    <Table label="Requests by kind">
       <thead>
         <tr>
           <th>Requests</th>
@@ -175,13 +175,13 @@ function Totals({ data }: { readonly data: Steps }): JSX.Element {
           </tr>
         ))}
       </tbody>
-    </table>
+    </Table>
   )
 }
 
 function ByNode({ nodes }: { readonly nodes: readonly NodeTotal[] }): JSX.Element {
   return (
-    <table>
+    <Table label="Requests by node">
       <thead>
         <tr>
           <th>Node</th>
@@ -210,7 +210,7 @@ function ByNode({ nodes }: { readonly nodes: readonly NodeTotal[] }): JSX.Elemen
           </tr>
         ))}
       </tbody>
-    </table>
+    </Table>
   )
 }
 
@@ -223,16 +223,16 @@ function AllMetrics(): JSX.Element {
       <label>
         Filter <input type="search" value={words} onInput={({ currentTarget }) => setWords(currentTarget.value)} />
       </label>
-      <table>
+      <Table label="Metrics">
         <tbody>
           {shown.map(([name, value]) => (
             <tr key={name}>
-              <td>{name.replace(/^mcp_swarm_/, '')}</td>
+              <td class="wide">{name.replace(/^mcp_swarm_/, '')}</td>
               <td class="figure">{number(value as number)}</td>
             </tr>
           ))}
         </tbody>
-      </table>
+      </Table>
     </details>
   )
 }

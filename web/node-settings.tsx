@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Empty, focusOnMount, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
+import { Action, Badge, Empty, focusOnMount, Problem, submitTo, Table, Time, useApi, useTask } from './parts.tsx'
 
 /** Settings of the node that serves the page: those in use, and the file that the next start reads. */
 
@@ -79,7 +79,7 @@ export function NodeSettings(): JSX.Element {
       </p>
       {rows?.length === 0 && <Empty>No setting matches.</Empty>}
       {rows && rows.length > 0 && (
-        <table class="stacked">
+        <Table label="Settings" kind="stacked">
           <thead>
             <tr>
               <th>Setting</th>
@@ -99,7 +99,7 @@ export function NodeSettings(): JSX.Element {
               />
             ))}
           </tbody>
-        </table>
+        </Table>
       )}
       {file && file.text !== null && <FileEditor file={file} change={change} reload={reload} />}
     </>

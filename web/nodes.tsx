@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Time, useApi } from './parts.tsx'
+import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Table, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { NodeView, Status } from './types.ts'
 
@@ -33,7 +33,7 @@ export function Nodes(): JSX.Element {
           : `No leader${coordination.reason ? `: ${coordination.reason}` : ''}`}{' '}
         · members: {coordination.members}, voters: {coordination.voters.length} · seen from {data.view.name}
       </p>
-      <table>
+      <Table label="Nodes">
         <thead>
           <tr>
             <th>Name</th>
@@ -70,7 +70,7 @@ export function Nodes(): JSX.Element {
             </tr>
           ))}
         </tbody>
-      </table>
+      </Table>
       {node && (
         <NodeDetail key={node.id} node={node} isLeader={node.id === coordination.leader?.id} onDone={reload} />
       )}

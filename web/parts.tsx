@@ -191,6 +191,21 @@ export const Empty = ({ children }: { readonly children: ComponentChildren }): J
   <p class="empty">{children}</p>
 )
 
+/** Table that scrolls sideways, also by keyboard, when it is wider than the page. */
+export const Table = ({
+  children,
+  kind = '',
+  label,
+}: {
+  readonly label: string
+  readonly kind?: string
+  readonly children: ComponentChildren
+}): JSX.Element => (
+  <div class="table" role="group" aria-label={label} tabIndex={0}>
+    <table class={kind}>{children}</table>
+  </div>
+)
+
 export const Badge = ({
   kind,
   children,

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { api, hasStatus } from './api.ts'
-import { Action, Badge, Copy, Problem, submitTo, Tabs, Time, useApi, useTask } from './parts.tsx'
+import { Action, Badge, Copy, Problem, submitTo, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { NodeSettings } from './node-settings.tsx'
 import { Personalities } from './personalities.tsx'
 import { route } from './route.ts'
@@ -241,7 +241,7 @@ function Keys(): JSX.Element {
           <Copy text={created} />
         </div>
       )}
-      <table>
+      <Table label="Keys">
         <thead>
           <tr>
             <th>Label</th>
@@ -254,7 +254,7 @@ function Keys(): JSX.Element {
         <tbody>
           {data?.keys.map(({ expires, id, last_used, local, name, scopes, state }) => (
             <tr key={id}>
-              <td>{local ? 'programs of this user (api.key)' : name}</td>
+              <td class="wide">{local ? 'programs of this user (api.key)' : name}</td>
               <td>{scopes.join(', ')}</td>
               <td>
                 <Badge kind={state === 'valid' ? 'healthy' : 'left'}>{state}</Badge>{' '}
@@ -275,7 +275,7 @@ function Keys(): JSX.Element {
             </tr>
           ))}
         </tbody>
-      </table>
+      </Table>
     </>
   )
 }
