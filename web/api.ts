@@ -101,7 +101,9 @@ export async function signIn(ticket: string): Promise<void> {
     localStorage.setItem(TOKEN, token)
     session.value = 'valid'
   } catch (error) {
-    throw hasStatus(error, 401) ? new Error('This sign-in link has expired or was already used.') : error
+    throw hasStatus(error, 401) || hasStatus(error, 400)
+      ? new Error('This sign-in link is incomplete, expired or already used.')
+      : error
   }
 }
 

@@ -10,7 +10,7 @@ import { connection } from './live.ts'
 import { Metrics } from './metrics.tsx'
 import { Nodes } from './nodes.tsx'
 import { Problem, useApi } from './parts.tsx'
-import { route } from './route.ts'
+import { route, ticket } from './route.ts'
 import { Settings } from './settings.tsx'
 import type { Status } from './types.ts'
 
@@ -101,18 +101,12 @@ function SignedOut(): JSX.Element {
   )
 }
 
-/** Signs in with the ticket in the URL, if any, and removes it from the browser's history. */
-async function signInFromUrl(): Promise<void> {
-  const ticket = /^#ticket=([\w-]+)$/.exec(location.hash)?.[1]
-  if (ticket === undefined) return
-  location.replace('#/')
-  await signIn(ticket).catch((error: Error) => (signInError.value = error))
+async function start(): Promise<void> {
+  if (ticket.value !== undefined) await signIn(ticket.value).catch((error: Error) => (signInError.value = error))
+  if (session.value === 'none') await resumeSession()
+  render(<App />, document.getElementById('app')!)
 }
 
 session.subscribe(() => (signInError.value = undefined))
-// A link that is pasted into an open tab changes only the hash.
-addEventListener('hashchange', () => void signInFromUrl())
-
-await signInFromUrl()
-if (session.value === 'none') await resumeSession()
-render(<App />, document.getElementById('app')!)
+// Runs at once, and again when a sign-in link is pasted into this tab.
+ticket.subscribe(() => void start())

@@ -2,7 +2,21 @@ import { computed, signal } from '@preact/signals'
 
 /** Hash of the URL: a path with parameters, so that every view has a link. */
 const hash = signal(location.hash)
-addEventListener('hashchange', () => (hash.value = location.hash))
+
+/** Ticket of the sign-in link that was opened last. */
+export const ticket = signal<string | undefined>(undefined)
+
+/** Follows the URL. A sign-in link is removed from the history, and keeps the current screen with its unsaved edits. */
+function readHash(): void {
+  const found = /^#ticket=([\w-]+)$/.exec(location.hash)?.[1]
+  if (found !== undefined) {
+    history.replaceState(null, '', hash.value.startsWith('#/') ? hash.value : '#/')
+    ticket.value = found
+  }
+  hash.value = location.hash
+}
+readHash()
+addEventListener('hashchange', readHash)
 
 /** A link that was cut off may end in the middle of an escape. */
 function decoded(part: string): string {
@@ -21,6 +35,6 @@ export const route = computed(() => {
 
 export function go(address: string): void {
   location.hash = address
-  // An unchanged hash fires no event.
-  hash.value = location.hash
+  // The hashchange event comes later.
+  readHash()
 }

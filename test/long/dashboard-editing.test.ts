@@ -1,0 +1,190 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Locator } from 'playwright-core'
+import { barriersOf, openBrowser, whyNoBrowser } from '../support/browser.ts'
+import { until } from '../support/cli.ts'
+import { Group } from '../support/group.ts'
+
+const LONG = 'identifier'.repeat(18)
+
+test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }, async (t) => {
+  const group = new Group(t)
+  const { home } = group
+  await group.start('alpha')
+  const call = async <Body>(method: string, path: string, body?: object): Promise<Body> => {
+    const reply = await group.call<Body>('alpha', method, path, body)
+    assert.ok(reply.status < 300, JSON.stringify(reply.body))
+    return reply.body
+  }
+  const share = async (item: object): Promise<string> => (await call<{ id: string }>('POST', '/v1/items', item)).id
+  const signInLink = async (name = 'alpha'): Promise<string> =>
+    (await home.cli(['dashboard', '--print', '--name', name])).stdout.trim()
+
+  const context = await (await openBrowser(t)).newContext()
+  context.setDefaultTimeout(15_000)
+  let page = await context.newPage()
+  const { origin } = new URL(await signInLink())
+  /** Opens a screen in a new tab with a new session, so that each test starts afresh. */
+  const open = async (path: string): Promise<void> => {
+    await page.close()
+    page = await context.newPage()
+    const { ticket } = await call<{ ticket: string }>('POST', '/v1/session/tickets')
+    await page.goto(`${origin}/#ticket=${ticket}`)
+    await page.locator('.connection.live').waitFor()
+    await page.goto(`${origin}/#/${path}`)
+  }
+  const button = (name: string): Locator => page.getByRole('button', { name, exact: true })
+  const sees = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
+
+  await t.test('an edit survives an expired session, and a link pasted into the tab signs in again', async () => {
+    await open(`knowledge/${await share({ title: 'Expiry', text: 'before' })}`)
+    await button('Edit').click()
+    await page.getByLabel('Text').fill('typed before the expiry')
+    await context.clearCookies()
+    await button('Save for all nodes').click()
+    await sees('Your session has expired')
+    await page.goto(`${origin}/#ticket=used`)
+    await sees('expired or already used')
+    await page.goto(await signInLink())
+    await page.locator('.connection.live').waitFor()
+    await button('Save for all nodes').click()
+    await page.getByRole('article').getByText('typed before the expiry').waitFor()
+  })
+
+  await t.test('saving again after a conflict keeps both edits, and a deleted item can be restored', async () => {
+    const id = await share({ title: 'Conflict', text: 'first' })
+    await open(`knowledge/${id}`)
+    await button('Edit').click()
+    await page.getByLabel('Text').fill('mine')
+    await call('PATCH', `/v1/items/${id}`, { title: 'Theirs' })
+    await button('Save for all nodes').click()
+    await page.getByRole('heading', { name: 'Theirs' }).waitFor()
+    await button('Save for all nodes').click()
+    await page.getByRole('article').getByText('mine').waitFor()
+    await page.getByRole('heading', { name: 'Theirs' }).waitFor()
+
+    await button('Delete').press('Enter')
+    assert.equal(await page.locator(':focus').innerText(), 'Cancel')
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await sees('This item is deleted')
+    await button('Restore').first().click()
+    await page.getByRole('article').getByText('mine').waitFor()
+  })
+
+  await t.test('the back button restores the page and the fields of a search', async () => {
+    await Promise.all(
+      Array.from({ length: 32 }, (_, n) => share({ title: `Wombat ${n}`, text: `${n}`, tags: ['zoo'] })),
+    )
+    await open('knowledge?tag=zoo&kind=note')
+    await page.getByText('Next page').click()
+    await until('page two is shown', async () => (await page.getByRole('row').count()) === 3)
+    await page.getByRole('link', { name: 'Wombat' }).first().click()
+    await button('Edit').waitFor()
+    await page.goBack()
+    await sees('Previous page')
+    await page.getByLabel('Words').fill('platypus')
+    await button('Search').click()
+    await sees('No item matches')
+    await page.goBack()
+    await sees('Previous page')
+    assert.deepEqual(
+      [await page.getByLabel('Words').inputValue(), await page.getByLabel('Kind').inputValue()],
+      ['', 'note'],
+    )
+  })
+
+  await t.test('the back button restores an answer', async () => {
+    const error = 'TypeError: wombat.dig is not a function'
+    await share({ error, action: 'Import the digger.' })
+    await open(`ask?error=${encodeURIComponent(error)}`)
+    await button('Ask').click()
+    await page.getByRole('article').getByRole('link').first().click()
+    await button('Edit').waitFor()
+    await page.goBack()
+    await button('Copy as command').waitFor()
+  })
+
+  await t.test('a double click creates one key', async () => {
+    await open('settings?tab=keys')
+    await page.getByLabel('Label').fill('twice')
+    await button('Create a key').dblclick()
+    await page.getByRole('cell', { name: 'twice' }).first().waitFor()
+    const { keys } = await call<{ keys: { name: string }[] }>('GET', '/v1/keys')
+    assert.equal(keys.filter(({ name }) => name === 'twice').length, 1)
+  })
+
+  await t.test('a swarm setting that changed during the edit is not overwritten', async () => {
+    await open('settings')
+    await page.getByLabel('deletes.keep').fill('100')
+    await call('PUT', '/v1/settings/deletes.keep', { value: 200 })
+    await sees(/^set \d/)
+    await button('Save').click()
+    await sees('was changed while')
+    assert.equal((await group.get('alpha', 'deletes.keep')).body.value, 200)
+  })
+
+  await t.test('node settings keep the focus, a hidden secret, and a concurrent change of the file', async () => {
+    await call('PUT', '/v1/config/file', { key: 'token', value: 'a-secret-token' })
+    await open('settings?tab=node')
+    await button('Change token').click()
+    await page.getByLabel('Filter').pressSequentially('tok', { delay: 50 })
+    assert.equal(await page.getByLabel('Filter').inputValue(), 'tok')
+    await page.getByLabel('token', { exact: true }).press('Enter')
+    await sees('The secret is hidden')
+    await page.locator('summary').click()
+    await page.locator('#settings-file').fill('specialize: [rust]\n')
+    await call('PUT', '/v1/config/file', { key: 'token', value: null })
+    await button('Check and save').click()
+    await sees('The file was changed while')
+    await button('Check and save').click()
+    await sees('specialize changes with the next start')
+  })
+
+  await t.test('the same file can be imported twice, and a refused line is named', async () => {
+    await open('knowledge/transfer')
+    const upload = (text: string): Promise<void> =>
+      page
+        .getByLabel('File with')
+        .setInputFiles({ name: 'a.ndjson', mimeType: 'text/plain', buffer: Buffer.from(text) })
+    await upload('{"title":"Imported","text":"once"}')
+    await sees('1 added')
+    assert.equal(await page.getByLabel('File with').inputValue(), '')
+    await upload('hello')
+    await sees('line 1: the line is not JSON')
+  })
+
+  await t.test('long text fits narrow windows, and a command keeps its lines', async () => {
+    const run = 'cd build\nmake'
+    const id = await share({ title: LONG, error: `Error: ${LONG}`, action: LONG, commands: [{ run }] })
+    await open(`knowledge/${id}`)
+    assert.equal(await page.locator('.command code').innerText(), run)
+    const screens = { '': 'li a[href*=k_]', [`knowledge/${id}`]: 'article', nodes: 'td', settings: '.setting' }
+    for (const width of [360, 700])
+      for (const [path, content] of Object.entries(screens)) {
+        await page.setViewportSize({ width, height: 800 })
+        await page.goto(`${origin}/#/${path}`)
+        await page.locator(content).first().waitFor()
+        assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width, path)
+        assert.deepEqual(await barriersOf(page, 'scrollable-region-focusable'), [])
+      }
+  })
+
+  await t.test('a screen that was opened while the node was stopped loads when it is back', async () => {
+    await open('ask')
+    await home.cli(['stop', '--name', 'alpha'])
+    await page.getByRole('link', { name: 'Knowledge' }).click()
+    await sees('The node does not answer')
+    await group.start('alpha', '--port', new URL(origin).port)
+    await page.getByRole('table').waitFor({ timeout: 30_000 })
+  })
+
+  await t.test('signing in to a second node on this host keeps the first session', async () => {
+    await open('ask')
+    await group.start('beta')
+    const second = await context.newPage()
+    await second.goto(await signInLink('beta'))
+    await second.locator('.connection.live').waitFor()
+    await page.reload()
+    await page.locator('.connection.live').waitFor()
+  })
+})
