@@ -109,16 +109,18 @@ export function Home(): JSX.Element {
       {pending.map(({ from, name, node, words }) => (
         <div key={node} class="notice info">
           <b>{name}</b> ({from.replace(/^\/ip[46]\/([^/]+).*/, '$1')}) asks to join. Approve it only if{' '}
-          <code>mcp-swarm status</code> on that machine shows these words: <b>{words}</b>{' '}
-          <Action
-            kind="primary"
-            run={() =>
-              api('POST', `/v1/newcomers/${node}/approve`, { body: {} }).then(() => (reloadJoining(), reload()))
-            }
-          >
-            Approve
-          </Action>{' '}
-          <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(reloadJoining)}>Ignore</Action>
+          <code>mcp-swarm status</code> on that machine shows these words: <b>{words}</b>
+          <p class="row">
+            <Action
+              kind="primary"
+              run={() =>
+                api('POST', `/v1/newcomers/${node}/approve`, { body: {} }).then(() => (reloadJoining(), reload()))
+              }
+            >
+              Approve
+            </Action>
+            <Action run={() => api('POST', `/v1/newcomers/${node}/ignore`).then(reloadJoining)}>Ignore</Action>
+          </p>
         </div>
       ))}
       {notices.length + pending.length === 0 && !error && <p class="notice good">No problems found.</p>}
