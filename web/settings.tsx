@@ -108,7 +108,9 @@ function SettingLine({
       setDraft(undefined)
     } catch (error) {
       if (!hasStatus(error, 409)) throw error
-      throw new Error(`${name} was changed while you were editing it. Cancel to see its current value.`)
+      throw new Error(`${name} was changed while you were editing it. Cancel to see its current value.`, {
+        cause: error,
+      })
     } finally {
       onDone()
     }
