@@ -13,6 +13,20 @@ const token = (hints: readonly string[], source: string): Secret => ({
 const SECRET_NAME =
   '[\\w.-]{0,60}?(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?'
 
+/** The version of a package with such a name: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`. */
+const VERSION = /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/
+/** Source code that gets a secret from elsewhere. A password seldom has these forms, and never with a digit. */
+const CODE = new RegExp(
+  `^(?:${[
+    String.raw`await|new|\.{3}|:[{a-zA-Z_:]+|[A-Z][a-z]+<[A-Za-z<>]+`,
+    // A call: `readFile(path`.
+    String.raw`[a-z]{2,}(?:(?:[._]|::)[a-z]{2,}|[A-Z][a-z]{2,})+\([a-zA-Z_.]*`,
+    // A field that is named like a secret: `tokens.refreshToken`.
+    String.raw`(?:[a-z][A-Za-z_]*\??\.)+[A-Za-z_]*(?:[Tt]okens?|[Kk]ey|KEY|[Ss]ecret|[Pp]assword|I[Dd]|_id)(?:\.[a-z_]+)*\(?`,
+  ].join('|')})$`,
+)
+const VARIABLE = /^\$\{?[A-Z_][A-Z_\d]*\}?$/
+
 const unlessHarmless = (value: string | undefined, hit: string, replacement: string): string =>
   value === undefined || isHarmless(value) ? hit : replacement
 
@@ -59,7 +73,13 @@ export const SECRETS: readonly Secret[] = [
     pattern:
       /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200})(?::(?<pass>[^\s/@'"<>]{0,2000}))?@/g,
     replace: (hit, { scheme = '', user, pass }) =>
-      pass === undefined && /^(?:git|hg|ssh|root|admin|)$/.test(user ?? '') ? hit : `${scheme}<credentials>@`,
+      (
+        pass === undefined
+          ? /^(?:git|hg|ssh|root|admin|)$/.test(user ?? '')
+          : VARIABLE.test(pass) && VARIABLE.test(user ?? '')
+      )
+        ? hit
+        : `${scheme}<credentials>@`,
   },
   {
     kind: 'jwt',
@@ -128,6 +148,8 @@ export const SECRETS: readonly Secret[] = [
       const value = double ?? single ?? bare
       // "SyntaxError: Unexpected token: }" and "token: invalid" mention a token, they do not contain one.
       if (bare !== undefined && between.includes(':') && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
+      if (VERSION.test(value ?? '') || (bare !== undefined && CODE.test(bare))) return hit
+      if (/tokens/i.test(name) && /^[\d_]{1,9}$/.test(value ?? '')) return hit
       const mark = double === undefined ? (single === undefined ? '' : "'") : '"'
       return unlessHarmless(value, hit, `${name}${between}${mark}<secret>${mark}`)
     },
