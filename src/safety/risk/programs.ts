@@ -251,9 +251,9 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   scoop: SYSTEM_PACKAGES,
   curl: [
     [/\s(?:-X ?|--request[ =])DELETE\b/i, D],
-    [/\s(?:-o|--output)[ =]?\/(?:dev|etc|boot|usr|bin|sbin)\//, D],
+    [/\s(?:-o|--output)[ =]?\/(?!dev\/(?:null|stdout)\s)(?:dev|etc|boot|usr|bin|sbin)\//, D],
   ],
-  wget: [[/\s-O ?\/(?:dev|etc|boot|usr|bin|sbin)\//, D]],
+  wget: [[/\s-O ?\/(?!dev\/(?:null|stdout)\s)(?:dev|etc|boot|usr|bin|sbin)\//, D]],
   http: [[/\sDELETE\s/, D]],
   xh: [[/\sDELETE\s/, D]],
   rsync: [[/\s--(?:delete\S*|remove-source-files|del)\s/, D]],

@@ -156,6 +156,7 @@ git push origin main
 git fetch --all
 git submodule update --init
 curl -fsSL https://example.com/x -o x
+curl -s -o /dev/null -w "%{http_code}" http://localhost:3000
 wget https://example.com/x
 ssh host uptime
 ping -c 1 example.com
