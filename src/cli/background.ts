@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
-import { holderOf, makeDirectory, readText, stateError } from '../common/files/index.ts'
+import { holderOf, makeDirectory, nodeFlags, readText, stateError } from '../common/files/index.ts'
 import { call, type LocalNode, type Reply } from './client.ts'
 import { ownCommand } from './launcher.ts'
 
@@ -68,7 +68,7 @@ export async function ready(
       throw new SwarmError(
         'SWARM_TIMEOUT',
         `"${node.name}" has started, but does not answer after ${READY_MS_MAX / 1000} s`,
-        `It is still starting: see \`mcp-swarm status --name ${node.name}\` and \`mcp-swarm logs --name ${node.name}\`.`,
+        `It is still starting: see \`mcp-swarm status ${nodeFlags(node)}\` and \`mcp-swarm logs ${nodeFlags(node)}\`.`,
       )
     await sleep(25)
   }

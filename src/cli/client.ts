@@ -9,9 +9,11 @@ import {
   holderOf,
   isOfOtherContainer,
   namesIn,
+  nodeFlags,
   type NodePaths,
   nodePaths,
   projectHere,
+  stateDirFlag,
   type StatePaths,
   statePaths,
 } from '../common/files/index.ts'
@@ -86,7 +88,8 @@ export function pickNode(common: Common): LocalNode {
 /** Returns the flags that make `start` run this node instead of creating another one. */
 export const nameFlag = ({ name }: LocalNode): readonly string[] => (name === defaultName() ? [] : ['--name', name])
 
-export const startCommand = (node: LocalNode): string => ['mcp-swarm start', ...nameFlag(node)].join(' ')
+export const startCommand = (node: LocalNode): string =>
+  `${['mcp-swarm start', ...nameFlag(node)].join(' ')}${stateDirFlag(node.paths)}`
 
 const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
 
@@ -263,8 +266,8 @@ export function unreachable(error: unknown, { name, paths }: LocalNode): unknown
       'SWARM_NO_NODE',
       `nothing answers at ${paths.socket}`,
       holderOf(paths.lock)
-        ? `Its process runs: try again in a moment, or see \`mcp-swarm logs --name ${name}\`.`
-        : `Start it with \`mcp-swarm start --name ${name}\`.`,
+        ? `Its process runs: try again in a moment, or see \`mcp-swarm logs ${nodeFlags({ name, paths })}\`.`
+        : `Start it with \`mcp-swarm start ${nodeFlags({ name, paths })}\`.`,
     )
   if (code === 'EACCES')
     return new SwarmError(

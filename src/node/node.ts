@@ -31,6 +31,7 @@ import {
   stateError,
   type StatePaths,
   userId,
+  nodeFlags,
 } from '../common/files/index.ts'
 import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync, unlinkSync } from 'node:fs'
@@ -194,7 +195,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (admission.certificate.name !== name)
     remark(
       'warn',
-      `the certificate of this node names ${admission.certificate.name}, so other nodes do not list it. To keep the name ${name}: mcp-swarm stop --name ${name}, then mcp-swarm nodes new-identity --name ${name}`,
+      `the certificate of this node names ${admission.certificate.name}, so other nodes do not list it. To keep the name ${name}: mcp-swarm stop ${nodeFlags({ name, paths })}, then mcp-swarm nodes new-identity ${nodeFlags({ name, paths })}`,
     )
   const isOpen = config.admission === 'open'
   if (isOpen)

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { fileToWrite, projectHere } from '../../common/files/index.ts'
+import { fileToWrite, nodeFlags, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, iso } from '../../common/index.ts'
 import {
   type CallOptions,
@@ -164,7 +164,7 @@ export async function restore(
       flags,
       { schema: 1, later: true, node: node.name, items, revisions },
       () =>
-        `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: mcp-swarm start --name ${node.name}`,
+        `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: mcp-swarm start ${nodeFlags(node)}`,
     )
   }
   const body = { file: resolve(file), from_another_swarm: anySwarm }

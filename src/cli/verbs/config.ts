@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { readReason } from '../../common/files/index.ts'
+import { nodeFlags, readReason, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
@@ -128,7 +128,9 @@ async function setOwn(key: string, text: string | undefined, flags: ConfigFlags)
 
 /** Reminds the user to restart a running node, which reads its settings only at start. Returns the exit code. */
 function remindOfRestart(flags: ConfigFlags): number {
-  if (pickNode(flags).holder) say('restart the node to apply it: mcp-swarm restart')
+  const node = pickNode(flags)
+  const which = flags.name === undefined ? stateDirFlag(node.paths) : ` ${nodeFlags(node)}`
+  if (node.holder) say(`restart the node to apply it: mcp-swarm restart${which}`)
   return 0
 }
 

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { fileReason, makeDirectory } from '../../common/files/index.ts'
+import { fileReason, makeDirectory, nodeFlags } from '../../common/files/index.ts'
 import { asSwarmError, DAY_MS } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
@@ -148,7 +148,7 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
     const { nodes } = await call(node, 'GET /v1/nodes')
     return [...describe(status, nodes), ...memoryChecks((await memoryOf(node)).memory)]
   } catch (error) {
-    return [problem('node', asSwarmError(error).message, `mcp-swarm logs --name ${node.name}`)]
+    return [problem('node', asSwarmError(error).message, `mcp-swarm logs ${nodeFlags(node)}`)]
   }
 }
 

@@ -7,6 +7,7 @@ import { launcherHere } from '../launcher.ts'
 import { out, paint, show, table, wrongUsage } from '../print.ts'
 import { givenSettings, startArgs, type StartFlags, unitOf } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
+import { nodeFlags } from '../../common/files/index.ts'
 
 /* Text of a systemd unit. */
 
@@ -350,12 +351,12 @@ function refuseForeign({ file, name, scope }: Unit): void {
 
 /** Throws if a node of the same name runs outside the service, which could then not start. */
 function refuseRunning(unit: Unit, flags: Common): void {
-  const { holder, name } = pickNode({ ...flags, name: flags.name ?? defaultName() })
+  const { holder, name, paths } = pickNode({ ...flags, name: flags.name ?? defaultName() })
   if (!holder || unitOf(holder.pid)?.unit === `${unit.name}.service`) return
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
     `"${name}" runs outside the service, as process ${holder.pid}`,
-    `Stop it, then install the service: mcp-swarm stop --name ${name}`,
+    `Stop it, then install the service: mcp-swarm stop ${nodeFlags({ name, paths })}`,
   )
 }
 

@@ -12,7 +12,7 @@ import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { stopNode } from './stop.ts'
 import { VERSION } from '../version.ts'
-import { holderOf, nodePaths, readText, takeLock } from '../../common/files/index.ts'
+import { holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
 import { shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
@@ -179,8 +179,16 @@ async function detach(node: LocalNode, flags: StartFlags): Promise<number> {
 
 const commandLine = (args: readonly string[]): string => ['mcp-swarm', ...args].map(shellWord).join(' ')
 
-const runningText = ({ name }: LocalNode, { api, node }: Status, how: string): string =>
-  `${paint('green', '●')} ${paint('bold', name)} ${how}  ${api.url} · process ${node.pid} · stop it with: mcp-swarm stop --name ${name}`
+const PATH_FLAGS: ReadonlySet<string | undefined> = new Set(['--state-dir', '--token-file'])
+
+/** Makes the paths in flags absolute, so that a printed command works in any folder. */
+const withAbsolutePaths = (args: readonly string[]): readonly string[] =>
+  args
+    .flatMap((arg) => (PATH_FLAGS.has(arg.split('=')[0]) ? arg.split(/=(.*)/s, 2) : [arg]))
+    .map((arg, at, all) => (PATH_FLAGS.has(all[at - 1]) ? resolve(arg) : arg))
+
+const runningText = ({ name, paths }: LocalNode, { api, node }: Status, how: string): string =>
+  `${paint('green', '●')} ${paint('bold', name)} ${how}  ${api.url} · process ${node.pid} · stop it with: mcp-swarm stop ${nodeFlags({ name, paths })}`
 
 async function sayUpdates(asked: LocalNode, { node }: Status): Promise<void> {
   for (const text of await updates(asked, node)) say(`${paint('yellow', '!', process.stderr)} ${text}`)
@@ -205,7 +213,7 @@ export async function startBackground(node: LocalNode, args: readonly string[], 
   else {
     out(runningText(node, status, 'runs in the background'))
     await sayUpdates(node, status)
-    out(paint('dim', `  after a reboot, start it again: ${commandLine(args)} --detach`))
+    out(paint('dim', `  after a reboot, start it again: ${commandLine(withAbsolutePaths(args))} --detach`))
   }
   return 0
 }
@@ -261,7 +269,7 @@ export async function restart(flags: StartFlags): Promise<number> {
     throw new SwarmError(
       'SWARM_CONFLICT',
       `"${node.name}" runs an old version that does not report its settings`,
-      `Stop and start it: mcp-swarm stop --name ${node.name} && mcp-swarm start --name ${node.name} --detach, with its flags.`,
+      `Stop and start it: mcp-swarm stop ${nodeFlags(node)} && mcp-swarm start ${nodeFlags(node)} --detach, with its flags.`,
     )
   const kept = running.filter(({ from, key }) => from === COMMAND_LINE && !given.some((one) => one.key === key))
   const args = startArgs([...kept, ...given])

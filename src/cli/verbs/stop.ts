@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
-import { holderOf } from '../../common/files/index.ts'
+import { holderOf, nodeFlags } from '../../common/files/index.ts'
 import { call, type Common, type LocalNode, knownNodes, runningNode, stateOf } from '../client.ts'
 import { paint, plain, say, show } from '../print.ts'
 
@@ -57,6 +57,6 @@ async function untilStopped({ name, paths }: LocalNode): Promise<void> {
   throw new SwarmError(
     'SWARM_TIMEOUT',
     `"${name}" has not stopped after ${STOP_MS_MAX / 1000} s`,
-    `Check \`mcp-swarm logs --name ${name}\`. As a last resort use kill -9: confirmed writes are on disk.`,
+    `Check \`mcp-swarm logs ${nodeFlags({ name, paths })}\`. As a last resort use kill -9: confirmed writes are on disk.`,
   )
 }

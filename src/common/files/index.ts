@@ -5,8 +5,10 @@ export { type Journal, openJournal } from './journal.ts'
 export { type Holder, holderOf, isOfOtherContainer, isRunning, lockNode, takeLock } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
 export {
+  nodeFlags,
   type NodePaths,
   nodePaths,
+  stateDirFlag,
   stateHome,
   type StatePaths,
   statePaths,

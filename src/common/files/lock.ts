@@ -1,6 +1,7 @@
 import { linkSync, readFileSync, readlinkSync, renameSync, unlinkSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { codeOf, readJson, SwarmError } from '../index.ts'
-import type { NodePaths } from './paths.ts'
+import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
 import { createSecret } from './secret-file.ts'
 
@@ -63,7 +64,7 @@ export function takeLock(file: string, name: string): () => void {
       throw new SwarmError(
         'SWARM_ALREADY_RUNNING',
         `node "${name}" runs as process ${holder.pid}`,
-        `Stop it with \`mcp-swarm stop --name ${name}\`, or start another node with --name.`,
+        `Stop it with \`mcp-swarm stop ${nodeFlags({ name, paths: { dir: dirname(file) } })}\`, or start another node with --name.`,
       )
     removeStale(file)
   }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { isAbsolute, join, resolve } from 'node:path'
-import { shortHash } from '../index.ts'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { shellWord, shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
 const SOCKET_PATH_MAX = 103
@@ -105,3 +105,18 @@ export function nodePaths(state: StatePaths, name: string) {
     socket: socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`),
   }
 }
+
+/** Returns ` --state-dir DIR` for a printed command, or nothing if commands find this node's folder without it. */
+export function stateDirFlag({ dir }: Pick<NodePaths, 'dir'>): string {
+  const root = dirname(dirname(dir))
+  try {
+    if (root === statePaths(process.env).root) return ''
+  } catch {
+    // A user without a home folder has no default.
+  }
+  return ` --state-dir ${shellWord(root)}`
+}
+
+/** Returns the flags that select this node in a printed command. */
+export const nodeFlags = (node: { readonly name: string; readonly paths: Pick<NodePaths, 'dir'> }): string =>
+  `--name ${node.name}${stateDirFlag(node.paths)}`

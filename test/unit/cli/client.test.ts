@@ -11,7 +11,10 @@ test('a command waits for a node that is starting, and names one that is not run
   const paths = nodePaths(statePaths({}, scratch()), 'atlas')
   makeDirectory(paths.dir)
   const node = { name: 'atlas', paths, holder: undefined }
-  await assert.rejects(call(node, 'GET /v1/leader'), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
+  await assert.rejects(call(node, 'GET /v1/leader'), {
+    code: 'SWARM_NO_NODE',
+    next: /mcp-swarm start --name atlas --state-dir \//,
+  })
 
   // Another process that runs, as the lock of a starting node names it.
   writeFileSync(paths.lock, JSON.stringify({ pid: process.ppid }))
