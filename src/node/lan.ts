@@ -1,6 +1,7 @@
 import { hostname, networkInterfaces } from 'node:os'
 import type { Keyring } from '../gateway/access/index.ts'
-import { SwarmError } from '../common/index.ts'
+import { newKeyCommand, type NodePaths } from '../common/files/index.ts'
+import { lanKeyWarning, SwarmError } from '../common/index.ts'
 import { type Config, listenAddress } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import type { LanOptions } from '../gateway/index.ts'
@@ -11,8 +12,8 @@ interface Lan extends LanOptions {
 }
 
 /**
- * Returns the options of the listeners for other machines; null if none is configured. Requires a certificate, and a
- * key besides the local one, without which the API would be unusable. Throws SWARM_BAD_CONFIG, SWARM_STATE_DIR.
+ * Returns the options of the listeners for other machines; null if none is configured. Requires a certificate, and
+ * that a key was created. Expired keys only cause a warning, so that a service comes back after a reboot. Throws SWARM_BAD_CONFIG, SWARM_STATE_DIR.
  */
 export async function prepareLan(
   { clock, config, name, paths, remark }: NodeContext,
@@ -21,7 +22,9 @@ export async function prepareLan(
   const { hosts, listen, tlsCert, tlsKey } = config.api
   const addresses = listen.map(listenAddress).filter((address) => address !== undefined)
   if (addresses.length === 0) return null
-  if (!keys.hasMade) throw noLanKey(config, name)
+  if (!keys.hasMade) throw noLanKey(config, { name, paths })
+  const warning = lanKeyWarning(keys.list(), clock.now())
+  if (warning) remark('warn', `${warning}. Create one: ${newKeyCommand({ name, paths })}`)
   const certificate = await loadCertificate({
     certFile: tlsCert,
     keyFile: tlsKey,
@@ -36,11 +39,11 @@ export async function prepareLan(
   return { addresses, cert: certificate.cert, key: certificate.key, fingerprint: certificate.fingerprint }
 }
 
-export const noLanKey = ({ api }: Config, name: string): SwarmError =>
+export const noLanKey = ({ api }: Config, node: { readonly name: string; readonly paths: NodePaths }): SwarmError =>
   new SwarmError(
     'SWARM_BAD_CONFIG',
     `api.listen (${api.listen.join(', ')}) opens the API to other machines, but there is no valid API key for them`,
-    `Create one first: mcp-swarm keys new --name ${name} --label "who uses it"`,
+    `Create one first: ${newKeyCommand(node)}`,
   )
 
 const isWildcard = (host: string): boolean => ['0.0.0.0', '::', '0:0:0:0:0:0:0:0'].includes(host)

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
 import { ask, known, type LanStatus, makeKey } from '../support/lan.ts'
 
-test('no listener on the network without an API key', async (t) => {
+test('a listener on the network needs a first API key, and warns when none is valid', async (t) => {
   const home = new Home(t)
   await known(home)
   const refused = await home.cli(['start', '--name', 'alpha', '--listen', '0.0.0.0:0'])
@@ -13,13 +13,12 @@ test('no listener on the network without an API key', async (t) => {
   assert.match(refused.stderr, /no valid API key for them[\s\S]*keys new --name alpha[\s\S]*SWARM_BAD_CONFIG/)
   const key = await makeKey(home)
   await home.cli(['keys', 'revoke', '--name', 'alpha', key.slice(5, 13)])
-  assert.equal(
-    (await home.cli(['start', '--name', 'alpha', '--listen', '0.0.0.0:0'])).code,
-    78,
-    'a revoked one is none',
-  )
+  const started = await home.cli(['start', '--detach', '--name', 'alpha', '--listen', '0.0.0.0:0'])
+  assert.equal(started.code, 0)
+  for (const text of [started.stderr, (await home.cli(['status'])).stdout, (await home.cli(['doctor'])).stdout])
+    assert.match(text, /have expired or were revoked[^]*keys new --name alpha/)
   await makeKey(home)
-  await home.start('alpha', '--listen', '0.0.0.0:0')
+  assert.doesNotMatch((await home.cli(['status'])).stdout, /api keys/)
   assert.equal((await home.status<LanStatus>()).api.lan?.urls.length, 1)
 })
 

@@ -146,7 +146,7 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
     lacking && `A start would fail: ${lacking.why}${lacking.next === undefined ? '' : `\n  next: ${lacking.next}`}`,
-    needsKey && 'With api.listen a node starts only if it has an API key: mcp-swarm keys new',
+    needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new',
   ])
 }
 
@@ -161,7 +161,9 @@ export async function startObstacle(config: Config, flags: Common): Promise<Swar
   if (config.api.listen.length === 0) return undefined
   const { noLanKey, openKeyring } = await import('../../node/index.ts')
   const { name, paths } = pickNode(config.name === undefined ? flags : { name: config.name, ...flags })
-  return existsSync(paths.keys) && openKeyring(paths, { now: Date.now }).hasMade ? undefined : noLanKey(config, name)
+  return existsSync(paths.keys) && openKeyring(paths, { now: Date.now }).hasMade
+    ? undefined
+    : noLanKey(config, { name, paths })
 }
 
 async function checkToken(config: Config): Promise<void> {

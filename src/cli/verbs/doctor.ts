@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { fileReason, makeDirectory, nodeFlags } from '../../common/files/index.ts'
+import { fileReason, makeDirectory, newKeyCommand, nodeFlags } from '../../common/files/index.ts'
 import { asSwarmError, DAY_MS } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
@@ -12,7 +12,7 @@ import { configHere, startObstacle } from './config.ts'
 import { agentChecks, projectChecks } from './doctor-setup.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
-import { CLOCK_SKEW_MS_MAX, clockText, type Status, vectorsText } from './status.ts'
+import { CLOCK_SKEW_MS_MAX, clockText, keyWarningOf, type Status, vectorsText } from './status.ts'
 
 type Members = Reply<'GET /v1/nodes'>['nodes']
 
@@ -146,7 +146,12 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })
     const { nodes } = await call(node, 'GET /v1/nodes')
-    return [...describe(status, nodes), ...memoryChecks((await memoryOf(node)).memory)]
+    const keyWarning = await keyWarningOf(node, status)
+    return [
+      ...describe(status, nodes),
+      ...(keyWarning ? [warning('API keys', keyWarning, newKeyCommand(node))] : []),
+      ...memoryChecks((await memoryOf(node)).memory),
+    ]
   } catch (error) {
     return [problem('node', asSwarmError(error).message, `mcp-swarm logs ${nodeFlags(node)}`)]
   }

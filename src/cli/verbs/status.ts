@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { newKeyCommand } from '../../common/files/index.ts'
+import { lanKeyWarning } from '../../common/index.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import { ago, columns, counted, missingText, out, paint, plain, say, show, since, table } from '../print.ts'
 import { updates } from '../updates.ts'
@@ -108,6 +110,11 @@ async function thanksText(node: LocalNode, helped: Status['helped']): Promise<st
   return `your fixes helped ${counted(people, 'person', 'people')} this week, most of all "${plain(title)}"`
 }
 
+/** Returns a warning if the API is open to other machines and their keys have expired, or soon will. */
+export async function keyWarningOf(node: LocalNode, { api }: Status): Promise<string | undefined> {
+  return api.lan === null ? undefined : lanKeyWarning((await call(node, 'GET /v1/keys')).keys, Date.now())
+}
+
 export async function status(flags: Common): Promise<number> {
   const asked = runningNode(flags)
   const reply = await call(asked, 'GET /v1/status')
@@ -121,6 +128,7 @@ export async function status(flags: Common): Promise<number> {
     await pendingText(asked),
     await updates(asked, node),
   ]
+  const keyWarning = await keyWarningOf(asked, reply)
   const aboutVectors = vectorsText(vectors)
   const rows: Rows = [
     ['role', node.role],
@@ -151,6 +159,7 @@ export async function status(flags: Common): Promise<number> {
     ['key', keyText(reply)],
     ['api', `${reply.api.url}, ${reply.api.socket}`],
     ['network', lan !== null && `${paint('yellow', 'open to other machines')}: ${lan.urls.join(', ')}`],
+    ['api keys', keyWarning && paint('yellow', `${keyWarning}: ${newKeyCommand(asked)}`)],
     ['certificate', lan !== null && `SHA-256 ${lan.fingerprint}`],
     ['backup', backupText(reply.backups)],
     ['memory', `${(reply.memory_bytes / 1048576).toFixed(0)} MiB`],

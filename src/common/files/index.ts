@@ -5,6 +5,7 @@ export { type Journal, openJournal } from './journal.ts'
 export { type Holder, holderOf, isOfOtherContainer, isRunning, lockNode, takeLock } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
 export {
+  newKeyCommand,
   nodeFlags,
   type NodePaths,
   nodePaths,

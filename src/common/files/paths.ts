@@ -120,3 +120,7 @@ export function stateDirFlag({ dir }: Pick<NodePaths, 'dir'>): string {
 /** Returns the flags that select this node in a printed command. */
 export const nodeFlags = (node: { readonly name: string; readonly paths: Pick<NodePaths, 'dir'> }): string =>
   `--name ${node.name}${stateDirFlag(node.paths)}`
+
+/** Returns the command that creates an API key for this node. */
+export const newKeyCommand = (node: Parameters<typeof nodeFlags>[0]): string =>
+  `mcp-swarm keys new ${nodeFlags(node)} --label "who uses it"`

@@ -147,7 +147,9 @@ export class Keyring {
     this.#local = parts.local
     const text = parts.load()
     const kept = text === undefined ? [] : parseKeys(text, parts.file)
-    this.#keys = this.#withLocal(kept.filter((key) => !this.#endedLongAgo(key)))
+    // The newest key stays listed, as proof that the node had one: see `hasMade`.
+    const newest = kept.findLast(({ local }) => !local)
+    this.#keys = this.#withLocal(kept.filter((key) => key === newest || !this.#endedLongAgo(key)))
   }
 
   /** Returns the holder of a valid key. `isFirst`: the first use of the day (UTC). `isLocal`: this machine's owner. */
@@ -177,9 +179,9 @@ export class Keyring {
     return this.#keys.map((key) => viewOf(key, now))
   }
 
-  /** True if there is a valid key besides the local one; a listener for other machines requires one. */
+  /** True if a key besides the local one was ever created; a listener for other machines requires that. */
   get hasMade(): boolean {
-    return this.list().some(({ local, state }) => !local && state === 'valid')
+    return this.#keys.some(({ local }) => !local)
   }
 
   /** Throws SWARM_CONFLICT when there are too many, and the errors of `save`. */

@@ -127,6 +127,8 @@ test('the local key is admin without an end; it can be rotated, not revoked', ()
   assert.equal(ring.hasMade, false)
   ring.make(read)
   assert.equal(ring.hasMade, true)
+  clock.pass(3650 * 24 * HOUR)
+  assert.equal(memoryRing(clock, disk).hasMade, true, 'also long after the key expired')
 })
 
 test('a key written into api.key by hand becomes the local one', () => {
