@@ -22,6 +22,12 @@ test('a listener on the network needs a first API key, and warns when none is va
   assert.equal((await home.status<LanStatus>()).api.lan?.urls.length, 1)
 })
 
+test('a key can be created before the first start', async (t) => {
+  const home = new Home(t)
+  assert.match(await makeKey(home), /^mcps_/)
+  assert.match((await home.cli(['keys', '--name', 'alpha'])).stdout, /read +valid/)
+})
+
 test('over TLS: the certificate has the shown fingerprint; created keys work, the local one does not', async (t) => {
   const home = new Home(t)
   await known(home)

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { lockNode } from '../../common/files/index.ts'
+import { lockNode, makeDirectory, stateError } from '../../common/files/index.ts'
 import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
@@ -11,7 +11,7 @@ import {
   SCOPES,
 } from '../../gateway/access/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
-import { type CallOptions, call, type Common, type LocalNode, pickNode } from '../client.ts'
+import { type CallOptions, call, type Common, knownNodes, type LocalNode, pickNode, stateOf } from '../client.ts'
 import { readInput } from '../input.ts'
 import { ago, columns, paint, plain, say, show, since, wrongUsage } from '../print.ts'
 
@@ -55,10 +55,28 @@ export async function keysNew({ label, same, scope = ['read'], ttl = TTL_MS, ...
   const other = same ? await otherKey() : undefined
   const body = { name: label, scopes, ttl_ms: ttl, same_as: other && { id: other.id, sha256: other.hash } }
   const request = { name: label, scopes, ttlMs: ttl }
-  const made = await ask(flags, 'POST /v1/keys', { body }, (ring) =>
+  const made = await ask(await withFirstNode(flags), 'POST /v1/keys', { body }, (ring) =>
     changed('key-made', other ? { key: null, view: ring.take(request, other) } : ring.make(request)),
   )
   return showKey(made, flags)
+}
+
+/**
+ * Creates the folder of the node that `start` would create, if this machine has no node yet: `start --listen` needs a
+ * key first. Returns the flags that select it. Beside other nodes an unknown name is more likely a typo.
+ */
+async function withFirstNode(flags: Common): Promise<Common> {
+  if (knownNodes(stateOf(flags)).some(({ holder, paths }) => holder ?? existsSync(paths.identity))) return flags
+  const { configHere } = await import('./config.ts')
+  const configured = flags.name ?? (await configHere()).config.name
+  const { name, paths } = pickNode(configured === undefined ? flags : { ...flags, name: configured })
+  try {
+    makeDirectory(paths.dir)
+  } catch (error) {
+    throw stateError(paths.dir, error)
+  }
+  say(`"${name}" has not been started yet; the key is for the node of this name.`)
+  return { ...flags, name }
 }
 
 /**
