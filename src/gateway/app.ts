@@ -6,7 +6,7 @@ import { SwarmError } from '../common/index.ts'
 import { BODY_MS, HEAD_MS, limitArrival, TIMEOUT_CHECK_MS, refuseGarbage } from './arrival.ts'
 import { type ListenerKind, type AuthHookParts, guard } from './auth-hooks.ts'
 import { faultText, fromFastify, sendProblem, trackRequests } from './problem.ts'
-import { badInput, requestIdIn } from './http.ts'
+import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
 import type { GatewayParts } from './parts.ts'
 import { bodySumOf, guardRepeats } from './repeats.ts'
@@ -61,10 +61,14 @@ export function createApp(
   app.removeContentTypeParser('text/plain')
   const parseJson = app.getDefaultJsonParser('error', 'error')
   // A DELETE may name a content type and send no body; handlers that need a body check for it.
-  app.addContentTypeParser<string>('application/json', { parseAs: 'string' }, (request, body, done) => {
-    request.bodySum = bodySumOf(request, body)
-    return body === '' ? done(null) : parseJson(request, body, done)
-  })
+  app.addContentTypeParser<string>(
+    ['application/json', MERGE_PATCH],
+    { parseAs: 'string' },
+    (request, body, done) => {
+      request.bodySum = bodySumOf(request, body)
+      return body === '' ? done(null) : parseJson(request, body, done)
+    },
+  )
   app.setErrorHandler((error, request, reply) => {
     const coded = error instanceof SwarmError ? error : fromFastify(error as Parameters<typeof fromFastify>[0])
     if (coded.code === 'SWARM_INTERNAL') {

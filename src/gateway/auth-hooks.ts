@@ -7,6 +7,7 @@ import {
   decorateCaller,
   hasBody,
   isJson,
+  isMergePatch,
   isLocalHost,
   isLocalOrigin,
   isOwnOrigin,
@@ -131,6 +132,7 @@ function wrongType(request: FastifyRequest): Refusal {
   if ((headers['content-encoding'] ?? 'identity') !== 'identity')
     return new SwarmError('SWARM_MEDIA_TYPE', 'the body is compressed', 'Send it without `content-encoding`.')
   if (wanted === NDJSON ? isNdjson(type) : isJson(type)) return undefined
+  if (method === 'PATCH' && urlOf(request) === '/v1/items/:id' && isMergePatch(type)) return undefined
   return new SwarmError(
     'SWARM_MEDIA_TYPE',
     `the content type is not ${wanted} in UTF-8`,

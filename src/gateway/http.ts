@@ -211,6 +211,12 @@ export const hasBody = (headers: IncomingHttpHeaders): boolean =>
 export const isJson = (type: string | undefined): boolean =>
   type !== undefined && /^application\/json\s*(?:;\s*charset\s*=\s*"?utf-8"?\s*)?$/i.test(type)
 
+/** Content type of a JSON merge patch (RFC 7396). */
+export const MERGE_PATCH = 'application/merge-patch+json'
+
+export const isMergePatch = (type: string | undefined): boolean =>
+  isJson(type?.toLowerCase().replace(MERGE_PATCH, 'application/json'))
+
 /** Returns the key of either header; undefined for an empty one. */
 export function keyIn(headers: IncomingHttpHeaders): string | undefined {
   const match = /^Bearer ([\w-]{1,200})$/i.exec(headers.authorization ?? '')

@@ -112,7 +112,12 @@ test('real answers match the contract of every route', async (t) => {
   await send('GET /v1/items', '/v1/items')
   await send('GET /v1/items', '/v1/items?q=port&limit=1')
   const item = await send('GET /v1/items/:id', of)
-  const edited = await send('PATCH /v1/items/:id', of, { solution: { cause: 'another one' } })
+  const edited = await send(
+    'PATCH /v1/items/:id',
+    of,
+    { solution: { cause: 'another one' } },
+    { 'content-type': 'application/merge-patch+json' },
+  )
   const history = await send('GET /v1/items/:id/versions', `${of}/versions`)
   assert.equal(history['present'], edited['version'])
   await send('GET /v1/items/:id/versions/:version', `${of}/versions/${item['version']}`)
