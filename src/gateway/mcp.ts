@@ -386,8 +386,11 @@ function offerContext(
   })
   server.registerResource('briefing', RESOURCES.briefing.uri, described(RESOURCES.briefing), async (uri) => {
     take()
-    const text = folder === undefined ? undefined : await capture.briefing(folder)
-    return contents(uri, RESOURCES.briefing.mimeType, text ?? 'No command has failed in this project so far.')
+    const text =
+      folder === undefined
+        ? "The briefing needs the project's folder, which only `mcp-swarm mcp` sends."
+        : ((await capture.briefing(folder)) ?? 'No fix for a failed command has been recorded in this project yet.')
+    return contents(uri, RESOURCES.briefing.mimeType, text)
   })
   const template = new ResourceTemplate(ITEM_RESOURCE.uriTemplate, { list: undefined, complete: { id: ids } })
   server.registerResource('item', template, described(ITEM_RESOURCE), async (uri, { id }) => {
