@@ -368,7 +368,7 @@ export class Admission {
         node,
         mandates: [...issuer.mandates],
         at: clock.now(),
-        // Always spares the signer, which the revoked node may have admitted.
+        // Always spares this node first, which the revoked node may have admitted.
         spared: [identity.self, ...(withAdmitted ? [] : children.map((one) => one.node))].slice(0, 1_000),
       },
       issuer.signer,
@@ -565,7 +565,8 @@ export class Admission {
         'warn',
         isOwn ? `this node was revoked by ${by} and is not a member any more` : `${name} was revoked by ${by}`,
       )
-      const detail = `${node}; nodes that it admitted and that stay: ${spared.filter((one) => one !== by).length}`
+      // The first entry is the revoking node, which differs from `by` if it signed with the swarm's key.
+      const detail = `${node}; nodes that it admitted and that stay: ${spared.slice(1).length}`
       this.#audit('member-revoked', actor ?? `node ${by}`, name, detail)
     }
     for (const { to, until } of [...fresh.successions, ...appointments]) {
