@@ -11,7 +11,7 @@ import {
   type ResolveInput,
 } from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
-import { badInput, folderOf, placeOf, projectIn } from './http.ts'
+import { badInput, folderOf, OWNER, placeOf, projectIn } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { GatewayParts } from './parts.ts'
@@ -49,6 +49,11 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Person
   mount('POST /v1/compare', async ({ body: { command }, request }) => {
     const place = placeOf(request, command)
     if (place) return { command, ...(await comparison.compare(place)) }
+    if (request.caller === OWNER)
+      throw badInput(
+        'the folder or the environment of the command is missing (headers mcp-swarm-folder, mcp-swarm-environment)',
+        'Run `mcp-swarm compare -- COMMAND` in the folder of the project; it sends both.',
+      )
     throw new SwarmError(
       'SWARM_FORBIDDEN',
       'only the owner of this node can compare commands: it reads the files of their project',
