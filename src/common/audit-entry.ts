@@ -11,7 +11,6 @@ export const auditActions = {
   'member-drained': 'a member was taken out of service, or returned',
   'member-left': 'this node left the swarm for good',
   'token-made': 'a token for joining was created',
-  'token-revoked': 'a token for joining was revoked',
   'swarm-key-changed': 'the key of the swarm was replaced',
   'leader-stepped-down': 'the leader was asked to hand over',
   'swarm-recovered': 'the swarm continued without lost voters',
@@ -41,7 +40,8 @@ export const auditActions = {
 
 export type AuditAction = keyof typeof auditActions
 
-export const isAuditAction = (text: string): text is AuditAction => Object.hasOwn(auditActions, text)
+/** Actions that a filter accepts. No node writes `token-revoked`, but scripts may ask for it. */
+export const AUDIT_FILTERS: readonly string[] = [...Object.keys(auditActions), 'token-revoked']
 
 /** An audit event. Must never contain a secret, because audit logs are kept for long and widely read. */
 export interface AuditEvent {
@@ -59,7 +59,7 @@ export interface AuditEntry extends AuditEvent {
 
 export interface AuditFilter {
   readonly limit: number
-  readonly action?: AuditAction | undefined
+  readonly action?: string | undefined
   /** ISO 8601; entries from then on. */
   readonly since?: string | undefined
 }

@@ -1,8 +1,7 @@
 import { z } from 'zod'
 import { HOOK_CLIENTS } from '../agents/capture/index.ts'
 import {
-  type AuditAction,
-  auditActions,
+  AUDIT_FILTERS,
   DAY_MS,
   INPUT_BYTES_MAX,
   isItemId,
@@ -289,7 +288,7 @@ export const RequestsQuery = z.strictObject({
 
 export const AuditQuery = z.strictObject({
   limit: whole(1, 1000).default(50),
-  action: z.enum(Object.keys(auditActions) as [AuditAction, ...AuditAction[]]).optional(),
+  action: z.enum(AUDIT_FILTERS).optional(),
   since: moment,
 })
 

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import {
+  AUDIT_FILTERS,
   auditActions,
   type AuditFilter,
   type AuditPage,
-  isAuditAction,
   iso,
   nearest,
   SwarmError,
@@ -48,7 +48,7 @@ export async function audit(flags: AuditFlags): Promise<number> {
 }
 
 function filterOf({ action, limit = LIMIT, since }: AuditFlags): AuditFilter {
-  if (action !== undefined && !isAuditAction(action)) {
+  if (action !== undefined && !AUDIT_FILTERS.includes(action)) {
     const words = Object.keys(auditActions)
     const close = nearest(action, words)
     throw wrongUsage(
