@@ -58,6 +58,8 @@ function withoutPassword(text: string): string {
 
 /** The origin of flags in `ShownSetting`. */
 export const COMMAND_LINE = 'the command line'
+/** The origin of a value that a user has just typed, in `config set` or the dashboard. Errors do not name it. */
+export const TYPED = 'the new value'
 
 /**
  * Merges the sources, strongest first, validates the result, and freezes it. Throws SWARM_BAD_CONFIG, or SWARM_USAGE
@@ -80,8 +82,8 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
     // The path of a list entry is longer than the key that set the list.
     const setBy = [...origins].find(([set]) => `${key}.`.startsWith(`${set}.`))?.[1]
     throw new SwarmError(
-      setBy === COMMAND_LINE ? 'SWARM_USAGE' : 'SWARM_BAD_CONFIG',
-      `${issueText(issue)} (set by ${setBy ?? 'the configuration'})`,
+      setBy === COMMAND_LINE || setBy === TYPED ? 'SWARM_USAGE' : 'SWARM_BAD_CONFIG',
+      setBy === undefined || setBy === TYPED ? issueText(issue) : `${issueText(issue)} (set by ${setBy})`,
       'See docs/config.md for all settings and their limits.',
     )
   }

@@ -11,16 +11,7 @@ import {
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
 import { nearest, SwarmError } from '../../common/index.ts'
-import {
-  COMMAND_LINE,
-  leafKeys,
-  loadConfig,
-  parseYaml,
-  readSettings,
-  readValue,
-  settingOf,
-  type Settings,
-} from './load.ts'
+import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */
 const VERSIONS_MAX = 20
@@ -75,7 +66,7 @@ export class SettingsFile {
       const value = readValue(key, text)
       // Checked as a flag, so that an error blames the argument. A setting may depend on others of its group.
       loadConfig([
-        { origin: 'flag', name: COMMAND_LINE, settings: settingOf(key, value) },
+        { origin: 'flag', name: TYPED, settings: settingOf(key, value) },
         { origin: 'user', name: this.path, settings: { [group]: settings[group] } },
       ])
       const empty = document.get(group, true)
