@@ -17,7 +17,8 @@ const AT_ONCE = 256
 const RETRIES_MAX = 100
 const RETRY_MS = 200
 /** The hint in the error when nothing can be imported. */
-const NEXT = 'Use a file of `mcp-swarm export`, JSON lines (docs/api.md has the fields) or Markdown notes.'
+const NEXT =
+  'Use JSON lines, as `mcp-swarm export` writes them (docs/api.md has the fields). Markdown notes need `mcp-swarm import`.'
 
 /** Mounts export and import: all items of a node as lines of JSON, for other swarms and programs. */
 export function mountBulk(mount: Mount, parts: GatewayParts): void {
