@@ -1,2 +1,2 @@
-/** The release; `scripts/check.ts` compares it with package.json. */
+/** The release; `test/docs.test.ts` compares it with package.json. */
 export const VERSION = '0.1.0'

@@ -301,7 +301,7 @@ export async function dashboard({ print = false, ...flags }: Common & { readonly
   return show(flags, { url }, () => url, addressHints(api))
 }
 
-/** Port of the suggested tunnel. The other machine may have its own node on 7700, with its cookie for 127.0.0.1. */
+/** Port of the suggested tunnel. The other machine may have its own node on 7700. */
 const TUNNEL_PORT = 8700
 
 /** Says how to use the address. It names the loopback interface, because only that one is always open. */
