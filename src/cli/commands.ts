@@ -166,7 +166,7 @@ const ITEM_FLAGS: Parts = {
 
 const TOKEN_FLAGS: Parts = {
   '--role <role>': ['role of the machine (default: any)', ROLE],
-  '--ttl <time>': ['how long the token is valid: 90s, 12h, 7d (default: 24h)', read(duration)],
+  '--ttl <time>': ['how long the token is valid: 90s, 12h, up to 365d (default: 24h)', read(duration)],
   '--uses <count>': ['how many nodes can join with it: up to 256, or 0 for no limit (default: 1)', read(count)],
   '--guest': GUEST,
 }
@@ -229,7 +229,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '<machine>': 'name, id or four words of the machine',
   }),
   sub('nodes rekey', 'replace the key of the swarm', nodes('rekey'), {
-    '--grace <time>': ['how long the old key stays valid: 90s, 12h, 7d (default: 7d)', read(duration)],
+    '--grace <time>': ['how long the old key stays valid: 90s, 12h, up to 365d (default: 7d)', read(duration)],
   }),
   sub(
     'nodes new-identity',
@@ -303,7 +303,7 @@ export const COMMANDS: readonly CommandRow[] = [
   }),
   sub('keys rotate', 'replace the secret of a key; the old one stays valid for a while', keys('keysRotate'), {
     '<id>': 'id of the key',
-    '--grace <time>': ['how long the old secret stays valid: 24h, 0s (default: 24h)', read(duration)],
+    '--grace <time>': ['how long the old secret stays valid: 0s, 12h, up to 30d (default: 24h)', read(duration)],
   }),
   sub('keys revoke', 'revoke a key', keys('keysRevoke'), { '<id>': 'id of the key' }),
   nodeCommand('audit', 'show the audit log: who changed what', audit('audit'), {

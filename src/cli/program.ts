@@ -1,5 +1,6 @@
 import { type Argument, Command, type CommanderError, Help, Option } from 'commander'
 import { COMMANDS, type CommandRow } from './commands.ts'
+import { inFlagTerms } from './flag-errors.ts'
 import { COMMON_OPTIONS } from './flags.ts'
 import { manualOf } from './manual.ts'
 import { VERSION } from './version.ts'
@@ -55,7 +56,9 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow)
   if ('<command...>' in parts) command.passThroughOptions()
   if (verb)
     command.action(async (...given: readonly unknown[]) => {
-      process.exitCode = await verb(...given)
+      process.exitCode = await verb(...given).catch((error: unknown) => {
+        throw inFlagTerms(error, command)
+      })
     })
   command.addHelpText('after', () => {
     const { details, example } = manualOf(name)

@@ -44,3 +44,6 @@ function reason({ code, expected, input, keys, maximum, message, minimum, origin
       return message
   }
 }
+
+/** The next step after an invalid field of a request. The command line replaces it with the help of its command. */
+export const FIELDS_HINT = 'See docs/api.md for the fields.'

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import { isDeeper, isItemId, issueText, type ItemId, shortHash, SwarmError } from '../common/index.ts'
+import { FIELDS_HINT, isDeeper, isItemId, issueText, type ItemId, shortHash, SwarmError } from '../common/index.ts'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { CommandPlace } from '../agents/runs/index.ts'
@@ -25,7 +25,7 @@ export type FieldError = { readonly detail: string } & (
 export class WrongFields extends SwarmError {
   readonly fields: readonly FieldError[]
 
-  constructor(why: string, fields: readonly FieldError[], next = 'See docs/api.md for the fields.') {
+  constructor(why: string, fields: readonly FieldError[], next = FIELDS_HINT) {
     super('SWARM_BAD_INPUT', why, next)
     this.fields = fields
   }
@@ -137,7 +137,7 @@ export function openCursor(list: string, cursor: string | undefined): string | u
   if (sum !== undefined && sum === sumOf(list, place)) return place
   throw badInput(
     'the cursor belongs to another list',
-    'Use `next` of the previous page unchanged, with the same filters; or start without a cursor.',
+    'Use the cursor (`next`) of the previous page unchanged, with the same filters; or start without a cursor.',
   )
 }
 

@@ -131,7 +131,7 @@ function versionOf(text: string): string {
   if (/^[0-9a-f]{16}$/.test(text)) return text
   throw badInput(
     `"${text.slice(0, 80)}" is not a version`,
-    'Versions have 16 characters of 0-9 and a-f; see GET /v1/items/:id/versions.',
+    'Versions have 16 characters of 0-9 and a-f; see `mcp-swarm knowledge history ID` or GET /v1/items/:id/versions.',
   )
 }
 

@@ -202,7 +202,7 @@ const several = (max: number): z.ZodType<readonly string[]> =>
 const moment = z
   .union(
     [z.iso.date(), z.iso.datetime({ offset: true }), z.string().regex(/^\d{1,5}[mhd]$/)],
-    'a time such as 2026-11-22, 2026-11-22T16:00:00Z or 7d',
+    'use a time such as 2026-11-22, 2026-11-22T16:00:00Z or 7d',
   )
   .optional()
 

@@ -216,3 +216,12 @@ test('keys new prints the key for a user without an entry in /etc/passwd, as in 
   const options = { env: { NODE_OPTIONS: `--require ${preload}` } }
   assert.match((await home.cli(['keys', 'new', '--label', 'ci', '--name', 'atlas'], options)).stdout, /^mcps_/)
 })
+
+test('a field that the node refuses is reported as its flag', async (t) => {
+  const detail = 'ttl_ms: at most 31536000000 is allowed'
+  const problem = { code: 'SWARM_BAD_INPUT', detail, next: 'See docs/api.md for the fields.' }
+  const home = await homeWith(t, (_request, reply) => reply.writeHead(400).end(JSON.stringify(problem)))
+  const { code, stderr } = await home.cli(['token', '--ttl', '999d', ...NODE])
+  assert.equal(code, 2)
+  assert.match(stderr, /--ttl: at most 365d is allowed\n {2}next: See `mcp-swarm token --help`/)
+})
