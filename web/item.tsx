@@ -144,6 +144,7 @@ function Edit({
 }): JSX.Element {
   const task = useTask()
   const [hadConflict, setHadConflict] = useState(false)
+  const [isChanged, setChanged] = useState(false)
   const hasSolution = item.solution !== undefined
   const save = submitTo(task, async (fields) => {
     // Only changed fields are sent, so that saving after a conflict keeps the other edit's fields.
@@ -171,7 +172,7 @@ function Edit({
     }
   })
   return (
-    <form onSubmit={save} aria-label="Edit the item">
+    <form onSubmit={save} onInput={() => setChanged(true)} data-unsaved={isChanged} aria-label="Edit the item">
       <label>
         Title <input name="title" ref={focusOnMount} defaultValue={item.title} required maxLength={200} />
       </label>

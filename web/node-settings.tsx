@@ -123,6 +123,7 @@ function Row({
   readonly change: ((body: object) => Promise<void>) | undefined
 }): JSX.Element {
   const [text, setText] = useState<string>()
+  const initial = textOf((next ?? { value }).value)
   const task = useTask()
   const save = async (to: string | null): Promise<void> => {
     if (to?.includes(HIDDEN)) throw new Error(`The secret is hidden. Replace ${HIDDEN} with it before you save.`)
@@ -143,7 +144,7 @@ function Row({
             {next && <Badge kind="warn">after restart: {shown(next.value)}</Badge>}
           </span>
         ) : (
-          <form class="row" onSubmit={submitTo(task, () => save(text))}>
+          <form class="row" onSubmit={submitTo(task, () => save(text))} data-unsaved={text !== initial}>
             <input
               aria-label={key}
               value={text}
@@ -164,12 +165,7 @@ function Row({
       <td>{from === 'default' ? <small>default</small> : from}</td>
       <td>
         {change && text === undefined && (
-          <button
-            type="button"
-            class="small"
-            aria-label={`Change ${key}`}
-            onClick={() => setText(textOf((next ?? { value }).value))}
-          >
+          <button type="button" class="small" aria-label={`Change ${key}`} onClick={() => setText(initial)}>
             Change
           </button>
         )}
@@ -204,7 +200,7 @@ function FileEditor({
     setDraft(undefined)
   }
   return (
-    <details>
+    <details data-unsaved={draft !== undefined && draft.text !== text}>
       <summary>Settings file and its earlier versions</summary>
       <label for="settings-file">{path}</label>
       <textarea

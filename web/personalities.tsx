@@ -102,6 +102,7 @@ function Form({ name, onDone }: { readonly name: string; readonly onDone: () => 
   const opened = useRef<Details>(undefined)
   const data = (opened.current ??= loaded.data)
   const task = useTask()
+  const [isChanged, setChanged] = useState(false)
   if (!data) return loaded.error ? <Problem error={loaded.error} /> : <p>Loading …</p>
   const { description, phrases, rules = [] } = data.personality
   const save = submitTo(task, (fields) => {
@@ -120,7 +121,14 @@ function Form({ name, onDone }: { readonly name: string; readonly onDone: () => 
     return saved.then(onDone)
   })
   return (
-    <form tabIndex={-1} ref={focusOnMount} onSubmit={save} aria-label={name === '' ? 'New personality' : name}>
+    <form
+      tabIndex={-1}
+      ref={focusOnMount}
+      onSubmit={save}
+      onInput={() => setChanged(true)}
+      data-unsaved={isChanged}
+      aria-label={name === '' ? 'New personality' : name}
+    >
       {name === '' && (
         <label>
           Name (lowercase letters, digits and dashes){' '}

@@ -6,12 +6,20 @@ const hash = signal(location.hash)
 /** Ticket of the sign-in link that was opened last. */
 export const ticket = signal<string | undefined>(undefined)
 
+/** Forms have the attribute `data-unsaved` while they hold changes. */
+const hasUnsaved = (): boolean => document.querySelector('[data-unsaved="true"]') !== null
+addEventListener('beforeunload', (event) => {
+  if (hasUnsaved()) event.preventDefault()
+})
+
 /** Follows the URL. A sign-in link is removed from the history, and keeps the current screen with its unsaved edits. */
 function readHash(): void {
   const found = /^#ticket=([\w-]+)$/.exec(location.hash)?.[1]
   if (found !== undefined) {
     history.replaceState(null, '', hash.value.startsWith('#/') ? hash.value : '#/')
     ticket.value = found
+  } else if (location.hash !== hash.value && hasUnsaved() && !confirm('Leave this page and discard your changes?')) {
+    history.pushState(null, '', hash.value)
   }
   hash.value = location.hash
 }

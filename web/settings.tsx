@@ -121,7 +121,7 @@ function SettingLine({
         <b>{name}</b>
         <small>{meaning}</small>
       </label>
-      <form class="row" onSubmit={save}>
+      <form class="row" onSubmit={save} data-unsaved={draft !== undefined}>
         <input
           id={name}
           value={draft?.text ?? current}

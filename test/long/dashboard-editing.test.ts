@@ -51,6 +51,24 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await page.getByRole('article').getByText('typed before the expiry').waitFor()
   })
 
+  await t.test('a link asks before it discards changes', async () => {
+    await open(`knowledge/${await share({ title: 'Leaving', text: 'saved' })}`)
+    await button('Edit').click()
+    await page.getByLabel('Text').fill('not saved')
+    const address = page.url()
+    const leave = (answer: 'accept' | 'dismiss'): Promise<unknown> =>
+      Promise.all([
+        page.waitForEvent('dialog').then((dialog) => dialog[answer]()),
+        page.getByRole('link', { name: 'Activity' }).click(),
+      ])
+    await leave('dismiss')
+    await page.waitForURL(address)
+    assert.equal(await page.getByLabel('Text').inputValue(), 'not saved')
+    await leave('accept')
+    await page.getByRole('link', { name: 'Audit log' }).click()
+    await sees('owner signed in to the dashboard')
+  })
+
   await t.test('saving again after a conflict keeps both edits, and a deleted item can be restored', async () => {
     const id = await share({ title: 'Conflict', text: 'first' })
     await open(`knowledge/${id}`)
