@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { sentence } from './events.ts'
+import { auditSentence, sentence } from './events.ts'
 import { type Entry, events, logs, nodes, requests } from './live.ts'
 import { Badge, Empty, number, Problem, Table, Tabs, Time, useApi } from './parts.tsx'
 import { route } from './route.ts'
@@ -214,7 +214,8 @@ function Audit(): JSX.Element {
       <ol class="log">
         {data?.entries.toReversed().map(({ action, actor, at, detail, subject }, row) => (
           <li key={row}>
-            <Time at={at} /> <b>{actor}</b>: {action} {subject} {detail}
+            <Time at={at} /> {auditSentence(actor, action, subject)}{' '}
+            <small>{[action, detail].filter(Boolean).join(' · ')}</small>
           </li>
         ))}
       </ol>

@@ -1,3 +1,5 @@
+import type { AuditAction } from '../src/common/audit-entry.ts'
+
 /** Data of one entry of the live topics; `type` decides which fields are set. */
 export interface EventData {
   readonly type?: string
@@ -29,6 +31,52 @@ const JOBS: Readonly<Record<string, string>> = {
   horizon: 'cleanup of deleted items',
   fold: 'search for duplicates',
   digest: 'daily digest',
+}
+
+/** The predicate of each audit action; `%` stands for the subject. */
+const AUDIT_TEXTS: Readonly<Record<string, string>> = {
+  'node-started': 'started node %',
+  'member-asked': 'asked to join as %',
+  'member-approved': 'approved %',
+  'member-admitted': 'admitted %',
+  'member-refused': 'rejected %',
+  'member-trusted': 'changed the standing of %',
+  'member-revoked': 'revoked %',
+  'member-removed': 'removed %',
+  'member-drained': 'changed whether % is in service',
+  'member-left': 'took this node out of the swarm',
+  'token-made': 'created the join token %',
+  'swarm-key-changed': 'replaced the key of the swarm with %',
+  'leader-stepped-down': 'asked the leader to hand over to %',
+  'swarm-recovered': 'recovered the swarm',
+  'setting-changed': 'changed a setting: %',
+  'personality-changed': 'changed a personality: %',
+  'key-made': 'created API %',
+  'key-rotated': 'rotated API %',
+  'key-revoked': 'revoked API %',
+  'key-used': 'was used for the first time that day',
+  'session-begun': 'signed in to the dashboard',
+  'item-changed': 'changed item %',
+  'item-published': 'published item %',
+  'item-deleted': 'deleted item %',
+  'memory-forgotten': 'deleted the question %',
+  'memories-imported': 'imported memories',
+  'knowledge-imported': 'imported items',
+  'item-purged': 'made or undid a purge: %',
+  'item-reviewed': 'reviewed item %',
+  'author-blocked': 'blocked %',
+  'author-unblocked': 'unblocked %',
+  'folder-shared': 'shared the folder %',
+  'folder-unshared': 'stopped sharing the folder %',
+  'backup-made': 'made a backup: %',
+  'backup-restored': 'restored the backup %',
+  'audit-lost': 'could not write % to the audit log',
+} satisfies Record<AuditAction, string>
+
+/** Returns an audit event as a sentence. Actions of a newer version are shown by name. */
+export function auditSentence(actor: string, action: string, subject: string): string {
+  const who = actor.replace(/^session of (.*)/, action === 'session-begun' ? '$1' : '$1 (dashboard)')
+  return shortIds(`${who} ${(AUDIT_TEXTS[action] ?? `${action}: %`).replace('%', () => subject)}`)
 }
 
 /** Returns an event of the node as a sentence. */
@@ -71,7 +119,7 @@ export function sentence(event: EventData): string {
     case 'conflicts':
       return 'an item was changed on two nodes at once'
     case 'audit':
-      return shortIds(`${actor}: ${action?.replaceAll('-', ' ')}, ${subject}`)
+      return auditSentence(actor ?? '', action ?? '', subject ?? '')
     case 'job':
       if (state === 'begun') return `this node runs the ${task}`
       return state === 'given-up' ? `this node stopped the ${task}` : `${task}: ${text ?? 'done'}`
