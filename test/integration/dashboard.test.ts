@@ -170,6 +170,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.getByLabel('Cause').fill('too late')
     await save(page)
     await page.getByText('This item was changed while').waitFor()
+    await page.getByRole('button', { name: 'Cancel' }).click()
   })
 
   await t.test('a changed setting applies to every node', async () => {
