@@ -62,7 +62,7 @@ import { openKeyring, openSessions } from './keys.ts'
 import { prepareLan } from './lan.ts'
 import { swarmKeysPort, isAtLeast, reportModule, reportPeers, serveReports, settingsPort } from './gateway-ports.ts'
 import { openStores, watchLogs } from './stores.ts'
-import { admit, type SendJoinRequest, SwarmEntry, tokenOf } from './swarm-entry.ts'
+import { admit, isTokenSpent, type SendJoinRequest, SwarmEntry, tokenOf } from './swarm-entry.ts'
 import { answered, keepMemory, memoryFor, openMemory, serveMemory } from './memory.ts'
 import { keepMembership } from './membership.ts'
 
@@ -181,7 +181,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const missing = [paths.identity, state.swarm].filter((file) => !existsSync(file))
   const nodeKey = loadOrCreateIdentity(paths.identity)
   const identity = createIdentity(nodeKey)
-  const token = tokenOf(config)
+  const isSpent = isTokenSpent(config, state)
+  if (isSpent) remark('warn', `the token file ${config.tokenFile} does not exist; this node stays in its swarm`)
+  const token = isSpent ? null : tokenOf(config)
   // Loaded when needed, because most starts send no join request.
   const sendJoinRequest: SendJoinRequest = async (...to) =>
     (await import('../network/libp2p/index.ts')).sendJoinRequest(...to)

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import type { StatePaths } from '../common/files/index.ts'
 import { asSwarmError, messageOf, type NodeId, readJson } from '../common/index.ts'
 import {
   Admission,
@@ -467,6 +468,14 @@ export async function admit(
   })
   return { admission, membership }
 }
+
+/** Returns true if the token file is gone on a machine that has joined a swarm, which needs no token to start. */
+export const isTokenSpent = ({ token, tokenFile }: Config, state: StatePaths): boolean =>
+  token === undefined &&
+  tokenFile !== undefined &&
+  !existsSync(tokenFile) &&
+  existsSync(state.swarm) &&
+  !existsSync(state.swarmKey)
 
 /** Reads the token from the settings, a file, or systemd's credentials. Throws SWARM_BAD_TOKEN. */
 export function tokenOf({ token, tokenFile }: Config): JoinToken | null {

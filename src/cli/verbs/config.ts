@@ -14,7 +14,7 @@ import {
   shownSettings,
   userSettingsFile,
 } from '../../node/config/index.ts'
-import { call, type Common, type LocalNode, pickNode, type Reply } from '../client.ts'
+import { call, type Common, type LocalNode, pickNode, type Reply, stateOf } from '../client.ts'
 import { columns, out, paint, plain, say, show, since, table, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
@@ -157,9 +157,10 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
 export async function startObstacle(config: Config, flags: Common): Promise<SwarmError | undefined> {
   const bad =
     (config.token ?? config.tokenFile) === undefined ? undefined : await checkToken(config).catch(asSwarmError)
-  if (bad) return bad
+  if (!bad && config.api.listen.length === 0) return undefined
+  const { isTokenSpent, noLanKey, openKeyring } = await import('../../node/index.ts')
+  if (bad && !isTokenSpent(config, stateOf(flags))) return bad
   if (config.api.listen.length === 0) return undefined
-  const { noLanKey, openKeyring } = await import('../../node/index.ts')
   const { name, paths } = pickNode(config.name === undefined ? flags : { name: config.name, ...flags })
   return existsSync(paths.keys) && openKeyring(paths, { now: Date.now }).hasMade
     ? undefined

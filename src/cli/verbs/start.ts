@@ -276,8 +276,8 @@ export async function restart(flags: StartFlags): Promise<number> {
   keepVariables(running)
   // A typo in a settings file or a token must not leave the machine without a node either.
   const { config } = await configHere(settingsOf(flags))
-  const { tokenOf } = await import('../../node/index.ts')
-  tokenOf(config)
+  const { isTokenSpent, tokenOf } = await import('../../node/index.ts')
+  if (flags.tokenFile !== undefined || !isTokenSpent(config, stateOf(flags))) tokenOf(config)
   await stopNode(node)
   const place = flags.stateDir === undefined ? [] : ['--state-dir', stateOf(flags).root]
   const line = ['start', '--name', node.name, ...place, ...args]
