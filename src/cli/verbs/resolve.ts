@@ -41,5 +41,7 @@ export const searchText = ({ behind, nodes }: Pick<Answer | GuideAnswer, 'behind
   ...(nodes ? [`answered with ${nodes.map(({ ms, name }) => `${name} (${ms} ms)`).join(', ')}`] : []),
   ...(behind === undefined
     ? []
-    : [`${behind} changes from other nodes are still on their way: try again in a moment`]),
+    : [
+        `${behind === 1 ? '1 change from another node is still on its way' : `${behind} changes from other nodes are still on their way`}: try again in a moment`,
+      ]),
 ]
