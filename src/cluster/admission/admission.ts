@@ -673,5 +673,5 @@ const mayNotAdmit = (): SwarmError =>
   new SwarmError(
     'SWARM_FORBIDDEN',
     'this node may not admit or revoke others',
-    'Use a full member with the role auto, leader or backup: see `mcp-swarm nodes`.',
+    'Use a full member with the role auto, leader or backup and a valid certificate: see `mcp-swarm status` and `mcp-swarm nodes`.',
   )

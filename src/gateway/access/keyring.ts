@@ -228,7 +228,11 @@ export class Keyring {
     const now = this.#parts.clock.now()
     const record = this.#find(id)
     if (stateOf(record, now) !== 'valid')
-      throw new SwarmError('SWARM_CONFLICT', `the key ${id} is ${stateOf(record, now)}`, 'Create a new one.')
+      throw new SwarmError(
+        'SWARM_CONFLICT',
+        `the key ${id} is ${stateOf(record, now)}`,
+        'Create a new one with `mcp-swarm keys new`.',
+      )
     const key = mintKey(id, this.#parts.bytes)
     const until = now + graceMs
     const rotated: KeyRecord = {
