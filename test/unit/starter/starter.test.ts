@@ -402,3 +402,19 @@ test('a common reason alone gets its general fix, not that of one program', () =
   ] as const)
     assert.match(starter.answer(understand({ text }), 3).fixes[0]?.title ?? '', title)
 })
+
+test('a linter finding or an option has the fix of its own tool', () => {
+  for (const [text, title] of [
+    ['van.go:4:9: Error return value of `file.Close` is not checked (errcheck)', /is not checked/],
+    [
+      'van.go:4:9: directive `//nolint:errcheck,gosec` is unused for linter "errcheck" (nolintlint)',
+      /directive is unused/,
+    ],
+    ['(eval):1: no matches found: build/*.map', /^zsh/],
+  ] as const) {
+    assert.match(firstOf(text)?.title ?? '', title, text)
+    assert.equal(firstOf(text)?.band, 'known', text)
+  }
+  for (const text of ['train.py: error: unrecognized arguments: --timeout=30', 'Error: unknown flag: --stat'])
+    assert.notEqual(firstOf(text)?.band, 'known', text)
+})
