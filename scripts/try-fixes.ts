@@ -72,7 +72,7 @@ function run(command: string, cwd: string): Ran {
 }
 
 const TOOLS =
-  /\b(?:ansible-playbook|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|go|gradle|helm|javac?|jest|kubectl|make|mvn|mypy|node|npm|perl|php|pnpm|poetry|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest)(?![\w.])/g
+  /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kubectl|make|markdownlint-cli2|mise|mvn|mypy|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
 /** Libraries of Python that the files of a trial import. */
 const LIBRARIES = /(?<=^(?:import|from) )(?:django|numpy|pandas|pydantic|sqlalchemy)\b/gm
 const toolsOf = ({ before, fails }: Trial): readonly string[] =>
