@@ -23,17 +23,18 @@ const TYPED_WITHIN =
 const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
-  /^\s*(?:[-⨯] )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
+  /^\s*(?:[-⨯] |mise )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /** An R error, which names the call first: `Error in library(x) : message`. */
 const R_ERROR = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
 /** Symbols that electron-builder (`⨯`) and CocoaPods (`[!]`) print before errors. */
 const ERROR_SYMBOL = /^\s*(?:⨯|\[!\])\s+(\S.{8,})$/
-/** A message after a failure symbol: `✘ no token`, `[FAIL] x.md: no title`. */
-const MARKED = /^\s*(?:\[[^\]\n]{1,60}\] ?){0,3}(?:› +)?(?:[✘❌✗⛔]\ufe0f?|\[FAIL(?:ED)?\])\s+(\S.{8,})$/u
+/** A message after a failure symbol: `✘ no token`, `[FAIL] x.md: no title`, `FAIL cart is empty`. */
+const MARKED =
+  /^\s*(?:\[[^\]\n]{1,60}\] ?){0,3}(?:› +)?(?:[✘❌✗⛔]\ufe0f?|\[FAIL(?:ED)?\]|FAIL:?(?= [\w-]+ \w))\s+(\S.{8,})$/u
 /** A label with up to three words before it: `Template render error: message`. */
 const NAMED_LABEL = /^\s*(?:[A-Za-z][\w.-]{1,24} ){1,3}[Ee]rror: (\S.*)$/
 const WARNING =
-  /^\s*(?:[\w./@-]{1,80}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
+  /^\s*(?:mise )?(?:[\w./@-]{1,80}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?[:.] (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
 /** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
@@ -147,7 +148,7 @@ export const generic: Reader = {
 
 /** Decoration before a message: browser console locations, progress bars, symbols and labels. */
 const DECORATION =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
   /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?!\/\/)) *(?=\S)/i

@@ -12,6 +12,8 @@ const PATH_CUT = /[\\/][^\s:]*$/
 /** Maximum number of rows in an error block above and below the `CategoryInfo` line. */
 const HEAD_LINES_MAX = 60
 const TAIL_LINES_MAX = 24
+/** Lengths of a full row in the usual windows. */
+const FULL_ROWS = new Set([79, 80, 119, 120])
 /** Columns by which full rows may differ in length. */
 const SLACK = 4
 
@@ -75,7 +77,14 @@ function blockAround(lines: readonly string[], category: number, done: number): 
   while (command < category && !QUOTED_COMMAND.test(lines[command] ?? '')) command += 1
   // In a narrow window the location spans several rows.
   const at = lines.slice(start + 1, command).findLastIndex((row) => row.startsWith('At '))
-  const place = at < 0 ? Math.max(start + 1, command - 1) : start + 1 + at
+  const above = command === category ? category : command - 1
+  const place = at < 0 ? Math.max(start + 1, above) : start + 1 + at
+  // Without a head, the rows above the message are the output of earlier commands.
+  if (!HEAD.test(lines[start] ?? '')) {
+    const top = start
+    start = Math.max(top, place - (lines[place - 1]?.startsWith('Parameter name: ') ? 2 : 1))
+    while (start > top && FULL_ROWS.has((lines[start - 1] ?? '').length)) start -= 1
+  }
   let end = category
   while (end < Math.min(lines.length, category + TAIL_LINES_MAX) && (lines[end] ?? '').trim() !== '') end += 1
   const native = lines.slice(category, end).join('').replaceAll(/\s/g, '').includes('NativeCommandError')

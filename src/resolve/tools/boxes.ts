@@ -116,8 +116,8 @@ const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
     'node-gyp',
     /^gyp ERR! (?:stack Error: )?((?:Could not find any|You need to install|`?\w+`? not found|ENOENT|EACCES).{3,400})$/,
   ],
-  ['git', /^(?:remote: )?(?:fatal|error): ((?!Could not read from remote).{3,400})$/],
-  ['npm', /^\S{0,60}\s?((?:\w+Error|Error|ERR!|error): .{3,400})$/],
+  ['git', /^(?:remote: )?(?:fatal|error): ((?!Could not read from remote|\[Circular ).{3,400})$/],
+  ['npm', /^(?:<ref )?\S{0,60}\s?((?:\w+Error|Error|ERR!|error): .{3,400})$/],
   ['bash', /^sh: (?:\d+|line \d+): (.{3,300})$/],
   ['powershell', /^(The (?:token|term|string) .{3,400})$/],
 ]

@@ -29,7 +29,11 @@ export const programs: readonly Tool[] = [
       /^(?:##\[error\]|Error: )?(?<message>Process completed with exit code \d+)\.?$/,
       /^(?:##\[error\])?(?<message>(?:The process '.{1,200}' failed with|Bash exited with|Cmd\.exe exited with|PowerShell exited with|Exited with code|CircleCI received exit).*)$/,
       /^(?:ERROR: )?(?<message>(?:Job failed|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,
-      [/^(?<name>\S.{0,200}?)\.{3,200}Failed$/, 'hook failed: $<name>'],
+      // Ranks above the warnings that pre-commit prints around its hooks.
+      [
+        /^(?<message>\S.{0,200}?)\.{3,200}Failed$/,
+        (draft) => ({ ...draft, message: `hook failed: ${draft.message}`, weight: 30 }),
+      ],
       /^(?<message>husky - [\w-]{1,40} (?:script failed|hook exited).*|\[FAILED\] .{1,300} \[FAILED\])$/,
       /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Run with --verbose .*)$/,
       /^\s*ERROR\s+(?<message>run failed: command\s+exited.*)$/,

@@ -37,6 +37,8 @@ const readPytestError: ContextReader = (draft, lines, at) => {
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
     message: message.endsWith(':') && head === texts[0] ? `${message} ${texts[1] ?? ''}`.trim() : message,
     ...(source ? { file: source[1], line: Number(source[2]) } : {}),
+    // `tail` has cut off the message, and left a part of its explanation.
+    ...(/^[-+?]|^\d+ \|/.test(head) ? { weight: 45 } : {}),
     end,
   }
 }

@@ -30,6 +30,20 @@ const readPowershellDetails: ContextReader = (draft, lines, at) => {
   return { ...draft, type, code, file: place?.[1], line: Number(place?.[2] ?? 0) || undefined, end: at + 6 }
 }
 
+/**
+ * Reads the message above `+ CategoryInfo`, in any language and without the name of a cmdlet. A syntax error has its
+ * message below the quoted command; other errors have it above their location.
+ */
+const readPowershellMessage: ContextReader = (draft, lines, at) => {
+  const above = lines.slice(Math.max(0, at - 8), at)
+  const unquoted = above.findLastIndex((line) => !/^\s*\+ /.test(line))
+  // A long location takes two rows.
+  const place = above[unquoted - 1]?.startsWith('At ') ? unquoted - 1 : unquoted
+  const row = unquoted === above.length - 1 ? unquoted : place - 1
+  const message = above[row]?.split(' : ').at(-1)?.trim()
+  return message ? { ...draft, message, start: at - above.length + row, weight: 86, firstWins: true } : undefined
+}
+
 /** Coding agents run their commands with `eval`, which zsh then prints instead of its name. */
 const asZsh: ContextReader = (draft) => ({ ...draft, tool: 'zsh' })
 
@@ -97,7 +111,7 @@ export const shells: readonly Tool[] = [
         '$<name>: unbound variable',
       ],
       [
-        /^(?:zsh|\(eval\))(?::\d{1,7})?: (?<message>(?:no matches found:|parse error near|bad \w+|unmatched) ?.*)$/,
+        /^(?:zsh|\(eval\))(?::\d{1,7})?: (?<message>(?:no matches found:|read-only variable:|parse error near|bad \w+|unmatched) ?.*)$/,
         asZsh,
       ],
       [
@@ -158,6 +172,7 @@ export const shells: readonly Tool[] = [
         },
       ],
       [/^(?<operation>[A-Za-z][\w.-]{1,80}) : (?<message>.{3,600})/, readPowershellDetails],
+      [/^\s{0,40}\+ CategoryInfo\s{1,40}: (?<type>\w{3,60}): /, readPowershellMessage],
       /^(?<operation>(?:Get|Set|New|Remove|Add|Invoke|Import|Export|Start|Stop|Copy|Move|Test|Write|Read|Out|Select|ConvertFrom|ConvertTo|Install|Uninstall|Update|Enable|Disable|Register|Resolve|Connect|Expand|Compress|Enter|Rename|Clear)-[A-Z]\w{1,60}): (?<message>.{3,600})/,
     ],
   },
