@@ -114,15 +114,15 @@ export function hookAnswer(client: HookClient | undefined, event: string, text: 
 const EXIT_CODE =
   /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code |<shellId: \d+ completed with exit code )(-?\d+)[\]>]?$/im
 const WRAPPING =
-  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output|Shell cwd was reset to .*)$\n?|^Output: ?|^Error: ?(?=\n|>|$)/gim
+  /^(?:Command|Directory|Exit Code|Signal|Background PIDs|Process Group PGID|Chunk ID|Wall time|Original token count|Total output lines|Full output saved to): .*$\n?|^(?:(?:Error: )?Exit code \d+|\[?(?:Process|Command) exited with code \d+\]?|<shellId: \d+ completed with exit code \d+>|<\/?untrusted_context>|\[stderr\]|Error: \(none\)|Output: \(empty\)|\(no output\)|Command produced no output|Shell cwd was reset to .*|Script (?:completed|failed|error:)|Wall time [\d.]+ seconds|Warning: truncated output \(.*|\.{3}output truncated\.{3})$\n?|^failed in sandbox(?:.{1,99}?, stdout)?: |^, stderr: ?|^Output: ?|^Error: ?(?=\n|>|$)/gim
 /** Gemini CLI ends each output with this line, and names an exit code or a signal only after a failure. */
 const ENDED = /^(Signal: \w+\n)?(?:Background PIDs: .*\n)?Process Group PGID: \d+$/m
 /** Tool results for a command that runs in the background, was cancelled, or whose output is cut off. */
 const UNFINISHED = new RegExp(
   `^(?:${[
-    '(?:Note: )?Command (?:running in background|moved to background|did not complete|timed out)',
+    '(?:Note: )?[Cc]ommand (?:running in background|moved to background|did not complete|timed out)',
     'Command was (?:automatically )?cancelled',
-    'Background shell started|Process running with session ID|<command (?:started in|with shellId)|<shell_metadata>',
+    'Background shell started|(?:Process|Script) running with \\w+ ID|<command (?:started in|with shellId)|<(?:bash|shell)_metadata>',
     '(?:Command|Note: .*) is (?:now )?running in terminal|Note: This terminal execution was moved|Large tool result',
   ].join('|')})`,
   'm',

@@ -2,7 +2,7 @@ import { globSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { agentHomes, readText } from '../../common/files/index.ts'
-import { type Fields, isObject, readJson } from '../../common/index.ts'
+import { type Fields, isObject, readJson, shellWord } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Failure, Failures, withLaterSteps } from './failures.ts'
@@ -35,9 +35,9 @@ const textOf = (value: unknown): string => {
 }
 const timeOf = (value: unknown): number => (typeof value === 'number' ? value : Date.parse(textOf(value)) || 0)
 
-/** Tool results for a command that the agent never started; they are not errors of the command. */
+/** Tool results for a command that the agent never started or the user stopped; they are not errors of the command. */
 const NOT_STARTED =
-  /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled|Hook PreToolUse:|PreToolUse:\w+ hook)/
+  /^(?:<tool_use_error>|The user doesn't want to|Permission (?:to use|for this)|\[Request interrupted|\[Operation Cancelled|Hook PreToolUse:|PreToolUse:\w+ hook|aborted by user|execution error: |exec[ _]command (?:failed|rejected)|write_stdin failed)/
 
 const pastCommand = (
   cwd: unknown,
@@ -46,7 +46,7 @@ const pastCommand = (
   hasFailed: boolean,
   at: unknown,
 ): readonly Event[] =>
-  typeof command === 'string' && !NOT_STARTED.test(output)
+  typeof command === 'string' && !NOT_STARTED.test(withoutWrapping(output))
     ? [{ cwd: textOf(cwd), command: command.trim(), output: withoutWrapping(output), hasFailed, at: timeOf(at) }]
     : []
 
@@ -99,51 +99,89 @@ const claude: Reader = (lines) => {
   )
 }
 
+/** Returns the edits in Codex's record of a patch. */
+const changed = (changes: unknown, at: unknown): readonly Event[] =>
+  Object.entries(fields(changes)).flatMap(([file, change]) => {
+    const { content, unified_diff: diff } = fields(change)
+    return diff === undefined ? edit(file, '', content, at) : diffed(file, textOf(diff).split('\n'), at)
+  })
+
+/** Returns the command line of Codex's arguments, which are usually a shell and its script. */
+function lineOf(command: unknown): unknown {
+  if (!Array.isArray(command)) return command
+  const words = command.map(textOf)
+  return /^(?:-l?c|-Command|\/c|apply_patch)$/i.test(words.at(-2) ?? '')
+    ? words.at(-1)
+    : words.map(shellWord).join(' ')
+}
+
 /** Codex records each command when it ends, which may be long after the answer to its call. */
 const codex: Reader = (lines, folder) => {
   const events = lines.flatMap(({ payload, timestamp }) => {
-    const {
-      aggregated_output: output,
-      changes,
-      command,
-      cwd,
-      exit_code: exit,
-      status,
-    } = fields(fields(payload)['item'])
+    const item = fields(fields(payload)['item'])
+    const { aggregated_output: output, command, cwd, exit_code: exit } = item
     if (Array.isArray(command) && typeof exit === 'number')
-      return pastCommand(pathOf(cwd), command.at(-1), textOf(output), exit !== 0, timestamp)
-    return Object.entries(status === 'completed' ? fields(changes) : {}).flatMap(([file, change]) => {
-      const { content, unified_diff: diff } = fields(change)
-      return diff === undefined
-        ? edit(file, '', content, timestamp)
-        : diffed(file, textOf(diff).split('\n'), timestamp)
-    })
+      return pastCommand(pathOf(cwd), lineOf(command), textOf(output), exit !== 0, timestamp)
+    return item['status'] === 'completed' ? changed(item['changes'], timestamp) : []
   })
   return events.length > 0 ? events : codexCalls(lines, folder)
+}
+
+const SHELL_TOOL = /^(?:apply_patch|exec_command|(?:local_)?shell(?:_command)?)$/
+/** A string or number among the arguments in a script of the tool `exec`: `tools.exec_command({ cmd: "make" })`. */
+const SCRIPT_ARGUMENT = /\b(cmd|command|workdir|session_id)"?: ?("(?:[^"\\]|\\.)*"|\d+)/g
+const STILL_RUNNING = /^(?:Process|Script) running with (?:session|cell) ID (\d+)$/m
+
+/** Returns the arguments of a call. A script has those of the tool that it calls, unless it calls several. */
+function argumentsOf({ arguments: json, input, name }: Fields): Fields {
+  if (name !== 'exec') return input === undefined ? fields(readJson(textOf(json))) : { input }
+  if (!/^(?:exec_command|shell_command|write_stdin)$/.test(String(textOf(input).match(/(?<=\btools\.)\w+/g))))
+    return {}
+  const found = [...textOf(input).matchAll(SCRIPT_ARGUMENT)]
+  return Object.fromEntries(found.map(([, key = '', value = '']) => [key, readJson(value)]))
+}
+
+/** Returns the output of a call. Some tools answer in JSON; its fields are converted to the text of the others. */
+function resultOf(output: unknown): string {
+  if (Array.isArray(output)) return output.map(resultOf).join('\n')
+  const result = fields(readJson(textOf(output)))
+  const exit = result['exit_code'] ?? fields(result['metadata'])['exit_code']
+  if (typeof exit === 'number') return `Exit code ${exit}\n${textOf(result)}`
+  const id = result['session_id']
+  return typeof id === 'number' ? `Process running with session ID ${id}\n${textOf(result)}` : textOf(output)
 }
 
 /** Older sessions of Codex have only the calls of tools and their answers. */
 const codexCalls: Reader = (lines) => {
   const calls = new Map<unknown, Fields>()
+  /** Commands that outlasted their call, by the id with which later calls wait for them. */
+  const running = new Map<string, { readonly call: Fields; readonly printed: string }>()
+  /** Events by the id of their call, in the order in which the calls ended. */
+  const events = new Map<unknown, readonly Event[]>()
   const cwd = fields(lines[0]?.['payload'])['cwd']
-  return lines.flatMap((line) => {
-    const payload = fields(line['payload'])
-    if (/^(?:custom_tool|function|local_shell)_call$/.test(textOf(payload['type'])))
-      calls.set(payload['call_id'], payload)
-    const call = textOf(payload['type']).endsWith('_output') ? calls.get(payload['call_id']) : undefined
-    if (!call) return []
-    const output = textOf(payload['output'])
-    if (call['name'] === 'apply_patch') return patched(call['input'] ?? call['arguments'], line['timestamp'])
-    if (!/^(?:exec_command|(?:local_)?shell(?:_command)?)$/.test(textOf(call['name']))) return []
-    const args = fields(readJson(textOf(call['arguments'])))
-    const command = args['cmd'] ?? args['command']
-    const words = Array.isArray(command) ? command.at(-1) : command
-    // The tool `shell` records the output and the exit code as JSON.
-    const result = fields(readJson(output))
-    const exit = fields(result['metadata'])['exit_code']
-    const [text, hasFailed] = typeof exit === 'number' ? [textOf(result), exit !== 0] : [output, looksFailed(output)]
-    return pastCommand(folderOf(cwd, args), words, text, hasFailed, line['timestamp'])
-  })
+  for (const { payload: given, timestamp } of lines) {
+    const payload = fields(given)
+    const [id, type] = [payload['call_id'], textOf(payload['type'])]
+    if (type.endsWith('_call')) calls.set(id, payload)
+    if (type === 'patch_apply_end' && payload['success']) events.set(id, changed(payload['changes'], timestamp))
+    const answered = type.endsWith('_output') && !events.has(id) ? calls.get(id) : undefined
+    if (!answered) continue
+    const { cell_id: cell, session_id: session } = argumentsOf(answered)
+    const { call = answered, printed = '' } = running.get(String(cell ?? session)) ?? {}
+    if (call['name'] !== 'exec' && !SHELL_TOOL.test(textOf(call['name']))) continue
+    const args = argumentsOf(call)
+    const line = lineOf(args['cmd'] ?? args['command'] ?? args['input'])
+    const result = resultOf(payload['output'])
+    const output = printed + result
+    const waitsFor = STILL_RUNNING.exec(result)?.[1]
+    if (waitsFor !== undefined && line !== undefined)
+      running.set(waitsFor, { call, printed: `${withoutWrapping(output.replace(STILL_RUNNING, ''))}\n` })
+    events.delete(call['call_id'])
+    if (!textOf(line).includes('*** Begin Patch'))
+      events.set(call['call_id'], pastCommand(folderOf(cwd, args), line, output, looksFailed(output), timestamp))
+    else if (result.includes('Success. Updated')) events.set(id, patched(line, timestamp))
+  }
+  return [...events.values()].flat()
 }
 
 const gemini: Reader = (lines, folder) => {

@@ -320,3 +320,61 @@ test('sessions are found in a home whose name looks like a glob pattern', (t) =>
   writeFileSync(join(home, '.claude/projects/shop/1.jsonl'), '')
   assert.equal([...transcripts(home)].length, 1)
 })
+
+/** A call of Codex and its answer. A text is the input of a tool that takes no JSON. */
+const called = (id: number, name: string, input: object | string, output: unknown): readonly object[] => [
+  {
+    payload: {
+      type: 'function_call',
+      name,
+      call_id: id,
+      ...(typeof input === 'string' ? { input } : { arguments: JSON.stringify(input) }),
+    },
+  },
+  { payload: { type: 'function_call_output', call_id: id, output } },
+]
+
+function eventsOfCodex(t: TestContext, lines: readonly object[]): readonly unknown[] {
+  const { home, write } = sessions(t)
+  write('.codex/sessions/a.jsonl', lines)
+  return [...transcripts(home)]
+    .flatMap(({ events }) => events)
+    .map((one) => ('command' in one ? [one.command, one.hasFailed, one.output] : one.file))
+}
+
+test('a long command of Codex ends in the call that waits for it', (t) => {
+  const events = eventsOfCodex(t, [
+    ...called(1, 'exec_command', { cmd: 'make' }, 'Process running with session ID 47\nOutput:\nerror: no type'),
+    ...called(2, 'exec_command', { cmd: 'make gen' }, 'Process exited with code 0\nOutput:\n'),
+    ...called(3, 'write_stdin', { session_id: 47 }, 'Process exited with code 2\nOutput:\nstopped'),
+  ])
+  assert.deepEqual(events, [
+    ['make gen', false, ''],
+    ['make', true, 'error: no type\n\nstopped'],
+  ])
+})
+
+test('patches of Codex count if they were applied, also through the shell; refused commands do not', (t) => {
+  const patch = (file: string): string => `*** Begin Patch\n*** Update File: ${file}\n@@\n+int a;\n*** End Patch`
+  const events = eventsOfCodex(t, [
+    ...called(1, 'apply_patch', patch('a.c'), 'apply_patch verification failed: Failed to find expected lines'),
+    ...called(2, 'shell', { command: ['apply_patch', patch('b.c')] }, 'Success. Updated the following files:'),
+    ...called(3, 'shell_command', { command: 'make' }, 'Wall time: 0.9 seconds\naborted by user'),
+    ...called(4, 'shell', { command: ['npm', 'ci'] }, 'Exit code: 0\nTotal output lines: 900\nOutput:\nok'),
+  ])
+  assert.deepEqual(events, ['b.c', ['npm ci', false, 'ok']])
+})
+
+test('commands and patches in the scripts of Codex are read', (t) => {
+  const ended = [{ text: 'Script completed\nWall time 0.2 seconds\nOutput:\n' }]
+  const events = eventsOfCodex(t, [
+    ...called(1, 'exec', 'text(await tools.exec_command({ cmd: "make \\"all\\"" }))', [
+      ...ended,
+      { text: JSON.stringify({ exit_code: 2, output: 'no type' }) },
+    ]),
+    { payload: { type: 'patch_apply_end', call_id: 'x', success: true, changes: { 'a.c': { content: 'int a;' } } } },
+    // The output of several commands cannot be told apart.
+    ...called(2, 'exec', 'await tools.exec_command({ cmd: "a" }); await tools.exec_command({ cmd: "b" })', ended),
+  ])
+  assert.deepEqual(events, [['make "all"', true, 'no type'], 'a.c'])
+})
