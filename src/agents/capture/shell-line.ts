@@ -2,7 +2,7 @@ import { join, resolve, sep } from 'node:path'
 import { isPassed, showsError, understand } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
 import { NONE_FAILED, TIMED_OUT, withoutWrapping } from './hook-forms.ts'
-import type { Command } from './steps.ts'
+import { type Command, READING_CMDLET } from './steps.ts'
 
 /* Agents seldom run a command bare: they change into the folder first, limit its time, and cut its output. */
 
@@ -18,7 +18,7 @@ const LINE_BREAK = / ?\\\n */g
 const PROXY = /(?<=^|&& |[;|] )rtk (?:proxy )?/g
 const CHANGE_FOLDER = /^cd\s+["']?([^"'&;|$~]+?)["']?\s*&&\s*(.+)$/s
 /** Filters that write no file, except a log. */
-const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|tee(?=[^|]*(?:log|/tmp/)))\b[^|&;>]*`
+const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|rg|sed -n|tee(?=[^|]*(?:log|/tmp/)))\b[^|&;>]*`
 /** `; echo $?` and `|| true`. */
 const ENDING = String.raw`(?:;|\|\|)\s*(?:true|echo\b[^|&;>]*)`
 const TAIL = new RegExp(String.raw`(?<!\|)(?:(?:${FILTER})+(?:${ENDING})?|${ENDING})$`)
@@ -46,17 +46,27 @@ export function bareCommand({ command: given, cwd }: Command): BareCommand {
 }
 
 /** Programs that only look at files, and other simple ones. */
-const LOOKING = /^(?:\[|cat|cd|diff|du|echo|file|find|grep|head|less|ls|pwd|rg|stat|tail|test|tree|wc|which)$/
+const LOOKING =
+  /^(?:\[|cat|cd|diff|du|echo|file|find|grep|head|less|ls|nl|pwd|rg|sed -n|stat|tail|test|tree|wc|which)$/
 const SIMPLE =
   /^(?:awk|chmod|cp|curl|cut|date|env|export|false|gh|git|jq|kill|ln|mkdir|mv|printf|ps|rm|sed|sleep|sort|tee|touch|tr|true|uniq|xargs)$/
 
 /** The first word of a command, after variables and keywords of the shell. `gh run` prints the logs of other programs. */
-const PROGRAM = /^(?:(?:\w+=\S*|do|if|then|else) +)*(gh run\b|\S+)/
+const PROGRAM = /^(?:(?:\w+=\S*|do|if|then|else) +)*(gh run\b|sed -n\b|\S+)/
 const KEYWORD = /^(?:#.*|for|while|done|fi|\w+=\S*)$/
 
-const programsOf = (command: string): readonly string[] =>
+/** An assignment in PowerShell, up to a literal or to the command whose result it takes. */
+const ASSIGNED = /(?<=^|[;\n] ?)\$\w+ ?= ?(?=(['"\d])?)/g
+
+/** Returns a line without proxies, and with programs of Unix in the place of PowerShell's ways to read. */
+const asUnix = (command: string): string =>
   command
     .replaceAll(PROXY, '')
+    .replaceAll(ASSIGNED, (_, literal?: string) => (literal ? 'echo ' : ''))
+    .replaceAll(new RegExp(READING_CMDLET, 'g'), 'cat')
+
+const programsOf = (command: string): readonly string[] =>
+  asUnix(command)
     .replaceAll(LINE_BREAK, ' ')
     .replace(COMMENTS, '')
     .replaceAll(QUOTED, '""')
@@ -66,13 +76,13 @@ const programsOf = (command: string): readonly string[] =>
 
 /** Returns whether a command only looks at files. Its failure, such as finding nothing, needs no fix. */
 export const isLooking = (command: string): boolean =>
-  programsOf(command).every((one) => LOOKING.test(one)) && riskOf(command.replaceAll(PROXY, '')) === 'none'
+  programsOf(command).every((one) => LOOKING.test(one)) && riskOf(asUnix(command)) === 'none'
 
 export const isTrivial = (command: string): boolean =>
   programsOf(command).every((one) => LOOKING.test(one) || SIMPLE.test(one))
 
 const MAY_HAVE_FAILED =
-  /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|denied|not found|no such|refused)\b|[✖✗×]/i
+  /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|can't|could not|unable|invalid|missing|denied|not found|not installed|no such|refused)\b|[✖✗×]/i
 
 /** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {
@@ -86,7 +96,7 @@ export function endByOutput({ command, tail = '' }: BareCommand, printed: string
   if (MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))) return 'unclear'
   const lines = output.split('\n')
   const isWhole = lines.length + TRIMMED_MAX < Math.min(...filters.split('|').slice(1).map(linesKeptBy))
-  return isWhole || (isPassed(lines) && !/\b(?:head|grep)\b/.test(filters)) ? 'passed' : 'unclear'
+  return isWhole || (isPassed(lines) && !/\b(?:head|grep|rg|sed)\b/.test(filters)) ? 'passed' : 'unclear'
 }
 
 /** Returns the exit code that `echo "exit: $?"` printed. */

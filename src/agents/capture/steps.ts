@@ -42,25 +42,35 @@ const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
+/** Cmdlets of PowerShell that only look at files. */
+export const READING_CMDLET = String.raw`\b(?:Get-(?:ChildItem|Command|Content|Item|Location)|(?:Resolve|Test)-Path|(?:Measure|Select|Sort|Where)-Object|Select-String|Format-(?:Hex|List|Table)|Write-(?:Host|Output)|Out-String|Import-Csv)\b`
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
 const INVESTIGATES = new RegExp(
   [
-    String.raw`^git (?:add|branch|commit|push|show-ref|tag(?: -|$)|config .*--(?:get|list))|^gh (?:api|pr|issue|run|search|\w+ (?:view|list))\b`,
-    String.raw`^go build(?: -tags[ =]\S+)? \S*\.\.\.$|^(?:ba|z)?sh -n |^nc -\w*z`,
+    String.raw`^git (?:add|branch|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag(?: -|$)|config (?:.*--(?:get|list)|[\w.]+$))`,
+    String.raw`^gh (?:api|pr|issue|run|search|repo set-default|\w+ (?:view|list))\b|^command -v |^/tmp/`,
+    String.raw`^[\w.-]+ (?:list|show|info|print)(?:-\w+)?(?!\S)| --(?:body|title|message|description)[ =]`,
+    // Parts of a PowerShell script mean nothing alone.
+    String.raw`(?:^\(?|\| )(?:${READING_CMDLET}|Get-\w|Test-(?:Net)?Connection)`,
+    String.raw`^(?:\$(?!env:)\w+ ?[-+=.]|\[[\w.]+\]|\}|(?:if|foreach) ?\(|try ?\{)|^Invoke-(?:RestMethod|WebRequest) (?!.*-OutFile)`,
+    String.raw`^go build(?: -tags[ =]\S+)? \S*\.\.\.$|^(?:ba|z|fi)?sh -n |^nc -\w*z`,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)|[ "']\.(?:schema|tables)\b| showmigrations\b`,
-    String.raw` --(?:help|explain|dry-run|list[\w-]*)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
+    String.raw` --(?:help|check|explain|dry-run|list[\w-]*)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
     String.raw`\b(?:python[\d.]*|node|bun|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
 )
+/** A sentence as an argument, such as a comment on a ticket. */
+const SENTENCE = /["'][A-Z][a-z]+:?(?: [a-z][\w,.-]*){3}/
 /** Readiness checks use the network but change nothing. They often follow the command that starts a service. */
 const READINESS = /^pg_isready\b/
 /** One command of a line. */
 const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 /** Commands that edit files. Their effect is visible in the diff. */
-const EDITS = /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|[^-=0-9&]>(?![=\d])\s*[^&\s]|<</
+const EDITS =
+  /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |[^-=0-9&]>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 const SWITCHES =
@@ -87,6 +97,8 @@ const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
 /** `NAME=value` before a command or after `export`. */
 export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
 const ASSIGNS = new RegExp(String.raw`^(?:(?:export|env|sudo) +|${VARIABLE.source} *)+`)
+/** A command that sets a variable for the rest of the line. */
+const SETS_VARIABLE = new RegExp(String.raw`^(?:export |set "?\w+=|${VARIABLE.source}$)`)
 /** Variables that only change what is printed. */
 const OUTPUT_VARIABLES =
   /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG(?:_?LEVEL)?$/
@@ -156,7 +168,10 @@ export function isOnlyEditing(line: string): boolean {
 }
 
 function useOf(line: string): Use {
-  const command = withoutMessages(line).replaceAll(/\bgit (?:-C \S+|--no-pager) /g, 'git ')
+  const command = withoutMessages(line).replaceAll(
+    /\bgit (?:(?:-C \S+|-c [\w.]+=(?:"[^"]*"|\S*)|--no-pager) )+/g,
+    'git ',
+  )
   if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
   if (isEditing(command)) return 'none'
   // The parts of a loop cannot be judged alone.
@@ -177,9 +192,9 @@ function useOfPart(command: string): Use | 'aside' {
     const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
-  if (INVESTIGATES.test(command) || (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)))
-    return 'aside'
-  const isChange = command.startsWith('export ')
+  if (INVESTIGATES.test(command) || SENTENCE.test(command)) return 'aside'
+  if (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)) return 'aside'
+  const isChange = SETS_VARIABLE.test(command)
     ? variablesOf(command).some(([, name = '']) => !OUTPUT_VARIABLES.test(name))
     : riskWithoutSudo(command) !== 'none' && !READINESS.test(command)
   if (!isChange) return 'none'
@@ -194,6 +209,7 @@ export const isSafeToRepeat = (command: string): boolean =>
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line
+    .replaceAll(/(?:\$env:|\bset "?)(\w+) ?= ?/gi, '$1=')
     .split(/&&|[;\n]|sh -\w*c ['"]/)
     .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 

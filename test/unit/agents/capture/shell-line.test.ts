@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bareCommand, endByOutput } from '../../../../src/agents/capture/index.ts'
+import { isLooking } from '../../../../src/agents/capture/shell-line.ts'
 
 test('a command is found inside what agents write around it', () => {
   const cases: readonly (readonly [line: string, command: string, cwd: string])[] = [
@@ -44,9 +45,23 @@ test('where the line hides the exit code the output decides, and a part of it pr
     ['gh run view --log | tail', crash, 'failed'],
     ['next build | tail', '●  (SSG)      prerendered as static HTML\nƒ  (Dynamic)  rendered on demand', 'passed'],
     ['tsc | tail', 'Found 0 errors.', 'passed'],
+    ['pytest -q | tail -2', '....  [100%]\n4 passed in 0.40s', 'passed'],
+    ['./sync.sh | tail', 'missing file: prices.csv', 'unclear'],
+    ["npm test | sed -n '1,200p'", crash, 'failed'],
+    ['npm test | rg Tests', 'Tests:       6 passed, 6 total', 'unclear'],
     ['make | tee log', 'cc -c a.c\n'.repeat(50), 'passed'],
     ['npm test | tail -n 1', 'Tests:       6 passed, 6 total', 'passed'],
   ]
   for (const [command, output, end] of cases)
     assert.equal(endByOutput(bareCommand({ command, cwd: '/srv' }), output), end, `${command}: ${output}`)
+})
+
+test('reading a file with sed or PowerShell only looks at it', () => {
+  const looking = [
+    "nl -ba cart.py | sed -n '1,200p'",
+    "$file='src\\cart.cs'; Get-Content -LiteralPath $file | Select-Object -First 20",
+    '$text = Get-Content cart.cs',
+  ]
+  const others = ['sed -n -i 1p cart.py', 'Get-Content a | Set-Content b', '$out = dotnet build', 'Get-ADUser ann']
+  assert.deepEqual([...looking, ...others].filter(isLooking), looking)
 })

@@ -43,6 +43,35 @@ test('checks, commits and publications are not steps that a colleague repeats', 
 
 test('a commit is no check for a fix, and its message is no edit', () => {
   const commit = `git commit -m "$(cat <<'EOF'\nAdd the price of tea\nEOF\n)"`
-  assert.deepEqual([commit, 'git push', 'npm test'].filter(isCheck), ['npm test'])
+  assert.deepEqual([commit, 'git push', "$env:SHOP_KEY='tea4two'; npm test", 'npm test'].filter(isCheck), [
+    'npm test',
+  ])
   assert.equal(isEditing(commit), false)
+})
+
+test('probes, parts of PowerShell scripts, comments on tickets and secrets in variables are not steps', () => {
+  const others = [
+    'Get-Content -LiteralPath .\\cart.txt | Select-Object -First 20',
+    "$docs='D:\\notes'; rg -n cart $docs",
+    'Get-Process node',
+    "(Get-Content a.txt) -replace 'a','b' | Set-Content a.txt",
+    "$env:SHOP_KEY='tea4two'; npm run seed",
+    'set SHOP_KEY=tea4two && npm run seed',
+    'SHOP_KEY=tea4two; npm run seed',
+    'git ls-remote origin',
+    'git -c user.name="Ann Acme" commit -m wip',
+    'gh repo set-default acme/shop',
+    'node --check cart.js',
+    'tmux show-options -g',
+    'tickets comment 12 "Found the cause of the empty cart"',
+    "find . -name '*.md' | xargs sed -i s/a/b/",
+  ]
+  assert.deepEqual(others.filter(isStep), [])
+  const steps = [
+    'set NODE_ENV=production && npm run seed',
+    'Install-Module Pester',
+    'psql -c "CREATE ROLE shop WITH LOGIN"',
+    'flutter pub get',
+  ]
+  assert.deepEqual(steps.filter(isStep), steps)
 })
