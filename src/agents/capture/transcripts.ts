@@ -6,7 +6,7 @@ import { type Fields, isObject, readJson, shellWord } from '../../common/index.t
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Failure, Failures, withLaterSteps } from './failures.ts'
-import { folderOf, isUnfinished, looksFailed, pathOf, withoutWrapping } from './hook-forms.ts'
+import { exitCodeIn, folderOf, isUnfinished, looksFailed, pathOf, withoutWrapping } from './hook-forms.ts'
 import { fields, list } from './json.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
@@ -177,6 +177,8 @@ const codexCalls: Reader = (lines) => {
     if (waitsFor !== undefined && line !== undefined)
       running.set(waitsFor, { call, printed: `${withoutWrapping(output.replace(STILL_RUNNING, ''))}\n` })
     events.delete(call['call_id'])
+    // A script may print the output without the exit code; words such as "error" in it prove nothing.
+    if (call['name'] === 'exec' && waitsFor === undefined && exitCodeIn(result) === undefined) continue
     if (!textOf(line).includes('*** Begin Patch'))
       events.set(call['call_id'], pastCommand(folderOf(cwd, args), line, output, looksFailed(output), timestamp))
     else if (result.includes('Success. Updated')) events.set(id, patched(line, timestamp))

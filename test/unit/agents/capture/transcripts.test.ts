@@ -373,6 +373,7 @@ test('commands and patches in the scripts of Codex are read', (t) => {
       { text: JSON.stringify({ exit_code: 2, output: 'no type' }) },
     ]),
     { payload: { type: 'patch_apply_end', call_id: 'x', success: true, changes: { 'a.c': { content: 'int a;' } } } },
+    ...called(3, 'exec', 'text((await tools.exec_command({ cmd: "git show" })).output)', [{ text: '+throw error' }]),
     // The output of several commands cannot be told apart.
     ...called(2, 'exec', 'await tools.exec_command({ cmd: "a" }); await tools.exec_command({ cmd: "b" })', ended),
   ])
