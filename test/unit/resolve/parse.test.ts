@@ -201,3 +201,10 @@ test('only the messages of SQLite about a database are taken for its own', () =>
   assert.equal(parse('Error: database is locked').occurrences[0]?.tool, 'sqlite')
   assert.notEqual(parse('Error: database login rejected for shop').occurrences[0]?.tool, 'sqlite')
 })
+
+test('the failed hook of pre-commit is named, not a warning or the row above it', () => {
+  const row = (name: string, result: string): string => name.padEnd(73, '.') + result
+  const rows = [row('fix end of files', 'Passed'), row('Detect secrets', 'Passed'), row('black', 'Failed')]
+  const text = ['[WARNING] Unstaged files detected.', ...rows, '- hook id: black'].join('\n')
+  assert.equal(parse(text).occurrences[0]?.message, 'hook failed: black')
+})
