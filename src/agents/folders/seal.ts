@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto'
+import { redact } from '../../safety/index.ts'
 
 /*
  * Encrypts the messages that one user's machines exchange about their folders, so that other members cannot read them.
@@ -18,7 +19,9 @@ export function seal(key: string, value: unknown): string {
   const nonce = randomBytes(NONCE_BYTES)
   const cipher = createCipheriv('aes-256-gcm', cipherKey(key), nonce)
   const text = Buffer.concat([cipher.update(JSON.stringify(value), 'utf8'), cipher.final()])
-  return Buffer.concat([nonce, cipher.getAuthTag(), text]).toString('base64')
+  const sealed = Buffer.concat([nonce, cipher.getAuthTag(), text]).toString('base64')
+  // Messages are redacted, and one in 25 megabytes of random text contains something like a token.
+  return redact(sealed).found.length === 0 ? sealed : seal(key, value)
 }
 
 /** Returns undefined for text that was sealed with another key, or tampered with. */
