@@ -179,9 +179,12 @@ const programName = (prefix: string): string =>
 const CRASH_DUMP =
   /^(?:<--- |----- Native stack trace| ?\d{1,3}: 0x[\da-f]| ?\S{0,20}\[\d{1,8}:0x[\da-f]{1,16}\] {1,12}\d)/
 
+/** A row of `gh pr checks`: the state of a job, without its cause. */
+const CHECK_ROW = /^[^\t]{1,200}\t(?:pass|fail|pending|skipping)\t/
+
 /** Returns whether a line is progress, a passing test, a quiet log line or a dump. */
 export const isNoise = (line: string): boolean =>
-  [PASSING, QUIET, RUNNER_OUTPUT, CRASH_DUMP].some((form) => form.test(line))
+  [PASSING, QUIET, RUNNER_OUTPUT, CRASH_DUMP, CHECK_ROW].some((form) => form.test(line))
 
 const WHOLE_CHARS_MAX = 600
 /** A blank line, or a log level without a message. */

@@ -35,7 +35,7 @@ export const programs: readonly Tool[] = [
         (draft) => ({ ...draft, message: `hook failed: ${draft.message}`, weight: 30 }),
       ],
       /^(?<message>husky - [\w-]{1,40} (?:script failed|hook exited).*|\[FAILED\] .{1,300} \[FAILED\])$/,
-      /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Run with --verbose .*)$/,
+      /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Version: \d.*|Run with --verbose .*)$/,
       /^\s*ERROR\s+(?<message>run failed: command\s+exited.*)$/,
     ],
   },
