@@ -105,7 +105,7 @@ test('mistakes with keys are explained', async (t) => {
     [['new', '--label', 'x', '--scope', 'root'], 2, /read, contribute, admin, metrics/],
     [['new', '--label', 'x', '--ttl', '90'], 2, /7d/],
     [['new', '--label', 'x', '--ttl', '5s'], 2, /one minute to ten years/],
-    [['new', '--label', ' '], 2, /name/],
+    [['new', '--label', ' '], 2, /--label: it is empty/],
     [['rotate', '00000000'], 4, /there is no key 00000000/],
     [['revoke', `mcps_00000000_${'x'.repeat(43)}`], 2, /not a key id/],
     [['revoke', readFileSync(join(home.dir, 'nodes/alpha/api.key'), 'utf8').slice(5, 13)], 6, /keys rotate/],
