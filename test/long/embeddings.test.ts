@@ -109,7 +109,7 @@ test('a node embeds public texts, continues after a restart, and starts again wi
 test('invalid settings are refused with the reason', async (t) => {
   const home = new Home(t)
   const wrong: readonly (readonly [Record<string, string>, RegExp])[] = [
-    [{ MCP_SWARM_EMBEDDINGS_URL: 'http://127.0.0.1:1/v1' }, /embeddings\.model is not/],
+    [{ MCP_SWARM_EMBEDDINGS_URL: 'http://127.0.0.1:1/v1' }, /embeddings\.url needs a model/],
     [{ MCP_SWARM_EMBEDDINGS_URL: 'ftp://127.0.0.1/' }, /http or https address/],
     [{ MCP_SWARM_EMBEDDINGS_URL: 'http://me:pass@127.0.0.1/v1' }, /without user name, password/],
     [{ MCP_SWARM_EMBEDDINGS_TIMEOUT_MS: '9' }, /timeoutMs/],
