@@ -144,7 +144,7 @@ export const compilers: readonly Tool[] = [
     isCompiler: true,
     errors: [
       /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
-      /^\s*error - (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} - (?<message>.{3,2000}?)(?: Try .*)? - (?<code>\w{3,80})$/,
+      /^\s*(?:error )?- (?<file>[^\s:]{1,300}\.dart):(?<line>\d{1,7}):\d{1,6} - (?<message>.{3,2000}?)(?: Try .*)? - (?<code>\w{3,80})$/,
       [
         /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,
         (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),
