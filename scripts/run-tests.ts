@@ -3,7 +3,7 @@
  *   check        types, lint, format, unused code
  *   fast         unit, contract, golden, simulation and architecture
  *   integration  real processes, sockets and namespaces
- *   long         crashes, full disks, damaged files, hostile peers and load, and the fast tests with more seeds
+ *   long         crashes, full disks, damaged files, hostile peers and load, and other tests with more seeds
  * Words after the part select test files: `integration health routing` runs these two alone. Prints one line per
  * passing process, and the whole output of a failing one. With CI=true a skip is a failure.
  */
@@ -52,6 +52,8 @@ const FAST: Readonly<Record<string, readonly string[]>> = {
   storage: ['contract', 'unit/storage', 'unit/memory'],
   requests: ['unit/gateway', 'unit/engine'],
   errors: ['unit/resolve', 'unit/starter', 'unit/safety'],
+  // These start many processes, which takes twice as long from a process with a large heap.
+  commands: ['unit/agents', 'unit/cli'],
   others: [''],
 }
 
@@ -66,9 +68,9 @@ function fast(): readonly Batch[] {
   return groups.map(([name]) => ({ name, files: files.get(name) ?? [] })).filter((batch) => batch.files.length > 0)
 }
 
-/** Returns the fast tests that can try more seeds. */
-const thorough = (): readonly Batch[] =>
-  fastFiles()
+/** Returns the files that can try more seeds or cases, each as a batch that does so. */
+const thorough = (files: readonly string[]): readonly Batch[] =>
+  files
     .filter((file) => readFileSync(file, 'utf8').includes('support/effort.ts'))
     .map((file) => ({ name: relative('test', file), files: [file], isThorough: true }))
 
@@ -89,7 +91,7 @@ function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildPr
   const env = isThorough ? { ...process.env, THOROUGH: 'true' } : process.env
   if (!hasNodes || !canHaveNetwork) return fork('scripts/run-files.ts', [...files], { env, stdio })
   const command = ['sh', '-c', OWN_NETWORK, 'sh', process.execPath, 'scripts/run-files.ts', ...files]
-  return spawn('unshare', ['--net', ...command], { stdio })
+  return spawn('unshare', ['--net', ...command], { env, stdio })
 }
 
 async function runBatch(batch: Batch): Promise<void> {
@@ -134,7 +136,9 @@ await runAll(
   integration.filter((batch) => !isAlone(batch)),
   WAITING_AT_ONCE,
 )
-await runAll(parts.includes('long') ? thorough() : [], availableParallelism())
+await runAll(parts.includes('long') ? thorough(fastFiles()) : [], availableParallelism())
+const moreCases = thorough(globSync('test/integration/*.test.ts').filter(isSelected))
+await runAll(parts.includes('long') ? moreCases.map((batch) => ({ ...batch, hasNodes: true })) : [], 1)
 await runAll(withNodes('long'), 1)
 
 for (const name of names)

@@ -5,6 +5,7 @@ import { barriersOf, openBrowser, whyNoBrowser } from '../support/browser.ts'
 import { until } from '../support/cli.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 import { Group } from '../support/group.ts'
+import { effort } from '../support/effort.ts'
 
 const SCREENS = [
   '',
@@ -41,7 +42,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.locator('h1').waitFor()
   }
 
-  await t.test('a ticket signs in once, and every screen passes axe in light and dark mode', async () => {
+  await t.test('a ticket signs in once, and the screens pass axe in light and dark mode', async () => {
     const { stdout } = await home.cli(['dashboard', '--print', '--name', seen])
     await page.goto(stdout.trim())
     await page.getByText('No problems found.').waitFor()
@@ -53,7 +54,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
       await page.emulateMedia({ colorScheme })
       // The modes differ only in their colours.
       const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : []
-      for (const screen of SCREENS) {
+      for (const screen of colorScheme === 'dark' ? effort(['', 'knowledge'], SCREENS) : SCREENS) {
         await open(screen)
         const found = await barriersOf(page, ...rules)
         barriers.push(...found.map((text) => `${screen || 'home'}, ${colorScheme}: ${text}`))

@@ -18,6 +18,7 @@ import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { FREQUENT_CACHE, FREQUENT_FILE, loadFrequent } from '../../src/cli/frequent.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
+import { effort } from '../support/effort.ts'
 
 function folder(t: TestContext): string {
   const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-launch-'))
@@ -139,7 +140,7 @@ test('works through symbolic links, with a relative path, and from another folde
 test('exit codes and signals are those of the program', async (t) => {
   const home = new Home(t)
   assert.equal((await home.cli(['run', '--', 'sh', '-c', 'exit 42'])).code, 42)
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
+  for (const signal of effort<NodeJS.Signals[]>(['SIGTERM'], ['SIGTERM', 'SIGINT', 'SIGHUP'])) {
     const child = home.spawn(['start', '--name', 'alpha'])
     await until(`it runs, before ${signal}`, async () => (await home.cli(['status'])).code === 0)
     const closed = once(child, 'close') as Promise<[number | null, string | null]>

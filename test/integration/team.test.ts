@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import type { Answer, Exchange, Fix } from '../../src/engine/index.ts'
 import type { Status } from '../../src/cli/verbs/status.ts'
 import { Home, type RunOptions, until } from '../support/cli.ts'
+import { effort } from '../support/effort.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 import { openNetwork, whyNoNetwork } from '../support/netns.ts'
 import { faketime } from '../support/swarm-faults.ts'
@@ -173,6 +174,8 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     await done(ben, ['stop'])
   })
 
+  // The next case takes as long as three others, so only the long run has it.
+  if (effort(true, false)) return
   await t.test('a copied state directory is named, and the copy gets its own identity', async () => {
     await done(cem, ['stop'])
     rmSync(cem.dir, { recursive: true })

@@ -22,9 +22,9 @@ export function life(seed: number): void {
 }
 
 test('a swarm under all faults becomes one again and loses no acknowledged write', () => {
-  for (let seed = 1; seed <= effort(4, 8); seed++) simulateSwarm({ seed, nodes: nodesOf(seed) })
+  for (let seed = 1; seed <= effort(3, 8); seed++) simulateSwarm({ seed, nodes: nodesOf(seed) })
 })
 
 test('reads, writes and compare-and-sets of a setting are linearizable under all faults', () => {
-  for (let seed = 1; seed <= effort(5, 15); seed++) register(seed)
+  for (let seed = 1; seed <= effort(3, 15); seed++) register(seed)
 })

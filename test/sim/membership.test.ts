@@ -27,7 +27,7 @@ function detection(nodes: number, seeds: number, how: 'kill' | 'unplug' | 'freez
   )
 }
 
-for (const nodes of [2, 3, 5, 10]) {
+for (const nodes of effort([2, 3, 5], [2, 3, 5, 10])) {
   test(`${nodes} nodes that lose a fifth of the messages and stall never call each other dead in an hour`, () => {
     for (let seed = 1; seed <= effort(1, 4); seed++) {
       const world = new MembershipWorld({ seed, nodes, faults: rough })
@@ -62,8 +62,8 @@ test('a user who looks at 30 nodes sees their state of this moment, and who does
 
 test('a killed process is dead for all of 5 and of 50 nodes within 100 ms', () => {
   for (const [nodes, seeds] of [
-    [5, 40],
-    [50, 2],
+    [5, effort(10, 40)],
+    [50, effort(1, 2)],
   ] as const) {
     const times = detection(nodes, seeds, 'kill')
     assert.ok((times.at(-1) ?? Infinity) <= 100, `${nodes}: ${times.join(' ')}`)
@@ -82,7 +82,7 @@ test('an unplugged machine is dead for all of 5 nodes in 4 s as a rule, and in 7
 })
 
 test('an unplugged machine is dead for all of 50 nodes in 8 s at the most', () => {
-  const times = detection(50, 3, 'unplug')
+  const times = detection(50, effort(1, 3), 'unplug')
   assert.ok((times.at(-1) ?? Infinity) <= 8_000, times.join(' '))
 })
 

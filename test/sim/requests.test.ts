@@ -5,7 +5,7 @@ import { effort } from '../support/effort.ts'
 
 test('every accepted task is answered once, whatever happens to its nodes', () => {
   const sums = { accepted: 0, repeated: 0, takenOver: 0, cancelled: 0 }
-  for (let seed = 1; seed <= effort(4, 8); seed++) {
+  for (let seed = 1; seed <= effort(2, 8); seed++) {
     const { accepted, cancelled, repeated, takenOver } = simulateTasks({ seed, nodes: 2 + (seed % 4) })
     sums.accepted += accepted
     sums.repeated += repeated

@@ -87,7 +87,7 @@ test('the votes of fifty new peers do not change which items are offered', () =>
     assert.deepEqual(shownTo(world, name, BAD), [], `${name} knows that it does not help`)
 
   for (let peer = 0; peer < 50; peer++)
-    for (let vote = 0; vote < effort(10, 50); vote++)
+    for (let vote = 0; vote < effort(3, 50); vote++)
       elsewhere
         .vote(`peer${peer}`, bad, 'worked', BEGIN - vote * 3_456_000)
         .vote(`peer${peer}`, good, 'failed', BEGIN - vote * 3_456_000)

@@ -4,9 +4,10 @@ import * as fc from 'fast-check'
 import { decode } from '../../../src/engine/index.ts'
 import { hostileKinds } from '../../support/hostile.ts'
 import { fuzzAdmission, fuzzDecode, fuzzNode } from '../../support/wire-fuzz.ts'
+import { effort } from '../../support/effort.ts'
 
 // `npm run fuzz:wire` runs more cases.
-const CASES = 1_200
+const CASES = effort(400, 1_200)
 
 test('valid messages of every kind are accepted', () => {
   const encoder = new TextEncoder()

@@ -17,7 +17,7 @@ const templateOf = (text: string): string | undefined => {
 const all = fixtures().map(({ name, text }) => ({ name, text, template: templateOf(text) }))
 const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
 /** Of this many texts each wrapping gets one, and the next wrapping the next. */
-const EVERY = effort(5, 1)
+const EVERY = effort(10, 1)
 for (const [nth, [name, wrap]] of wrappings.entries()) {
   test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
     const tried = all.filter((_, at) => at % EVERY === nth % EVERY)
@@ -27,8 +27,9 @@ for (const [nth, [name, wrap]] of wrappings.entries()) {
 }
 
 test('redaction does not change the template fingerprint', () => {
-  for (const { name, text } of all) {
-    for (const home of ['/home/ana/work', '/Users/mike/dev', '/root/x']) {
+  const homes = ['/home/ana/work', '/Users/mike/dev', '/root/x']
+  for (const [at, { name, text }] of all.entries()) {
+    for (const home of homes.filter((_, nth) => effort(nth === at % homes.length, true))) {
       const moved = text.replaceAll('/srv/shop', home)
       assert.equal(templateOf(redact(moved).text), templateOf(moved), name)
     }
@@ -44,8 +45,8 @@ test('99.5 % of real errors keep their template fingerprint in all wrappings', s
   let checks = 0
   const changed = texts.flatMap(({ id, text }, at) => {
     const template = templateOf(text)
-    // Each text in every sixth wrapping, and each wrapping with every sixth text.
-    const tried = wrappings.filter((_, nth) => nth % 6 === at % 6)
+    const every = effort(18, 6)
+    const tried = wrappings.filter((_, nth) => nth % every === at % every)
     checks += tried.length
     return tried.filter(([, wrap]) => templateOf(wrap(text)) !== template).map(([name]) => `${id} in ${name}`)
   })

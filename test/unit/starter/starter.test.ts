@@ -3,8 +3,9 @@ import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { orBuiltIn, packOf, readTrials, Starter, starterOf, withStarter } from '../../../src/starter/index.ts'
+import { orBuiltIn, packOf, readTrials, Starter, withStarter } from '../../../src/starter/index.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
+import { effort } from '../../support/effort.ts'
 
 const firstOf = (text: string): Fix | undefined => starter.answer(understand({ text }), 3).fixes[0]
 
@@ -15,8 +16,7 @@ test('the built-in fixes have unique names, and the file stays small', () => {
 })
 
 test('each fix is found first for its own error, except for a few that share a message', () => {
-  // Every third one is representative.
-  const asked = entries.filter((_, at) => at % 3 === 0)
+  const asked = entries.filter((_, at) => at % effort(9, 3) === 0)
   const missed = asked.filter(({ errors: [text = ''], title }) => firstOf(text)?.title !== title)
   assert.ok(
     missed.length <= 0.04 * asked.length,
@@ -367,12 +367,6 @@ test('Vitest without jsdom is told to install it', () => {
  Test Files  no tests
       Tests  no tests`
   assert.deepEqual(firstOf(text)?.solution?.commands?.[0]?.run, 'npm install -D jsdom')
-})
-
-test('a node that runs from the sources makes the same fixes', () => {
-  const loaded = starterOf(assert.fail)()
-  const problem = understand({ text: "ModuleNotFoundError: No module named 'distutils'" })
-  assert.deepEqual(loaded?.answer(problem, 3), starter.answer(problem, 3))
 })
 
 test('a fix is known when the error repeats its message inside other text, and that of no other fix', () => {

@@ -18,6 +18,7 @@ import {
   written,
   writtenToLog,
 } from '../../support/storage-files.ts'
+import { effort } from '../../support/effort.ts'
 
 const garbage = (length: number): Uint8Array => Buffer.alloc(length, 'garbage ')
 const ALL = mixed(1, 200)
@@ -65,7 +66,7 @@ suite('storage: damage found at opening', () => {
     const source = await damaged(t, () => {})
     const pages = sizeOf(source) / PAGE
     let repairs = 0
-    for (let page = 0; page < pages; page += 33) {
+    for (let page = 0; page < pages; page += effort(99, 33)) {
       const file = `${source}-${page}`
       copyFileSync(source, file)
       overwrite(file, page * PAGE + PAGE / 2, garbage(PAGE / 2))

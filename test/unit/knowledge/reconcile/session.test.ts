@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { HeldSet, hashes, meet, namesOf, SALT, type Reported, twoSets } from '../../../support/reconcile.ts'
+import { effort } from '../../../support/effort.ts'
 
 const elementsOf = (list: Uint8Array): readonly string[] => {
   const elements = new Uint8Array(list.length / 2)
@@ -21,8 +22,8 @@ for (const [sides, of] of [
   ['theirs alone', (d: number) => ({ mine: 0, theirs: d })],
   ['mine alone', (d: number) => ({ mine: d, theirs: 0 })],
 ] as const)
-  test(`every difference from 0 to 200 is found, on ${sides}`, () => {
-    for (let d = 0; d <= 200; d++) {
+  test(`differences from 0 to 200 are found, on ${sides}`, () => {
+    for (let d = 0; d <= 200; d += d < 20 ? 1 : effort(9, 1)) {
       const sets = twoSets(1000 + d, { common: 300, ...of(d) })
       const reported = meet(sets.mine, sets.theirs)
       assertFound(reported, sets.onlyMine, sets.onlyTheirs)
