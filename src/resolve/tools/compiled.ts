@@ -144,7 +144,8 @@ export const compiled: readonly Tool[] = [
           tool: 'rust',
           type: 'panic',
           message: draft.message || (lines[at + 1] ?? '').trim(),
-          weight: 95,
+          // A lock is poisoned by an earlier panic, which is the cause.
+          weight: (draft.message || (lines[at + 1] ?? '')).includes('PoisonError') ? 93 : 95,
           firstWins: false,
           end: endOf(lines, at + 2, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120),
         }),

@@ -129,6 +129,15 @@ test('a consequence is never primary', () => {
   assert.equal(occurrences[1]?.role, 'cascade')
 })
 
+test('the panic that poisoned a lock is the cause of later ones', () => {
+  const cause = "thread 'adds' panicked at src/cart.rs:9:5:\nattempt to divide by zero\n\n"
+  const later =
+    "thread 'sums' panicked at src/cart.rs:20:30:\ncalled `Result::unwrap()` on an `Err` value: PoisonError { .. }\n\n" +
+    'error: test failed, to rerun pass `--lib`\n'
+  assert.equal(parse(cause + later).occurrences[0]?.message, 'attempt to divide by zero')
+  assert.match(parse(later).occurrences[0]?.message ?? '', /PoisonError/)
+})
+
 test('a repetition is a cascade', () => {
   const { occurrences } = parse(
     'panic: bad cart\n\ngoroutine 1 [running]:\nexit status 2\npanic: bad cart\n\ngoroutine 1 [running]:\nexit status 2\n',
