@@ -165,7 +165,7 @@ $ mcp-swarm start
 ● found beta  role auto, version 0.1.0
 
 $ mcp-swarm start --detach`,
-  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. A systemd service must be restarted with systemctl.
+  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. If the node does not start with the new flags, it is started with the earlier ones. A systemd service must be restarted with systemctl.
 $ mcp-swarm restart --with memory`,
   service: `Without a subcommand it shows the status.`,
   'service install': `The service restarts after a failure, and reads settings files, but not the variables of this terminal. Run the command again to change its flags.

@@ -38,8 +38,9 @@ test('a running node: its flags are shown, other ones refused, and restart keeps
     ['worker', false, ['memory'], ['postgres', 'typescript']],
   )
   const keyless = await home.cli(['restart', '--listen', '0.0.0.0'])
-  assert.match(
-    keyless.stderr,
-    /no valid API key[^]*The node is stopped; start it with: mcp-swarm start .*--role worker/,
-  )
+  assert.equal(keyless.code, 78)
+  assert.match(keyless.stderr, /no valid API key[^]*The node runs again with its earlier flags/)
+  assert.deepEqual(await settings(), after)
+  const stopped = await home.cli(['restart', '--no-beacon'], { env: { MCP_SWARM_API_LISTEN: '0.0.0.0' } })
+  assert.match(stopped.stderr, /The node is stopped; start it with: mcp-swarm start .*--role worker/)
 })

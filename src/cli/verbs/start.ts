@@ -258,7 +258,10 @@ export const startArgs = (settings: readonly ShownSetting[]): readonly string[] 
 /** Formats a list for a flag or a variable. */
 const textOf = (value: unknown): string => (Array.isArray(value) ? value.join(',') : String(value))
 
-/** Stops the node and starts it in the background with the flags it was started with; `flags` replace them. */
+/**
+ * Stops the node and starts it in the background with the flags it was started with; `flags` replace them. If it does not
+ * start with those, it is started with the earlier flags, and the error is thrown.
+ */
 export async function restart(flags: StartFlags): Promise<number> {
   // Validated before the stop, so that a wrong flag changes nothing.
   const given = givenSettings(flags)
@@ -271,8 +274,8 @@ export async function restart(flags: StartFlags): Promise<number> {
       `"${node.name}" runs an old version that does not report its settings`,
       `Stop and start it: mcp-swarm stop ${nodeFlags(node)} && mcp-swarm start ${nodeFlags(node)} --detach, with its flags.`,
     )
-  const kept = running.filter(({ from, key }) => from === COMMAND_LINE && !given.some((one) => one.key === key))
-  const args = startArgs([...kept, ...given])
+  const earlier = running.filter(({ from }) => from === COMMAND_LINE)
+  const kept = earlier.filter(({ key }) => !given.some((one) => one.key === key))
   keepVariables(running)
   // A typo in a settings file or a token must not leave the machine without a node either.
   const { config } = await configHere(settingsOf(flags))
@@ -280,14 +283,30 @@ export async function restart(flags: StartFlags): Promise<number> {
   if (flags.tokenFile !== undefined || !isTokenSpent(config, stateOf(flags))) tokenOf(config)
   await stopNode(node)
   const place = flags.stateDir === undefined ? [] : ['--state-dir', stateOf(flags).root]
-  const line = ['start', '--name', node.name, ...place, ...args]
+  const base = ['start', '--name', node.name, ...place]
+  const line = [...base, ...startArgs([...kept, ...given])]
   try {
     return await startBackground(node, line, flags)
   } catch (error) {
     if (!(error instanceof SwarmError) || holderOf(node.paths.lock)) throw error
+    const isBack = given.length > 0 && (await tryStart(node, [...base, ...startArgs(earlier)]))
     // Only the stopped node knew its flags.
-    const again = `The node is stopped; start it with: ${commandLine(line)} --detach`
-    throw new SwarmError(error.code, error.why, error.next === undefined ? again : `${error.next}\n        ${again}`)
+    const state = isBack
+      ? 'The node runs again with its earlier flags.'
+      : `The node is stopped; start it with: ${commandLine(line)} --detach`
+    throw new SwarmError(error.code, error.why, error.next === undefined ? state : `${error.next}\n        ${state}`)
+  }
+}
+
+/** Runs `args` in the background without output. Returns whether the node runs. */
+async function tryStart(node: LocalNode, args: readonly string[]): Promise<boolean> {
+  const log = startLog(node)
+  try {
+    await ready(() => node, log, spawnDetached(log, args))
+    return true
+  } catch {
+    // A slow node is still starting.
+    return holderOf(node.paths.lock) !== undefined
   }
 }
 
