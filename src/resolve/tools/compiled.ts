@@ -139,16 +139,13 @@ export const compiled: readonly Tool[] = [
     errors: [
       [
         /^\s*thread '[^'\n]{0,200}' (?:\(\d+\) )?panicked at (?:'(?<message>.*)', )?(?<file>\S.*?):(?<line>\d+):\d+:?$/,
-        (draft, lines, at) => ({
-          ...draft,
-          tool: 'rust',
-          type: 'panic',
-          message: draft.message || (lines[at + 1] ?? '').trim(),
+        (draft, lines, at) => {
+          const message = draft.message || (lines[at + 1] ?? '').trim()
           // A lock is poisoned by an earlier panic, which is the cause.
-          weight: (draft.message || (lines[at + 1] ?? '')).includes('PoisonError') ? 93 : 95,
-          firstWins: false,
-          end: endOf(lines, at + 2, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120),
-        }),
+          const weight = message.includes('PoisonError') ? 93 : 95
+          const end = endOf(lines, at + 2, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120)
+          return { ...draft, tool: 'rust', type: 'panic', message, weight, firstWins: false, end }
+        },
       ],
       [
         /^\s*thread '[^'\n]{0,200}' (?:\(\d+\) )?has overflowed its stack$/,
