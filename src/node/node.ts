@@ -517,7 +517,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     config,
     (port) => openGateway(gatewayParts, { ...config.api, socket: paths.socket, port, lan }),
     paths,
-  )
+  ).catch(async (error: unknown) => {
+    throw swarmPortError(error, config.api.port, (await transport.report()).listening) ?? error
+  })
   if (lan)
     remark(
       'warn',
@@ -620,6 +622,21 @@ async function openOnFreePort(
     }
   }
   return attempt(0)
+}
+
+/** Returns a clearer error if the API's port is in use because this node listens on it for other nodes. */
+function swarmPortError(
+  error: unknown,
+  port: number | undefined,
+  listening: readonly string[],
+): SwarmError | undefined {
+  if (!(error instanceof SwarmError) || error.code !== 'SWARM_PORT_IN_USE') return undefined
+  if (!listening.some((address) => Number(/\/tcp\/(\d+)/.exec(address)?.[1]) === port)) return undefined
+  return new SwarmError(
+    error.code,
+    `this node listens on port ${port} for other nodes, so its API cannot use it`,
+    'Omit --port, or choose another: it is for the API and the dashboard. The port for other nodes is --swarm-port.',
+  )
 }
 
 async function closeAudit(audit: AuditLog, log: Log): Promise<void> {

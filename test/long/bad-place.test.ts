@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Home, type Status, until } from '../support/cli.ts'
+import { freePort } from '../support/postgres.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 import { assertRefused } from '../support/refusal.ts'
 import { homeOnDisk } from '../support/small-disk.ts'
@@ -99,6 +100,12 @@ test('a port in use is named with its flag; otherwise another port is used', asy
       new RegExp(`port ${swarm}[\\s\\S]*--swarm-port`),
     )
   }
+  const free = String(await freePort())
+  assertRefused(
+    await home.cli(['start', '--port', free, '--swarm-port', free]),
+    'SWARM_PORT_IN_USE',
+    new RegExp(`this node listens on port ${free} for other nodes`),
+  )
   await home.start('alpha')
   await home.start('beta')
 })
