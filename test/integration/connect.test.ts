@@ -231,6 +231,10 @@ test('an agent sees the known fix after a failed command, and a warning after th
   sessions++
   assert.doesNotMatch(failIn(user), /make ledger/)
 
+  const misspelt = await home.cli(['hook', '--client', 'cursr'], { input: event(THERE) })
+  assert.deepEqual([misspelt.code, misspelt.stdout], [0, ''], 'another exit code would block the agent')
+  assert.match(misspelt.stderr, /wrong --client: it must be one of cline, copilot, cursor/)
+
   await home.cli(['stop'])
   assert.deepEqual(
     [run(event(THERE)), (await home.cli(['hook'], { input: 'x' })).code],
