@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { nodePaths, readText, statePaths } from '../../src/common/files/index.ts'
+import { Home, until } from '../support/cli.ts'
 
 test('a running node: its flags are shown, other ones refused, and restart keeps them and adds new ones', async (t) => {
   const home = new Home(t)
@@ -43,4 +45,19 @@ test('a running node: its flags are shown, other ones refused, and restart keeps
   assert.deepEqual(await settings(), after)
   const stopped = await home.cli(['restart', '--no-beacon'], { env: { MCP_SWARM_API_LISTEN: '0.0.0.0' } })
   assert.match(stopped.stderr, /The node is stopped; start it with: mcp-swarm start .*--role worker/)
+})
+
+test('restart finishes after Ctrl-C and after its terminal closed', async (t) => {
+  const home = new Home(t)
+  assert.equal((await home.cli(['start', '-d', '--name', 'alpha'])).code, 0)
+  const { pid } = (await home.status()).node
+  const { log } = nodePaths(statePaths(home.env), 'alpha')
+  const restart = home.spawn(['restart'])
+  const ended = once(restart, 'close')
+  await until('the node stops', () => readText(log).includes('"stopping"'))
+  restart.kill('SIGINT')
+  restart.kill('SIGHUP')
+  assert.deepEqual(await ended, [0, null])
+  assert.match(restart.output(), /Finishing the restart/)
+  assert.notEqual((await home.status()).node.pid, pid)
 })

@@ -281,6 +281,7 @@ export async function restart(flags: StartFlags): Promise<number> {
   const { config } = await configHere(settingsOf(flags))
   const { isTokenSpent, tokenOf } = await import('../../node/index.ts')
   if (flags.tokenFile !== undefined || !isTokenSpent(config, stateOf(flags))) tokenOf(config)
+  finishDespiteSignals()
   await stopNode(node)
   const place = flags.stateDir === undefined ? [] : ['--state-dir', stateOf(flags).root]
   const base = ['start', '--name', node.name, ...place]
@@ -296,6 +297,14 @@ export async function restart(flags: StartFlags): Promise<number> {
       : `The node is stopped; start it with: ${commandLine(line)} --detach`
     throw new SwarmError(error.code, error.why, error.next === undefined ? state : `${error.next}\n        ${state}`)
   }
+}
+
+/** Keeps the command running when its terminal closes, and after the first Ctrl-C: either would leave the node stopped. */
+function finishDespiteSignals(): void {
+  process.on('SIGHUP', () => {})
+  process.once('SIGINT', () =>
+    say('Finishing the restart. Press Ctrl-C again to abort; the node may then stay stopped.'),
+  )
 }
 
 /** Runs `args` in the background without output. Returns whether the node runs. */
