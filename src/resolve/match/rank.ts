@@ -45,6 +45,12 @@ export const SIMILAR_MIN = 0.05
 const POSSIBLE_MIN = 0.1
 const LOGIT_MIN = -0.1
 const AROUND_WEIGHT = 10
+/**
+ * Confidence threshold for a fix that has few words of the message, and less than CHANCE_SHARE_MAX of the whole text.
+ * Among few items, one of these nearly always leads and so reaches POSSIBLE_MIN.
+ */
+const CHANCE_CONFIDENCE_MIN = 0.2
+const CHANCE_SHARE_MAX = 0.3
 const MATCHES_MAX = 20
 /** Maximum confidence of an item that shares neither message nor code, and has no sample or only a short title. */
 const LEXICAL_MAX = 0.8
@@ -125,8 +131,18 @@ const contributions = (weights: Weights, features: Comparison['features']): read
     .map(([name, weight]) => ({ name, adds: weight * features[name] }))
     .filter(({ adds }) => adds !== 0)
 
-export function isShown({ best: { isUnlike, levels, features }, candidate, confidence }: ScoredCandidate): boolean {
+/** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
+const isChanceMatch = ({ isAround, isSample, levels, secondaryLevels, features }: Comparison): boolean =>
+  isSample &&
+  isAround &&
+  levels.size + secondaryLevels.size === 0 &&
+  features.around < CHANCE_SHARE_MAX &&
+  features.meaning < MEANING_MIN
+
+export function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
+  const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
+  if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN) return true
   // All tracebacks of one tool have words in common.
   return !isUnlike && Math.log(confidence / (1 - confidence)) + AROUND_WEIGHT * features.around >= LOGIT_MIN

@@ -367,6 +367,12 @@ test('two tracebacks that have only their frames in common are not a possible ma
   assert.equal(bandOf({ error, action: 'mkdir out' }, traceback("KeyError: 'SHOP_REGION'")), undefined)
 })
 
+test('the only fix of a store is no possible match for an error that shares one word with it', () => {
+  const error = "m.c:(.text+0x23): undefined reference to `cbrt'\ncollect2: error: ld returned 1 exit status"
+  const asked = 'ReferenceError: __dirname is not defined in ES module scope\n    at file:///srv/shop/m.js:2:29'
+  assert.equal(bandOf({ error, action: 'Link with -lm' }, asked), undefined)
+})
+
 /** The same as CASES, for values that must not decide. */
 const SAME: typeof CASES = [
   [
