@@ -39,6 +39,8 @@ const RUNS: readonly (readonly string[])[] = [
   ['d7starter'],
 ]
 const adapter = (name: string): string => `"${process.execPath}" "${join(import.meta.dirname, name)}"`
+/** Fixes in the store of a team that has just begun. */
+const SMALL_STORE = 10
 type Scores = Readonly<Record<string, number>>
 
 function evaluate(run: readonly string[], command: string): Scores | undefined {
@@ -88,6 +90,7 @@ for (const [items, queries] of [
 ] as const)
   await learnt(items, queries)
 await confirmed()
+await smallStores()
 
 interface Row {
   readonly id: string
@@ -106,6 +109,7 @@ function read<Line>(name: string): Line[] {
 
 interface Results {
   readonly results?: readonly { readonly id: string; readonly confidence: number }[]
+  readonly abstain?: boolean
 }
 
 /** Starts the adapter, for questions that evaluate.mjs does not ask. */
@@ -167,20 +171,25 @@ interface Thread {
   readonly accept?: readonly string[]
 }
 
-/** Shares a fix for the first report of each d7 problem and confirms it for the second; asks the second and look-alikes. */
-async function confirmed(): Promise<void> {
-  const { call, end } = startAdapter()
-  const rows = read<Thread>(`d7_threads.${split}`)
+/** Returns a fix for each problem, with its first two reports as errors. */
+function fixesOf(rows: readonly Thread[]) {
   const problems = Map.groupBy(
     rows.filter((one) => !one.looks_like),
     (one) => one.family_id,
   )
-  const items = [...problems].map(([id, reports]) => ({
+  return [...problems].map(([id, reports]) => ({
     id,
     title: reports[0]?.family,
     text: reports[0]?.fix,
     errors: reports.slice(0, 2).map(({ query }) => query),
   }))
+}
+
+/** Shares a fix for the first report of each d7 problem and confirms it for the second; asks the second and look-alikes. */
+async function confirmed(): Promise<void> {
+  const { call, end } = startAdapter()
+  const rows = read<Thread>(`d7_threads.${split}`)
+  const items = fixesOf(rows)
   await call({ op: 'import', items })
   const knownFor = async (text: string): Promise<string | undefined> => {
     const { results: [best] = [] } = await call({ op: 'query', id: 'q', text, k: 1 })
@@ -194,5 +203,29 @@ async function confirmed(): Promise<void> {
   end()
   process.stdout.write(
     `d7, after an outcome: known for ${right} of ${seconds.length} confirmed errors, and for ${wrong} of ${alike.length} look-alikes\n`,
+  )
+}
+
+/** Divides the d7 problems into small stores, and asks each store for the second report of every problem. */
+async function smallStores(): Promise<void> {
+  const fixes = fixesOf(read<Thread>(`d7_threads.${split}`))
+  const stored: boolean[] = []
+  const absent: boolean[] = []
+  for (let at = 0; at + SMALL_STORE <= fixes.length; at += SMALL_STORE) {
+    const { call, end } = startAdapter()
+    const store = fixes.slice(at, at + SMALL_STORE)
+    await call({ op: 'import', items: store.map((fix) => ({ ...fix, errors: fix.errors.slice(0, 1) })) })
+    for (const fix of fixes) {
+      const [, text] = fix.errors
+      if (text === undefined) continue
+      const { abstain, results = [] } = await call({ op: 'query', id: 'q', text, k: 3 })
+      if (store.includes(fix)) stored.push(!abstain && results.some(({ id }) => id === fix.id))
+      else absent.push(!abstain)
+    }
+    end()
+  }
+  const count = (of: readonly boolean[]): string => `${of.filter(Boolean).length} of ${of.length}`
+  process.stdout.write(
+    `d7, in stores of ${SMALL_STORE}: the right fix is shown for ${count(stored)} errors, and another fix for ${count(absent)} errors without one\n`,
   )
 }
