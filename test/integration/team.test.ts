@@ -123,6 +123,7 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
   await t.test('status tells members that a guest proposes a deletion, which changes no number', async () => {
     await done(ana, ['nodes', 'guest', 'cem'])
     await until('cem knows', async () => (await done(cem, ['nodes'])).includes('guest'))
+    assert.match((await cem.cli(['compare', 'make'])).stderr, /do not answer a guest; .*mcp-swarm nodes trust cem/)
     assert.match(await done(cem, ['knowledge', 'delete', id, '--yes']), /proposed to delete/)
     await until('ana is told', async () =>
       /151 items[^]*1 item with versions to choose from: mcp-swarm knowledge conflicts/.test(

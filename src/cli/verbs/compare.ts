@@ -1,6 +1,7 @@
 import { shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader } from '../client.ts'
-import { counted, missingText, paint, plain, show } from '../print.ts'
+import { counted, paint, plain, show } from '../print.ts'
+import { unansweredText } from '../unanswered.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 export async function compare(words: readonly string[], flags: Common): Promise<number> {
@@ -28,7 +29,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
         : fails + passes === 0
           ? `${title} has not run on any machine\n${hint('Run it through mcp-swarm')}`
           : lines.join('\n'),
-    missingText(missing),
+    await unansweredText(flags, missing),
   )
   return differences.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }

@@ -4,7 +4,8 @@ import { readJson, SwarmError } from '../../common/index.ts'
 import { readText, Tail } from '../../common/files/index.ts'
 import { call, type Common, pickNode, type Reply } from '../client.ts'
 import { timeOf } from '../input.ts'
-import { missingText, out, paint, plain, say, wrongUsage } from '../print.ts'
+import { out, paint, plain, say, wrongUsage } from '../print.ts'
+import { unansweredText } from '../unanswered.ts'
 
 interface LogFlags extends Common {
   readonly follow?: boolean
@@ -30,7 +31,7 @@ async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<nu
   const { entries, missing } = await call(flags, 'GET /v1/logs', { query: { lines, level } })
   for (const entry of entries.filter(({ time }) => Date.parse(time) >= from))
     out(flags.json ? JSON.stringify(entry) : render(entry))
-  missingText(missing).forEach(say)
+  for (const line of await unansweredText(flags, missing)) say(line)
   return 0
 }
 
