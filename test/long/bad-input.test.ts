@@ -20,6 +20,7 @@ test('invalid input is refused with a next step, and the node continues', async 
   const locked = join(home.dir, 'locked.log')
   writeFileSync(locked, 'x')
   chmodSync(locked, 0)
+  writeFileSync(join(home.dir, 'notes.md'), '# Staging\n')
   const long = JSON.stringify({ error: 'E: x', action: 'a'.repeat(5000) })
   const cases: readonly [args: string[], input: string | Buffer, code: ErrorCode, says: RegExp][] = [
     [['resolve'], randomBytes(300_000), 'SWARM_BAD_INPUT', /binary data/],
@@ -37,6 +38,7 @@ test('invalid input is refused with a next step, and the node continues', async 
     [['share'], '{"error":', 'SWARM_BAD_JSON', /not valid JSON/],
     [['share'], HERE, 'SWARM_BAD_JSON', /add --action/],
     [['share'], '[{"error":"x","action":"y"}]', 'SWARM_BAD_INPUT', /not an object/],
+    [['share', 'notes.md'], '', 'SWARM_BAD_JSON', /mcp-swarm import notes\.md/],
     [['share'], 'null', 'SWARM_BAD_INPUT', /not an object/],
     [['share'], '{"eror":"x","action":"y"}', 'SWARM_BAD_INPUT', /unknown field `eror`/],
     [['share'], '{"error":5,"action":"y"}', 'SWARM_BAD_INPUT', /error: it must be of type string, not number/],

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { projectHere } from '../../common/files/index.ts'
-import { asShared, SwarmError } from '../../common/index.ts'
+import { asShared, shellWord, SwarmError } from '../../common/index.ts'
 import { call, type Common } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
@@ -108,6 +108,9 @@ async function fromJson(file: string | undefined): Promise<object> {
       `there is no file ${file}`,
       'Name an existing one, or type the fix: mcp-swarm share --error "…" --action "…"',
     )
-  const example = 'Give one object: {"error": "…", "action": "…"}. To pipe an error\'s text, add --action "…".'
+  const example =
+    file !== undefined && /\.(?:md|markdown)$/i.test(file)
+      ? `For Markdown, use: mcp-swarm import ${shellWord(file)}`
+      : 'Give one object: {"error": "…", "action": "…"}. To pipe an error\'s text, add --action "…".'
   return asShared(await readObject(file, example))
 }
