@@ -37,6 +37,11 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     (await home.cli(['ask', 'add dark mode'])).stdout,
     /^~ similar goal(?![^]*1\/5)[^]*show its steps[^]*possible matches/,
   )
+  assert.match(
+    (await home.cli(['ask', 'npm install hangs'])).stdout,
+    /^~ no known fix, possible matches(?![^]*1\/5)[^]*show its steps/,
+    'a complaint gets fixes first, and a guide is only named',
+  )
   const known = (await home.cli(['ask', 'upload files to S3'])).stdout
   assert.match(known, /^✓ known guide[^]*5\/5/)
   assert.doesNotMatch(known, /…\n|left out/)

@@ -1,6 +1,7 @@
 import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
+import { isComplaint } from '../../resolve/concepts/index.ts'
 import { renderAnswer } from '../answer.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import { renderGuide, renderSimilarGoal } from '../guide-answer.ts'
@@ -38,16 +39,17 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
   show(flags, { schema: 1, verdict, ...best }, () => {
     const fixes = hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' '))
-    const isGoal = (guide?.guide?.confidence ?? 0) > (resolve.fixes[0]?.confidence ?? 0)
+    const isGoal = !isComplaint(text) && (guide?.guide?.confidence ?? 0) > (resolve.fixes[0]?.confidence ?? 0)
     return joinParagraphs(...(isGoal ? [steps, fixes] : [fixes, steps]), ...memories.map(remembered))
   })
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
 
-/** Renders a guide to the goal as `guide` does. A guide to another goal is only named, like a possible match. */
+/** Renders a guide to the goal as `guide` does. A guide to another goal, or for a complaint, is only named. */
 async function guideText(answer: Answers['guide'], goal: string, node: LocalNode): Promise<string | undefined> {
   if (!answer?.guide) return undefined
-  if (answer.guide.band === 'similar' && answer.guide.differs.length > 0) return renderSimilarGoal(answer.guide)
+  if (answer.guide.band === 'similar' && (answer.guide.differs.length > 0 || isComplaint(goal)))
+    return renderSimilarGoal(answer.guide)
   return renderGuide(answer, goal, await fitGuide(answer.guide, node))
 }
 

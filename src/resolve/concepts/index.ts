@@ -190,3 +190,5 @@ export function rivals(): ReadonlyMap<string, readonly { readonly group: number;
       for (const name of names.split(' ')) all.set(name, [...(all.get(name) ?? []), { group, side }])
   return all
 }
+
+export { isComplaint } from './complaint.ts'

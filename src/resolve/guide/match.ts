@@ -1,8 +1,8 @@
 import { type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
-import { frameworks } from '../concepts/index.ts'
-import { isAgainst, isComplaint, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
+import { frameworks, isComplaint } from '../concepts/index.ts'
+import { isAgainst, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
 export interface Goal {

@@ -169,11 +169,6 @@ export const isAgainst = (text: string): boolean =>
     .slice(0, 1)
     .some((token) => AGAINST.has(token.stem))
 
-/** Returns whether a text says that something does not work: a guide on its subject need not help. */
-export const isComplaint = (text: string): boolean => COMPLAINT.test(text)
-const COMPLAINT =
-  /\b(?:(?:ca|does|wo|is)n['’]?t|cannot|(?:does|is) not|not working|fails|failing|crashes|hangs|(?:is|are) (?:\w+ )?(?:broken|flaky|slow|stuck))\b/i
-
 /** The words of all phrases of a concept, by its name and by the stem of its name. */
 const SYNONYMS = new Map<string, readonly string[]>()
 for (const [phrase, name] of KNOWN)

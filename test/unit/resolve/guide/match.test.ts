@@ -82,6 +82,7 @@ test('a contrary goal, a technology alone and common words have no known guide',
 
 test('a guide is only a possible match for a complaint about its subject', () => {
   assert.deepEqual(asked(DARK, "dark mode doesn't work in our react app"), ['similar'])
+  assert.deepEqual(asked(DARK, 'react dark mode not applied')[0], 'similar')
   assert.deepEqual(asked(DARK, "add dark mode to the user's react app"), ['known'])
 })
 
