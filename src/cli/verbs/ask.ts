@@ -39,10 +39,20 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
   show(flags, { schema: 1, verdict, ...best }, () => {
     const fixes = hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' '))
-    const isGoal = !isComplaint(text) && (guide?.guide?.confidence ?? 0) > (resolve.fixes[0]?.confidence ?? 0)
-    return joinParagraphs(...(isGoal ? [steps, fixes] : [fixes, steps]), ...memories.map(remembered))
+    return joinParagraphs(
+      ...(isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]),
+      ...memories.map(remembered),
+    )
   })
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
+}
+
+/** Returns whether the guide stands above the fixes. A built-in guide to another goal stands below the team's items. */
+function isGuideFirst({ guide: answer, resolve: { fixes } }: Answers, text: string): boolean {
+  const [guide, fix] = [answer?.guide, fixes[0]]
+  if (!guide || isComplaint(text)) return false
+  if (fix && !fix.starter && guide.starter && guide.band === 'similar' && guide.differs.length > 0) return false
+  return guide.confidence > (fix?.confidence ?? 0)
 }
 
 /** Renders a guide to the goal as `guide` does. A guide to another goal, or for a complaint, is only named. */
