@@ -1,13 +1,21 @@
-import { ITEM_LIMITS } from '../common/index.ts'
+import { ITEM_LIMITS, sha256 } from '../common/index.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
- * shows only the beginning of a note, which is about something else. The rest of the page is a note.
+ * shows only the beginning of a note, which is about something else. Each section with numbered steps for a task becomes a
+ * guide. The rest of the page is a note.
  */
 
 export type PageItem =
   | { readonly kind: 'note'; readonly title: string; readonly text: string }
   | { readonly kind: 'fix'; readonly title: string; readonly error: string; readonly action: string }
+  | {
+      readonly kind: 'guide'
+      readonly title: string
+      readonly slug: string
+      readonly guide: { readonly goal?: string; readonly steps: readonly { readonly do: string }[] }
+      readonly text?: string
+    }
 
 /** Returns the items of a page; none for one without text. `name` is its title if it has no heading. */
 export function itemsOfPage(name: string, page: string): readonly PageItem[] {
@@ -17,10 +25,10 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     .trim()
   const top = blocksOf(body).find(({ code, text }) => !code && /^#\s+\S/.test(text))
   const title = (top?.text.slice(1).trim() ?? name).slice(0, ITEM_LIMITS.titleMax)
-  const sections = sectionsOf(body).map((section) => ({ ...section, fix: fixOf(section) }))
-  const rest = textOf(sections.flatMap(({ blocks, fix }) => (fix ? [] : blocks)))
+  const sections = sectionsOf(body).map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
+  const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
-  return [...notes, ...sections.flatMap(({ fix }) => fix ?? [])]
+  return [...notes, ...sections.flatMap(({ item }) => item ?? [])]
 }
 
 /** Splits a text that is too long, between paragraphs where possible. */
@@ -146,10 +154,61 @@ function fixOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefine
     if (block.text.trim() !== '') before = block
   }
   error ??= quotedIn(heading)
-  const action = textOf(advice)
-    .trim()
-    .replace(/\n---+$/, '')
-    .trimEnd()
+  const action = withoutRule(textOf(advice))
   if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
 }
+
+/** Stems of verbs that begin the name of a task. */
+const TASK_VERBS =
+  'add back build configur connect creat cut debug deploy enabl extend generat implement import install integrat migrat publish regenerat regist releas remov renew restor rotat run set submit test updat upgrad writ'
+/** Headings that name a task and its object: "Adding a service". "Installation" and "Build failures" do not. */
+const TASKS = [
+  /^how (?:to|do (?:i|we)) \S+ \S/i,
+  new RegExp(
+    `^(?:${TASK_VERBS.replaceAll(' ', '|')})(?:e|er|[a-z]?ing)? (?:an?|the|new|your|our|up|to|from|with|on) \\S`,
+    'i',
+  ),
+  /^(?:add|adding|configuring|creating|deploying|publishing|releasing|rotating|updating|upgrading) \S/i,
+]
+const STEP = /^(\d{1,2})[.)]\s+(?=\S)/
+const STEPS_MIN = 2
+
+/** Returns a section as a guide. Undefined unless it names a task and has one numbered list, or if it is too long. */
+function guideOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefined {
+  if (!TASKS.some((task) => task.test(heading.replaceAll(/\s+/g, ' ')))) return undefined
+  const starts = blocks.flatMap(({ code, text }, at) => (!code && STEP.test(text) ? [at] : []))
+  const numbers = starts.map((at) => Number.parseInt(blocks[at]?.text ?? '', 10))
+  const isOneList = numbers.every((number, at) => number >= (numbers[at - 1] ?? 0))
+  if (starts.length < STEPS_MIN || starts.length > ITEM_LIMITS.stepEntriesMax || !isOneList) return undefined
+  // The list ends at the first paragraph after its last step that is not indented.
+  const last = starts.at(-1) ?? 0
+  const after = blocks.findIndex(
+    ({ code, text }, at) => at > last && !code && /^\S/.test(text) && blocks[at - 1]?.text.trim() === '',
+  )
+  const end = after < 0 ? blocks.length : after
+  const steps = starts.map((at, n) => ({
+    do: textOf(blocks.slice(at, starts[n + 1] ?? end))
+      .replace(STEP, '')
+      .trim(),
+  }))
+  const goal = textOf(blocks.slice(0, starts[0])).trim()
+  const text = withoutRule(textOf(blocks.slice(end)))
+  const isTooLong =
+    goal.length > ITEM_LIMITS.goalMax ||
+    text.length > ITEM_LIMITS.textMax ||
+    steps.some((step) => step.do.length > ITEM_LIMITS.stepMax)
+  if (isTooLong) return undefined
+  const title = heading.slice(0, ITEM_LIMITS.titleMax)
+  // Named by its text: a guide with the same heading on another page must not replace it.
+  const slug = `page-${sha256(JSON.stringify([title, goal, steps, text]).normalize()).slice(0, SLUG_CHARS)}`
+  return { kind: 'guide', title, slug, guide: { ...(goal ? { goal } : {}), steps }, ...(text ? { text } : {}) }
+}
+const SLUG_CHARS = 16
+
+/** Trims a section, and removes the horizontal rule at its end. */
+const withoutRule = (text: string): string =>
+  text
+    .trim()
+    .replace(/(?:^|\n)---+$/, '')
+    .trimEnd()

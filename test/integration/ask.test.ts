@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { Home, until } from '../support/cli.ts'
 import { THERE } from '../support/errors.ts'
 
 test('ask answers an error, a goal or a question from fixes, guides and memories', async (t) => {
@@ -41,6 +41,16 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     (await home.cli(['ask', 'npm install hangs'])).stdout,
     /^~ no known fix, possible matches(?![^]*1\/5)[^]*show its steps/,
     'a complaint gets fixes first, and a guide is only named',
+  )
+  const page = '# Staging\nAsk the platform team for a dump.\n## Adding a carrier\n1. Copy dhl.ts.\n2. Register it.\n'
+  writeFileSync(join(home.dir, 'handbook.md'), page)
+  await home.cli(['import', 'handbook.md'])
+  await until('the page is indexed', async () => (await home.cli(['guide', 'add a carrier'])).code === 0)
+  assert.match((await home.cli(['ask', 'add a carrier'])).stdout, /^✓ known guide[^]*2\/2 {2}Register it/)
+  assert.match(
+    (await home.cli(['ask', 'how do I get a dump of staging'])).stdout,
+    /^~ no known fix[^]*platform team[^]*similar goal/,
+    "the team's note stands above a built-in guide to another goal",
   )
   const known = (await home.cli(['ask', 'upload files to S3'])).stdout
   assert.match(known, /^✓ known guide[^]*5\/5/)

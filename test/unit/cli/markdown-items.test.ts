@@ -66,3 +66,38 @@ test('a page that is too long for one note is split between paragraphs', () => {
   const texts = itemsOfPage('long', paragraphs.join('\n\n')).map((item) => (item.kind === 'note' ? item.text : ''))
   assert.deepEqual([texts.length, texts.join('\n\n')], [3, paragraphs.join('\n\n')])
 })
+
+test('a section with numbered steps for a task is a guide, with the text before and after them', () => {
+  const build = `Build it:\n${fenced('1. not a step', 'text')}`
+  const section = `## Adding a service\nOne folder each.\n\n1. Copy \`base/\`.\n   1. Rename it.\n2. ${build}\n\nAsk if unsure.\n\n---`
+  const [note, guide, ...others] = itemsOfPage('help', `# Handbook\nWelcome.\n${section}`)
+  assert.deepEqual([note, others], [{ kind: 'note', title: 'Handbook', text: '# Handbook\nWelcome.' }, []])
+  assert.deepEqual(
+    { ...guide, slug: '' },
+    {
+      kind: 'guide',
+      title: 'Adding a service',
+      slug: '',
+      guide: { goal: 'One folder each.', steps: [{ do: 'Copy `base/`.\n   1. Rename it.' }, { do: build }] },
+      text: 'Ask if unsure.',
+    },
+  )
+})
+
+test('other numbered lists stay in the note', () => {
+  const sections = [
+    '## Best practices\n1. Test.\n2. Review.',
+    '## Installation\n1. Clone.\n2. Build.',
+    '## Adding a service\n1. Only one step.',
+    '## Adding a service\nOn Linux:\n1. One.\n2. Two.\n\nOn Windows:\n1. One.\n2. Two.',
+    `## Adding a service\n1. ${'long '.repeat(200)}\n2. Two.`,
+  ]
+  for (const text of sections) assert.deepEqual(itemsOfPage('help', text), [{ kind: 'note', title: 'help', text }])
+})
+
+test('guides with one heading and other steps have different names, so that neither replaces the other', () => {
+  const slugOf = (step: string): string | undefined =>
+    itemsOfPage('help', `# Adding a test\n1. ${step}\n2. Run it.`).find((item) => item.kind === 'guide')?.slug
+  assert.notEqual(slugOf('Use pytest.'), slugOf('Use Vitest.'))
+  assert.equal(slugOf('Use pytest.'), slugOf('Use pytest.'))
+})
