@@ -41,6 +41,10 @@ export interface Comparison {
   readonly isAround: boolean
   /** The messages differ, and the title is too short to name a problem: "npm install". */
   readonly isByTitle: boolean
+  /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
+  readonly isLongNote: boolean
+  /** A long note has most words of the message, or is far ahead of all other candidates. */
+  readonly standsOut: boolean
   /** Share of the libraries in the problem's text that the item names. */
   readonly libraries: number
   /** The feature values that the weights in `weights.ts` are multiplied by. */
@@ -102,6 +106,10 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const isPart = asked.some((form) => shareIn(form, words) >= PART_SHARE_MIN)
     const isAround =
       weightOf(own.filter((word) => words.has(word))) < Math.min(SHARED_WEIGHT_MIN, weightOf(template) / 2)
+    const [{ code, tool } = { tool: '' }] = meta.faces
+    const isLong = shown === undefined && code === undefined && tool === '' && words.size >= LONG_NOTE_WORDS
+    const isByWords = levels.size + hits.secondaryLevels.size === 0 && (candidate.meaning ?? 0) < MEANING_MIN
+    const standsOut = isLong && (shareIn(own, words) >= STANDS_OUT_SHARE || (ahead[at] ?? 0) >= STANDS_OUT_LEAD)
     return meta.faces.map((variant, nth): Comparison => {
       const isSample = nth === 0 && shown !== undefined
       const isSameTemplate = variant.template !== '' && variant.template === primary?.template
@@ -136,6 +144,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isQuoted: isSample && repeats(variant.template),
         isAround,
         isByTitle: isAround && levels.size === 0 && stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN,
+        isLongNote: isLong && isByWords && templateSimilarity < SIMILAR_TITLE_MIN,
+        standsOut,
         libraries,
         features: {
           bias: 1,
@@ -198,6 +208,16 @@ const TITLE_WEIGHT_MIN = 15
 const STATED_MIN = 0.75
 /** An item with the same message and more than this share of the text's words shows the same output. */
 const WHOLE_MIN = 0.99
+
+/** An item with this similarity of embeddings is close in meaning. */
+export const MEANING_MIN = 0.5
+/** A note with this many different words has some words of any error. */
+const LONG_NOTE_WORDS = 60
+/** Similarity of a message and the title of a note about it. */
+const SIMILAR_TITLE_MIN = 0.5
+/** Share of the message's words, or lead over the next candidate, of an item that stands out. */
+const STANDS_OUT_SHARE = 0.6
+const STANDS_OUT_LEAD = 0.3
 
 /** Cap on the lead: in a small index the best candidate is nearly always far ahead. */
 const LEAD_MAX = 0.6

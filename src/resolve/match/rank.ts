@@ -5,7 +5,7 @@ import { asPrinted, plainWords, shareOfWords } from '../plain.ts'
 import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { compared, type Comparison, type Feature } from './compare.ts'
+import { compared, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
 import { fileName } from './names.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
 import { unpackWords } from './words.ts'
@@ -142,6 +142,7 @@ const isChanceMatch = ({ isAround, isSample, levels, secondaryLevels, features }
 export function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
+  if (best.isLongNote && !best.standsOut) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN) return true
   // All tracebacks of one tool have words in common.
@@ -153,6 +154,8 @@ const WORDS_SHARE = 0.75
 const WORDS_SHARE_MIN = 0.55
 /** Confidence given to an item that only has the words of a short question. */
 const PLAIN_CONFIDENCE = 0.05
+/** Confidence given to a long note that shares only words: low enough that built-in fixes come first. */
+const LONG_NOTE_CONFIDENCE = 0.02
 /** Items with this confidence answer a short question whatever words they have. */
 const SURE_MIN = 0.25
 
@@ -163,11 +166,8 @@ function answers(problem: Problem, candidates: readonly Candidate[]): readonly S
   const all = judged(problem, candidates)
   const { excerpt } = problem.detail
   const asked = [plainWords(excerpt), plainWords(asPrinted(excerpt))].flatMap((words) => (words ? [words] : []))
-  if (asked.length === 0) return all.filter(isShown)
-  const [sure, others] = [
-    all.filter(({ confidence }) => confidence >= SURE_MIN),
-    all.filter(({ confidence }) => confidence < SURE_MIN),
-  ]
+  if (asked.length === 0) return longNotesLast(all.filter(isShown))
+  const [sure, others] = [all.filter(isSure), all.filter((one) => !isSure(one))]
   const shares = others.map((one) => {
     const item = new Set(unpackWords(unpackMeta(one.candidate.meta).words))
     return { one, share: Math.max(...asked.map((words) => shareOfWords(words, item))) }
@@ -179,8 +179,16 @@ function answers(problem: Problem, candidates: readonly Candidate[]): readonly S
     .filter(({ share }) => share >= least)
     .map(({ one }) => one)
     .toSorted((a, b) => b.candidate.score - a.candidate.score)
-  return [...sure, ...fitting.map((one) => ({ ...one, confidence: PLAIN_CONFIDENCE }))]
+  return longNotesLast([...sure, ...fitting.map((one) => ({ ...one, confidence: PLAIN_CONFIDENCE }))])
 }
+
+const isSure = ({ best, confidence }: ScoredCandidate): boolean => confidence >= SURE_MIN && !best.isLongNote
+
+/** Moves long notes to the end, and lowers their confidence. */
+const longNotesLast = (all: readonly ScoredCandidate[]): readonly ScoredCandidate[] => [
+  ...all.filter(({ best }) => !best.isLongNote),
+  ...all.filter(({ best }) => best.isLongNote).map((one) => ({ ...one, confidence: LONG_NOTE_CONFIDENCE })),
+]
 
 /** Returns the matches for a problem, best first; none when nothing is known. */
 export const rank = (problem: Problem, candidates: readonly Candidate[]): readonly Match[] =>
@@ -242,7 +250,6 @@ export const scoreEach = (problem: Problem, candidates: readonly Candidate[]): r
 export const FAILED_BEFORE = 'it did not help before'
 
 const SIMILAR_MESSAGE_MIN = 0.6
-const MEANING_MIN = 0.5
 const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */

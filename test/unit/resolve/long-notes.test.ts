@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { itemId, unwrap } from '../../../src/common/index.ts'
+import { draftItem, type NewItem } from '../../../src/engine/index.ts'
+import { Item } from '../../../src/knowledge/index.ts'
+import { rank, toDocument, understand } from '../../../src/resolve/index.ts'
+import { openMemorySearch } from '../../../src/storage/index.ts'
+
+type Given = Omit<NewItem, 'source'> & { readonly title: string }
+
+/** Returns the titles of the items that are shown for a text, best first. */
+function shownFor(text: string, given: readonly Given[]): readonly (string | undefined)[] {
+  const index = openMemorySearch({ defer: (run) => run() })
+  const documents = given.map((one, at) => {
+    const item = Item.parse(draftItem({ source: 'import', ...one }, { node: 'a', at: 0 }).item)
+    return toDocument(item, itemId(`k_${at}`), at + 1)
+  })
+  index.index(documents, [], given.length, unwrap)
+  const problem = understand({ text })
+  let rows: readonly number[] = []
+  index.find(problem.query, (found) => (rows = rank(problem, unwrap(found)).map(({ row }) => row)))
+  void index.close()
+  return rows.map((row) => given[row - 1]?.title)
+}
+
+const FILLER = Array.from(
+  { length: 80 },
+  (_, at) => `word${String.fromCodePoint(97 + (at % 26), 97 + Math.floor(at / 26))}`,
+)
+const page = (title: string, sentence: string): Given => ({ title, text: `${sentence} ${FILLER.join(' ')}` })
+
+const ERROR = `Traceback (most recent call last):
+  File "report.py", line 2, in <module>
+    encoder.dumps(order)
+TypeError: Object of type datetime is not JSON serializable`
+const AROUND = 'The most recent call of the encoder dumps each order to a report file.'
+const PAGES = [page('Shop', AROUND), page('Billing', AROUND)]
+
+test('long notes that have only words from around an error are not shown', () => {
+  assert.deepEqual(shownFor(ERROR, PAGES), [])
+})
+
+test('a long note that has the message is shown', () => {
+  const dates = page('Dates', 'An object of type datetime is not JSON serializable, so convert it first.')
+  assert.deepEqual(shownFor(ERROR, [...PAGES, dates]), ['Dates'])
+})
+
+test('a long note with the words of a short question comes after a fix with them', () => {
+  const web = page('Web', 'Open port 3000, or port 3001 if port 3000 is already taken.')
+  const fix = { title: 'Stop the other server', error: 'listen EADDRINUSE', action: 'Port 3000 is already taken.' }
+  assert.deepEqual(shownFor('port 3000 already taken', [web, fix, ...PAGES]), [fix.title, 'Web'])
+})
