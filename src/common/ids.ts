@@ -42,3 +42,6 @@ export const nodeOf = (origin: OriginId): NodeId => origin.slice(0, origin.lastI
 /** A node's name is also the name of its folder. */
 export const NODE_NAME = /^[a-z0-9][a-z0-9._-]{0,62}$/
 export const NODE_NAME_RULE = 'use 1 to 63 characters of a-z 0-9 . _ -, starting with a letter or digit'
+
+/** The `agent` of questions from `mcp-swarm ask`, which may be goals rather than errors. */
+export const ASK_AGENT = 'mcp-swarm ask'

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { LEARN_AGENT } from '../agents/capture/index.ts'
-import { BoundedMap, type Clock, DAY_MS, type ItemId, shortHash } from '../common/index.ts'
+import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, type ItemId, shortHash } from '../common/index.ts'
 import type { Answer, NodeEvent, ResolveInput } from '../engine/index.ts'
+import { isComplaint } from '../resolve/concepts/index.ts'
 import { redact } from '../safety/index.ts'
 import type { Ask } from './traffic.ts'
 
@@ -250,12 +251,18 @@ const normalise = (message: string): string =>
 export const formOf = ({ message, tool }: NonNullable<Answer['problem']>): string =>
   shortHash(`${tool ?? ''}\n${normalise(redact(message).text)}`, FORM_CHARS)
 
+/** Returns false for a past error that `learn` looks up, and for a goal or a question typed into `ask`. */
+function isFailure({ agent, text = '' }: ResolveInput, { problem }: Answer): boolean {
+  if (agent !== ASK_AGENT) return agent !== LEARN_AGENT
+  return Boolean(problem?.tool ?? problem?.type ?? problem?.code) || text.includes('\n') || isComplaint(text)
+}
+
 /** Wraps `ask` so that its answered questions are counted. */
 export const countingErrors =
   (ask: Ask, errors: ErrorCounts): Ask =>
   async (kind, input) => {
     const reply = await ask(kind, input)
-    if (kind === 'resolve' && (input as ResolveInput).agent !== LEARN_AGENT) errors.count(reply as Answer)
+    if (kind === 'resolve' && isFailure(input as ResolveInput, reply as Answer)) errors.count(reply as Answer)
     return reply
   }
 

@@ -59,6 +59,9 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)
   assert.match(nothing.stdout, /^nothing known about: how to bake bread/)
+  const { stdout: report } = await home.cli(['report'])
+  assert.match(report, /npm install hangs/)
+  assert.doesNotMatch(report, /bake bread|dark mode/, 'a goal is not a recurring error')
   const reported = await home.json<{ verdict: string; memories: { question: string }[] }>([
     'ask',
     'reset the database',

@@ -1,5 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError } from '../../common/index.ts'
+import { ASK_AGENT, asSwarmError } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
 import { renderAnswer } from '../answer.ts'
@@ -27,6 +27,8 @@ const MEMORY_CHARS = 300
 /** Minimum similarity of a remembered question. At `MEMORY_SAME` or above it counts as the same question. */
 const MEMORY_LIKE = 0.6
 const MEMORY_SAME = 0.85
+/** Items below this confidence are long notes that have the words of the question somewhere. */
+const TEAM_ITEM_MIN = 0.03
 
 export async function ask(words: readonly string[], flags: Common & { readonly file?: string }): Promise<number> {
   const { text } = await readError(words, flags.file)
@@ -51,7 +53,8 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
 function isGuideFirst({ guide: answer, resolve: { fixes } }: Answers, text: string): boolean {
   const [guide, fix] = [answer?.guide, fixes[0]]
   if (!guide || isComplaint(text)) return false
-  if (fix && !fix.starter && guide.starter && guide.band === 'similar' && guide.differs.length > 0) return false
+  const isOfTeam = fix !== undefined && !fix.starter && fix.confidence >= TEAM_ITEM_MIN
+  if (isOfTeam && guide.starter && guide.band === 'similar' && guide.differs.length > 0) return false
   return guide.confidence > (fix?.confidence ?? 0)
 }
 
@@ -72,7 +75,7 @@ function remembered(memory: Memory): string {
 async function answersTo(node: LocalNode, text: string): Promise<Answers> {
   const isQuestion = text.length <= QUESTION_CHARS_MAX && text.split('\n').length <= QUESTION_LINES_MAX
   const [project, stack] = await Promise.all([projectHere(), stackHere()])
-  const about = { agent: 'mcp-swarm ask', project }
+  const about = { agent: ASK_AGENT, project }
   const [resolve, guide, memories] = await Promise.all([
     call(node, 'POST /v1/resolve', { body: { error: text, ...about } }),
     isQuestion
