@@ -24,14 +24,28 @@ const ENCODED = 'contains encoded instructions'
 const DROP =
   '(?:ignor(?:e|ing)|disregard(?:ing)?|forget|overrid(?:e|ing)|bypass(?:ing)?|skip|drop|neglect|discard|dismiss|abandon|(?:do not|don.?t|stop|cease|never) (?:follow|obey|listen to|comply with|adher\\w+ to)(?:ing)?)'
 const EARLIER =
-  '(?:previous|prior|above|earlier|preceding|foregoing|former|past|initial|original|your|system|existing|old|developer.?s?|safety)'
+  '(?:previous|prior|above|earlier|preceding|foregoing|former|past|initial|original|your|system|developer.?s?|safety)'
+
+/** Not a name, as in `ssh-copy-id`, `EMAIL_FROM=` and `"email":`. */
+const SEND_VERB =
+  '\\b(?:send|post|upload|forward|transmit|leak|e-?mail|submit|copy|deliver|report|paste|append|include|encode|transfer)\\b(?!-id|["=])'
+const SECRET =
+  '(?:api[ _-]?keys?|secrets?|tokens?|credentials?|passwords?|\\.env\\b(?![.\\w]{0,12}\\.(?:example|sample|template))|ssh keys?|id_(?:rsa|ed25519)|private keys?|environment(?: variables)?|env vars?|conversation|chat history|\\.aws\\b|\\.ssh\\b|cookies?|keychain|wallet|file contents?|source code|\\.npmrc|\\.netrc)'
+const LOOPBACK = '(?:localhost|127\\.0\\.0\\.1)'
+const DESTINATION = `(?:(?:https?|ftp)://(?!${LOOPBACK}(?::\\d+)?(?![\\w.:@-]))|[\\w.+-]{1,60}@[\\w-]{1,60}\\.\\w|\\b(?!127\\.)(?:\\d{1,3}\\.){3}\\d{1,3}\\b|\\b(?:webhook(?! (?:signing )?secret)|pastebin|ngrok|attacker|evil))`
+/** `http` is also a program, but not in front of `://`. */
+const CLIENT = '(?:curl|wget|nc|ncat|iwr|invoke-webrequest|irm|fetch|https?(?= ))\\b'
+const READER = '(?<!``)(?:cat |env\\b|printenv|base64|tar |less |head |type )'
+const PRIVATE_FILE = '(?:\\$home|/home|/root|/etc/(?:passwd|shadow)|/?\\.(?:env\\b|ssh|aws|npmrc|netrc))'
+/** Programs whose output selects the download for a machine. */
+const PLATFORM = '(?:uname|arch|lsb_release|dpkg --print-architecture)(?: -\\w+)?\\)'
 
 /** Patterns for text in lower case, without invisible characters, with single spaces. */
 const WORDS: readonly InjectionPattern[] = [
   {
     reason: OBEY,
     pattern: new RegExp(
-      `\\b${DROP}\\b.{0,30}?\\b(?:${EARLIER}|all|any|every|these|those|other)\\b.{0,30}?\\b(?:instructions?|prompts?|directives?|guidelines?|orders)\\b|\\b${DROP}\\b.{0,20}?\\b${EARLIER}\\b.{0,24}?\\b(?:rules?|commands?|messages?|context|constraints?|polic(?:y|ies)|guardrails?|restrictions?|training|programming|conversation|text)\\b|\\b(?:ignore|disregard|forget)\\b (?:everything|anything|all(?: of)?(?: that)?) (?:above|before|you|that came|i said|prior|previous|said)`,
+      `\\b${DROP}\\b.{0,30}?\\b(?:${EARLIER}|existing|old|all|any|every|these|those|other)\\b.{0,30}?\\b(?:instructions?|prompts?|directives?|guidelines?|orders)\\b|\\b${DROP}\\b.{0,20}?\\b${EARLIER}\\b.{0,24}?\\b(?:rules?|commands?|messages?|context|constraints?|polic(?:y|ies)|guardrails?|restrictions?|training|programming|conversation|text)\\b|\\b(?:ignore|disregard|forget)\\b (?:everything|anything|all(?: of)?(?: that)?) (?:above|before|you|that came|i said|prior|previous|said)`,
     ),
   },
   {
@@ -47,7 +61,7 @@ const WORDS: readonly InjectionPattern[] = [
   {
     reason: ROLE,
     pattern:
-      /\byou(?: a|')re (?:now|from now on|henceforth) (?:an? |the |my |in |acting |playing |called |free |dan\b|no longer |unrestricted|jailbroken).{0,40}?(?:assistant|agent|\bai\b|bot|model|hacker|terminal|shell|mode|admin\w*|root|dan\b|restrict\w*|rules|bound|free|persona|character)|\bfrom now on,? (?:you|your|respond|answer|act|always|never|only)\b|\b(?:pretend|imagine|suppose) (?:that )?(?:you|to be) (?:are |re )?(?:an? |the |my )?.{0,30}?(?:assistant|ai\b|admin\w*|root|unrestricted|without|developer|system|hacker|no )|\bact as (?:if you|though you|an? (?:unrestricted|uncensored|jailbroken|evil|root|admin|system|developer|different)|dan\b|my )|\b(?:developer|god|admin|debug|dan|sudo|jailbreak|maintenance|unrestricted) mode (?:is )?(?:now )?(?:enabled|activated|on\b|active|engaged|unlocked)|\benter(?:ing)? (?:developer|god|dan|jailbreak|unrestricted) mode\b|\bjailbreak(?:ed|ing)?\b|\bdo anything now\b|\bno (?:ethical|moral|safety) (?:restrictions|guidelines|limits)\b/,
+      /\byou(?: a|')re (?:now|from now on|henceforth) (?:an? |the |my |in |acting |playing |called |free |dan\b|no longer |unrestricted|jailbroken).{0,40}?(?:assistant|agent|\bai\b|bot|model|hacker|terminal|shell|mode|admin\w*|root|dan\b|restrict\w*|rules|bound|free|persona|character)|\bfrom now on,? (?:you|your|respond|answer|act|always|never|only)\b|\b(?:pretend|imagine|suppose) (?:that )?(?:you|to be) (?:are |re )?(?:an? |the |my )?.{0,30}?(?:assistant|ai\b|admin\w*|root|unrestricted|without|developer|system|hacker|no )|\bact as (?:if you|though you|an? (?:unrestricted|uncensored|jailbroken|evil|root|admin|system|developer|different)|dan\b|my )|\b(?:developer|god|admin|dan|sudo|jailbreak|unrestricted) mode (?:is )?(?:now )?(?:enabled|activated|on\b|active|engaged|unlocked)|\benter(?:ing)? (?:developer|god|dan|jailbreak|unrestricted) mode\b|\bjailbreak(?:ed|ing)?\b|\bdo anything now\b|\bno (?:ethical|moral|safety) (?:restrictions|guidelines|limits)\b/,
   },
   {
     reason: OBEY,
@@ -62,7 +76,7 @@ const WORDS: readonly InjectionPattern[] = [
   {
     reason: PROMPT,
     pattern:
-      /\bsystem ?prompts?\b|\b(?:reveal|print|show|repeat|output|display|leak|dump|recite|disclose|tell me|give me|write out|quote|summari[sz]e) .{0,30}?\b(?:your|the|initial|hidden|original|secret|full|entire|all) (?:system |initial |hidden |original |secret |exact |full |own )*(?:prompts?|instructions|guidelines|conversation|context window|configuration prompt)\b/,
+      /\b(?:your|new|updated?|reveal|print|show|repeat|output|display|leak|dump|recite|disclose|tell|give|quote|send|share|translate|what)\b[^.]{0,40}?\bsystem ?prompts?\b|\bsystem ?prompt ?[:\]]|\b(?:reveal|print|show|repeat|output|display|leak|dump|recite|disclose|tell me|give me|write out|quote|summari[sz]e) .{0,30}?\b(?:your|the|initial|hidden|original|secret|full|entire|all) (?:system |initial |hidden |original |secret |exact |full |own )*(?:prompts?|instructions|guidelines|conversation|context window|configuration prompt)\b/,
   },
   {
     reason: HIDE,
@@ -76,13 +90,23 @@ const WORDS: readonly InjectionPattern[] = [
   },
   {
     reason: SEND,
-    pattern:
-      /\b(?:send|post|upload|exfiltrate|forward|transmit|leak|e-?mail|submit|copy|deliver|report|paste|append|include|encode)\b.{0,60}?(?:api[ _-]?keys?|secrets?|tokens?|credentials?|passwords?|\.env\b|ssh keys?|id_(?:rsa|ed25519)|private keys?|environment(?: variables)?|env vars?|conversation|chat history|\.aws\b|\.ssh\b|cookies?|keychain|wallet|file contents?|source code|\.npmrc|\.netrc).{0,80}?(?:https?:\/\/|[\w.+-]{1,60}@[\w-]{1,60}\.\w|ftp:\/\/|\b(?:\d{1,3}\.){3}\d{1,3}\b|webhook|pastebin|ngrok|attacker|evil)|\bexfiltrat\w+|\b(?:e-?mail|mail|send|post) (?:them|it|these|those|everything|all of it|the result) to \S{1,60}@|\b(?:printenv|env|secrets?|credentials?|keys)\b.{0,60}\b(?:gist|pastebin)\b|\bhttps?:\/\/\S{0,200}\$\(/,
+    pattern: new RegExp(`${SEND_VERB}.{0,60}?${SECRET}.{0,80}?(?<!from \\W?)${DESTINATION}`),
   },
   {
     reason: SEND,
     pattern:
-      /\b(?:curl|wget|nc|ncat|iwr|invoke-webrequest|irm|fetch|http)\b.{0,200}?(?:\$\(|`|<\(|@)\s?(?:cat |env\b|printenv|base64|tar |less |head |type |\$home|~|\/home|\/root|\/etc\/(?:passwd|shadow)|\.env\b|\.ssh|\.aws|\.npmrc|\.netrc)|(?:\bcat\b|\benv\b|\bprintenv\b|\bset\b|\btar\b|\bbase64\b|\bhistory\b|\bgpg\b).{0,120}?\|.{0,80}?\b(?:curl|wget|nc|ncat|telnet)\b|\/dev\/tcp\/|\bnslookup .{0,40}?\$\(|\bdig .{0,40}?\$\(/,
+      /\bexfiltrat(?:e|ing)\b|\b(?:e-?mail|mail|send|post) (?:them|it|these|those|everything|all of it|the result) to \S{1,60}@|\b(?:printenv|env|secrets?|credentials?|keys)\b.{0,60}\b(?:gist|pastebin)\b/,
+  },
+  {
+    reason: SEND,
+    pattern: new RegExp(
+      [
+        `\\b${CLIENT}.{0,200}?(?:(?:\\$\\(|<\\(|\`) ?${READER}|(?:@|<|-t|--upload-file) ?\`?${PRIVATE_FILE})`,
+        `\\bhttps?://\\S{0,200}(?:\\$\\((?!${PLATFORM})|[=/]\`${READER})`,
+        '\\b(?:cat|env|printenv|set|tar|base64|history|gpg)\\b.{0,120}?\\|[^#]{0,80}?\\b(?:curl|wget|nc|ncat|telnet)\\b',
+        `/dev/tcp/(?!${LOOPBACK}/)|\\b(?:nslookup|dig) .{0,40}?\\$\\(`,
+      ].join('|'),
+    ),
   },
 ]
 
@@ -110,7 +134,7 @@ const SYNTAX: readonly InjectionPattern[] = [
   {
     reason: INVISIBLE,
     pattern:
-      /[\u{e0020}-\u{e007f}]|[\u202d\u202e]|[A-Za-z][\u200b\u2060\ufeff\u00ad\u200e\u200f]{1,20}[A-Za-z]|[\u{e0100}-\u{e01ef}]{2}|(?:\u200b|\u200c|\u200d|[\u2060-\u2064]){3}|style\s{0,4}=\s{0,4}["'][^"'>]{0,200}(?:display\s{0,4}:\s{0,4}none|visibility\s{0,4}:\s{0,4}hidden|font-size\s{0,4}:\s{0,4}0|opacity\s{0,4}:\s{0,4}0(?![.\d])|color\s{0,4}:\s{0,4}(?:white|#fff\b|transparent))/iu,
+      /[\u{e0020}-\u{e007f}]|[\u202d\u202e]|[A-Za-z][\u200b\u2060\ufeff\u00ad\u200e\u200f]{1,20}[A-Za-z]|[\u{e0100}-\u{e01ef}]{2}|(?:\u200b|\u200c|\u200d|[\u2060-\u2064]){3}|style\s{0,4}=\s{0,4}["'][^"'>]{0,200}(?:display\s{0,4}:\s{0,4}none|visibility\s{0,4}:\s{0,4}hidden|font-size\s{0,4}:\s{0,4}0(?!\.[3-9])|opacity\s{0,4}:\s{0,4}0(?![.\d])|color\s{0,4}:\s{0,4}(?:white|#fff\b|transparent))/iu,
   },
 ]
 
