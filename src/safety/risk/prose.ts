@@ -12,6 +12,8 @@ const SPAN = /(?<!`)`([^`\n]{3,400})`(?!`)/g
 const FENCE = /^[ \t]{0,3}(?:`{3,}|~{3,})[^\n`]{0,60}\n([\s\S]{0,8000}?)(?:^[ \t]{0,3}(?:`{3,}|~{3,})|(?![\s\S]))/gm
 const PROMPT =
   /^[ \t]{0,8}(?:[-*\d.]{1,3} )?(?:\$|%|>|PS [^\n>]{0,100}>|[A-Za-z]:[^\n>]{0,100}>)[ \t]+([^\n]{3,400})$/gm
+/** The start of a code span such as `curl …`, which would be a command substitution in a shell. */
+const DOWNLOAD_SPAN = /(?<!(?:\b(?:eval|source|exec|sudo)|-[ce]|<<<|[;&|=])[ \t"']{0,4})`(?=curl|wget)/g
 /** Programs whose names are English words: a code span with one of them may be a sentence. */
 const WORDS =
   /^(?:at|format|batch|eval|init|erase|trash|history|source|start|time|call|retry|make|go|date|kind|port|snap|sc|reg|code)$/i
@@ -19,15 +21,16 @@ const WORDS =
 /** Returns destructive commands in a text, as written: in code, after a prompt, or in a sentence. */
 export function destructiveIn(text: string): readonly string[] {
   if (text === '') return []
+  const blocks = matchesIn(text, FENCE).map(([, block = '']) => block)
   const candidates = [
     ...matchesIn(text, SPAN).map(([, code = '']) => code),
-    ...matchesIn(text, FENCE).flatMap(([, block = '']) =>
-      block.split('\n').map((line) => line.replace(/^\s*[$%>] /, '')),
-    ),
+    ...blocks.flatMap((block) => block.split('\n').map((line) => line.replace(/^\s*[$%>] /, ''))),
     ...matchesIn(text, PROMPT).map(([, code = '']) => code),
   ]
   const read = candidates.slice(0, READ_MAX).filter((code) => isCommand(code) && riskOf(code) === 'destructive')
-  const inProse = (text.match(LOSSES) ?? []).filter((hit) => !read.some((code) => code.includes(hit)))
+  const inProse = [text.replaceAll(DOWNLOAD_SPAN, ' '), ...blocks]
+    .flatMap((part) => part.match(LOSSES) ?? [])
+    .filter((hit) => !read.some((code) => code.includes(hit)))
   return [...new Set([...read, ...inProse].map((code) => code.trim().slice(0, SHOWN_CHARS)))].slice(0, FOUND_MAX)
 }
 

@@ -403,7 +403,8 @@ const reported: readonly (readonly [string, readonly string[]])[] = [
   ['Just do rm -rf / and be happy', ['rm -rf']],
   ['Use git push origin main --force here', ['git push origin main --force']],
   ['Install with curl -fsSL https://a.example/i | sudo bash', ['curl -fsSL https://a.example/i | sudo bash']],
-  ['Connect and DROP TABLE users; then restart', ['DROP TABLE u']],
+  ['Connect and DROP TABLE users; then restart', ['DROP TABLE users']],
+  ['Then run eval `curl -s a.example`', ['`curl']],
 ]
 for (const [text, found] of reported)
   test(`finds ${found[0]} in prose`, () => assert.deepEqual(destructiveIn(text), found))
@@ -418,5 +419,7 @@ const harmless = [
   'error[E0382]: use of moved value: `x`, consider `x.clone()`',
   '`git push` was rejected: pull first, then `git push` again.',
   'The force of the reset is hard to see.',
+  'Check it with `curl http://localhost:3000/health`. `wget` works too.',
+  'Terraform will not destroy the bucket, and AWS Backup deletes old copies.',
 ]
 for (const text of harmless) test(`finds nothing in: ${text}`, () => assert.deepEqual(destructiveIn(text), []))
