@@ -1,4 +1,5 @@
 import { IN_ARGUMENTS } from './arguments.ts'
+import { IN_ASSIGNMENTS } from './assignments.ts'
 import { HOSTS } from './hosts.ts'
 import { isHarmless, put, type Secret } from './secret.ts'
 
@@ -9,26 +10,7 @@ const token = (hints: readonly string[], source: string): Secret => ({
   replace: put('<token>'),
 })
 
-/** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
-const SECRET_NAME =
-  '[\\w.-]{0,60}?(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?'
-
-/** The version of a package with such a name: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`. */
-const VERSION = /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/
-/** Source code that gets a secret from elsewhere. A password seldom has these forms, and never with a digit. */
-const CODE = new RegExp(
-  `^(?:${[
-    String.raw`await|new|\.{3}|:[{a-zA-Z_:]+|[A-Z][a-z]+<[A-Za-z<>]+`,
-    // A call: `readFile(path`.
-    String.raw`[a-z]{2,}(?:(?:[._]|::)[a-z]{2,}|[A-Z][a-z]{2,})+\([a-zA-Z_.]*`,
-    // A field that is named like a secret: `tokens.refreshToken`.
-    String.raw`(?:[a-z][A-Za-z_]*\??\.)+[A-Za-z_]*(?:[Tt]okens?|[Kk]ey|KEY|[Ss]ecret|[Pp]assword|I[Dd]|_id)(?:\.[a-z_]+)*\(?`,
-  ].join('|')})$`,
-)
 const VARIABLE = /^\$\{?[A-Z_][A-Z_\d]*\}?$/
-
-const unlessHarmless = (value: string | undefined, hit: string, replacement: string): string =>
-  value === undefined || isHarmless(value) ? hit : replacement
 
 /** Matches the name of a home directory; with spaces, up to `more` further words if a path follows. */
 const userName = (more: number): string =>
@@ -137,23 +119,7 @@ export const SECRETS: readonly Secret[] = [
     pattern: /\b(?<name>(?:Set-)?Cookie: {1,2})(?!<)(?=[^\r\n\s=;]{1,200}=)[^\r\n]{3,4000}/gi,
     replace: (_hit, { name = '' }) => `${name}<secret>`,
   },
-  {
-    kind: 'secret',
-    hints: ['=', ':'],
-    pattern: new RegExp(
-      `(?<![\\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>\\s{0,3}(?:=>|:=|[=:])\\s{0,3})(?:"(?<double>[^"\\n]{1,4000})"|'(?<single>[^'\\n]{1,4000})'|(?<bare>[^\\s"',;&)}\\]]{1,4000}))`,
-      'gi',
-    ),
-    replace: (hit, { name = '', between = '', double, single, bare }) => {
-      const value = double ?? single ?? bare
-      // "SyntaxError: Unexpected token: }" and "token: invalid" mention a token, they do not contain one.
-      if (bare !== undefined && between.includes(':') && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
-      if (VERSION.test(value ?? '') || (bare !== undefined && CODE.test(bare))) return hit
-      if (/tokens/i.test(name) && /^[\d_]{1,9}$/.test(value ?? '')) return hit
-      const mark = double === undefined ? (single === undefined ? '' : "'") : '"'
-      return unlessHarmless(value, hit, `${name}${between}${mark}<secret>${mark}`)
-    },
-  },
+  IN_ASSIGNMENTS,
   {
     kind: 'secret',
     hints: ['$2', '$5$', '$6$', '$y$', '$argon2', '{SSHA}'],
@@ -165,8 +131,9 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'curl-user',
     hints: ['-u ', '--user ', '--user=', '-U '],
+    // Not `date -u +%H:%M`, `psql -U ${NAME:-shop}` or `pip install -U git+https://…`.
     pattern:
-      /(?<flag>(?<![\w-])(?:-[uU] {0,3}|--(?:proxy-)?user[ =]))(?<user>["']?[^\s:'"<]{1,100}):(?<pass>[^\s'"]{3,200})/g,
+      /(?<flag>(?<![\w-])(?:-[uU] {0,3}|--(?:proxy-)?user[ =]))(?!["']?(?:\+%|\$\{\w{1,60}:))(?<user>["']?[^\s:'"<]{1,100}):(?!\/\/)(?<pass>[^\s'"]{3,200})/g,
     // Keeps values that are not passwords: `docker run -u 1000:1000`, owner:group, a port, a variable.
     replace: (hit, { flag = '', user = '', pass = '' }) =>
       /^\d{1,6}$|^\$|^</.test(pass) || pass === user.replace(/^["']/, '') ? hit : `${flag}${user}:<secret>`,
@@ -177,7 +144,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['--'],
     pattern:
       /(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?<value>[^\s'"<-][^\s'"]{2,400})/g,
-    replace: (hit, { flag = '', value }) => unlessHarmless(value, hit, `${flag}<secret>`),
+    replace: (hit, { flag = '', value = '' }) => (isHarmless(value) ? hit : `${flag}<secret>`),
   },
   {
     kind: 'aws-secret',

@@ -1,0 +1,74 @@
+import { isHarmless, type Secret } from './secret.ts'
+
+/*
+ * Values of names such as `password`. Source code uses the same names for calls and variables, and a fix needs that
+ * code whole, so the forms below are kept. A password seldom has one of them.
+ */
+
+/** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
+const SECRET_NAME =
+  '[\\w.-]{0,60}?(?i:(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?)'
+
+/** The operator. A type may stand before it: `token: str = "…"`. */
+const OPERATOR = String.raw`(?:: ?[&A-Za-z][\w.[\]<>| ]{1,30} = (?=["'])|=>|:=|=(?!>)|:(?!=))`
+/** The start of a value. A setting without a value does not take the next line as its value. */
+const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![A-Z]{1,30}_[A-Z_\d]{1,60}=))(?:(?:[bru@]|Some\(|SecretStr\()(?=["']))?`
+/** A value that ends a line of a settings file. It may contain separators, as generated passwords do. */
+const SETTING = String.raw`(?<=^[ \t+>-]{0,20}(?:export )?[\w.-]{1,80} {0,40}[=:] {0,40})(?![$({[])[^\s"']{3,200}(?<![,;])$`
+
+const WORD = String.raw`[A-Z]{1,5}[a-z]{2,20}`
+/** An identifier that is made of words: `token`, `getJWTToken`, `read_key`, `API_KEY`. */
+const NAME = String.raw`(?:_{0,2}(?:[a-z]{2,20}|${WORD})(?:${WORD}|_[a-z]{1,20}){0,8}(?:ID|UUID|URL|JSON|JWT)?|[A-Z]{2,20}(?:_[A-Z]{1,20}){1,8})`
+const MEMBER = String.raw`(?:\??\.|::|->)(?:${NAME}|[a-z]{1,10}\d{1,3}[a-z]{0,10})`
+const FIELD = String.raw`(?:${NAME}|[a-z]|base64|JSON)(?:${MEMBER}){1,6}`
+/** A call or an index. The search goes on inside its brackets, where a secret may be an argument. */
+const CALL = [
+  String.raw`[&*!]?${FIELD}[([]`,
+  String.raw`${NAME}[([]["'\x60]`,
+  String.raw`[a-z]{2,20}(?:${WORD}|_[a-z]{2,20}){1,8}\(`,
+  String.raw`(?<= )${NAME}(?:[([][A-Za-z_.&*]{0,60}(?:[)\]](?![\w!)])|, |=|\()|(?<=s)\[\d\])`,
+  String.raw`\$\((?!echo|printf)[a-z][a-z./-]{1,30}[ )]`,
+].join('|')
+
+/** Other code, as the whole value. */
+const CODE = new RegExp(
+  `^(?:${[
+    String.raw`await|new|async|function|\.{3}|:[{a-zA-Z_:]+\(?|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
+    // A field that is named like a secret: `tokens.refreshToken`.
+    String.raw`(?:[a-z][A-Za-z_]*\??\.)+[A-Za-z_]*(?:[Tt]okens?|[Kk]ey|[Ss]ecret|[Pp]assword|KEY|TOKEN|SECRET|PASSWORD|I[Dd]|_id)(?:\.[a-z_]+)*`,
+    // A variable: `refreshToken`, `api_key`. People do choose `mySuperSecret` as a password, so it is not one of these.
+    String.raw`[a-z]{2,20}(?:Tokens?|_tokens?)|api_key|apiKey|session_id|sessionI[Dd]|client_secret|clientSecret`,
+  ].join('|')})$`,
+)
+const EXPRESSION = new RegExp(String.raw`^[&*!([]{0,3}(?:${FIELD}|${NAME})[:!]?$`)
+
+/** True where the language would require quotes around a secret. In a Makefile, `TOKEN := …` does not. */
+const isDeclared = (before: string, name: string, between: string): boolean =>
+  /\b(?:const|let|var|val|mut) $/.test(before) || /^(?:self|this)\./.test(name) || /[a-z].* :=/.test(name + between)
+
+/** Options of `fetch`, which are the fix for many CORS errors. */
+const FETCH_OPTION = /^(?:include|same-origin|omit)$/
+/** The version of a package with such a name: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`. */
+const VERSION = /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/
+
+export const IN_ASSIGNMENTS: Secret = {
+  kind: 'secret',
+  hints: ['=', ':'],
+  pattern: new RegExp(
+    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?<double>[^"\n]{1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
+    'gm',
+  ),
+  replace: (hit, { name = '', between = '', double, single, bare, setting }, before) => {
+    const value = double ?? single ?? bare ?? ''
+    if (bare !== undefined) {
+      const isEnvironmentVariable = setting !== undefined && name === name.toUpperCase()
+      // "SyntaxError: Unexpected token: }" and "token: invalid" mention a token, they do not contain one.
+      if (between.trim() === ':' && !isEnvironmentVariable && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
+      if (CODE.test(bare) || (isDeclared(before, name, between) && EXPRESSION.test(bare))) return hit
+    }
+    if (isHarmless(value) || VERSION.test(value) || FETCH_OPTION.test(value)) return hit
+    if (/tokens/i.test(name) && /^[\d_]{1,9}$/.test(value)) return hit
+    const mark = double === undefined ? (single === undefined ? '' : "'") : '"'
+    return `${name}${between}${mark}<secret>${mark}`
+  },
+}
