@@ -5,9 +5,14 @@ import { isHarmless, type Secret } from './secret.ts'
  * code whole, so the forms below are kept. A password seldom has one of them.
  */
 
+/** Makes the letters of a pattern match in any case. The modifier `(?i:…)` misses some matches in Node.js 24. */
+const anyCase = (source: string): string =>
+  source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`)
+
 /** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
-const SECRET_NAME =
-  '[\\w.-]{0,60}?(?i:(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?)'
+const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
+  '(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?',
+)}`
 
 /** The operator. A type may stand before it: `token: str = "…"`. */
 const OPERATOR = String.raw`(?:: ?[&A-Za-z][\w.[\]<>| ]{1,30} = (?=["'])|=>|:=|=(?!>)|:(?!=))`
@@ -51,6 +56,12 @@ const FETCH_OPTION = /^(?:include|same-origin|omit)$/
 /** The version of a package with such a name: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`. */
 const VERSION = /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/
 
+/** `PWD` is the working directory, or a password in a connection string. */
+const WORKING_DIRECTORY = /^(?:OLD)?PWD=\/[a-z]+(?:\/|$)/
+
+/** The rest of a URL after `gitlab-ci-token:`, if the password is a variable. */
+const VARIABLE_IN_URL = /^\$[A-Z_]+@[\w./:-]+$/
+
 export const IN_ASSIGNMENTS: Secret = {
   kind: 'secret',
   hints: ['=', ':'],
@@ -66,6 +77,7 @@ export const IN_ASSIGNMENTS: Secret = {
       if (between.trim() === ':' && !isEnvironmentVariable && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
       if (CODE.test(bare) || (isDeclared(before, name, between) && EXPRESSION.test(bare))) return hit
     }
+    if (WORKING_DIRECTORY.test(hit) || VARIABLE_IN_URL.test(value)) return hit
     if (isHarmless(value) || VERSION.test(value) || FETCH_OPTION.test(value)) return hit
     if (/tokens/i.test(name) && /^[\d_]{1,9}$/.test(value)) return hit
     const mark = double === undefined ? (single === undefined ? '' : "'") : '"'

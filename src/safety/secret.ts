@@ -18,5 +18,8 @@ const HARMLESS =
 /** A reference in a template: `${{ secrets.NPM_TOKEN }}`, `{{ .Values.password | quote }}`. Its start, if a space follows. */
 const REFERENCE = /^(?:\$\{\{(?:secrets\.\w+)?|\$?\{\{ ?\w*\.[\w.]+(?: \| \w+)* ?\}\}|\{\{ [a-z_]+ \}\})$/
 
+/** The path of a file that holds a secret. */
+const KEY_FILE = /^(?:~|\.|\$HOME|\/[a-z]+)\/(?:[\w.-]+\/)*(?:[\w.-]+\.(?:json|pem|key|p12)|id_(?:rsa|ed25519))$/
+
 export const isHarmless = (value: string): boolean =>
-  value.length < 3 || HARMLESS.test(value) || REFERENCE.test(value)
+  value.length < 3 || [HARMLESS, REFERENCE, KEY_FILE].some((form) => form.test(value))

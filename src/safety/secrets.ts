@@ -11,6 +11,21 @@ const token = (hints: readonly string[], source: string): Secret => ({
 })
 
 const VARIABLE = /^\$\{?[A-Z_][A-Z_\d]*\}?$/
+/** User names that git hosts prescribe for a token. */
+const TOKEN_USER = /^(?:oauth2|x-access-token|x-token-auth|gitlab-ci-token|__token__)$/
+
+/** True if the credentials of a URL name nobody and hold no secret. */
+function isPublicLogin(user: string, pass: string | undefined): boolean {
+  if (pass === undefined) return /^(?:git|hg|ssh|root|admin|)$/.test(user) || VARIABLE.test(user)
+  return (
+    (VARIABLE.test(pass) && (VARIABLE.test(user) || TOKEN_USER.test(user))) || `${user}:${pass}` === 'USER:PASSWORD'
+  )
+}
+
+/** Homes of accounts that images and installers create. They name nobody, and `~` would be another folder. */
+const SERVICE_HOME = /^\/home\/(?:node|app|appuser|nonroot|linuxbrew|vscode|jovyan|gradle|airflow)$/
+/** Text before a path inside a container, where Docker does not expand `~`. */
+const IN_CONTAINER = /(?:\b(?:WORKDIR|VOLUME|COPY|ADD|ENV) .*|\btarget=|\bmountPath: "?|[/.][\w.-]+:)$/
 
 /** Matches the name of a home directory; with spaces, up to `more` further words if a path follows. */
 const userName = (more: number): string =>
@@ -54,14 +69,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['://'],
     pattern:
       /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200})(?::(?<pass>[^\s/@'"<>]{0,2000}))?@/g,
-    replace: (hit, { scheme = '', user, pass }) =>
-      (
-        pass === undefined
-          ? /^(?:git|hg|ssh|root|admin|)$/.test(user ?? '')
-          : VARIABLE.test(pass) && VARIABLE.test(user ?? '')
-      )
-        ? hit
-        : `${scheme}<credentials>@`,
+    replace: (hit, { scheme = '', user = '', pass }) => (isPublicLogin(user, pass) ? hit : `${scheme}<credentials>@`),
   },
   {
     kind: 'jwt',
@@ -143,7 +151,7 @@ export const SECRETS: readonly Secret[] = [
     kind: 'flag',
     hints: ['--'],
     pattern:
-      /(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?<value>[^\s'"<-][^\s'"]{2,400})/g,
+      /(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?!id=\w)(?<value>[^\s'"<-][^\s'"]{2,400})/g,
     replace: (hit, { flag = '', value = '' }) => (isHarmless(value) ? hit : `${flag}<secret>`),
   },
   {
@@ -155,7 +163,7 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'email',
     hints: ['@'],
-    pattern: /(?<![\w.+/:@-])[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|:[\w~/])/g,
+    pattern: /(?<![\w.+/:@-]|:\$)[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|:[\w~/])/g,
     // `git@host` is not a personal address, and `name@2x.png` is a file.
     replace: (hit) =>
       /^git@|\.(?:js|ts|json|png|jpe?g|svg|py|so|service|socket|target|mount)$/.test(hit) ? hit : '<email>',
@@ -179,7 +187,8 @@ export const SECRETS: readonly Secret[] = [
       String.raw`(?<![\w.~-])(?<![\w.~-]\/)(?:\/(?:(?:var|export|usr)\/)?home\/${userName(1)}|(?:(?:\/mnt|\/cygdrive)?\/[a-z])?\/Users\/(?!Shared\b|Public\b|Default\b)${userName(1)}|\/root(?=[/\s:'"\`),;|]|$))`,
       'g',
     ),
-    replace: put('~'),
+    replace: (hit, _groups, before) =>
+      SERVICE_HOME.test(hit) || (hit === '/root' && IN_CONTAINER.test(before)) ? hit : '~',
   },
   ...HOSTS,
 ]

@@ -81,10 +81,22 @@ const pairs: readonly (readonly [string, string])[] = [
   ['export TOKEN=hunter22; npm test', 'export TOKEN=<secret>; npm test'],
   ['password = Summer(2020)', 'password = <secret>'],
   ['password: mySuperSecret, user: ana', 'password: <secret>, user: ana'],
+  ['WORKDIR /home/ana/app', 'WORKDIR ~/app'],
+  ['https://ana:${TOKEN}@a.example', 'https://<credentials>@a.example'],
+  ['UID=ana;PWD=hunter22;', 'UID=ana;PWD=<secret>;'],
+  [['PRIVATEAI=A1B2C3D4E5F6G7H8', 'I9J0KLMNOPQRSTUV'].join(''), 'PRIVATEAI=<token>'],
   ['TOKEN := hunter', 'TOKEN := <secret>'],
   ['const token = `hunter`', 'const token = <secret>'],
 ]
-for (const [before, after] of pairs) test(`redacts ${before}`, () => assert.equal(redact(before).text, after))
+for (const [before, after] of pairs)
+  test(`redacts ${JSON.stringify(before)}`, () => assert.equal(redact(before).text, after))
+
+test('finds the name of a secret in any case, and in the plural', () => {
+  const names = ['password', 'secret', 'token', 'api_key', 'private-key', 'credential', 'psk', 'session_id']
+  for (const name of names.flatMap((one) => [one, `${one}s`, `shop_${one}s`]))
+    for (const written of [name, name.toUpperCase(), name.replaceAll(/\b\w/g, (first) => first.toUpperCase())])
+      assert.equal(redact(`${written}=hunter22`).text, `${written}=<secret>`)
+})
 
 const commands = [
   "mysqldump -uroot -p'hunter2 x' shop",
@@ -181,11 +193,21 @@ const kept = [
   'deploy.sh: line 3: GITHUB_TOKEN: unbound variable',
   'pip install -U git+https://github.com/a/b.git',
   'date -u +%H:%M:%S',
+  'WORKDIR /home/node/app',
+  'eval "$(/home/linuxbrew/.linuxbrew/bin/brew shellenv)"',
+  'docker run -v ~/.m2:/root/.m2 maven',
+  'RUN --mount=type=cache,target=/root/.cache/pip pip install .',
+  'docker build --secret id=npmrc,src=.npmrc .',
+  'git clone https://gitlab-ci-token:${CI_JOB_TOKEN}@gitlab.com/a/b.git',
+  'GOOGLE_APPLICATION_CREDENTIALS=/etc/keys/shop.json',
+  'git clone https://gitlab-ci-token:$CI_JOB_TOKEN@gitlab.com/a/b.git',
+  'PWD=/srv/shop',
   'postgres://${DB_USER}:${DB_PASS}@db/shop',
   "Property 'password' does not exist on type '{ token: string; }'.",
   '\\\\?\\C:\\tmp',
 ]
-for (const line of kept) test(`keeps ${line}`, () => assert.deepEqual(redact(line), { text: line, found: [] }))
+for (const line of kept)
+  test(`keeps ${JSON.stringify(line)}`, () => assert.deepEqual(redact(line), { text: line, found: [] }))
 
 test('redacting twice changes nothing more', () => {
   const piece = fc.oneof(
