@@ -90,6 +90,8 @@ const markdown: readonly (readonly [string, string])[] = [
   ['![](https://a.example/p.png)', '[image not shown]'],
   ['![ref][1]', '[image not shown: ref]'],
   ['a<img src="https://a.example/x" onerror=x>b', 'a[not shown]b'],
+  ['<img src=" //a.example/x"> <img src="x" onerror="y">', '[not shown] [not shown]'],
+  ['Add <base href="/"> and an <img> tag', 'Add <base href="/"> and an <img> tag'],
   ['a<!-- unseen -->b', 'ab'],
   ['a<!<!-- x -->-- y -->b', 'ab'],
   ['[//]: # (unseen)', ''],
