@@ -218,7 +218,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '--role <role>': ['role of the machine (default: the one it asked for)', ROLE],
     '--guest': GUEST,
   }),
-  sub('nodes trust', 'make a guest a full member', nodes('nodesTrust'), { '<node>': 'name or id of the node' }),
+  sub('nodes trust', 'make guests full members', nodes('nodesTrust'), { '<nodes...>': 'name or id of each node' }),
   sub('nodes guest', 'make a member a guest: its items are marked unconfirmed', nodes('nodesGuest'), {
     '<node>': 'name or id of the node',
   }),

@@ -135,8 +135,8 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     await until('cem has it', async () => (await cem.cli(['knowledge', 'delete', other, '--yes'])).code === 0)
     await until('ana has the proposal', async () => (await done(ana, ['knowledge', 'conflicts'])).includes(other))
     assert.match(
-      await done(ana, ['nodes', 'trust', 'cem']),
-      new RegExp(`0 changes, 1 deletion\\n  ${other}  deleted`),
+      await done(ana, ['nodes', 'trust', 'ben', 'cem']),
+      new RegExp(`^ben is a full member.*\\ncem is .*\\n.*0 changes, 1 deletion\\n  ${other}  deleted`),
     )
   })
 

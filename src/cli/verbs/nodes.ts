@@ -86,7 +86,11 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
   return `${columns(names, rows)}\n${paint('dim', `as seen by ${plain(view.name)}${slow}`)}`
 }
 
-export const nodesTrust = (node: string, flags: Common): Promise<number> => setGuest(node, false, flags)
+export async function nodesTrust(nodes: readonly string[], flags: Common): Promise<number> {
+  for (const node of nodes) await setGuest(node, false, flags)
+  return 0
+}
+
 export const nodesGuest = (node: string, flags: Common): Promise<number> => setGuest(node, true, flags)
 
 const setGuest = async (node: string, guest: boolean, flags: Common): Promise<number> =>
