@@ -9,6 +9,9 @@ import {
 } from '../safety/shown/index.ts'
 import { ago, counted, joinLines, joinParagraphs, paint, type Part, plain } from './print.ts'
 
+/** A question for a fact. "Why does …" is usually about an error. */
+const QUESTION = /^(?:who|where|when|which|what) /i
+
 /** Renders an answer for a terminal. `words`: the question, when it was typed and not printed by a program. */
 export function renderAnswer(answer: Answer, now: number, stream: NodeJS.WriteStream, words = ''): string {
   const { elsewhere, fixes, lease, more, omitted, receipt } = answer
@@ -31,7 +34,9 @@ export function renderAnswer(answer: Answer, now: number, stream: NodeJS.WriteSt
       ...differences,
       held,
       ...avoid,
-      'When you have found a fix, save it: mcp-swarm share --error "…" --action "…"',
+      QUESTION.test(words)
+        ? 'When you know the answer, save it: mcp-swarm share --question "…" --response "…"'
+        : 'When you have found a fix, save it: mcp-swarm share --error "…" --action "…"',
     )
   }
   const same = fixes.filter(({ band }) => band !== 'similar')
@@ -74,7 +79,7 @@ function renderPossible(fixes: readonly Fix[], isAlone: boolean, stream: NodeJS.
 
 const renderFix = (fix: Fix, now: number, stream: NodeJS.WriteStream): string =>
   joinLines(
-    headline(fix, fix.band === 'known' ? '✓ known fix' : '? unconfirmed fix', stream),
+    headline(fix, `${fix.band === 'known' ? '✓ known' : '? unconfirmed'} ${fix.solution ? 'fix' : 'note'}`, stream),
     renderAdvice(fix),
     aboutText(fix, stream, originText(fix, now), fix.copies > 0 && copiesText(fix.id, fix.copies)),
   )

@@ -59,6 +59,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)
   assert.match(nothing.stdout, /^nothing known about: how to bake bread/)
+  assert.match((await home.cli(['ask', 'who waters the plants?'])).stdout, /share --question/)
   const { stdout: report } = await home.cli(['report'])
   assert.match(report, /npm install hangs/)
   assert.doesNotMatch(report, /bake bread|dark mode/, 'a goal is not a recurring error')
