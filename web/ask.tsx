@@ -145,7 +145,7 @@ function FixCard({ fix, receipt }: { readonly fix: Fix; readonly receipt: string
       </h2>
       <Warnings destructive={fix.destructive} suspicious={fix.suspicious} />
       {solution && <SolutionText solution={solution} />}
-      {fix.text && <p class="text">{fix.text}</p>}
+      {fix.text && <p class="text">{fix.passage ?? fix.text}</p>}
       {steps && <Steps steps={steps} />}
       {differs.length > 0 && <p>Differs: {differs.join('; ')}</p>}
       <p class="row">

@@ -118,6 +118,7 @@ export interface Fix {
   readonly differs: readonly string[]
   readonly solution?: Solution
   readonly text?: string
+  readonly passage?: string
   readonly destructive: readonly string[]
   readonly suspicious: readonly string[]
   readonly from?: { readonly node: string; readonly at: number }

@@ -72,3 +72,18 @@ function fold(word: string): string {
   const low = word.toLowerCase()
   return ASCII.test(low) ? low : low.normalize('NFKD').replaceAll(/[^\p{L}\p{N}]/gu, '')
 }
+
+/** Removes English endings. */
+export function stem(word: string): string {
+  if (!/^[a-z]{4,}$/.test(word)) return word
+  const cut = word
+    .replace(/(?:ies|ied)$/, 'y')
+    .replace(/(?<=s|x|ch|sh)es$/, '')
+    .replace(/(?<![su])s$/, '')
+    .replace(/isation/, 'ization')
+    .replace(/ise$/, 'ize')
+  const bare = cut.replace(/(?<=[a-z]{3})(?:ing|ed)$/, '')
+  // `running` becomes `run`; `caching` and `cache` both become `cach`.
+  const short = bare === cut ? cut : bare.replace(/([bdgmnprt])\1$/, '$1')
+  return short.length > 4 ? short.replace(/e$/, '') : short
+}

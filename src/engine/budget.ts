@@ -38,6 +38,11 @@ const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
   if (evidence.tried === undefined && from.id === undefined) return shown
   return { ...shown, evidence: { text: evidence.text }, from: { node: from.node, at: from.at } }
 }
+/** Shortens a text to the passage that matched, rather than to its beginning. */
+function onlyPassage(fix: Fix): Fix {
+  const { passage, ...others } = fix
+  return passage === undefined ? fix : { ...others, text: passage }
+}
 const withoutLastFix = (answer: Answer): Answer =>
   answer.fixes.length > 1 ? { ...answer, fixes: answer.fixes.slice(0, -1), more: answer.more + 1 } : answer
 const withoutAvoided = (answer: Answer): unknown =>
@@ -62,6 +67,7 @@ const CUTS: readonly Cut[] = [
   ['counts', 'fixes.*', withoutCounts],
   ...Array.from({ length: 9 }, (): Cut => ['further fixes', '', withoutLastFix]),
   ['reasons', 'fixes.0.solution.commands.*.why', remove],
+  ['text', 'fixes.0', onlyPassage],
   ...[1_200, 500, 200].map((max): Cut => ['text', 'fixes.0.text', shorter(max)]),
   ['cause', 'fixes.0.solution.cause', remove],
   ['why it matched', 'fixes.0.why', firstOnly],

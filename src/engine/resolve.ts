@@ -12,6 +12,7 @@ import {
   fitOf,
   isRecognised,
   KNOWN_MIN,
+  passageOf,
   type Problem,
   rank,
   sampleOf,
@@ -98,6 +99,11 @@ export const shownFields = (
 export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
   fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible'
 
+function withPassage(fix: Fix, problem: Problem): Fix {
+  const passage = fix.band === 'similar' && !fix.solution && fix.text && passageOf(fix.text, problem)
+  return passage ? { ...fix, passage } : fix
+}
+
 /** answerOf builds the answer to a problem from its best matches, without a receipt. */
 export function answerOf(
   problem: Problem,
@@ -160,7 +166,7 @@ export function answerOf(
   const isRaised = ({ adapted: by, band }: Fix): boolean => by !== undefined && band !== 'similar'
   const best = all.toSorted((a, b) => Number(isRaised(b)) - Number(isRaised(a)))
   const known = best.filter(({ band }) => band === 'known')
-  const fixes = (strict ? known : best).slice(0, limit)
+  const fixes = (strict ? known : best).slice(0, limit).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
     const tried = seen(match.item)?.solution?.action.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []

@@ -26,6 +26,7 @@ export {
 } from './match/rank.ts'
 export { isPassed } from './text/document-like.ts'
 export { related } from './parse/all.ts'
+export { passageOf } from './passage.ts'
 export { asPrinted, plainWords } from './plain.ts'
 export type { ErrorReport } from './report.ts'
 export { filledIn } from './slots.ts'

@@ -94,6 +94,10 @@ export const Fix = z.object({
       '`solution` was adapted: it has `to`, from this error, in place of `from`; the original action is given too.',
     ),
   text: z.string().optional(),
+  passage: z
+    .string()
+    .optional()
+    .describe('For a long note that is a possible match: the part of `text` that has most words of the question.'),
   /** Destructive commands anywhere in the item, as this node judges them. */
   destructive: texts,
   /** Reasons why the text seems to instruct agents. Such an item is never offered as known. */
@@ -167,7 +171,7 @@ export const Answer = z.object({
 })
 export type Answer = DeepReadonly<z.output<typeof Answer>>
 
-const FoundGuide = Fix.omit({ solution: true, adapted: true, copies: true }).extend({
+const FoundGuide = Fix.omit({ solution: true, adapted: true, passage: true, copies: true }).extend({
   goal: z.string(),
   done_when: texts,
   steps: list({

@@ -1,3 +1,4 @@
+import { stem } from '../../common/index.ts'
 import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
@@ -41,21 +42,6 @@ const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
 ]
 const TOKEN = /[\p{L}\p{N}]+/gu
 const CAMEL = /(?<=[a-z0-9])(?=[A-Z])/
-
-/** Removes English endings. */
-export function stem(word: string): string {
-  if (!/^[a-z]{4,}$/.test(word)) return word
-  const cut = word
-    .replace(/(?:ies|ied)$/, 'y')
-    .replace(/(?<=s|x|ch|sh)es$/, '')
-    .replace(/(?<![su])s$/, '')
-    .replace(/isation/, 'ization')
-    .replace(/ise$/, 'ize')
-  const bare = cut.replace(/(?<=[a-z]{3})(?:ing|ed)$/, '')
-  // `running` becomes `run`; `caching` and `cache` both become `cach`.
-  const short = bare === cut ? cut : bare.replace(/([bdgmnprt])\1$/, '$1')
-  return short.length > 4 ? short.replace(/e$/, '') : short
-}
 
 const KNOWN = phrases(stem)
 /** Length of the longest phrase, by its first word. */

@@ -4,6 +4,7 @@ import type { Advice } from './solution.ts'
 /** The parts of a fix that two lines can show. */
 interface Fix extends Advice {
   readonly title: string
+  readonly passage?: string | undefined
   readonly differs: readonly string[]
   readonly destructive: readonly string[]
   readonly adapted?: { readonly from: string; readonly to: string } | undefined
@@ -37,14 +38,14 @@ export const fixTokensWithin = (tokensMax: number, render: (fixTokens: number) =
 
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Fix, fixTokens: number): Brief {
-  const { adapted, destructive, differs, solution, text = '', title } = fix
+  const { adapted, destructive, differs, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const difference = adapted
     ? undefined
     : differs.map(oneLine).find((one) => tokenBound(one) <= fixTokens * DIFFERS_SHARE)
   const different = difference === undefined ? '' : ` (here: ${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
-  const action = `${solution?.action ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
+  const action = `${solution?.action ?? passage ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',

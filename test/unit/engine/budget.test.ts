@@ -180,3 +180,14 @@ test('a long patch loses its unchanged lines first, and an agent is told where t
   assert.match(written(1), /^\+\+\+ b\/a\.c\n\+long a;$/m)
   assert.match(written(500), new RegExp(`For the patch call resolve_error with ${id(0)}`))
 })
+
+test('a long note keeps the passage that matched, as text and as JSON', () => {
+  const passage = 'Dashboards are in Grafana.'
+  const note = answer(
+    fix(0, { band: 'similar', solution: undefined, text: `${'Intro. '.repeat(500)}${passage}`, passage }),
+  )
+  for (const shown of [answerText(note), JSON.stringify(budgetedView(note, ANSWER_TOKENS))]) {
+    assert.ok(shown.includes(passage))
+    assert.doesNotMatch(shown, /Intro/)
+  }
+})

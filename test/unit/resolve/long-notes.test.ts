@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { itemId, unwrap } from '../../../src/common/index.ts'
 import { draftItem, type NewItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
-import { rank, toDocument, understand } from '../../../src/resolve/index.ts'
+import { passageOf, rank, toDocument, understand } from '../../../src/resolve/index.ts'
 import { openMemorySearch } from '../../../src/storage/index.ts'
 
 type Given = Omit<NewItem, 'source'> & { readonly title: string }
@@ -49,4 +49,14 @@ test('a long note with the words of a short question comes after a fix with them
   const web = page('Web', 'Open port 3000, or port 3001 if port 3000 is already taken.')
   const fix = { title: 'Stop the other server', error: 'listen EADDRINUSE', action: 'Port 3000 is already taken.' }
   assert.deepEqual(shownFor('port 3000 already taken', [web, fix, ...PAGES]), [fix.title, 'Web'])
+})
+
+test('the passage of a long note begins where the rare words of the question are', () => {
+  const others = 'The shop has many pages. Each page of the shop is tested.\n'.repeat(20)
+  const text = `# Shop\n${others}Nothing else matters. Dashboards are in Grafana.\nAsk for a login.\n${others}`
+  const passage = passageOf(text, understand({ text: 'where is the grafana dashboard of the shop' }))
+  assert.match(passage ?? '', /^Dashboards are in Grafana\.\nAsk for a login\./)
+  assert.ok((passage ?? '').length <= 300)
+  assert.equal(passageOf(text, understand({ text: 'kafka consumer lag' })), undefined)
+  assert.equal(passageOf('Dashboards are in Grafana.', understand({ text: 'grafana' })), undefined)
 })

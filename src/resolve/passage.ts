@@ -1,0 +1,48 @@
+import { distinctTerms, stem } from '../common/index.ts'
+import type { Problem } from './understand.ts'
+
+/** Length of a passage: a short paragraph. */
+const PASSAGE_CHARS = 300
+/** Sentences of a passage; limits the work for a text of very short lines. */
+const SENTENCES_MAX = 12
+/** A text up to this length is shown from its beginning. */
+const SHORT_CHARS = 2 * PASSAGE_CHARS
+const RUN = String.raw`\S.{0,${PASSAGE_CHARS - 1}}`
+/** A sentence or a line, or else as many characters as a passage holds. */
+const SENTENCE = new RegExp(`${RUN}?(?:(?<=[a-z][.?!])(?= [A-Z])|$)|${RUN}`, 'gm')
+
+/** Returns the part of a long text with most words of the question. Undefined for a short text, or one without them. */
+export function passageOf(text: string, { detail }: Problem): string | undefined {
+  if (text.length <= SHORT_CHARS) return undefined
+  const asked = new Set(detail.message.map(stem))
+  // Finding the stems is most of the work, so it is done only for words that begin like one of the question.
+  const starts = new Set([...asked].map((word) => word.slice(0, 2)))
+  const askedIn = (sentence: string): readonly string[] => {
+    const stems = distinctTerms(sentence)
+      .filter((word) => starts.has(word.slice(0, 2)))
+      .map(stem)
+    return [...new Set(stems)].filter((word) => asked.has(word))
+  }
+  const sentences = Array.from(text.matchAll(SENTENCE), ({ 0: sentence, index }) => ({
+    start: index,
+    end: index + sentence.length,
+    words: askedIn(sentence),
+  }))
+  // A word that the whole page repeats says little about a place in it.
+  const places = Map.groupBy(
+    sentences.flatMap(({ words }) => words),
+    (word) => word,
+  )
+  const weightOf = (words: Iterable<string>): number =>
+    [...words].reduce((sum, word) => sum + Math.log(1 + sentences.length / (places.get(word)?.length ?? 1)), 0)
+
+  let best = { score: 0, start: 0, end: 0 }
+  for (const [at, { start, words }] of sentences.entries()) {
+    if (words.length === 0) continue
+    const passage = sentences.slice(at, at + SENTENCES_MAX).filter(({ end }) => end - start <= PASSAGE_CHARS)
+    // The first sentence counts twice, because a possible match may have room for no more.
+    const score = weightOf(words) + weightOf(new Set(passage.flatMap((one) => one.words)))
+    if (score > best.score) best = { score, start, end: passage.at(-1)?.end ?? start }
+  }
+  return best.score > 0 ? text.slice(best.start, best.end).toWellFormed() : undefined
+}
