@@ -18,12 +18,13 @@ const TOKEN_USER = /^(?:oauth2|x-access-token|x-token-auth|gitlab-ci-token|__tok
 function isPublicLogin(user: string, pass: string | undefined): boolean {
   if (pass === undefined) return /^(?:git|hg|ssh|root|admin|)$/.test(user) || VARIABLE.test(user)
   return (
-    (VARIABLE.test(pass) && (VARIABLE.test(user) || TOKEN_USER.test(user))) || `${user}:${pass}` === 'USER:PASSWORD'
+    (VARIABLE.test(pass) && (VARIABLE.test(user) || TOKEN_USER.test(user))) ||
+    /^(?:USER)?:PASSWORD$/.test(`${user}:${pass}`)
   )
 }
 
 /** Homes of accounts that images and installers create. They name nobody, and `~` would be another folder. */
-const SERVICE_HOME = /^\/home\/(?:node|app|appuser|nonroot|linuxbrew|vscode|jovyan|gradle|airflow)$/
+const SERVICE_HOME = /^\/home\/(?:node|app|appuser|nonroot|linuxbrew|vscode|jovyan|gradle|airflow|gitlab-runner)$/
 /** Text before a path inside a container, where Docker does not expand `~`. */
 const IN_CONTAINER = /(?:\b(?:WORKDIR|VOLUME|COPY|ADD|ENV) .*|\btarget=|\bmountPath: "?|[/.][\w.-]+:)$/
 

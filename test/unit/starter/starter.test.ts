@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { itemId, SwarmError } from '../../../src/common/index.ts'
 import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
+import { inbound } from '../../../src/safety/index.ts'
 import { orBuiltIn, packOf, readTrials, Starter, withStarter } from '../../../src/starter/index.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
 import { effort } from '../../support/effort.ts'
@@ -13,6 +14,13 @@ test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
   assert.ok(JSON.stringify(pack).length < 5_000_000)
+})
+
+test('the advice of each fix is shown as it was written', () => {
+  for (const { errors: _errors, ...advice } of entries) {
+    const { suspicious, value } = inbound(advice)
+    assert.deepEqual({ suspicious, value }, { suspicious: [], value: advice })
+  }
 })
 
 test('each fix is found first for its own error, except for a few that share a message', () => {
