@@ -6,12 +6,12 @@ import { isHarmless, type Secret } from './secret.ts'
  */
 
 /** Makes the letters of a pattern match in any case. The modifier `(?i:…)` misses some matches in Node.js 24. */
-const anyCase = (source: string): string =>
+export const anyCase = (source: string): string =>
   source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`)
 
 /** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
-const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
-  '(?:passw(?:or)?d|passwd|passphrase|pwd|secret|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?',
+export const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
+  '(?:passw(?:or)?d|passwd|passphrase|pwd|(?:db|smtp|mail|redis|mysql|admin|user|root|store)[_-]?pass|secret(?:[_-]?key(?:[_-]?base)?)?|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?',
 )}`
 
 /** The operator. A type may stand before it: `token: str = "…"`. */
@@ -21,28 +21,28 @@ const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![A-Z]{1,30}_[A-Z_\d]{1,6
 /** A value that ends a line of a settings file. It may contain separators, as generated passwords do. */
 const SETTING = String.raw`(?<=^[ \t+>-]{0,20}(?:export )?[\w.-]{1,80} {0,40}[=:] {0,40})(?![$({[])[^\s"']{3,200}(?<![,;])$`
 
-const WORD = String.raw`[A-Z]{1,5}[a-z]{2,20}`
+const WORD = '(?:[A-Z]{1,5}[a-z]{2,20}|Or|To|By)'
 /** An identifier that is made of words: `token`, `getJWTToken`, `read_key`, `API_KEY`. */
 const NAME = String.raw`(?:_{0,2}(?:[a-z]{2,20}|${WORD})(?:${WORD}|_[a-z]{1,20}){0,8}(?:ID|UUID|URL|JSON|JWT)?|[A-Z]{2,20}(?:_[A-Z]{1,20}){1,8})`
 const MEMBER = String.raw`(?:\??\.|::|->)(?:${NAME}|[a-z]{1,10}\d{1,3}[a-z]{0,10})`
-const FIELD = String.raw`(?:${NAME}|[a-z]|base64|JSON)(?:${MEMBER}){1,6}`
+const FIELD = String.raw`(?:${NAME}|[a-z]|[a-z]{1,10}\d{2,5}|JSON)(?:${MEMBER}){1,6}`
 /** A call or an index. The search goes on inside its brackets, where a secret may be an argument. */
 const CALL = [
   String.raw`[&*!]?${FIELD}[([]`,
   String.raw`${NAME}[([]["'\x60]`,
   String.raw`[a-z]{2,20}(?:${WORD}|_[a-z]{2,20}){1,8}\(`,
   String.raw`(?<= )${NAME}(?:[([][A-Za-z_.&*]{0,60}(?:[)\]](?![\w!)])|, |=|\()|(?<=s)\[\d\])`,
-  String.raw`\$\((?!echo|printf)[a-z][a-z./-]{1,30}[ )]`,
+  String.raw`\$\((?!echo|printf)[A-Za-z][A-Za-z./-]{1,30}[ )]`,
 ].join('|')
 
 /** Other code, as the whole value. */
 const CODE = new RegExp(
   `^(?:${[
-    String.raw`await|new|async|function|\.{3}|:[{a-zA-Z_:]+\(?|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
+    String.raw`await|new|async|function|:[{a-zA-Z_:]+\(?|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
     // A field that is named like a secret: `tokens.refreshToken`.
     String.raw`(?:[a-z][A-Za-z_]*\??\.)+[A-Za-z_]*(?:[Tt]okens?|[Kk]ey|[Ss]ecret|[Pp]assword|KEY|TOKEN|SECRET|PASSWORD|I[Dd]|_id)(?:\.[a-z_]+)*`,
     // A variable: `refreshToken`, `api_key`. People do choose `mySuperSecret` as a password, so it is not one of these.
-    String.raw`[a-z]{2,20}(?:Tokens?|_tokens?)|api_key|apiKey|session_id|sessionI[Dd]|client_secret|clientSecret`,
+    String.raw`[a-z]{2,20}(?:Tokens?|_tokens?)|(?:api|secret)(?:_key|Key)|session_id|sessionI[Dd]|client_secret|clientSecret`,
   ].join('|')})$`,
 )
 const EXPRESSION = new RegExp(String.raw`^[&*!([]{0,3}(?:${FIELD}|${NAME})[:!]?$`)
@@ -51,16 +51,26 @@ const EXPRESSION = new RegExp(String.raw`^[&*!([]{0,3}(?:${FIELD}|${NAME})[:!]?$
 const isDeclared = (before: string, name: string, between: string): boolean =>
   /\b(?:const|let|var|val|mut) $/.test(before) || /^(?:self|this)\./.test(name) || /[a-z].* :=/.test(name + between)
 
-/** Options of `fetch`, which are the fix for many CORS errors. */
-const FETCH_OPTION = /^(?:include|same-origin|omit)$/
-/** The version of a package with such a name: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`. */
-const VERSION = /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/
-
-/** `PWD` is the working directory, or a password in a connection string. */
-const WORKING_DIRECTORY = /^(?:OLD)?PWD=\/[a-z]+(?:\/|$)/
-
-/** The rest of a URL after `gitlab-ci-token:`, if the password is a variable. */
-const VARIABLE_IN_URL = /^\$[A-Z_]+@[\w./:-]+$/
+const ANY = /./
+/** Names with values that are no secrets. */
+const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  // Options of `fetch`, which are the fix for many CORS errors.
+  [/credentials/, /^(?:include|same-origin|omit)$/],
+  // The version of a package: `tiktoken==0.12.0`, `"jsonwebtoken": "^9.0.2"`.
+  [ANY, /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/],
+  // A count.
+  [/tokens/i, /^[\d_]{1,9}$/],
+  // The identity of a .NET assembly.
+  [/publickeytoken/i, ANY],
+  // The working directory; in a connection string, PWD is a password.
+  [/^(?:OLD)?PWD$/, /^\/[a-z]+(?:\/|$)/],
+  // A variable in a URL: `gitlab-ci-token:$CI_JOB_TOKEN@gitlab.com/…`.
+  [ANY, /^\$[A-Z_]+@[\w./:-]+$/],
+  // A required variable: `${DB_PASSWORD:?not set}`.
+  [ANY, /^\$\{\w+:?\?/],
+]
+/** A variable with a default, `${DB_PASSWORD:-default}`: only the default is secret. */
+const WITH_DEFAULT = /^(\$\{[\w.]+:-?)([^}]*)(\}?)$/
 
 export const IN_ASSIGNMENTS: Secret = {
   kind: 'secret',
@@ -77,10 +87,9 @@ export const IN_ASSIGNMENTS: Secret = {
       if (between.trim() === ':' && !isEnvironmentVariable && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
       if (CODE.test(bare) || (isDeclared(before, name, between) && EXPRESSION.test(bare))) return hit
     }
-    if (WORKING_DIRECTORY.test(hit) || VARIABLE_IN_URL.test(value)) return hit
-    if (isHarmless(value) || VERSION.test(value) || FETCH_OPTION.test(value)) return hit
-    if (/tokens/i.test(name) && /^[\d_]{1,9}$/.test(value)) return hit
+    if (NO_SECRETS.some(([named, form]) => named.test(name) && form.test(value))) return hit
     const mark = double === undefined ? (single === undefined ? '' : "'") : '"'
-    return `${name}${between}${mark}<secret>${mark}`
+    const [, open = '', fallback = value, close = ''] = WITH_DEFAULT.exec(value) ?? []
+    return isHarmless(fallback) ? hit : `${name}${between}${mark}${open}<secret>${close}${mark}`
   },
 }

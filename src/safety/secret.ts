@@ -13,7 +13,7 @@ export const put = (instead: string) => (): string => instead
 
 /** Placeholders and ordinary words that appear where a secret could; a fix needs them kept. */
 const HARMLESS =
-  /^(?:<[\w -]*>|\*+|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|%\w+%|process\.env\.\w+!?|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
+  /^(?:<[\w -]*>|\*+|\.{3}|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|%\w+%|process\.env\.\w+!?|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
 
 /** A reference in a template: `${{ secrets.NPM_TOKEN }}`, `{{ .Values.password | quote }}`. Its start, if a space follows. */
 const REFERENCE = /^(?:\$\{\{(?:secrets\.\w+)?|\$?\{\{ ?\w*\.[\w.]+(?: \| \w+)* ?\}\}|\{\{ [a-z_]+ \}\})$/

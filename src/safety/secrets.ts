@@ -1,6 +1,7 @@
 import { IN_ARGUMENTS } from './arguments.ts'
 import { IN_ASSIGNMENTS } from './assignments.ts'
 import { HOSTS } from './hosts.ts'
+import { AFTER_NAMES, GENERATED_VALUES } from './near-names.ts'
 import { isHarmless, put, type Secret } from './secret.ts'
 
 const token = (hints: readonly string[], source: string): Secret => ({
@@ -69,8 +70,16 @@ export const SECRETS: readonly Secret[] = [
     kind: 'url-credentials',
     hints: ['://'],
     pattern:
-      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200})(?::(?<pass>[^\s/@'"<>]{0,2000}))?@/g,
+      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200})(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
     replace: (hit, { scheme = '', user = '', pass }) => (isPublicLogin(user, pass) ? hit : `${scheme}<credentials>@`),
+  },
+  {
+    kind: 'url-credentials',
+    hints: ['://', '@tcp('],
+    // A database's password with a slash that was not encoded, and the form of Go's MySQL driver.
+    pattern:
+      /(?<=\b(?:postgres(?:ql)?|mysql|mongodb|redis|amqp)(?:s|\+\w{1,20})?:\/\/)[\w.-]{0,100}:(?!\d+\/|\$)[^\s/@'"<>]{0,200}\/[^\s@'"<>]{0,200}(?=@)|\b\w{1,100}:(?![$%])[^\s'"<>]{1,200}(?=@tcp\()/g,
+    replace: put('<credentials>'),
   },
   {
     kind: 'jwt',
@@ -129,6 +138,8 @@ export const SECRETS: readonly Secret[] = [
     replace: (_hit, { name = '' }) => `${name}<secret>`,
   },
   IN_ASSIGNMENTS,
+  AFTER_NAMES,
+  GENERATED_VALUES,
   {
     kind: 'secret',
     hints: ['$2', '$5$', '$6$', '$y$', '$argon2', '{SSHA}'],

@@ -135,9 +135,53 @@ const commands = [
   'echo "ana:hunter2x" | chpasswd',
   'mosquitto_pub -u ana -P hunter2x -t a',
   '7z x -phunter2x a.7z',
+  'redis-server --requirepass hunter2x',
+  'ConvertTo-SecureString "hunter2x" -AsPlainText',
+  'setx API_KEY "hunter2x"',
 ]
 test('removes a password that only its place in a command shows', () => {
   for (const command of commands) assert.match(redact(command).text, /^(?!.*hunter).*<secret>/)
+})
+
+/** Settings with `…` in place of the secret. */
+const settings = [
+  "SECRET_KEY = '…'",
+  'secret_key_base: …',
+  'smtp_pass=…',
+  'DB_PASSWORD: ${DB_PASSWORD:-…}',
+  '<password>…</password>',
+  '<add key="ClearTextPassword" value="…" />',
+  '- name: DB_PASSWORD\n  value: …',
+  '{"name":"DB_PASSWORD","value":"…"}',
+  'ENV DB_PASSWORD …',
+  '{\\"password\\":\\"…\\"}',
+  'os.environ["SHOP_API_KEY"] = "…"',
+  'storePassword "…"',
+]
+test('removes a password from the formats of settings, and nothing else', () => {
+  for (const form of settings) assert.equal(redact(form.replace('…', 'hunter22')).text, form.replace('…', '<secret>'))
+})
+
+const lessTelling = [
+  'STRIPE_KEY=…',
+  'APP_KEY=base64:…',
+  'DB_PASSWORD_PROD=…',
+  '{"auth":"…"}',
+  "define('AUTH_SALT', '…');",
+  "process.env.JWT_SECRET || '…'",
+  'https://a.example/map?key=…&zoom=1',
+]
+test('removes a value after a less telling name only if it looks generated', () => {
+  for (const form of lessTelling) {
+    assert.equal(redact(form.replace('…', 'Xk29fq7LmZ04pw')).text, form.replace('…', '<secret>'))
+    assert.deepEqual(redact(form.replace('…', 'Base64UrlEncoder')).found, [])
+  }
+})
+
+test('removes a password with characters that were not encoded from the address of a database', () => {
+  for (const password of ['hun@ter', 'hun/ter'])
+    assert.equal(redact(`postgres://ana:${password}@db/shop`).text, 'postgres://<credentials>@db/shop')
+  assert.equal(redact('ana:hunter@tcp(db:3306)/shop').text, '<credentials>@tcp(db:3306)/shop')
 })
 
 const kept = [
@@ -202,6 +246,13 @@ const kept = [
   'GOOGLE_APPLICATION_CREDENTIALS=/etc/keys/shop.json',
   'git clone https://gitlab-ci-token:$CI_JOB_TOKEN@gitlab.com/a/b.git',
   'PWD=/srv/shop',
+  'POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set it in .env}',
+  'spring.datasource.password=${DB_PASSWORD:}',
+  '<password>${env.GITHUB_TOKEN}</password>',
+  'Newtonsoft.Json, Version=13.0.0.0, PublicKeyToken=30ad4fe6b2a6aeed',
+  'GPG_KEY=3B4FE6ACC0B21F32 NO_PUBKEY 3B4FE6ACC0B21F32',
+  'Cache not found for input keys: Linux-node-9f8e7d6c5b4a39281706',
+  'http://localhost:5173/@vite/client',
   'postgres://${DB_USER}:${DB_PASS}@db/shop',
   "Property 'password' does not exist on type '{ token: string; }'.",
   '\\\\?\\C:\\tmp',
@@ -211,7 +262,13 @@ for (const line of kept)
 
 test('redacting twice changes nothing more', () => {
   const piece = fc.oneof(
-    fc.constantFrom(...Object.values(planted), ...pairs.map(([before]) => before), ...commands, ...kept),
+    fc.constantFrom(
+      ...Object.values(planted),
+      ...pairs.map(([before]) => before),
+      ...commands,
+      ...kept,
+      ...[...settings, ...lessTelling].map((form) => form.replace('…', 'Xk29fq7LmZ04pw')),
+    ),
     fc.string({ maxLength: 20 }),
   )
   fc.assert(

@@ -1,0 +1,68 @@
+import { anyCase, SECRET_NAME } from './assignments.ts'
+import { isHarmless, type Secret } from './secret.ts'
+
+/* Secrets that follow their name in another form than an assignment, or follow a name that is less telling. */
+
+/** Parts of the usual names, in lower and upper case. Their first letter may be either. */
+const HINTS = 'ass wd ecret oken ey uth alt redential _pat sig='
+  .split(' ')
+  .flatMap((part) => [part, part.toUpperCase()])
+
+const QUOTE = String.raw`\\{0,3}["']`
+/** Patterns for the text before a secret. */
+const BEFORE = [
+  // <password>…</password>, as in Maven's settings.
+  String.raw`<${SECRET_NAME}>(?=[^<\s]{1,400}</)`,
+  // A name and a value as two fields, as in Kubernetes and NuGet.
+  String.raw`\b(?:name|key)"?[:=] ?["']${SECRET_NAME}["'],?\s{0,40}"?value"?[:=] ?["']`,
+  String.raw`\bname: "?${SECRET_NAME}"?\r?\n[ +-]{1,40}value: ["']?`,
+  String.raw`\b(?:ENV|setx|set -g?x) ${SECRET_NAME} ["']?`,
+  // JSON inside a string.
+  String.raw`\\"${SECRET_NAME}\\{1,3}": ?\\{1,3}"`,
+  String.raw`\[${QUOTE}${SECRET_NAME}${QUOTE}\] ?= ?${QUOTE}`,
+  String.raw`\b(?:store|key)Password ["']`,
+]
+
+export const AFTER_NAMES: Secret = {
+  kind: 'secret',
+  hints: HINTS,
+  pattern: new RegExp(String.raw`(?<before>${BEFORE.join('|')})(?<value>[^\s"'<\\]{1,4000})`, 'g'),
+  replace: (hit, { before = '', value = '' }) =>
+    isHarmless(value) || /^[${]/.test(value) ? hit : `${before}<secret>`,
+}
+
+/** A word of a name that may be that of a secret: `STRIPE_KEY`, `DB_PASSWORD_PROD`, `smtpPass`. */
+const WORD = `(?:${anyCase('pass(?:word|wd)?|secret|token|salt|auth(?:orization)?')}|_PAT|(?:[_-]${anyCase('key')}|(?<=[a-z])Key)|(?<=[?&])(?:key|sig)(?==))(?![a-z])`
+/** Keys that are public, or identify something. */
+const NOT_SECRET =
+  /(?:pub|public|publishable|site|gpg|host|cache|restore|primary|foreign|unique|sort|partition|row|routing|idempotency|object|s3|recv|project|page|next|cancellation)[_-]?(?:key)?$/i
+/** What stands between a name and its value: an operator, the comma of a call, or the operator of a default. */
+const BETWEEN = String.raw`["']?(?:\]? {0,40}(?:=>|:=|[=:]|%3D) {0,3}(?:ApiKey |base64:)?["']?|(?:, ?|\(|\)? (?:\|\||\?\?|or) )["'])`
+
+/** Names of something that belongs to a secret: `TOKEN_ID`, `KEY_FINGERPRINT`. */
+const ABOUT_SECRET = /(?:id|hash|sha\d*|fingerprint|url|path|file|name)\W*$/i
+
+const LONG_WORD = /[A-Za-z\d]{10,}/g
+/** The parts of an identifier: words and numbers. */
+const PARTS = /\d+|[A-Z]{2,}|[A-Z]?[a-z]+|[A-Z]/g
+/** Greatest mean length of the parts of random text. Those of `Base64UrlEncoder` are longer. */
+const PART_CHARS_MAX = 3
+/** Length from which one sign of randomness is enough. */
+const KEY_CHARS = 16
+
+function isRandom(word: string): boolean {
+  const hasShortParts = word.length <= PART_CHARS_MAX * (word.match(PARTS)?.length ?? 0)
+  const hasMixedDigits = /\d[A-Za-z]+\d/.test(word)
+  return word.length >= KEY_CHARS ? hasShortParts || hasMixedDigits : hasShortParts && hasMixedDigits
+}
+
+/** Values that look generated, after a name that may be that of a secret. */
+export const GENERATED_VALUES: Secret = {
+  kind: 'secret',
+  hints: HINTS,
+  pattern: new RegExp(String.raw`(?<name>${WORD}[\w-]{0,30}${BETWEEN})(?<value>[\w+/~!@#$%^*.=-]{10,4000})`, 'g'),
+  replace: (hit, { name = '', value = '' }, before) =>
+    value.match(LONG_WORD)?.some(isRandom) && !NOT_SECRET.test(before) && !ABOUT_SECRET.test(name)
+      ? `${name}<secret>`
+      : hit,
+}
