@@ -225,8 +225,11 @@ function tableRisk(program: string, joined: string): Risk {
   )
     return 'destructive'
   const rule = PROGRAMS.get(program)?.find(([pattern]) => pattern.test(joined))
-  return rule?.[1] ?? BASE.get(program) ?? 'writes'
+  return rule?.[1] ?? BASE.get(program) ?? (!PROGRAMS.has(program) && REMOVES.test(joined) ? 'destructive' : 'writes')
 }
+
+/** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */
+const REMOVES = /^(?!.*cache)(?:\s\S+){0,5}?\s(?:--)?(?:delete|destroy|drop|purge|wipe|erase|reset)(?:[_-]\w+)?\s/
 
 /** The command inside `docker exec db psql …` or `npm exec rimraf …`. */
 function insideRisk(program: string, args: readonly string[], inner: (words: readonly string[]) => Risk): Risk {

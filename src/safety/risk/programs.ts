@@ -327,6 +327,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   php: [
     [CODE_LOSS, D],
     [/\sartisan (?:migrate:(?:fresh|reset|refresh|rollback)|db:wipe|cache:clear --all)/, D],
+    [/\sdoctrine:(?:(?:database|schema):drop|fixtures:load(?!.*--append))\s/, D],
     ...READS,
   ],
   rails: [
@@ -470,7 +471,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   black: [[/--check|--diff|--version/, O]],
   adb: [
-    [/\s(?:uninstall|wipe\S*|format|erase|shell .*\brm\b|reboot|root|remount)\s/, D],
+    [/\s(?:uninstall|wipe\S*|format|erase|shell .*\brm\b|pm clear|reboot|root|remount)\s/, D],
     [first('devices|logcat|version'), O],
   ],
   fastboot: [[/./, D]],
@@ -516,11 +517,19 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   nginx: [[/\s-[tTvV]\s/, O]],
   java: [[/^\s-version\s$/, O], ...READS],
   dotnet: [
-    [/\snuget delete|\sef database drop/, D],
+    [/\snuget delete|\sef database (?:drop|update 0\s)/, D],
     [/\s(?:restore|add|build|run|test|publish|tool|workload|nuget|new)\s/, N],
     [first(String.raw`--info|--version|--list-\S+`), O],
   ],
-  mvn: [[/\s-v\s|--version/, O]],
+  mix: [[/\secto\.(?:drop|reset|rollback)\s/, D]],
+  gradle: [[any('flywayClean'), D]],
+  gradlew: [[any('flywayClean'), D]],
+  // `nx reset` clears only a cache.
+  nx: [[first('reset'), W]],
+  mvn: [
+    [/\s(?:flyway:clean|liquibase:dropAll)\s/, D],
+    [/\s-v\s|--version/, O],
+  ],
   'mcp-swarm': [
     [/\s(?:recover|remove|leave|--leave|forget)\s/, D],
     [

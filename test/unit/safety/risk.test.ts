@@ -63,6 +63,9 @@ terraform validate
 unzip -t app.jar
 `,
   writes: String.raw`
+nx reset
+shopctl cache purge
+shopctl build reset.css
 npm config set script-shell ./x
 npm run deploy list
 npm --prefix list run deploy
@@ -171,6 +174,12 @@ aws s3 ls
 npm test && npm install
 `,
   destructive: String.raw`
+sqlx database drop
+eksctl delete cluster shop
+kafka-topics.sh --bootstrap-server k:9092 --delete --topic orders
+mix ecto.reset
+./gradlew flywayClean
+php bin/console doctrine:database:drop --force
 find . -name '*.log' | xargs -r rm -rf
 lsof -ti:3000 | xargs -r kill -9
 podman system reset
