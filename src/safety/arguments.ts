@@ -22,6 +22,7 @@ const BEFORE: Readonly<Record<string, string>> = {
   'thin:': String.raw`oracle:thin:\w{1,40}/`,
   requirepass: 'requirepass (?=\\S*\\d|["\'])',
   'SecureString ': 'ConvertTo-SecureString (?:-String )?(?=["\'])',
+  'curl ': String.raw`curl\b[^\n|;&]{0,120}? (?:-b|--cookie) (?=["']?[\w.-]{1,80}=[^$])`,
   ldap: `ldap(?:search|add|modify|delete|whoami)${MORE}-w `,
   ' login': `(?:docker|podman|az|oc|cf|registry) login${MORE}-p |vault login (?=\\S*\\d)`,
   twine: `twine upload${MORE}-p `,

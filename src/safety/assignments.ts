@@ -5,7 +5,10 @@ import { isHarmless, type Secret } from './secret.ts'
  * code whole, so the forms below are kept. A password seldom has one of them.
  */
 
-/** Makes the letters of a pattern match in any case. The modifier `(?i:…)` misses some matches in Node.js 24. */
+/**
+ * Makes the letters of a pattern match in any case; it must have none in classes or escapes. The modifier `(?i:…)`
+ * misses some matches in Node.js 24.
+ */
 export const anyCase = (source: string): string =>
   source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`)
 
@@ -15,7 +18,7 @@ export const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
 )}`
 
 /** The operator. A type may stand before it: `token: str = "…"`. */
-const OPERATOR = String.raw`(?:: ?[&A-Za-z][\w.[\]<>| ]{1,30} = (?=["'])|=>|:=|=(?!>)|:(?!=))`
+const OPERATOR = String.raw`(?:: ?[&A-Za-z][\w.[\]<>| ]{1,30} = (?=["'])|=>|:=|=(?!>)|:(?![=:]))`
 /** The start of a value. A setting without a value does not take the next line as its value. */
 const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![A-Z]{1,30}_[A-Z_\d]{1,60}=))(?:(?:[bru@]|Some\(|SecretStr\()(?=["']))?`
 /** A value that ends a line of a settings file. It may contain separators, as generated passwords do. */
@@ -32,13 +35,13 @@ const CALL = [
   String.raw`${NAME}[([]["'\x60]`,
   String.raw`[a-z]{2,20}(?:${WORD}|_[a-z]{2,20}){1,8}\(`,
   String.raw`(?<= )${NAME}(?:[([][A-Za-z_.&*]{0,60}(?:[)\]](?![\w!)])|, |=|\()|(?<=s)\[\d\])`,
-  String.raw`\$\((?!echo|printf)[A-Za-z][A-Za-z./-]{1,30}[ )]`,
+  String.raw`\$\((?!echo|printf)[A-Za-z][A-Za-z_./-]{1,30}[ )]`,
 ].join('|')
 
 /** Other code, as the whole value. */
 const CODE = new RegExp(
   `^(?:${[
-    String.raw`await|new|async|function|:[{a-zA-Z_:]+\(?|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
+    String.raw`await|new|async|function|\{[a-z][A-Za-z.]+|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
     // A field that is named like a secret: `tokens.refreshToken`.
     String.raw`(?:[a-z][A-Za-z_]*\??\.)+[A-Za-z_]*(?:[Tt]okens?|[Kk]ey|[Ss]ecret|[Pp]assword|KEY|TOKEN|SECRET|PASSWORD|I[Dd]|_id)(?:\.[a-z_]+)*`,
     // A variable: `refreshToken`, `api_key`. People do choose `mySuperSecret` as a password, so it is not one of these.
@@ -76,7 +79,7 @@ export const IN_ASSIGNMENTS: Secret = {
   kind: 'secret',
   hints: ['=', ':'],
   pattern: new RegExp(
-    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?<double>[^"\n]{1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
+    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?<double>[^"\n]{1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!<secret>|${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
     'gm',
   ),
   replace: (hit, { name = '', between = '', double, single, bare, setting }, before) => {

@@ -4,7 +4,7 @@ import { isHarmless, type Secret } from './secret.ts'
 /* Secrets that follow their name in another form than an assignment, or follow a name that is less telling. */
 
 /** Parts of the usual names, in lower and upper case. Their first letter may be either. */
-const HINTS = 'ass wd ecret oken ey uth alt redential _pat sig='
+const HINTS = 'ass wd _pw ecret oken ey uth alt earer redential _pat sig= configjson'
   .split(' ')
   .flatMap((part) => [part, part.toUpperCase()])
 
@@ -32,12 +32,14 @@ export const AFTER_NAMES: Secret = {
 }
 
 /** A word of a name that may be that of a secret: `STRIPE_KEY`, `DB_PASSWORD_PROD`, `smtpPass`. */
-const WORD = `(?:${anyCase('pass(?:word|wd)?|secret|token|salt|auth(?:orization)?')}|_PAT|(?:[_-]${anyCase('key')}|(?<=[a-z])Key)|(?<=[?&])(?:key|sig)(?==))(?![a-z])`
+const WORD = `(?:${anyCase('pass(?:word|wort|wd|code)?|_pw|secret|token|salt|bearer|auth(?:orization|key)?|(?:api|access) key|dockerconfigjson')}|_PAT|(?:(?:[_-]|tls\\.)${anyCase('key')}|(?<=[a-z])Key)|(?<=[?&])(?:key|sig)(?==))(?![a-z])`
 /** Keys that are public, or identify something. */
 const NOT_SECRET =
   /(?:pub|public|publishable|site|gpg|host|cache|restore|primary|foreign|unique|sort|partition|row|routing|idempotency|object|s3|recv|project|page|next|cancellation)[_-]?(?:key)?$/i
-/** What stands between a name and its value: an operator, the comma of a call, or the operator of a default. */
-const BETWEEN = String.raw`["']?(?:\]? {0,40}(?:=>|:=|[=:]|%3D) {0,3}(?:ApiKey |base64:)?["']?|(?:, ?|\(|\)? (?:\|\||\?\?|or) )["'])`
+/** Words of a message between a name and its value, and quotes or blanks that were escaped. */
+const FILLER = String.raw`(?:is|was|provided|value|ApiKey|base64|str|string\(\d+\)|&quot;|%20|%3D)`
+/** What stands between a name and its value: an operator, the comma of a call, a default, or the start of a message. */
+const BETWEEN = String.raw`(?:["']?\]?\)? {0,40}(?:=>|:=|[=:]|\|\||\?\?|or(?= ["'])|[,(](?= ?["']))|(?=[ \t%]))(?:[\s"'\\:|>!-]{0,20}${FILLER}){0,2}[\s"'\\:|>-]{0,20}`
 
 /** Names of something that belongs to a secret: `TOKEN_ID`, `KEY_FINGERPRINT`. */
 const ABOUT_SECRET = /(?:id|hash|sha\d*|fingerprint|url|path|file|name)\W*$/i

@@ -27,7 +27,7 @@ function isPublicLogin(user: string, pass: string | undefined): boolean {
 /** Homes of accounts that images and installers create. They name nobody, and `~` would be another folder. */
 const SERVICE_HOME = /^\/home\/(?:node|app|appuser|nonroot|linuxbrew|vscode|jovyan|gradle|airflow|gitlab-runner)$/
 /** Text before a path inside a container, where Docker does not expand `~`. */
-const IN_CONTAINER = /(?:\b(?:WORKDIR|VOLUME|COPY|ADD|ENV) .*|\btarget=|\bmountPath: "?|[/.][\w.-]+:)$/
+const IN_CONTAINER = /(?:\b(?:WORKDIR|VOLUME|COPY|ADD|ENV) .*|\btarget=|\bmountPath: "?|[/.~][\w.-]*:)$/
 
 /** Matches the name of a home directory; with spaces, up to `more` further words if a path follows. */
 const userName = (more: number): string =>
@@ -134,8 +134,22 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'cookie',
     hints: ['ookie:', 'OOKIE:'],
-    pattern: /\b(?<name>(?:Set-)?Cookie: {1,2})(?!<)(?=[^\r\n\s=;]{1,200}=)[^\r\n]{3,4000}/gi,
+    pattern: /(?:\b|(?<=\\n))(?<name>(?:Set-)?Cookie: {1,2})(?!<)(?=[^\r\n\s=;]{1,200}=)[^\r\n]{3,4000}/gi,
     replace: (_hit, { name = '' }) => `${name}<secret>`,
+  },
+  {
+    kind: 'cookie',
+    hints: ['ookie'],
+    // As a field of an object, which HTTP clients print with their errors.
+    pattern:
+      /(?<name>\bcookie["']?: ?(?:\[\s{0,20})?(?<quote>["']))(?=[\w.-]{1,200}=[^$])[^\n]{3,4000}?(?=\k<quote>|$)/gim,
+    replace: (_hit, { name = '' }) => `${name}<secret>`,
+  },
+  {
+    kind: 'token',
+    hints: ['.infura.io/', '.alchemy.com/'],
+    pattern: /(?<=\.(?:infura\.io|alchemy\.com)\/(?:ws\/)?v\d\/)[\w-]{18,64}/g,
+    replace: put('<token>'),
   },
   IN_ASSIGNMENTS,
   AFTER_NAMES,

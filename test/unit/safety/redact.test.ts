@@ -85,6 +85,10 @@ const pairs: readonly (readonly [string, string])[] = [
   ['https://ana:${TOKEN}@a.example', 'https://<credentials>@a.example'],
   ['UID=ana;PWD=hunter22;', 'UID=ana;PWD=<secret>;'],
   [['PRIVATEAI=A1B2C3D4E5F6G7H8', 'I9J0KLMNOPQRSTUV'].join(''), 'PRIVATEAI=<token>'],
+  ["'set-cookie': [ 'sid=abc; Path=/' ]", "'set-cookie': [ '<secret>' ]"],
+  ['GET / HTTP/1.1\\r\\nCookie: sid=abc', 'GET / HTTP/1.1\\r\\nCookie: <secret>'],
+  ['curl -b "sid=abc" a.example', 'curl -b "<secret>" a.example'],
+  [`https://mainnet.infura.io/v3/${'a1b2'.repeat(8)}`, 'https://mainnet.infura.io/v3/<token>'],
   ['TOKEN := hunter', 'TOKEN := <secret>'],
   ['const token = `hunter`', 'const token = <secret>'],
 ]
@@ -170,6 +174,9 @@ const lessTelling = [
   "define('AUTH_SALT', '…');",
   "process.env.JWT_SECRET || '…'",
   'https://a.example/map?key=…&zoom=1',
+  'Incorrect API key provided: …',
+  "Access denied with password '…'",
+  'props.put("password", "…")',
 ]
 test('removes a value after a less telling name only if it looks generated', () => {
   for (const form of lessTelling) {
@@ -246,6 +253,8 @@ const kept = [
   'GOOGLE_APPLICATION_CREDENTIALS=/etc/keys/shop.json',
   'git clone https://gitlab-ci-token:$CI_JOB_TOKEN@gitlab.com/a/b.git',
   'PWD=/srv/shop',
+  '$token = Password::createToken($user);',
+  'TOKEN=<secret>)',
   'POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set it in .env}',
   'spring.datasource.password=${DB_PASSWORD:}',
   '<password>${env.GITHUB_TOKEN}</password>',
