@@ -2,6 +2,7 @@
 import { relative } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
+import { configureGlobal } from 'fast-check'
 
 export interface Counted {
   readonly passed: number
@@ -9,6 +10,9 @@ export interface Counted {
   readonly failed: readonly string[]
   readonly skipped: readonly string[]
 }
+
+// Property tests try the same cases in every run, so that a failure belongs to a change.
+configureGlobal({ seed: Number(process.env['SEED'] ?? 1) })
 
 const files = process.argv.slice(2)
 const failed: string[] = []
