@@ -18,7 +18,7 @@ export const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
 )}`
 
 /** The operator. A type may stand before it: `token: str = "…"`. */
-const OPERATOR = String.raw`(?:: ?[&A-Za-z][\w.[\]<>| ]{1,30} = (?=["'])|=>|:=|=(?!>)|:(?![=:]))`
+const OPERATOR = String.raw`(?:: ?[&A-Za-z][A-Za-z.[\]<>]{1,30}(?: \| [A-Za-z]{3,9})? = (?=["'])|=>|:=|=(?!>)|:(?![=:]))`
 /** The start of a value. A setting without a value does not take the next line as its value. */
 const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![A-Z]{1,30}_[A-Z_\d]{1,60}=))(?:(?:[bru@]|Some\(|SecretStr\()(?=["']))?`
 /** A value that ends a line of a settings file. It may contain separators, as generated passwords do. */

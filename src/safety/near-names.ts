@@ -3,11 +3,6 @@ import { isHarmless, type Secret } from './secret.ts'
 
 /* Secrets that follow their name in another form than an assignment, or follow a name that is less telling. */
 
-/** Parts of the usual names, in lower and upper case. Their first letter may be either. */
-const HINTS = 'ass wd _pw ecret oken ey uth alt earer redential _pat sig= configjson'
-  .split(' ')
-  .flatMap((part) => [part, part.toUpperCase()])
-
 const QUOTE = String.raw`\\{0,3}["']`
 /** Patterns for the text before a secret. */
 const BEFORE = [
@@ -25,7 +20,7 @@ const BEFORE = [
 
 export const AFTER_NAMES: Secret = {
   kind: 'secret',
-  hints: HINTS,
+  hints: ['</', 'value:', 'value=', 'value":', 'ENV ', 'setx ', 'set -', '\\":', '] =', ']=', 'Password '],
   pattern: new RegExp(String.raw`(?<before>${BEFORE.join('|')})(?<value>[^\s"'<\\]{1,4000})`, 'g'),
   replace: (hit, { before = '', value = '' }) =>
     isHarmless(value) || /^[${]/.test(value) ? hit : `${before}<secret>`,
@@ -33,6 +28,10 @@ export const AFTER_NAMES: Secret = {
 
 /** A word of a name that may be that of a secret: `STRIPE_KEY`, `DB_PASSWORD_PROD`, `smtpPass`. */
 const WORD = `(?:${anyCase('pass(?:word|wort|wd|code)?|_pw|secret|token|salt|bearer|auth(?:orization|key)?|(?:api|access) key|dockerconfigjson')}|_PAT|(?:(?:[_-]|tls\\.)${anyCase('key')}|(?<=[a-z])Key)|(?<=[?&])(?:key|sig)(?==))(?![a-z])`
+/** Parts of these words, in lower and upper case. The first letter of a word may be either. */
+const HINTS = 'ass _pw ecret oken ey uth alt earer _pat sig= configjson'
+  .split(' ')
+  .flatMap((part) => [part, part.toUpperCase()])
 /** Keys that are public, or identify something. */
 const NOT_SECRET =
   /(?:pub|public|publishable|site|gpg|host|cache|restore|primary|foreign|unique|sort|partition|row|routing|idempotency|object|s3|recv|project|page|next|cancellation)[_-]?(?:key)?$/i

@@ -89,6 +89,7 @@ const pairs: readonly (readonly [string, string])[] = [
   ['GET / HTTP/1.1\\r\\nCookie: sid=abc', 'GET / HTTP/1.1\\r\\nCookie: <secret>'],
   ['curl -b "sid=abc" a.example', 'curl -b "<secret>" a.example'],
   [`https://mainnet.infura.io/v3/${'a1b2'.repeat(8)}`, 'https://mainnet.infura.io/v3/<token>'],
+  ['password: hunter22 user = "ana"', 'password: <secret> user = "ana"'],
   ['TOKEN := hunter', 'TOKEN := <secret>'],
   ['const token = `hunter`', 'const token = <secret>'],
 ]
