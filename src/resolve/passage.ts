@@ -26,6 +26,7 @@ export function passageOf(text: string, { detail }: Problem): string | undefined
   const sentences = Array.from(text.matchAll(SENTENCE), ({ 0: sentence, index }) => ({
     start: index,
     end: index + sentence.length,
+    isHeading: /^#{2,6} /.test(sentence),
     words: askedIn(sentence),
   }))
   // A word that the whole page repeats says little about a place in it.
@@ -39,7 +40,9 @@ export function passageOf(text: string, { detail }: Problem): string | undefined
   let best = { score: 0, start: 0, end: 0 }
   for (const [at, { start, words }] of sentences.entries()) {
     if (words.length === 0) continue
-    const passage = sentences.slice(at, at + SENTENCES_MAX).filter(({ end }) => end - start <= PASSAGE_CHARS)
+    const near = sentences.slice(at, at + SENTENCES_MAX).filter(({ end }) => end - start <= PASSAGE_CHARS)
+    const nextSection = near.findIndex(({ isHeading }, n) => isHeading && near[n - 1]?.isHeading === false)
+    const passage = nextSection < 0 ? near : near.slice(0, nextSection)
     // The first sentence counts twice, because a possible match may have room for no more.
     const score = weightOf(words) + weightOf(new Set(passage.flatMap((one) => one.words)))
     if (score > best.score) best = { score, start, end: passage.at(-1)?.end ?? start }

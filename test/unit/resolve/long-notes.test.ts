@@ -53,10 +53,10 @@ test('a long note with the words of a short question comes after a fix with them
 
 test('the passage of a long note begins where the rare words of the question are', () => {
   const others = 'The shop has many pages. Each page of the shop is tested.\n'.repeat(20)
-  const text = `# Shop\n${others}Nothing else matters. Dashboards are in Grafana.\nAsk for a login.\n${others}`
+  const text = `# Shop\n${others}Nothing else matters. Dashboards are in Grafana.\nAsk for a login.\n## Tests\n${others}`
   const passage = passageOf(text, understand({ text: 'where is the grafana dashboard of the shop' }))
-  assert.match(passage ?? '', /^Dashboards are in Grafana\.\nAsk for a login\./)
-  assert.ok((passage ?? '').length <= 300)
+  assert.equal(passage, 'Dashboards are in Grafana.\nAsk for a login.')
+  assert.ok(Number(passageOf(others, understand({ text: 'shop' }))?.length) <= 300)
   assert.equal(passageOf(text, understand({ text: 'kafka consumer lag' })), undefined)
   assert.equal(passageOf('Dashboards are in Grafana.', understand({ text: 'grafana' })), undefined)
 })
