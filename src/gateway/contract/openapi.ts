@@ -209,9 +209,10 @@ function operation(route: string, contract: (typeof contracts)[string], schemas:
 }
 
 function contentOf(id: string, { answer, content }: Contract, schemas: Schemas): Json {
-  if (answer === undefined) return content ? { [content.type]: {} } : {}
+  const other = content ? { [content.type]: {} } : {}
+  if (answer === undefined) return other
   const schema = answer instanceof z.ZodType ? answer : replyShape(answer)
-  return { 'application/json': { schema: schemas.add(`${id}Answer`, schema) } }
+  return { 'application/json': { schema: schemas.add(`${id}Answer`, schema) }, ...other }
 }
 
 const response = (status: number, { content: other, gives = [] }: Contract, content: Json): Json => ({

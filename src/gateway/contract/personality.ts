@@ -47,7 +47,12 @@ export const personalityContracts = {
       prompt: z.string(),
       chosen_by: z.enum(['name', 'client', 'project', 'swarm', 'node', 'default']),
     },
-    { takes: ['If-None-Match'], gives: ['ETag'], errors: ['SWARM_NOT_FOUND'] },
+    {
+      content: { type: 'text/plain', what: 'The personality; with `format=prompt` only its prompt, as text.' },
+      takes: ['If-None-Match'],
+      gives: ['ETag'],
+      errors: ['SWARM_NOT_FOUND'],
+    },
   ),
   'GET /v1/personalities': returns('List all personalities.', {
     personalities: list({ ...head, description: z.string(), language: z.string(), languages: z.array(z.string()) }),
