@@ -1,4 +1,5 @@
 import { distinctTerms, stem } from '../common/index.ts'
+import { safeMarkdown } from '../safety/shown/index.ts'
 import type { Problem } from './understand.ts'
 
 /** Length of a passage: a short paragraph. */
@@ -12,8 +13,10 @@ const RUN = String.raw`\S.{0,${PASSAGE_CHARS - 1}}`
 const SENTENCE = new RegExp(`${RUN}?(?:(?<=[a-z][.?!])(?= [A-Z])|$)|${RUN}`, 'gm')
 
 /** Returns the part of a long text with most words of the question. Undefined for a short text, or one without them. */
-export function passageOf(text: string, { detail }: Problem): string | undefined {
-  if (text.length <= SHORT_CHARS) return undefined
+export function passageOf(markdown: string, { detail }: Problem): string | undefined {
+  if (markdown.length <= SHORT_CHARS) return undefined
+  // Hidden comments are removed first, because a passage that begins inside one would show its text.
+  const text = safeMarkdown(markdown)
   const asked = new Set(detail.message.map(stem))
   // Finding the stems is most of the work, so it is done only for words that begin like one of the question.
   const starts = new Set([...asked].map((word) => word.slice(0, 2)))

@@ -60,3 +60,8 @@ test('the passage of a long note begins where the rare words of the question are
   assert.equal(passageOf(text, understand({ text: 'kafka consumer lag' })), undefined)
   assert.equal(passageOf('Dashboards are in Grafana.', understand({ text: 'grafana' })), undefined)
 })
+
+test('a passage does not show the text of a hidden comment', () => {
+  const text = `${FILLER.join(' ')}\n\n<!--\nThe Grafana dashboard draft.\n-->\n\nRestart Grafana daily.`
+  assert.equal(passageOf(text, understand({ text: 'grafana dashboard' })), 'Restart Grafana daily.')
+})
