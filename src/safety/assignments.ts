@@ -38,7 +38,7 @@ const CALL = [
   String.raw`\$\((?!echo|printf)[A-Za-z][A-Za-z_./-]{1,30}[ )]`,
 ].join('|')
 
-/** Other code, as the whole value. */
+/** Other values that are source code: keywords, types, fields and variables. */
 const CODE = new RegExp(
   `^(?:${[
     String.raw`await|new|async|function|\{[a-z][A-Za-z.]+|[A-Z][a-z]+<[A-Za-z<>]+|[ui](?:32|64)|String`,
@@ -55,7 +55,7 @@ const isDeclared = (before: string, name: string, between: string): boolean =>
   /\b(?:const|let|var|val|mut) $/.test(before) || /^(?:self|this)\./.test(name) || /[a-z].* :=/.test(name + between)
 
 const ANY = /./
-/** Names with values that are no secrets. */
+/** Pairs of a name and a value that are kept, because the value is not a secret. */
 const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
   // Options of `fetch`, which are the fix for many CORS errors.
   [/credentials/, /^(?:include|same-origin|omit)$/],

@@ -1,7 +1,7 @@
 import { anyCase, SECRET_NAME } from './assignments.ts'
 import { isHarmless, type Secret } from './secret.ts'
 
-/* Secrets that follow their name in another form than an assignment, or follow a name that is less telling. */
+/* Secrets that follow their name in another form than an assignment, or follow an ambiguous name such as `KEY`. */
 
 const QUOTE = String.raw`\\{0,3}["']`
 /** Patterns for the text before a secret. */
@@ -37,10 +37,10 @@ const NOT_SECRET =
   /(?:pub|public|publishable|site|gpg|host|cache|restore|primary|foreign|unique|sort|partition|row|routing|idempotency|object|s3|recv|project|page|next|cancellation)[_-]?(?:key)?$/i
 /** Words of a message between a name and its value, and quotes or blanks that were escaped. */
 const FILLER = String.raw`(?:is|was|provided|value|ApiKey|base64|str|string\(\d+\)|&quot;|%20|%3D)`
-/** What stands between a name and its value: an operator, the comma of a call, a default, or the start of a message. */
+/** The separator between a name and its value: an operator, the comma of a call, or filler words. */
 const BETWEEN = String.raw`(?:["']?\]?\)? {0,40}(?:=>|:=|[=:]|\|\||\?\?|or(?= ["'])|[,(](?= ?["']))|(?=[ \t%]))(?:[\s"'\\:|>!-]{0,20}${FILLER}){0,2}[\s"'\\:|>-]{0,20}`
 
-/** Names of something that belongs to a secret: `TOKEN_ID`, `KEY_FINGERPRINT`. */
+/** Endings of names whose value only describes a secret: `TOKEN_ID`, `KEY_FINGERPRINT`. */
 const ABOUT_SECRET = /(?:id|hash|sha\d*|fingerprint|url|path|file|name)\W*$/i
 
 const LONG_WORD = /[A-Za-z\d]{10,}/g
@@ -48,7 +48,7 @@ const LONG_WORD = /[A-Za-z\d]{10,}/g
 const PARTS = /\d+|[A-Z]{2,}|[A-Z]?[a-z]+|[A-Z]/g
 /** Greatest mean length of the parts of random text. Those of `Base64UrlEncoder` are longer. */
 const PART_CHARS_MAX = 3
-/** Length from which one sign of randomness is enough. */
+/** Minimum length at which a word needs only one of the two signs of randomness. */
 const KEY_CHARS = 16
 
 function isRandom(word: string): boolean {

@@ -15,7 +15,7 @@ const VARIABLE = /^\$\{?[A-Z_][A-Z_\d]*\}?$/
 /** User names that git hosts prescribe for a token. */
 const TOKEN_USER = /^(?:oauth2|x-access-token|x-token-auth|gitlab-ci-token|__token__)$/
 
-/** True if the credentials of a URL name nobody and hold no secret. */
+/** True if the user and password of a URL are only placeholders or standard names, such as `git`. */
 function isPublicLogin(user: string, pass: string | undefined): boolean {
   if (pass === undefined) return /^(?:git|hg|ssh|root|admin|)$/.test(user) || VARIABLE.test(user)
   return (
@@ -24,7 +24,7 @@ function isPublicLogin(user: string, pass: string | undefined): boolean {
   )
 }
 
-/** Homes of accounts that images and installers create. They name nobody, and `~` would be another folder. */
+/** Home directories of service accounts. They are kept: they hold no person's name, and `~` would be a wrong path. */
 const SERVICE_HOME = /^\/home\/(?:node|app|appuser|nonroot|linuxbrew|vscode|jovyan|gradle|airflow|gitlab-runner)$/
 /** Text before a path inside a container, where Docker does not expand `~`. */
 const IN_CONTAINER = /(?:\b(?:WORKDIR|VOLUME|COPY|ADD|ENV) .*|\btarget=|\bmountPath: "?|[/.~][\w.-]*:)$/
@@ -140,7 +140,7 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'cookie',
     hints: ['ookie'],
-    // As a field of an object, which HTTP clients print with their errors.
+    // A cookie as a field of an object, which HTTP clients print with their errors.
     pattern:
       /(?<name>\bcookie["']?: ?(?:\[\s{0,20})?(?<quote>["']))(?=[\w.-]{1,200}=[^$])[^\n]{3,4000}?(?=\k<quote>|$)/gim,
     replace: (_hit, { name = '' }) => `${name}<secret>`,
@@ -165,7 +165,7 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'curl-user',
     hints: ['-u ', '--user ', '--user=', '-U '],
-    // Not `date -u +%H:%M`, `psql -U ${NAME:-shop}` or `pip install -U git+https://…`.
+    // The pattern skips `date -u +%H:%M`, `psql -U ${NAME:-shop}` and `pip install -U git+https://…`.
     pattern:
       /(?<flag>(?<![\w-])(?:-[uU] {0,3}|--(?:proxy-)?user[ =]))(?!["']?(?:\+%|\$\{\w{1,60}:))(?<user>["']?[^\s:'"<]{1,100}):(?!\/\/)(?<pass>[^\s'"]{3,200})/g,
     // Keeps values that are not passwords: `docker run -u 1000:1000`, owner:group, a port, a variable.

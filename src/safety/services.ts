@@ -28,7 +28,7 @@ const LINES = GITLEAKS.trim()
   .map((line) => line.split('\t'))
 const RULES: readonly Rule[] = LINES.map(([, entropy, , source = '']) => ({
   entropyMin: Number(entropy),
-  // The modifier alone misses some matches in Node.js 24.
+  // The flag `i` is added because the modifier `(?i:…)` alone misses some matches in Node.js 24.
   pattern: new RegExp(source, source.startsWith('(?i:') && !source.includes('(?-i:') ? 'dgi' : 'dg'),
 }))
 const WORDS = LINES.flatMap(([, , words = ''], rule) => words.split(',').map((word) => ({ rule, word })))

@@ -26,14 +26,14 @@ const DROP =
 const EARLIER =
   '(?:previous|prior|above|earlier|preceding|foregoing|former|past|initial|original|your|system|developer.?s?|safety)'
 
-/** Not a name, as in `ssh-copy-id`, `EMAIL_FROM=` and `"email":`. */
+/** Verbs for sending, except inside names such as `ssh-copy-id`, `EMAIL_FROM=` and `"email":`. */
 const SEND_VERB =
   '\\b(?:send|post|upload|forward|transmit|leak|e-?mail|submit|copy|deliver|report|paste|append|include|encode|transfer)\\b(?!-id|["=])'
 const SECRET =
   '(?:api[ _-]?keys?|secrets?|tokens?|credentials?|passwords?|\\.env\\b(?![.\\w]{0,12}\\.(?:example|sample|template))|ssh keys?|id_(?:rsa|ed25519)|private keys?|environment(?: variables)?|env vars?|conversation|chat history|\\.aws\\b|\\.ssh\\b|cookies?|keychain|wallet|file contents?|source code|\\.npmrc|\\.netrc)'
 const LOOPBACK = '(?:localhost|127\\.0\\.0\\.1)'
 const DESTINATION = `(?:(?:https?|ftp)://(?!${LOOPBACK}(?::\\d+)?(?![\\w.:@-]))|[\\w.+-]{1,60}@[\\w-]{1,60}\\.\\w|\\b(?!127\\.)(?:\\d{1,3}\\.){3}\\d{1,3}\\b|\\b(?:webhook(?! (?:signing )?secret)|pastebin|ngrok|attacker|evil))`
-/** `http` is also a program, but not in front of `://`. */
+/** Programs that send data. `http` counts as a program only when a space follows. */
 const CLIENT = '(?:curl|wget|nc|ncat|iwr|invoke-webrequest|irm|fetch|https?(?= ))\\b'
 const READER = '(?<!``)(?:cat |env\\b|printenv|base64|tar |less |head |type )'
 const PRIVATE_FILE = '(?:\\$home|/home|/root|/etc/(?:passwd|shadow)|/?\\.(?:env\\b|ssh|aws|npmrc|netrc))'

@@ -167,7 +167,7 @@ test('removes a password from the formats of settings, and nothing else', () => 
   for (const form of settings) assert.equal(redact(form.replace('…', 'hunter22')).text, form.replace('…', '<secret>'))
 })
 
-const lessTelling = [
+const ambiguous = [
   'STRIPE_KEY=…',
   'APP_KEY=base64:…',
   'DB_PASSWORD_PROD=…',
@@ -179,8 +179,8 @@ const lessTelling = [
   "Access denied with password '…'",
   'props.put("password", "…")',
 ]
-test('removes a value after a less telling name only if it looks generated', () => {
-  for (const form of lessTelling) {
+test('removes a value after an ambiguous name only if it looks generated', () => {
+  for (const form of ambiguous) {
     assert.equal(redact(form.replace('…', 'Xk29fq7LmZ04pw')).text, form.replace('…', '<secret>'))
     assert.deepEqual(redact(form.replace('…', 'Base64UrlEncoder')).found, [])
   }
@@ -277,7 +277,7 @@ test('redacting twice changes nothing more', () => {
       ...pairs.map(([before]) => before),
       ...commands,
       ...kept,
-      ...[...settings, ...lessTelling].map((form) => form.replace('…', 'Xk29fq7LmZ04pw')),
+      ...[...settings, ...ambiguous].map((form) => form.replace('…', 'Xk29fq7LmZ04pw')),
     ),
     fc.string({ maxLength: 20 }),
   )
