@@ -8,7 +8,7 @@ export { type Facet, facet, facetName, facetValue, timeFacets } from './search/f
 export { type Level, levelOf } from './fingerprint.ts'
 export { isDistinctive, isGeneric } from './match/look-alike.ts'
 export { askedText, itemText } from './match/meaning-text.ts'
-export { DOCUMENT_VERSION } from './search/meta.ts'
+export { DOCUMENT_VERSION, unpackMeta } from './search/meta.ts'
 export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
 export type { Param, Role } from './occurrence.ts'
 export { packagesNamed } from './match/named-packages.ts'
@@ -25,7 +25,8 @@ export {
   scoreEach,
 } from './match/rank.ts'
 export { isPassed } from './text/document-like.ts'
-export { related } from './parse/all.ts'
+export { languageOfTool, related } from './parse/all.ts'
+export { languageOf, languagesDiffer } from './parse/languages.ts'
 export { passageOf } from './passage.ts'
 export { asPrinted, plainWords } from './plain.ts'
 export type { ErrorReport } from './report.ts'

@@ -7,6 +7,7 @@ import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
 import { LineReaders } from './parse/all.ts'
 import { isHeading, lastLinesOf, whole } from './parse/generic.ts'
+import { languageOf } from './parse/languages.ts'
 import { placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -16,7 +17,7 @@ import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
 const TRIGGER =
-  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.go:|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|whitespace|at EOF|read-only|CategoryInfo|are ignored|no tracking|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
+  /err|^(?:e|go): |warning|exce|fail|fatal|panic|trace|abort|cann|can't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|TS\d|ts\(|File "|line |: \(|\.(?:go|lua):|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem \d|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|___|===|no module|no match|has no|bad |GET |because|certificate|lookup|toomany|reformat|whitespace|at EOF|read-only|CategoryInfo|are ignored|no tracking|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! /i
 
 export interface Parsed {
   readonly cleaned: CleanedText
@@ -69,13 +70,16 @@ export function parse(text: string, exitCode?: number): Parsed {
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps, noise }, counts)
   return {
     cleaned,
-    occurrences: chosen.map(({ draft, role }) => ({
-      ...occurrenceOf(draft, role),
-      ...(draft.file === undefined && draft.by === 'tool' ? placeOf(cleaned.lines, draft) : {}),
-    })),
+    occurrences: chosen.map(({ draft, role }) => occurrenceOf(located(draft, cleaned.lines), role)),
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }
+}
+
+/** Adds the file and line that the text names near an error, and the language of that file. */
+function located(draft: Draft, lines: readonly string[]): Draft {
+  const found = draft.file === undefined ? { ...draft, ...placeOf(lines, draft) } : draft
+  return { ...found, language: found.language ?? languageOf(found.file) }
 }
 
 /** Removes the quiet marks from the lines, so that they are read too. Changes the text in place, as readers do. */

@@ -5,6 +5,7 @@ import { compilers } from '../tools/compilers.ts'
 import { containers } from '../tools/containers.ts'
 import { databases } from '../tools/databases.ts'
 import { git } from '../tools/git.ts'
+import { interpreters } from '../tools/interpreters.ts'
 import { jvm } from '../tools/java.ts'
 import { javascript } from '../tools/javascript.ts'
 import { native } from '../tools/native.ts'
@@ -27,6 +28,7 @@ export const TOOLS: readonly Tool[] = [
   ...python,
   ...compiled,
   ...scripts,
+  ...interpreters,
   ...databases,
   ...git,
   ...containers,
@@ -60,6 +62,8 @@ export function related(a: string, b: string): boolean {
     x === y || (one !== undefined && (one === other || (one.family !== undefined && one.family === other?.family)))
   )
 }
+
+export const languageOfTool = (name: string): string | undefined => BY_NAME.get(name)?.language
 
 /** Cache for `wordingOf`. */
 const WORDINGS = new Map<string, readonly Wording[]>()

@@ -1,7 +1,7 @@
 import type { Draft } from '../occurrence.ts'
 import type { Step } from '../steps.ts'
 import { STEP } from './exception.ts'
-import { type Reader, shortType, typeAndCode } from './tool.ts'
+import { endOf, type Reader, shortType, typeAndCode } from './tool.ts'
 
 /** An error quoted in backticks within a sentence. */
 const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
@@ -34,7 +34,7 @@ const MARKED =
 /** A label with up to three words before it: `Template render error: message`. */
 const NAMED_LABEL = /^\s*(?:[A-Za-z][\w.-]{1,24} ){1,3}[Ee]rror: (\S.*)$/
 const WARNING =
-  /^\s*(?:mise )?(?:[\w./@-]{1,80}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
+  /^\s*(?:mise )?(?:[\w./@-]{1,80}: |[^\s:]{1,300}:\d{1,7}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?[:.] (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
 /** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
@@ -68,6 +68,9 @@ const ADVICE =
 /** Source excerpts, stack frames, and the file names that a bundler prints above its errors. */
 const FRAME =
   /^\s*(?:\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
+/** A source excerpt in the style of rustc, with its location, bars and line numbers. */
+const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s*\d{1,6} [│|](?: |$)/
+const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
 const LONG_LINE_CHARS = 2000
 
 export const KEYWORD_WEIGHT = 50
@@ -85,7 +88,7 @@ export const generic: Reader = {
       message: stripBoilerplate(message),
       weight,
       start: at,
-      end: at + 1,
+      end: excerptEnd(lines, at + 1),
       ...more,
     })
     if (FIELD.test(line)) {
@@ -146,12 +149,12 @@ export const generic: Reader = {
   },
 }
 
-/** Decoration before a message: browser console locations, progress bars, symbols and labels. */
+/** Decoration before a message: source locations, progress bars, symbols and labels. */
 const DECORATION =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
-  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?!\/\/)) *(?=\S)/i
+  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
 /** Text after a message: an opening brace, or the type or SQLSTATE in parentheses. */
 const TRAILER = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
 /** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */

@@ -2,16 +2,35 @@ import type { Draft } from '../occurrence.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
-  /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|libsanitizer|sysdeps|csu\//
+  /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|^ext:|^\.\/\w+\.jl$|\/std\/[\w/]+\.zig$|\/lib\/(?:system|pure)\/[\w/]+\.nim$|libsanitizer|libgfortran|^_ssl\.c$|kernel_require\.rb$|sysdeps|csu\//
+/** Julia names the module of its runtime before the file. */
+const JULIA_RUNTIME = /^\s+@ (?:Base|Core)\b/
 /** Files of installed packages. */
-const INSTALLED = /node_modules|site-packages|dist-packages|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)/
-/** `File "a.py", line 3`, `a.js:3:1`, `(Cart.java:12)`, `in /srv/Cart.cs:line 14`, `at a.pl line 2`. */
-const PLACE =
-  /\bFile "(?<file>[^"\n]{1,300})", line (?<line>\d{1,7})|(?:^|[\s("'])(?:file:\/\/)?(?<file>(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.[A-Za-z]\w{0,7}|\[worker eval\]):(?:line )?(?<line>\d{1,7})(?=[:)\s]|$)| (?:on|at) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})/
+const INSTALLED =
+  /node_modules|site-packages|dist-packages|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$/
+const FILE = String.raw`(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.[A-Za-z]\w{0,7}`
+const PLACE = new RegExp(
+  [
+    // `File "a.py", line 3`
+    String.raw`\bFile "(?<file>[^"\n]{1,300})", line (?<line>\d{1,7})`,
+    // `a.js:3:1`, `(Cart.java:12)`, `in /srv/Cart.cs:line 14`
+    String.raw`(?:^|[\s("'])(?:file://)?(?<file>${FILE}|\[worker eval\]):(?:line )?(?<line>\d{1,7})(?=[:)\s]|$)`,
+    // `at a.pl line 2`, `In a.sh line 3:`
+    String.raw`(?: on| at|^In) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})`,
+    // `a.nim(3, 5)`
+    String.raw`^(?<file>${FILE})\((?<line>\d{1,7})[,)]`,
+    // `a.scss 3:5  root stylesheet`
+    String.raw`^\s*(?<file>${FILE}) (?<line>\d{1,7}):\d{1,7} {2}`,
+    // `At line 3 of file a.f90`
+    String.raw`\bline (?<line>\d{1,7}) of (?:file )?(?<file>${FILE})`,
+  ].join('|'),
+)
+/** Endings of host names: `db.internal:5432` looks like a file and a line. */
+const HOST = /^[^/\\]*\.(?:com|org|net|io|dev|app|cloud|internal|local|localhost|svc|lan|test|example)$/
 const LINES_MAX = 200
 /** Number of lines around an error that are searched for its file. */
 const LINES_ABOVE = 8
-const LINES_BELOW = 3
+const LINES_BELOW = 5
 
 interface Place {
   readonly file: string
@@ -20,8 +39,9 @@ interface Place {
 /** Returns the source locations in these lines, except those in the runtime. */
 const placesIn = (lines: readonly string[]): readonly Place[] =>
   lines.flatMap((line) => {
+    if (JULIA_RUNTIME.test(line)) return []
     const { file, line: row } = PLACE.exec(line.slice(0, 600))?.groups ?? {}
-    return file === undefined || RUNTIME.test(file) ? [] : [{ file, line: Number(row) }]
+    return file === undefined || RUNTIME.test(file) || HOST.test(file) ? [] : [{ file, line: Number(row) }]
   })
 const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 

@@ -40,7 +40,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       type: shortType(type),
       code: /^An error occurred \(([\w.]{1,80})\) when calling/.exec(firstLine)?.[1],
       message: isGroup ? firstLine : message,
-      weight: 95,
+      weight: isLostWorker(lines, at, next) ? 93 : 95,
       start: at,
       end: isGroup ? next + 1 : messageEnd,
       cause: isGroup && inner >= 0 && depth < LINKS_MAX ? traceback(lines, messageEnd + inner, depth + 1) : undefined,
@@ -51,6 +51,10 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
   }
   return undefined
 }
+
+/** Returns whether a traceback ends in the pipe to another process, whose own error is the cause. */
+const isLostWorker = (lines: readonly string[], start: number, end: number): boolean =>
+  /multiprocessing[/\\]connection\.py/.test(lines.slice(start, end).findLast((line) => /^\s*File "/.test(line)) ?? '')
 
 /** Appends an exception to the end of a chain of causes. */
 const withRootCause = (last: Draft, first: Draft): Draft => ({

@@ -12,7 +12,7 @@ const CODE =
 /** A line that starts with at least six words. */
 const SENTENCE = /^[\s>#*.)(\d-]{0,12}(?:[A-Za-z][A-Za-z'’-]*[,.:;!?)]?[`"*_]{0,3}\s{1,3}[`"*_(]{0,3}){6,}/
 /** A stack frame. A text that contains one is not a document. */
-const FRAME = /^\s+(?:at|#) .{1,300}:\d{1,7}(?::\d{1,7}\)?|\)|:in .{1,200})?$/
+const FRAME = /^(?:\s*at|\s+#) .{1,300}:\d{1,7}(?::\d{1,7}\)?|\)|:in .{1,200})?$/
 const HEADING = /^\s*(?:#{1,6} \S|[-=~*]{4,}\s*$|[-*] \S|\d{1,2}\. \S|\|.*\|\s*$|`{3})/
 
 /**

@@ -65,7 +65,8 @@ export const SHAPES: readonly Shape[] = [
   shape('pm2', String.raw`^(?<source>\d{1,3}\|[\w.-]{1,60})\s*\| ?`),
   // Timed lines (`#8 1.234 `) are mixed with step headings, which have no time: `#8 [4/5] RUN npm ci`.
   unique('buildkit', String.raw`#(?<source>\d{1,4}) \d{1,6}\.\d{1,3} ?`),
-  shape('buildkit', String.raw`^#\d{1,4} (?:\d+\.\d{1,3} ?|\[[^\]\d]{0,40}\d{1,4}\/\d{1,4}\] )?`),
+  // Dart numbers its stack frames in the same way, but pads the numbers.
+  shape('buildkit', String.raw`^#\d{1,4} (?! {3})(?:\d+\.\d{1,3} ?|\[[^\]\d]{0,40}\d{1,4}\/\d{1,4}\] )?`),
   unique('buildkit', String.raw`(?:\d\.\d{3}|\d\d\.\d\d|\d{3,4}\.\d|\d\d\.\d{3})(?: (?= *[^\s\d]*[A-Za-z×│╰])|$)`, {
     unique: 'line',
   }),

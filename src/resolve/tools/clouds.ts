@@ -1,14 +1,23 @@
-import { continued, type ContextReader, type Tool } from '../parse/tool.ts'
+import { continued, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+
+/** Results of an Ansible task that give no reason. */
+const NO_REASON = /^(?:non-zero return code|MODULE FAILURE|All items completed)|Unknown error\.$/
+/** Text before the reason, which differs between versions of Ansible. */
+const STAGES =
+  /^(?:(?:Task|Module|Action) failed: |Finalization of task args for '\S{1,200}' failed: |Error while resolving value for '\S{1,200}': |Unexpected \w{1,80} error: |The task includes an option with an undefined variable\.+ (?:The error was: )?)+/g
 
 /** Reads the message from the JSON result of an Ansible task. */
 const readTaskResult: ContextReader = (draft, lines, at) => {
   const text = lines.slice(at, at + 40).join('\n')
-  const candidates = ['msg', 'stderr', 'module_stderr', 'reason'].flatMap((field) => {
+  const candidates = ['msg', 'stderr', 'module_stderr', 'reason', 'message'].flatMap((field) => {
     const value = new RegExp(`"${field}": "((?:[^"\\\\\\n]|\\\\.){1,2000})`).exec(text)?.[1]?.replaceAll('\\"', '"')
     return value?.split(/\\[nrt]/).find((line) => line.trim() !== '') ?? []
   })
-  const message = candidates.find((one) => !/^(?:non-zero return code|MODULE FAILURE|All items completed)/.test(one))
-  return { ...draft, message: message ?? candidates[0] ?? draft.message }
+  const message = candidates.find((one) => !NO_REASON.test(one)) ?? candidates[0] ?? draft.message
+  // Since version 2.19, the system's reason is only in a line above, which repeats the message.
+  const above = findBelow(lines, Math.max(0, at - 12), /^\[ERROR\]: Task failed: Module failed: (.*)/, 12)?.[1]
+  const full = above?.startsWith(message.replace(/\.$/, ': ')) ? above : message
+  return { ...draft, message: full.replaceAll(STAGES, '') }
 }
 
 /** Cloud provider CLIs and Ansible. */
@@ -39,6 +48,7 @@ export const clouds: readonly Tool[] = [
   },
   {
     names: 'ansible ansible-playbook ansible-galaxy',
+    aside: STAGES,
     errors: [
       [
         /^(?:fatal|failed): \[[^\]\n]{1,200}\](?: \([^\n]{1,300}?\))?: (?:(?<type>FAILED|UNREACHABLE)! )?=> (?<message>.*)$/,

@@ -1,43 +1,58 @@
+import { SPAN_LINES_MAX } from '../limits.ts'
+import { languageOf } from '../parse/languages.ts'
 import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
-/** Compiler and language by file extension. */
-const COMPILERS: Readonly<Record<string, readonly [tool: string, language: string]>> = {
-  java: ['javac', 'java'],
-  kt: ['kotlinc', 'kotlin'],
-  kts: ['kotlinc', 'kotlin'],
-  scala: ['scalac', 'scala'],
-  swift: ['swiftc', 'swift'],
-  proto: ['protoc', 'protobuf'],
-  cu: ['nvcc', 'cuda'],
-  dart: ['dart', 'dart'],
-  m: ['clang', 'objective-c'],
+/** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
+const COMPILERS: Readonly<Record<string, string>> = {
+  c: 'gcc',
+  'c++': 'g++',
+  cuda: 'nvcc',
+  dart: 'dart',
+  fortran: 'gfortran',
+  haskell: 'ghc',
+  java: 'javac',
+  kotlin: 'kotlinc',
+  'objective-c': 'clang',
+  protobuf: 'protoc',
+  scala: 'scalac',
+  swift: 'swiftc',
+  zig: 'zig',
 }
-const CPP = /\.(?:cc|cpp|cxx|c\+\+|hh|hpp|hxx|ipp|tpp)$|\/c\+\+\//
-const OTHER_LANGUAGES = /\.(?:pyi?|[cm]?[jt]sx?|vue|svelte|rs|go|rb|php|pl|exs?|erl)$/
+const CLANG: Readonly<Record<string, string>> = { gcc: 'clang', 'g++': 'clang++' }
 const PLACE = String.raw`^\s*(?:e: |\[(?:error|ERROR)\] |(?::[\w-]{1,60}){1,6}(?=\/))?(?<file>(?:\/?[A-Za-z]:)?[^\s:(][^:\n(]{0,300}):(?<line>\d{1,7})(?::\d{1,6})?: `
 const MESSAGE = String.raw`(?<message>(?!runtime error).*?)(?: \[(?<code>-W[\w=+,-]{1,120})\])?$`
 
 /** Identifies the compiler, and extends a diagnostic over the source excerpt and carets below it. */
 const readDiagnostic: ContextReader = (draft, lines, at) => {
   const { code, file = '', message } = draft
-  if (OTHER_LANGUAGES.test(file)) return undefined
-  const extension = /\.(\w{1,6})$/.exec(file)?.[1]?.toLowerCase() ?? ''
+  // Headers of C++ and gcc's `<command-line>` have no extension.
+  const language = file.includes('/c++/') ? 'c++' : /\.\w+$/.test(file) ? languageOf(file) : 'c'
+  const compiler = language === undefined ? '' : COMPILERS[language]
+  if (compiler === undefined) return undefined
   const isClang =
     findBelow(lines, at + 1, /^\d{1,6} (?:errors?|warnings?)(?: and \d{1,6} \w+)? generated\b/, 80) !== undefined
-  const [tool, language] =
-    COMPILERS[extension] ?? (CPP.test(file) ? [isClang ? 'clang++' : 'g++', 'c++'] : [isClang ? 'clang' : 'gcc', 'c'])
   const end = endOf(lines, at + 1, /^\s+\S|^[^\s:]+ [^:]*$/, 14)
   // javac prints the missing symbol on a separate line.
   const symbol =
     message === 'cannot find symbol' ? findBelow(lines, at + 1, /^\s+symbol: {1,4}(\S.{0,300})$/, 5)?.[1] : undefined
   return {
     ...draft,
-    tool,
+    tool: (isClang && CLANG[compiler]) || compiler,
     language,
     code: code?.replaceAll(/.*,|(?<=^-W)error=/g, ''),
     message: symbol === undefined ? message : `${message}: ${symbol.trim()}`,
     end,
   }
+}
+
+/** Reads the message and the stack below the heading of an uncaught exception. */
+const readDartException: ContextReader = (draft, lines, at) => {
+  const stack = endOf(lines, at + 1, /^(?!#0 )/, 12)
+  if (!lines[stack]?.startsWith('#0 ')) return undefined
+  const { message = '', type } =
+    /^(?:(?<type>\w{0,80}(?:Error|Exception))(?: \(\w+\))?: )?(?<message>.*)/.exec(lines[at + 1] ?? '')?.groups ?? {}
+  const end = endOf(lines, stack, /^#\d+ |^<asynchronous suspension>/, SPAN_LINES_MAX)
+  return { ...draft, type, message, weight: 95, firstWins: false, end }
 }
 
 /** The start of an MSBuild diagnostic: `1>Cart.cs(12,5): ` or `CSC : `. */
@@ -66,7 +81,7 @@ const C_WORDING: readonly Wording[] = [
   [/^(?:multiple definition of|duplicate symbol:?) '?(.{1,300}?)'?(?:;.*)?$/, "multiple definition of '$1'"],
   [/^(?:cannot find|unable to find library|library not found for) (-l[^\s:]{1,100}).*$/, "cannot find library '$1'"],
 ]
-/** C and C++ compilers, .NET, Swift, sanitizers, and errors of the C runtime. */
+/** Compilers of C, C++, .NET and other languages, sanitizers, and errors of the C runtime. */
 export const compilers: readonly Tool[] = [
   {
     names: 'dotnet msbuild nuget csc',
@@ -86,6 +101,8 @@ export const compilers: readonly Tool[] = [
       ],
       /^(?<message>(?:Could not execute because the|Couldn't find a project|It was not possible to find any installed|Process terminated\.|Stack overflow\.).*)$/,
       /^(?<message>The framework '[\w.]{1,80}', version '[^'\n]{1,40}').*/,
+      // The text above this line also suggests a missing application, which is not the cause.
+      /^\s+(?<message>(?:A compatible \.NET SDK was not found|No \.NET SDKs were found)\.)$/,
       // Since .NET 6, the required framework is named on a later line.
       [
         /^(?:Message: )?(?<message>You must install (?:or update )?\.NET.*)$/,
@@ -106,6 +123,17 @@ export const compilers: readonly Tool[] = [
       new RegExp(
         `${MSBUILD_LOCATION}(?:fatal )?error (?<code>(?:C|LNK|D|RC)\\d{4}): (?<message>.*?)${PROJECT_SUFFIX}`,
       ),
+    ],
+  },
+  {
+    names: 'ghc cabal stack',
+    language: 'haskell',
+    isCompiler: true,
+    errors: [
+      [
+        /^(?<file>\S{1,300}\.l?hs):\(?(?<line>\d{1,7})[\d:,()-]{1,30}: error:(?: \[(?<code>GHC-\d{5})\])?(?: \[-W.*)?$/,
+        (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').replace(/^\s+(?:[•*] )?/, '') }),
+      ],
     ],
   },
   {
@@ -132,6 +160,20 @@ export const compilers: readonly Tool[] = [
     wording: C_WORDING,
   },
   {
+    names: 'nim nimble',
+    language: 'nim',
+    isCompiler: true,
+    errors: [
+      /^(?<file>\S{1,300}\.nims?)\((?<line>\d{1,7}), \d{1,6}\) Error: (?<message>.*)$/,
+      /^Error: unhandled exception: (?<message>.*) \[(?<type>\w{1,80})\]$/,
+    ],
+  },
+  {
+    names: 'zig',
+    language: 'zig',
+    errors: [[/^thread \d{1,9} panic: (?<message>.*)$/, (draft) => ({ ...draft, type: 'panic', weight: 95 })]],
+  },
+  {
     names: 'latex pdflatex xelatex lualatex latexmk',
     isCompiler: true,
     errors: [
@@ -145,6 +187,7 @@ export const compilers: readonly Tool[] = [
     errors: [
       /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
       /^\s*(?:error )?- (?<file>[^\s:]{1,300}\.dart):(?<line>\d{1,7}):\d{1,6} - (?<message>.{3,2000}?)(?: Try .*)? - (?<code>\w{3,80})$/,
+      [/^Unhandled exception:$/, readDartException],
       [
         /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,
         (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),

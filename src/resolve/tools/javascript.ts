@@ -90,7 +90,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       /^\s*(?<file>\S[^(\n]{0,300}?\.(?:[cm]?[jt]sx?|vue|svelte))(?:\((?<line>\d+),\d+\):|:(?<line>\d+):\d+ -) error ?(?<code>TS\d{4,5})?: (?<message>.*)$/,
       /(?:^|\s|\W)(?:error|ERROR)\]? ?(?:in \S+ )?(?<code>TS\d{4,5}): (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/,
-      /^\s*(?:\[\w+\] )?(?<code>TS\d{4,5}): (?<message>.*)$/,
+      /^\s*(?:\[\w+\] )?(?<code>TS\d{4,5})(?: \[ERROR\])?: (?<message>.*)$/,
       /^(?<message>.{3,600}?)\.? {0,4}ts\((?<code>\d{4,5})\)/,
     ],
   },
@@ -252,6 +252,17 @@ export const javascript: readonly Tool[] = [
     errors: [
       /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) (?:"|'\S{1,300}' from ')|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected |expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
       /^(?<message>The following filters did not match any test files)/,
+    ],
+  },
+  {
+    ...js,
+    names: 'deno',
+    errors: [
+      /^error: Uncaught (?:\(in promise\) )?(?<type>[A-Z]\w{2,80}): (?<message>.*)$/,
+      [
+        /^error\[(?<code>[a-z]+(?:-[a-z]+)+)\]: (?<message>.*)$/,
+        (draft, lines, at) => (/^\s*--> .*\.[cm]?[jt]sx?:/.test(lines[at + 1] ?? '') ? draft : undefined),
+      ],
     ],
   },
   {

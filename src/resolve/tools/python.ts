@@ -152,6 +152,11 @@ export const python: readonly Tool[] = [
   { ...lint, names: 'django', errors: [/^\S.{0,200}?: \((?<code>\w{1,40}\.E\d{3})\) (?<message>.{3,600})/] },
   {
     ...lint,
+    names: 'cython',
+    errors: [/^(?<file>\S{1,300}\.p(?:yx|xd|xi)):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/],
+  },
+  {
+    ...lint,
     names: 'black',
     errors: [
       /^error: cannot format (?<file>[^\s:]{1,300}): (?<message>Cannot parse|.{3,400})/,

@@ -78,6 +78,22 @@ const readPhpException: ContextReader = (draft, lines, at) => ({
   end: endOf(lines, at + 1, /^(?:Stack trace:|#\d+ |\s+thrown in |Next \S+: |$)/, 200),
 })
 
+/** Reads an Elixir exception. Since version 1.16, a value or a syntax error stands below the first line. */
+const readElixirException: ContextReader = (draft, lines, at) => {
+  const isMix = draft.type === 'Mix'
+  const isHeading = draft.message.endsWith(':') && !draft.message.includes('Did you mean')
+  const syntaxError = isHeading ? /^\s+error: (.*)/.exec(lines[at + 1] ?? '')?.[1] : undefined
+  const value = isHeading && lines[at + 1] === '' ? (lines[at + 2] ?? '').trim() : ''
+  return {
+    ...draft,
+    tool: isMix ? 'mix' : 'elixir',
+    type: isMix ? undefined : shortType(draft.type ?? ''),
+    message: syntaxError ?? `${draft.message} ${value}`.trim(),
+    weight: 94,
+    end: endOf(lines, at + 1, /^\s|^$/, SPAN_LINES_MAX),
+  }
+}
+
 const php = { family: 'php', language: 'php' } as const
 const ruby = { family: 'ruby', language: 'ruby' } as const
 const beam = { family: 'beam', language: 'elixir' } as const
@@ -224,13 +240,15 @@ export const scripts: readonly Tool[] = [
     errors: [
       [
         /^\s*\*\* \((?<type>[A-Z][\w.]*|exit|throw|stop)\) ?(?:(?<file>[^\s:]{1,300}\.(?:exs?|eex|heex|leex)):(?<line>\d{1,7})(?::\d{1,6})?: )?(?<message>.*)$/,
-        (draft, lines, at) => ({
-          ...draft,
-          tool: draft.type === 'Mix' ? 'mix' : 'elixir',
-          type: draft.type === 'Mix' ? undefined : shortType(draft.type ?? ''),
-          weight: 94,
-          end: endOf(lines, at + 1, /^\s|^$/, SPAN_LINES_MAX),
-        }),
+        readElixirException,
+      ],
+      [
+        /^ {5}(?<message>Assertion with \S{1,4} failed|match \(=\) failed|Expected (?:truthy|false or nil), got .*)$/,
+        (draft) => ({ ...draft, type: 'assertion', firstWins: true }),
+      ],
+      [
+        /^ {2}(?<message>(?:the dependency (?:is|does) not|lock mismatch:) .*)$/,
+        (draft) => ({ ...draft, tool: 'mix' }),
       ],
       [
         /^(?<file>[^\s:]{1,300}\.(?:erl|hrl|yrl|xrl)):(?<line>\d{1,7})(?::\d{1,6})?: (?!Warning)(?<message>.*)$/,

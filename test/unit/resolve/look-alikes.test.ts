@@ -244,6 +244,16 @@ test('a patch of source code is known only where the same line throws, and one o
   for (const file of settings.split(/\s+/)) assert.deepEqual(bands(file), ['known', 'known', 'known'], file)
 })
 
+test('a patch is bound to its line in the output of an unknown tool too', () => {
+  const failed = (file: string): string => `${file}:4:1:\n\nError: Symbol 'total' at (1) has no IMPLICIT type`
+  const shared = {
+    error: failed('cart.f90'),
+    action: 'Declare it.',
+    patch: '--- a/cart.f90\n+++ b/cart.f90\n-a\n+b\n',
+  }
+  assert.deepEqual([bandOf(shared, failed('cart.f90')), bandOf(shared, failed('feed.f90'))], ['known', 'similar'])
+})
+
 test('a captured command is known for a failed assertion only in the same line', () => {
   const panic = "thread 'a' panicked at src/lib.rs:2:17:\nassertion `left == right` failed"
   for (const error of [failedIn('cart.py'), panic]) {

@@ -32,6 +32,18 @@ test('the first line of the text is not the message of a truncated RSpec failure
   assert.notEqual(parse(text).occurrences[0]?.message, 'Failures:')
 })
 
+test('a host with a port is not a file with a line', () => {
+  const [primary] = parse('Error: failed to connect to example.com:5432: connection timed out after 10 s').occurrences
+  assert.match(primary?.message ?? '', /example\.com:5432/)
+  assert.equal(primary?.file, undefined)
+})
+
+test('an error with a long excerpt of source code is not taken for a source file', () => {
+  const source = Array.from({ length: 12 }, (_, at) => `  ${at + 1}▕     $this->run($query);`)
+  const text = ["SQLSTATE[42S01]: Table 'orders' already exists", '', 'at vendor/Connection.php:8', ...source]
+  assert.match(parse(text.join('\n')).occurrences[0]?.message ?? '', /already exists/)
+})
+
 test('the primary error is the cause, not its wrapper', () => {
   const { occurrences } = parse(
     'make[1]: *** [Makefile:2: all] Error 1\nerror: could not compile `a`\na.c:1:2: error: expected expression\n',

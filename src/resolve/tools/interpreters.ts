@@ -1,0 +1,46 @@
+import { SPAN_LINES_MAX } from '../limits.ts'
+import { endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+
+/** Reads a Julia exception, if its stack follows. */
+const readJuliaException: ContextReader = (draft, lines, at) => {
+  const stack = endOf(lines, at + 1, /^(?!Stacktrace:|ERROR: )/, 30)
+  if (!lines[stack]?.startsWith('Stacktrace:')) return undefined
+  // A syntax error quotes the source first.
+  const message = draft.message || (findBelow(lines, at + 1, /── (\S.*)/, stack - at)?.[1] ?? '')
+  return { ...draft, message, end: endOf(lines, stack + 1, /^\s+(?:\[\d+\]|@) /, SPAN_LINES_MAX) }
+}
+
+/** Julia, Lua and Clojure. */
+export const interpreters: readonly Tool[] = [
+  {
+    names: 'julia',
+    language: 'julia',
+    errors: [
+      [/^ERROR: (?:(?:Load|Init)Error: )*(?:(?<type>[A-Z]\w{3,80}):(?: |$))?(?<message>.*)$/, readJuliaException],
+      [
+        /Test Failed at (?<file>\S{1,300}\.jl):(?<line>\d{1,7})$/,
+        (draft, lines, at) => ({ ...draft, type: 'assertion', message: (lines[at + 1] ?? '').trim() }),
+      ],
+    ],
+  },
+  {
+    names: 'lua luajit nvim',
+    language: 'lua',
+    errors: [
+      // A line of a stack begins with "in", and a diagnostic of a linter has a column.
+      /^(?:\S.{0,200}?[: ] ?)?(?<file>[^\s:]{1,300}\.lua):(?<line>\d{1,7}): (?!in |warning)(?<message>.+?):?$/,
+    ],
+    wording: [[/ \(to close '\w{1,20}' at line \d+\)/, '']],
+  },
+  {
+    names: 'clojure clj lein',
+    family: 'java',
+    language: 'clojure',
+    errors: [
+      [
+        /^(?:Execution|Syntax|Unexpected) error (?:\((?<type>\w{1,80})\) )?(?:\S{1,200} ){1,5}\((?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,6})?\)\.$/,
+        (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),
+      ],
+    ],
+  },
+]
