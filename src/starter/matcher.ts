@@ -4,6 +4,9 @@ import {
   asPrinted,
   type Candidate,
   isDistinctive,
+  languageOf,
+  languageOfTool,
+  languagesDiffer,
   levelOf,
   type Match,
   plainWords,
@@ -11,6 +14,7 @@ import {
   rank,
   related,
   understand,
+  unpackMeta,
   type CandidateScores,
   scoreEach,
 } from '../resolve/index.ts'
@@ -32,6 +36,9 @@ const QUOTED_MIN = 0.6
 /** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
 const AROUND_MIN = 0.8
 const CANDIDATES = 32
+/** Tools that also build code in other languages than their own, such as native modules. */
+const BUILDS_OTHERS =
+  /^(?:pip|uv|poetry|conda|npm|pnpm|yarn|node-gyp|gem|bundler|cargo|go|flutter|composer|mix|gradle|maven)$/
 
 /** Finds the built-in fixes for an error. */
 export class Matcher {
@@ -81,9 +88,12 @@ export class Matcher {
     const hasKnown = best.values().some(({ confidence }) => confidence >= KNOWN_MIN)
     const shown = [...best.values()].flatMap((match) => {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
+      const isForeign = this.#isForOtherLanguage(problem, match.item, candidates)
+      if (isForeign && match.level === 'lexical' && !match.isQuoted) return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
-      const cap = isWeak(match) ? SAME_MIN : special.length > 0 && !special.includes(match.item) ? POSSIBLE_MAX : 1
+      const isCapped = isForeign || (special.length > 0 && !special.includes(match.item))
+      const cap = isWeak(match) ? SAME_MIN : isCapped ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
     return this.#inOrder(problem, shown, same)
@@ -92,6 +102,18 @@ export class Matcher {
   /** Returns how the candidates were ranked, before the rules of `matches`. */
   why(problem: Problem): readonly CandidateScores[] {
     return scoreEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
+  }
+
+  /** Returns whether the error is in a source file of another language than the fix is for. */
+  #isForOtherLanguage({ detail }: Problem, id: ItemId, candidates: readonly Candidate[]): boolean {
+    const language = languageOf(detail.primary?.file)
+    if (language === undefined) return false
+    const tool = this.#items.get(id)?.error?.tool ?? ''
+    const files = candidates.filter(({ item }) => item === id).map(({ meta }) => unpackMeta(meta).shown?.thrower)
+    const theirs = [!BUILDS_OTHERS.test(tool) && languageOfTool(tool), ...files.map(languageOf)].filter(
+      (one) => typeof one === 'string',
+    )
+    return theirs.length > 0 && theirs.every((one) => languagesDiffer(language, one))
   }
 
   /** Returns the fixes for this message that apply to any name. `hasCase`: a special case may fit. */

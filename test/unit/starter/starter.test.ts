@@ -39,6 +39,22 @@ test('each fix marked as verified has a trial that passed', () => {
   assert.match(firstOf("NameError: name 'totl' is not defined")?.evidence.text ?? '', /tested in a small project/)
 })
 
+test('a fix for another language is not known, and is hidden if it only shares words', () => {
+  const panic = 'index out of bounds: index 3, len 1'
+  assert.equal(firstOf(`thread 'main' panicked at src/main.rs:2:5:\n${panic}`)?.band, 'known')
+  assert.equal(firstOf(`thread 7 panic: ${panic}\n/srv/cart.zig:2:41: 0x113e895 in main (cart.zig)`)?.band, 'similar')
+  const member = "error: root source file struct 'Io' has no member named 'getStdOut'"
+  assert.match(firstOf(`cart.c:2:7: ${member}`)?.title ?? '', /no such member/)
+  assert.equal(firstOf(`cart.zig:2:7: ${member}`), undefined)
+})
+
+test('a fix of a package manager is known for an error of the compiler that it runs', () => {
+  const fix = firstOf(
+    'src/pyaudio/device_api.c:9:10: fatal error: portaudio.h: No such file or directory\ncompilation terminated.',
+  )
+  assert.deepEqual([fix?.band, /PyAudio/.test(fix?.title ?? '')], ['known', true])
+})
+
 /** Errors as people meet them, in other surroundings than the samples. */
 const EVERYDAY: readonly (readonly [string, RegExp])[] = [
   ["Error: Cannot find module 'left-pad'", /npm install/],
