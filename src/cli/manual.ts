@@ -70,7 +70,7 @@ npm test fails on 2 machines and passes on 3
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
-Supported files: package-lock.json, pnpm-lock.yaml, yarn.lock, bun.lock, Cargo.lock, uv.lock, poetry.lock, pdm.lock, Pipfile.lock, requirements.txt, composer.lock, go.mod, Gemfile.lock, gradle.lockfile, pom.xml.
+Supported files: package-lock.json, pnpm-lock.yaml, yarn.lock, bun.lock, Cargo.lock, uv.lock, poetry.lock, pdm.lock, Pipfile.lock, requirements.txt, composer.lock, go.mod, Gemfile.lock, pubspec.lock, mix.lock, gradle.lockfile, pom.xml.
 $ npm install --package-lock-only react@19
 $ mcp-swarm forecast
 4 packages changed

@@ -122,6 +122,8 @@ const LOCKFILES: readonly (readonly [file: string, reader: (text: string) => Ver
   ['composer.lock', composerPackages],
   ['go.mod', goPackages],
   ['Gemfile.lock', linesWith(/^ {4}([\w.-]+) \((\d[^)]*)\)$/gm)],
+  ['pubspec.lock', linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm)],
+  ['mix.lock', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
   ['gradle.lockfile', linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)],
   ['pom.xml', mavenPackages],
   ['requirements.txt', linesWith(/^([\w.-]+)(?:\[[\w,-]*\])?==([^\s;]+)/gm)],

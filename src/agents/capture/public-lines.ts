@@ -13,7 +13,7 @@ export interface PublicLine {
 const LINES_MAX = 4
 
 const SETTINGS =
-  /^(?:package\.json|[jt]sconfig.*\.json|\.(?:babel|eslint|mocha|nyc|prettier|swc)rc(?:\.json)?|pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini|requirements.*\.txt|Cargo\.toml|go\.mod|composer\.json|Gemfile|Makefile|CMakeLists\.txt|\.nvmrc|\.(?:node|python|tool)-versions?|rust-toolchain.*)$/
+  /^(?:package\.json|[jt]sconfig.*\.json|\.(?:babel|eslint|mocha|nyc|prettier|swc)rc(?:\.json)?|pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini|requirements.*\.txt|Cargo\.toml|go\.mod|composer\.json|Gemfile|Makefile|CMakeLists\.txt|\.nvmrc|\.(?:java|node|python|ruby|terraform|tool)-versions?|rust-toolchain.*)$/
 /** `"key": value`, `key = value`, `package==1.2` or a version alone. */
 const PLAIN_SETTING =
   /^\s*["']?[\w@/.:-]{1,80}["']?(?:\s*(?:[:+?]?=|:|[<>~^!]=?|==)\s*\[?["']?[\w@/.^~<>=*+ -]{1,60}["']?\]?)?,?\s*$/
@@ -41,8 +41,8 @@ const STANDARD_IMPORT = new RegExp(
 )
 
 /**
- * Lines of build files that name only packages and versions, by file. None of the patterns can match an address or
- * a password.
+ * Lines of build files that name only packages and versions, by file. None of the patterns can match a password or a
+ * private address.
  */
 const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
   [
@@ -52,6 +52,11 @@ const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
     /^(?:(?:source|target)Compatibility|(?:compile|min|target)Sdk(?:Version)?|jvmTarget)[ =]+(?:JavaVersion\.VERSION_[\d_]+|["']?[\d.]+["']?)$/,
   ],
   [/^gradle\.properties$/, /^(?:android|kotlin|org\.gradle)\.[\w.]+=(?:true|false|-Xmx\d+[gm])$/i],
+  [
+    /^gradle-wrapper\.properties$/,
+    /^distributionUrl=https\\?:\/\/services\.gradle\.org\/distributions\/gradle-[\d.]+-(?:all|bin)\.zip$/,
+  ],
+  [/^libs\.versions\.toml$/, /^[\w-]+ = "\d+(?:\.\d+){1,3}"$/],
   [
     /^pom\.xml$/,
     /^<dependency>(?:<(groupId|artifactId|version|scope)>[\w.-]+<\/\1>)+<\/dependency>$/,
@@ -68,7 +73,11 @@ const DECLARATIONS: readonly (readonly [file: RegExp, ...lines: RegExp[]])[] = [
     /^(?:pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini)$/,
     /^\[(?:pytest|tool[.:](?:pytest|mypy|ruff|setuptools)[\w.]*)\]$/,
   ],
-  [/^Gemfile$/, /^gem ["'][\w-]+["'](?:, ["'][~<>= \d.]+["'])*$/],
+  [/^Gemfile$/, /^gem ["'][\w-]+["'](?:, ["'][~<>= \d.]+["'])*$/, /^ruby ["'][~<>= \d.]+["']$/],
+  [/^Podfile$/, /^(?:# ?)?platform :\w+, ["'][\d.]+["']$/],
+  [/^pubspec\.yaml$/, /^\w+: ["']?(?:[\^<>=]{0,2}\d+\.\d+\.\d+(?:\+\d+)? ?){1,2}["']?$/],
+  [/^mix\.exs$/, /^elixir: "[~<>= \d.]+"$/, /^\{:\w+, "[~<>= \d.]+"\}$/],
+  [/^global\.json$/, /^"version": "[\d.]+"$/, /^"rollForward": "[a-z]+"$/i],
   [/^Cargo\.toml$/, /^[\w-]+ = \{ version = "[\d.]+"(?:, default-features = false|, features = \[[\w", /-]*\])* \}$/],
   [
     /\.[cf]sproj$/,

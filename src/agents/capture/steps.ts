@@ -42,6 +42,8 @@ const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
+/** Converts the settings of a checker to its new version. */
+const MIGRATES = /\b(?:golangci-lint|biome) migrate\b/
 /** Cmdlets of PowerShell that only look at files. */
 export const READING_CMDLET = String.raw`\b(?:Get-(?:ChildItem|Command|Content|Item|Location)|(?:Resolve|Test)-Path|(?:Measure|Select|Sort|Where)-Object|Select-String|Format-(?:Hex|List|Table)|Write-(?:Host|Output)|Out-String|Import-Csv)\b`
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
@@ -193,7 +195,7 @@ function useOfPart(command: string): Use | 'aside' {
     return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
   }
   if (INVESTIGATES.test(command) || SENTENCE.test(command)) return 'aside'
-  if (CHECKS.test(command) && !PREPARES.test(command) && !SETS_UP.test(command)) return 'aside'
+  if (CHECKS.test(command) && ![PREPARES, SETS_UP, MIGRATES].some((form) => form.test(command))) return 'aside'
   const isChange = SETS_VARIABLE.test(command)
     ? variablesOf(command).some(([, name = '']) => !OUTPUT_VARIABLES.test(name))
     : riskWithoutSudo(command) !== 'none' && !READINESS.test(command)

@@ -161,7 +161,7 @@ const column = (parts: readonly (string | undefined)[]): string =>
 const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
 /** Files that configure a whole project, and so fix an error wherever it is reported. */
 const SETTINGS = [
-  /(?:^|\/)\.[^/]+$|file$|\.(?:cfg|conf|gradle|kts|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i,
+  /(?:^|\/)\.[^/]+$|file$|(?:mix\.exs|meson\.build)$|\.(?:cabal|cfg|conf|gemspec|gradle|kts|sbt|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i,
   // Code that is named as settings: `vite.config.ts`, but not `config/parser.ts` or `user_settings_view.py`.
   /(?:^|[/.-])(?:config|conf|conftest|(?:local_)?settings|setup(?:Tests)?)\.[\w.]{1,40}$/i,
   // Folders of settings: at the top of a project, as in Rails and Laravel, and that of Django.

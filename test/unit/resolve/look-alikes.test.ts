@@ -240,7 +240,7 @@ test('a patch of source code is known only where the same line throws, and one o
   for (const file of sources.split(' ')) assert.deepEqual(bands(file), ['known', 'similar', 'similar'], file)
   const settings = `pytest.ini Dockerfile .env.test web/vite.config.ts webpack.config.prod.js shop/settings.py
     shop/settings/base.py local_settings.py tests/conftest.py setup.py jest.setup.js src/setupTests.ts
-    config/database.yml config/initializers/cors.rb`
+    mix.exs config/database.yml config/initializers/cors.rb`
   for (const file of settings.split(/\s+/)) assert.deepEqual(bands(file), ['known', 'known', 'known'], file)
 })
 

@@ -385,6 +385,7 @@ test('a fix may name a test tool, a test file or a range of versions', async (t)
   for (const run of [
     'npm run db:test:prepare',
     'npm audit fix',
+    'golangci-lint migrate',
     'npx cypress install',
     'sh scripts/fix-permissions.sh',
     'npx expo install --fix',
@@ -442,6 +443,7 @@ test('settings and standard imports are shared, source code stays on this machin
   assert.match(String(source?.['patch']), /^-price = 1\n\+price = 2$/m)
   const secret = await edited('.npmrc', 'a=1\n', 'a=1\n//registry.example.org/:_authToken=abcdefgh12345678abcdefgh\n')
   assert.equal(secret?.['visibility'], 'private')
+  const wrapper = (host: string): string => `distributionUrl=https\\://${host}/distributions/gradle-8.13-bin.zip\n`
   for (const [name, before, after, visibility] of [
     ['Makefile', 'DB = a\n', 'DB = hunter2\n', 'private'],
     ['Makefile', 'LDLIBS =\n', 'LDLIBS = -lm\n', undefined],
@@ -456,6 +458,16 @@ test('settings and standard imports are shared, source code stays on this machin
     ['Gemfile', '', "gem 'shop', git: 'https://git.example.org/shop'\n", 'private'],
     ['pom.xml', '<version>1</version>\n', '<version>2</version>\n', 'private'],
     ['Cargo.toml', '', 'a = { git = "https://git.example.org/a" }\n', 'private'],
+    ['pubspec.yaml', "sdk: '>=2.7.0 <3.0.0'\n", 'sdk: ^3.5.0\n', undefined],
+    ['pubspec.yaml', '', 'url: git.example.org/shop\n', 'private'],
+    ['mix.exs', '', '{:jason, "~> 1.4"},\n', undefined],
+    ['mix.exs', '', '{:shop, git: "https://git.example.org/shop"},\n', 'private'],
+    ['global.json', '"version": "6.0.100"\n', '"version": "10.0.100"\n', undefined],
+    ['Gemfile', 'ruby "3.1.2"\n', 'ruby "3.4.1"\n', undefined],
+    ['Podfile', "# platform :ios, '12.0'\n", "platform :ios, '15.0'\n", undefined],
+    ['libs.versions.toml', 'kotlin = "1.9.0"\n', 'kotlin = "2.1.0"\n', undefined],
+    ['gradle-wrapper.properties', '', wrapper('services.gradle.org'), undefined],
+    ['gradle-wrapper.properties', '', wrapper('nexus.example.org'), 'private'],
     ['a.csproj', '', '<Password>hunter2</Password>\n', 'private'],
     ['pom.xml', '', '<db.password>1234</db.password>\n', 'private'],
   ] as const) {

@@ -32,6 +32,12 @@ const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, v
     '1.10.0',
   ],
   'Gemfile.lock': ['GEM\n  specs:\n    rails (7.1.3)\n      actioncable (= 7.1.3)\n', 'rails', '7.1.3'],
+  'pubspec.lock': [
+    'packages:\n  http:\n    dependency: "direct main"\n    description:\n      name: http\n    source: hosted\n    version: "1.2.2"\n',
+    'http',
+    '1.2.2',
+  ],
+  'mix.lock': ['%{\n  "jason": {:hex, :jason, "1.4.4", "b922", [:mix], [], "hexpm", "c5eb"},\n}\n', 'jason', '1.4.4'],
   'gradle.lockfile': [
     '# A comment\norg.slf4j:slf4j-api:2.0.3=compileClasspath\nempty=\n',
     'org.slf4j:slf4j-api',
