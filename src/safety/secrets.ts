@@ -58,6 +58,10 @@ const PREFIXES: Readonly<Record<string, string>> = {
   glsa_: '[A-Za-z0-9_]{20,100}',
 }
 
+/** Text in the form of an address that names no person: `git@host`, a file, a label in Kotlin, an algorithm of SSH. */
+const NO_ADDRESS =
+  /^git@|\.(?:js|ts|json|png|jpe?g|svg|py|so|service|socket|target|mount)$|^(?:this|super)@[A-Z]|^\+?[a-z\d]+(?:-[a-z\d]+)+@(?:openssh\.com|libssh\.org)$/
+
 export const SECRETS: readonly Secret[] = [
   {
     kind: 'private-key',
@@ -190,9 +194,7 @@ export const SECRETS: readonly Secret[] = [
     kind: 'email',
     hints: ['@'],
     pattern: /(?<![\w.+/:@-]|:\$)[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|:[\w~/])/g,
-    // `git@host` is not a personal address, and `name@2x.png` is a file.
-    replace: (hit) =>
-      /^git@|\.(?:js|ts|json|png|jpe?g|svg|py|so|service|socket|target|mount)$/.test(hit) ? hit : '<email>',
+    replace: (hit) => (NO_ADDRESS.test(hit) ? hit : '<email>'),
   },
   // Drive letters first: a later rule would leave `C:` before its replacement.
   {

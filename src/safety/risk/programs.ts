@@ -75,6 +75,7 @@ const CONTAINERS: readonly Rule[] = [
     /\sdown\s(?:.*\s)?(?:-v|--volumes|--rmi\S*)(?=\s)|\svolume (?:rm|prune)\s|\s(?:system|machine) reset\s|\bswarm leave\b/,
     D,
   ],
+  [/\sup\s(?:.*\s)?(?:-V|--renew-anon-volumes)\s/, D],
   [/\s--privileged\s|\s-v \/:|\s--volume[ =]\/:|docker\.sock/, D],
   [
     /^\s(?:ps|images|logs|inspect|version|info|stats|top|port|diff|history|events|context (?:ls|show|inspect)|--version)\s/,
@@ -83,6 +84,11 @@ const CONTAINERS: readonly Rule[] = [
   [/^\scompose config .*(?:-o|--output)[\s=]/, W],
   [/^\s(?:compose|image|container|network|volume) (?:ps|ls|list|logs|config|inspect|version|top|images)\s/, O],
   [any('pull push build run login search up create buildx exec'), N],
+]
+const CONDA: readonly Rule[] = [
+  [/\s(?:remove|uninstall|env remove|clean)\s/, D],
+  [/\s(?:install|create|update|env)\s/, N],
+  [first('list|info'), O],
 ]
 const READS: readonly Rule[] = [[/^\s(?:--version|-v|-V|--help|-h|version|help)\s$/, O]]
 
@@ -191,11 +197,9 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/\s(?:--rm)\s/, D],
   ],
   pdm: [[/\s(?:install|add|update|sync|lock)\s/, N]],
-  conda: [
-    [/\s(?:remove|uninstall|env remove|clean)\s/, D],
-    [/\s(?:install|create|update|env)\s/, N],
-    [first('list|info'), O],
-  ],
+  conda: CONDA,
+  mamba: CONDA,
+  micromamba: CONDA,
   gem: [
     [/\s(?:uninstall|cleanup|yank)\s/, D],
     [/\s(?:install|update|fetch|push)\s/, N],
@@ -352,7 +356,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   ],
   flyway: [[/\sclean\s/, D]],
   liquibase: [[/\s(?:dropAll|drop-all|rollback\S*)\s/i, D]],
-  ansible: [[/\s-m (?:shell|command|raw|script)\s/, D]],
+  ansible: [[/\s-m (?:shell|command|raw|script)\s|\bstate=absent\b/, D]],
   systemctl: [
     [/\s(?:poweroff|reboot|halt|kexec|rescue|emergency|isolate|mask|disable|kill|suspend|reset-failed)\s/, D],
     [first(String.raw`status|is-active|is-enabled|list-\S+|show|cat`), O],
@@ -522,6 +526,10 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [first(String.raw`--info|--version|--list-\S+`), O],
   ],
   mix: [[/\secto\.(?:drop|reset|rollback)\s/, D]],
+  'drizzle-kit': [[/\spush\s.*--force\s/, D]],
+  mc: [[first('rm|rb'), D]],
+  emulator: [[any('-wipe-data'), D]],
+  dvc: [[first('gc'), D]],
   gradle: [[any('flywayClean'), D]],
   gradlew: [[any('flywayClean'), D]],
   // `nx reset` clears only a cache.

@@ -175,6 +175,13 @@ npm test && npm install
 `,
   destructive: String.raw`
 sqlx database drop
+npx drizzle-kit push --force
+docker compose up -d -V
+mc rb --force local/shop
+micromamba env remove -n shop -y
+ansible all -m file -a "path=/srv state=absent"
+emulator -avd pixel -wipe-data
+dvc gc -w
 eksctl delete cluster shop
 kafka-topics.sh --bootstrap-server k:9092 --delete --topic orders
 mix ecto.reset
