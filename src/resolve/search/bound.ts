@@ -24,6 +24,9 @@ const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w{1,80}/g
 /** The name of a file, without folder and extension. */
 const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
+/** Messages that say that something is missing, but leave its name to the lines around them. */
+const UNNAMED = /\b(?:cannot|can't|could not) (?:find|open)\b|not found/i
+const QUOTED_NAME = /(?<=['"])[\w@][\w@./-]{2,80}(?=['"])/g
 /** Maximum number of such names: an item's meta in the index is limited. */
 const PARTS_MAX = 8
 
@@ -58,6 +61,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     ...(primary?.message.split('. ', 1)[0]?.match(PROPER_NAME) ?? []),
     ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
     ...(context.match(PACKAGE_FOLDER) ?? []),
+    ...(primary?.params.length === 0 && UNNAMED.test(primary.message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ]
     .map((name) => name.toLowerCase())
     .filter((name) => hasWord(fixText, name))

@@ -254,6 +254,12 @@ test('a patch is bound to its line in the output of an unknown tool too', () => 
   assert.deepEqual([bandOf(shared, failed('cart.f90')), bandOf(shared, failed('feed.f90'))], ['known', 'similar'])
 })
 
+test('a fix for a missing thing is bound to the name that stands below the message', () => {
+  const failed = (name: string): string => `Error: Can't find stylesheet to import.\n  ╷\n2 │ @use "${name}";\n  ╵`
+  const shared = { error: failed('bootstrap'), action: 'Add bootstrap to the load path.' }
+  assert.deepEqual([bandOf(shared, failed('bootstrap')), bandOf(shared, failed('bulma'))], ['known', 'similar'])
+})
+
 test('a captured command is known for a failed assertion only in the same line', () => {
   const panic = "thread 'a' panicked at src/lib.rs:2:17:\nassertion `left == right` failed"
   for (const error of [failedIn('cart.py'), panic]) {
