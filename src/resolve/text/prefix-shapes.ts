@@ -106,7 +106,8 @@ function loggers(): Shape[] {
     unique('logger', String.raw`\[${STAMP}: ${LOG_LEVEL}\/[\w-]{1,60}\] ?`),
     unique('logger', String.raw`\[${STAMP} +${LOG_LEVEL} +[\w:.]{1,100}\] ?`),
     unique('logger', String.raw`\[${STAMP}\] [\w-]{1,40}\.(?<level>[A-Z]{4,9}): `, {
-      after: / (?:\{"[^\n]{0,2000}\}|\[\]) (?:\{"[^\n]{0,400}\}|\[\])$/,
+      // Monolog appends two objects. JSON before them belongs to the message.
+      after: / (?:\{"(?:(?!\} \{").){0,2000}\}|\[\]) (?:\{"(?:(?!\} \{").){0,400}\}|\[\])$/,
     }),
     unique('logger', String.raw`${STAMP} \| ${LOG_LEVEL} *\| [\w.<>:$-]{1,120} - `),
     unique('logger', String.raw`${STAMP} - [\w.$/-]{1,80} - ${LOG_LEVEL} - `),

@@ -16,7 +16,11 @@ export const interpreters: readonly Tool[] = [
     names: 'julia',
     language: 'julia',
     errors: [
-      [/^ERROR: (?:(?:Load|Init)Error: )*(?:(?<type>[A-Z]\w{3,80}):(?: |$))?(?<message>.*)$/, readJuliaException],
+      // After a time, `ERROR:` is removed as the level of a log.
+      [
+        /^(?:ERROR: |(?=LoadError: ))(?:(?:Load|Init)Error: )*(?:(?<type>[A-Z]\w{3,80}):(?: |$))?(?<message>.*)$/,
+        readJuliaException,
+      ],
       [
         /Test Failed at (?<file>\S{1,300}\.jl):(?<line>\d{1,7})$/,
         (draft, lines, at) => ({ ...draft, type: 'assertion', message: (lines[at + 1] ?? '').trim() }),
