@@ -38,6 +38,19 @@ test('npm installs the package without warnings, and small', (t) => {
   assert.match(run(there, 'node_modules/.bin/mcp-swarm', 'version'), /Node\.js 2[4-9]/)
 })
 
+for (const npm of ['npm@10', 'npm@12'])
+  test(`a fresh copy of the sources installs with ${npm}, and its package installs for all projects`, (t) => {
+    const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-install-'))
+    t.after(() => rmSync(dir, { recursive: true }))
+    const clone = join(dir, 'clone')
+    for (const file of run('.', 'git', 'ls-files').trim().split('\n')) cpSync(file, join(clone, file))
+    const script = `./scripts/install && npm install -g --prefix '${dir}' "./$(npm pack --silent)"`
+    run(clone, 'npx', '--yes', '--package', npm, '--call', script)
+    assert.match(run(clone, 'node_modules/.bin/node', '--version'), /^v24\./)
+    rmSync(clone, { recursive: true })
+    assert.match(run(dir, 'bin/mcp-swarm', 'version'), /Node\.js 24/)
+  })
+
 test('a running node works on while its program is replaced', async (t) => {
   const home = new Home(t)
   const program = join(home.dir, 'program-files')

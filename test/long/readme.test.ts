@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { Home, LAUNCHER } from '../support/cli.ts'
 
 /** Lines of the README that need another machine, a browser or the network, or that run until Ctrl-C. */
-const ELSEWHERE = /git clone|scripts\/up|npm install -g|nodes approve|dashboard|^export PATH/
+const ELSEWHERE = /git clone|scripts\/up|npm pack|npm install -g|nodes approve|dashboard|^export PATH/
 /** Accepted exit codes: 0, and 4 for "nothing known" in an empty swarm. */
 const FINE = new Set([0, 4])
 
