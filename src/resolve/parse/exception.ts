@@ -124,6 +124,9 @@ interface Properties {
   readonly cause?: Draft | undefined
 }
 
+/** A property that holds another error. Vite's `runnerError` has only a stack. */
+const INNER_PROPERTY = /^\s*(?!runnerError)(?:\w*Error|cause|parent): /
+
 /** Reads the properties that V8 prints after an error, up to the closing brace. */
 function propertiesFrom(
   lines: readonly string[],
@@ -139,7 +142,7 @@ function propertiesFrom(
     if (line !== '' && indent(line) <= errorIndent) return { code, cause, end: line.trim() === '}' ? at + 1 : from }
     const inner: Draft | undefined = cause
       ? undefined
-      : (causeAt(at) ?? (/^\s*(?:\w*Error|cause|parent): /.test(line) ? exception(lines, at, CAUSES_MAX) : undefined))
+      : (causeAt(at) ?? (INNER_PROPERTY.test(line) ? exception(lines, at, CAUSES_MAX) : undefined))
     if (inner) at = (cause = inner).end - 1
     code ??= /^\s*'?code'?: '([^']{1,120})'/.exec(line)?.[1]
   }

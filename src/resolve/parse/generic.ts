@@ -141,7 +141,7 @@ export const generic: Reader = {
     if (located) return draft(located[1] ?? '', KEYWORD_WEIGHT + 6, { firstWins: true })
     const marked = MARKED.exec(line)
     if (marked) return draft(marked[1] ?? '', KEYWORD_WEIGHT + 4)
-    if (!KEYWORD.test(line) && !SENTENCE.test(line)) return undefined
+    if ((!KEYWORD.test(line) && !SENTENCE.test(line)) || line.startsWith('Hint: ')) return undefined
     const plain = PLAIN.exec(line)?.groups
     if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: programName(plain['who'] ?? '') })
     if (STEP.test(stripBoilerplate(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)

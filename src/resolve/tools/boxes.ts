@@ -66,7 +66,7 @@ const readCauseList: ContextReader = (draft, lines, at) => {
 /** Reads a Terraform error: title, location, source excerpt and explanation. */
 const readTerraformError: ContextReader = (draft, lines, at) => {
   const unboxed = (line: string): string => line.replace(/^[│╷╵] ?/, '')
-  const end = endOf(lines, at + 1, /^(?!│? ?(?:Error|Warning): |exit status|╵|For more help)/, 60)
+  const end = endOf(lines, at + 1, /^(?!│? ?(?:Error|Warning): |exit status|Exited with code|╵|For more help)/, 60)
   const below = lines.slice(at + 1, end).map(unboxed)
   const place = below
     .map((line) => /^\s{2,4}(?:on|with) (\S{1,200})(?: line (\d{1,6})|,)/.exec(line))
@@ -138,9 +138,11 @@ const readNpmBlock: ContextReader = (draft, lines, at) => {
   )
   const code = firstFailure[codes[0] ?? -1]?.replace(/^code\s+/, '')
   const details = firstFailure.filter((line) => !SKIP.test(line))
-  const [message = ''] = details
+  const [first = '', second = ''] = details
     .map((line) => line.replace(LABEL, '').replace(/ while parsing ['"].*$/s, ''))
     .filter((line) => line !== '')
+  // "Unknown cli flag:" has the flag in a list below.
+  const message = first.endsWith(':') && second.startsWith('- ') ? `${first}${second.slice(1)}` : first
   const found = { ...draft, message, end }
   // npm only repeats the exit code of the script it ran; the cause is in that script's output.
   if (/^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '') || (code === undefined && message === '')) {
@@ -170,6 +172,7 @@ export const boxes: readonly Tool[] = [
     family: 'javascript',
     language: 'javascript',
     errors: [[/^\s*npm (?:error|ERR!)/, readNpmBlock]],
+    warnings: [/^npm warn install-scripts \d{1,4} packages? had (?<message>.*):$/],
   },
   {
     names: 'uv pnpm swc oxlint',

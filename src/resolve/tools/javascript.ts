@@ -195,7 +195,7 @@ export const javascript: readonly Tool[] = [
         (draft, lines, at) => {
           // A loader's own error is on the next line. The dozens of paths that webpack tried are part of this error.
           const inner = draft.message.startsWith('Module build failed')
-            ? /^(?:\w{0,40}Error: |(?!ERROR|at )[A-Z]).{3,400}/.exec(lines[at + 1] ?? '')?.[0]
+            ? /^(?!ERROR|at |webpack \d)[A-Za-z].{3,400}/.exec(lines[at + 1] ?? '')?.[0]
             : undefined
           const message = inner ? `Module build failed: ${inner}` : draft.message
           return readLocationAbove(
