@@ -4,13 +4,25 @@
  *
  * `node scripts/try-fixes.ts [ID...]` runs all of `knowledge/tried`, or the named ones, offline. A fix passes when
  * the tool's own output leads to it. `--write` marks passing fixes as verified in `knowledge/*.jsonl`. Fixes whose
- * tools are not installed are listed and skipped.
+ * tools are not installed are listed and skipped. `--install` downloads the npm packages that trials need, and runs no
+ * trial.
  */
 import { spawnSync } from 'node:child_process'
-import { chmodSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { shortHash } from '../src/common/index.ts'
 import { understand } from '../src/resolve/index.ts'
 import { packOf, readEntries, readTrials, Starter, type Trial } from '../src/starter/index.ts'
 import { oneOf } from './options.ts'
@@ -20,18 +32,36 @@ const knowledge = join(project, 'knowledge')
 /** Time limit of one command; the slowest is a build. */
 const RUN_MS_MAX = 60_000
 
-const trials = readTrials(knowledge)
+const all = readTrials(knowledge)
 const named = oneOf(
   'tried fix',
-  process.argv.slice(2).filter((word) => word !== '--write'),
-  trials.map(({ id }) => id),
+  process.argv.slice(2).filter((word) => word !== '--write' && word !== '--install'),
+  all.map(({ id }) => id),
 )
+const trials = all.filter(({ id }) => named.length === 0 || named.includes(id))
+
+const home = homedir()
+/** Returns the folder for some npm packages. It is outside the project, whose own packages must not be found. */
+const cacheOf = (packages: readonly string[]): string =>
+  join(home, '.cache/mcp-swarm-trials', shortHash(packages.join(' '), 12))
+/** Returns the lists of packages that a trial needs and that are not installed. */
+const toInstall = ({ packages, packagesAfter }: Trial): readonly (readonly string[])[] =>
+  [packages, packagesAfter].filter((list) => list.length > 0 && !existsSync(join(cacheOf(list), 'package-lock.json')))
+
+if (process.argv.includes('--install')) {
+  for (const trial of trials)
+    for (const packages of toInstall(trial)) {
+      console.log(`installing ${packages.join(' ')} ...`)
+      const flags = ['--prefix', cacheOf(packages), '--legacy-peer-deps']
+      spawnSync('npm', ['install', ...flags, ...packages], { stdio: ['ignore', 'ignore', 'inherit'] })
+    }
+  process.exit(trials.flatMap(toInstall).length > 0 ? 1 : 0)
+}
 
 const base = mkdtempSync(join(tmpdir(), 'tried-'))
 chmodSync(base, 0o755)
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.prefix)'], { encoding: 'utf8' })
 const pythonBin = python.status === 0 ? [join(python.stdout.trim(), 'bin')] : []
-const home = homedir()
 const env: NodeJS.ProcessEnv = {
   // Skips the launchers of version managers, which take longer than the tools.
   PATH: [join(project, 'node_modules/.bin'), ...pythonBin, process.env['PATH']].join(delimiter),
@@ -64,7 +94,7 @@ interface Ran {
 function run(command: string, cwd: string): Ran {
   const { status, stderr, stdout } = spawnSync('sh', ['-c', command], {
     cwd,
-    env,
+    env: { ...env, PATH: `${join(cwd, '../node_modules/.bin')}${delimiter}${env['PATH']}` },
     encoding: 'utf8',
     timeout: RUN_MS_MAX,
   })
@@ -82,9 +112,15 @@ const toolsOf = ({ before, fails }: Trial): readonly string[] =>
 
 /** Returns what went wrong; undefined on success. `printed` gets the output of the failing command. */
 function tryFix(trial: Trial, printed: (output: string) => string | undefined): string | undefined {
-  const folder = join(base, trial.id)
-  mkdirSync(folder)
-  const prepare = (steps: Trial['before']): string | undefined => {
+  const outer = join(base, trial.id)
+  const folder = join(outer, 'shop')
+  mkdirSync(folder, { recursive: true })
+  const prepare = (packages: readonly string[], steps: Trial['before']): string | undefined => {
+    if (packages.length > 0) {
+      // The packages are one folder above the project, so that a trial can install its own.
+      rmSync(join(outer, 'node_modules'), { force: true })
+      symlinkSync(join(cacheOf(packages), 'node_modules'), join(outer, 'node_modules'))
+    }
     for (const step of steps)
       if ('file' in step) {
         mkdirSync(dirname(join(folder, step.file)), { recursive: true })
@@ -96,18 +132,18 @@ function tryFix(trial: Trial, printed: (output: string) => string | undefined): 
     return undefined
   }
   try {
-    const unready = prepare(trial.before)
+    const unready = prepare(trial.packages, trial.before)
     if (unready !== undefined) return `cannot prepare: ${unready}`
     const broken = run(trial.fails, folder)
     if (broken.isOk) return `does not fail: ${trial.fails}`
     const wrong = printed(broken.output)
     if (wrong !== undefined) return wrong
-    const unfixed = prepare(trial.after)
+    const unfixed = prepare(trial.packagesAfter, trial.after)
     if (unfixed !== undefined) return `cannot fix: ${unfixed}`
     const fixed = run(trial.passes, folder)
     return fixed.isOk ? undefined : `still fails: ${fixed.output.trim().slice(-300)}`
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(outer, { recursive: true, force: true })
   }
 }
 
@@ -145,14 +181,19 @@ const isInstalled = (tool: string): boolean => {
   installed.set(tool, known)
   return known
 }
+/** Returns what a trial needs and this machine lacks. */
+function missingFor(trial: Trial): string | undefined {
+  if (trial.needs !== undefined && !run(trial.needs, base).isOk) return trial.needs
+  if (trial.packages.length > 0) return toInstall(trial).length > 0 ? '--install' : undefined
+  return toolsOf(trial).find((tool) => !isInstalled(tool))
+}
 const passed = new Set<string>()
 const failed: string[] = []
 const skipped: string[] = []
 for (const trial of trials) {
-  if (named.length > 0 && !named.includes(trial.id)) continue
   // Lets signals arrive between two trials.
   await setImmediate()
-  const missing = toolsOf(trial).find((tool) => !isInstalled(tool))
+  const missing = missingFor(trial)
   if (missing !== undefined) {
     skipped.push(`${trial.id} (${missing})`)
     continue

@@ -8,6 +8,12 @@ export type Step = { readonly file: string; readonly text: string } | { readonly
 export interface Trial {
   /** Id of the entry that is tried. */
   readonly id: string
+  /** Packages from npm that the project uses: `vitest@5`. */
+  readonly packages: readonly string[]
+  /** Packages that replace them, if that is the fix. */
+  readonly packagesAfter: readonly string[]
+  /** Succeeds if the installed tools have a version with this error. */
+  readonly needs: string | undefined
   readonly before: readonly Step[]
   readonly fails: string
   readonly after: readonly Step[]
@@ -26,7 +32,7 @@ const sectionsIn = (
         .split(/^= /m)
         .slice(1)
         .map((text) => {
-          const [name = '', ...parts] = text.split(/\n(?=[@>$?] )/)
+          const [name = '', ...parts] = text.split(/\n(?=[@>$?+!] )/)
           return [basename(file), name.trim(), parts] as const
         }),
     )
@@ -37,23 +43,36 @@ function stepOf(part: string): Step {
   return part.startsWith('@') ? { file: first, text: lines === '' ? '' : `${lines}\n` } : { command: first }
 }
 
+const stepsOf = (parts: readonly string[]): readonly Step[] => parts.filter((part) => /^[@>]/.test(part)).map(stepOf)
+
+const lineOf = (mark: string, parts: readonly string[]): string | undefined =>
+  parts
+    .find((part) => part.startsWith(mark))
+    ?.slice(2)
+    .split('\n')[0]
+
 /**
  * Reads `knowledge/tried/*.txt`. A line that starts with one of these characters and a space begins a section: `=` a
  * trial, `@` a file whose lines follow, `>` a command, `$` the command that fails, `?` the command that passes after
- * the fix, if it is another one.
+ * the fix, if it is another one, `+` npm packages (after `$`: those of the fix), `!` a command that checks the version of a tool.
  */
 export const readTrials = (folder: string): readonly Trial[] =>
   sectionsIn(folder, 'tried/*.txt').map(([file, id, parts]) => {
     const at = parts.findIndex((part) => part.startsWith('$'))
-    const fails = parts[at]?.slice(2).split('\n')[0]
-    const passes = parts
-      .find((part) => part.startsWith('?'))
-      ?.slice(2)
-      .split('\n')[0]
-    const after = parts.slice(at + 1).filter((part) => !part.startsWith('?'))
-    if (fails === undefined || (after.length === 0 && passes === undefined))
-      throw new Error(`${file}: ${id}: a failing command ($) and a fix (@, > or ?) are needed`)
-    return { id, before: parts.slice(0, at).map(stepOf), fails, after: after.map(stepOf), passes: passes ?? fails }
+    const [early, late] = [parts.slice(0, at), parts.slice(at + 1)]
+    const fails = lineOf('$', parts)
+    if (fails === undefined || late.length === 0)
+      throw new Error(`${file}: ${id}: a failing command ($) and a fix (@, >, + or ?) are needed`)
+    return {
+      id,
+      packages: lineOf('+', early)?.split(' ') ?? [],
+      packagesAfter: lineOf('+', late)?.split(' ') ?? [],
+      needs: lineOf('!', early),
+      before: stepsOf(early),
+      fails,
+      after: stepsOf(late),
+      passes: lineOf('?', late) ?? fails,
+    }
   })
 
 /** Commands and files for one step of a guide. */
