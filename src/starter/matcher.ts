@@ -59,10 +59,10 @@ export class Matcher {
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
     const candidates = this.#find({ ...problem.query, limit: CANDIDATES })
-    const best = ranked(problem, candidates)
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
+    const best = ranked(problem, candidates, others)
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
@@ -92,7 +92,9 @@ export class Matcher {
       if (isForeign && match.level === 'lexical' && !match.isQuoted) return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
-      const isCapped = isForeign || (special.length > 0 && !special.includes(match.item))
+      // The words of a title can meet by chance in a long message.
+      const isByChance = match.level === 'lexical' && !match.isQuoted && !match.isStated
+      const isCapped = isForeign || isByChance || (special.length > 0 && !special.includes(match.item))
       const cap = isWeak(match) ? SAME_MIN : isCapped ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
@@ -160,13 +162,20 @@ export class Matcher {
 const isQuestion = ({ detail: { excerpt, program } }: Problem): boolean =>
   program.name === '' && [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
 
-/** Returns the best match of each fix that is close enough. */
-function ranked(problem: Problem, candidates: readonly Candidate[]): Map<ItemId, Match> {
+/** Ranks the candidates. The lead over the next one is a feature, and `others` do not count as the next. */
+function rankApart(problem: Problem, candidates: readonly Candidate[], others: readonly ItemId[]): readonly Match[] {
+  const all = rank(problem, candidates)
+  const fitting = candidates.filter(({ item }) => !others.includes(item))
+  if (fitting.length === candidates.length) return all
+  return [...rank(problem, fitting), ...all.filter(({ item }) => others.includes(item))]
+}
+
+/** Returns the best match of each fix that is close enough. `others`: the fixes for other cases of a message. */
+function ranked(problem: Problem, candidates: readonly Candidate[], others: readonly ItemId[]): Map<ItemId, Match> {
   const { vague } = problem.detail
   const isShortQuestion = isQuestion(problem)
   const best = new Map<ItemId, Match>()
-  // Ranks all documents in one call, because the lead over the next candidate is a feature.
-  const matches = rank(problem, candidates)
+  const matches = rankApart(problem, candidates, isShortQuestion ? [] : others)
   const isRelated = ({ confidence, isAround, isQuoted, level }: Match): boolean =>
     vague || !isAround || isQuoted === true || level !== 'lexical' || confidence >= AROUND_MIN
   const near = matches.filter(({ confidence }) => confidence >= POSSIBLE_MIN)

@@ -22,7 +22,7 @@ export const Entry = z.strictObject({
    * suffix.
    */
   names: z.array(z.string().min(1)).min(1).optional(),
-  /** The fix applies to any name, even though its text mentions the name in its error. */
+  /** The fix applies to any name or path, also if its text mentions the one in its error. */
   anyName: z.literal(true).optional(),
   /**
    * Limits the fix to errors with one of these words nearby, if other programs print the same message:
@@ -133,6 +133,17 @@ export function generalFingerprints(
   return prints.length > 0 ? prints : [typeOf() ?? []].flat()
 }
 
+/** Returns the general fingerprints of an error with a path for one of its names, or a name for one of its paths. */
+function swappedFingerprints(text: string): readonly string[] {
+  return (understand({ text }).detail.primary?.params ?? []).flatMap(({ kind, value }) => {
+    if (kind !== 'name' && kind !== 'path') return []
+    const swapped = text.replaceAll(/(?<=['"`‘])[^'"`’\n]+/g, (quoted) =>
+      quoted !== value ? quoted : kind === 'name' ? './any/path' : 'name',
+    )
+    return generalFingerprints(understand({ text: swapped }).query.fingerprints, () => undefined)
+  })
+}
+
 export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
   const idOf = ({ id }: Entry): ItemId => itemId(`k_${shortHash(`starter ${id}`, 16)}`)
   const owners = new Map<string, Map<ItemId, Entry>>()
@@ -148,6 +159,10 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
       return document
     }),
   )
+  // A fix that was written for a message goes before one that only fits it with another kind of value.
+  for (const entry of entries.filter((one) => one.anyName && !isSpecial(one)))
+    for (const print of entry.errors.flatMap(swappedFingerprints))
+      if (!owners.has(print)) owners.set(print, new Map([[idOf(entry), entry]]))
   return {
     items: entries.map((entry) => [idOf(entry), itemOf(entry, 0)]),
     index: fixedIndexOf(documents),

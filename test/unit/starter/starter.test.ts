@@ -5,6 +5,7 @@ import type { Answer, Engine, Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { inbound } from '../../../src/safety/index.ts'
 import { orBuiltIn, packOf, readTrials, Starter, withStarter } from '../../../src/starter/index.ts'
+import { Matcher, POSSIBLE_MAX } from '../../../src/starter/matcher.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
 import { effort } from '../../support/effort.ts'
 
@@ -13,7 +14,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 5_000_000)
+  assert.ok(JSON.stringify(pack).length < 5_500_000)
 })
 
 test('the advice of each fix is shown as it was written', () => {
@@ -120,7 +121,7 @@ test('a fix with names is first for each of them, and is not offered for another
     const titles = (name: string): readonly string[] =>
       starter.answer(understand({ text: sample.replaceAll(own, name) }), 3).fixes.map((fix) => fix.title)
     for (const name of names) assert.equal(titles(name.replace('*', 'x'))[0], title, name)
-    assert.ok(!titles('zorgle').includes(title), title)
+    assert.ok(!titles(own.startsWith('./') ? './zorgle' : 'zorgle').includes(title), title)
   }
 })
 
@@ -240,7 +241,7 @@ test('a durable explain lists the same built-in fixes as a direct one', async ()
 })
 
 test('a likely built-in match comes before an unlikely one of a colleague, which is still shown', async () => {
-  const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
+  const text = 'ValueError: buffer source array is read-only'
   const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
   const titles = async (confidence: number, limit: number): Promise<readonly string[]> => {
     const { starter: _starter, ...fix } = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', confidence }
@@ -253,7 +254,7 @@ test('a likely built-in match comes before an unlikely one of a colleague, which
 })
 
 test('an outcome without an item does not count for a shared fix that was listed below a built-in one', async () => {
-  const text = "FileNotFoundError: [Errno 2] No such file or directory: 'out/report.txt'"
+  const text = 'ValueError: buffer source array is read-only'
   const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
   const { starter: _starter, ...fix } = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', confidence: 0.05 }
   const ask = asks({ ...NOTHING, fixes: [fix], verdict: 'possible', receipt: 'r_1' })
@@ -435,4 +436,33 @@ test('a linter finding or an option has the fix of its own tool', () => {
   }
   for (const text of ['train.py: error: unrecognized arguments: --timeout=30', 'Error: unknown flag: --stat'])
     assert.notEqual(firstOf(text)?.band, 'known', text)
+})
+
+test('a fix for any name is known with a path in its place, and the reverse', () => {
+  for (const [text, title] of [
+    ['npm error Missing script: "index.js"', /script/],
+    ["fatal: pathspec 'src' did not match any files", /pathspec/],
+    [`a.ts(1,10): error TS2305: Module '"msw"' has no exported member 'setupWorker'.`, /TS2305/],
+  ] as const) {
+    assert.match(firstOf(text)?.title ?? '', title, text)
+    assert.equal(firstOf(text)?.band, 'known', text)
+  }
+})
+
+test('a fix for another cause of a message leaves the general one known', () => {
+  const fix = firstOf("RuntimeError: There is no current event loop in thread 'worker'.")
+  assert.deepEqual([fix?.title, fix?.band], ['asyncio: this thread has no event loop', 'known'])
+})
+
+test('words of a title that meet by chance in a long message make no known fix', () => {
+  const text = `FAIL ./a.test.ts
+  ● Test suite failed to run
+
+    The TypeScript compiler "typescript" (version 7.1.2) does not expose the JavaScript compiler API required by ts-jest. To use TypeScript 7 for project type-checking, install it as "@typescript/native" and alias "@typescript/typescript6" as "typescript" for ts-jest.
+
+      at Importer.typescript (node_modules/ts-jest/dist/utils/importer.js:35:19)
+
+Test Suites: 1 failed, 1 total`
+  const jest = packOf(entries.filter(({ id }) => id.startsWith('jest-')))
+  assert.equal(new Matcher(jest, new Map(jest.items)).matches(understand({ text }))[0]?.confidence, POSSIBLE_MAX)
 })
