@@ -19,7 +19,8 @@ import {
   scoreEach,
 } from '../resolve/index.ts'
 import { type Find, finderOf } from './fixed-index.ts'
-import { generalFingerprints, type Pack } from './pack.ts'
+import { generalFingerprints } from './general-fixes.ts'
+import type { Pack } from './pack.ts'
 import { caseOf } from './special-cases.ts'
 
 /** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
@@ -58,7 +59,8 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
-    const candidates = this.#find({ ...problem.query, limit: CANDIDATES })
+    const fingerprints = problem.query.fingerprints.filter((print) => !isOfOtherError(problem, print))
+    const candidates = this.#find({ ...problem.query, fingerprints, limit: CANDIDATES })
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
@@ -68,7 +70,7 @@ export class Matcher {
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
     const same =
       [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ??
-      this.#forAnyName(problem, hasCase)
+      this.#forAnyName(problem, fingerprints, hasCase)
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
       const floor = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
@@ -119,13 +121,16 @@ export class Matcher {
   }
 
   /** Returns the fixes for this message that apply to any name. `hasCase`: a special case may fit. */
-  #forAnyName({ detail, query }: Problem, hasCase: boolean): readonly ItemId[] {
+  #forAnyName({ detail }: Problem, fingerprints: readonly string[], hasCase: boolean): readonly ItemId[] {
     const { by, code, template = '', tool, type } = detail.primary ?? {}
     // A distinctive message is the same problem, whichever client prints it.
     const isSpecific = !hasCase && isDistinctive(template)
     const isTyped = isSpecific || code !== undefined || (!tool && !type)
+    const byCode = fingerprints.filter(
+      (print) => !hasCase && levelOf(print) === 'code' && detail.prints.get(print)?.at === 0,
+    )
     return (
-      generalFingerprints(query.fingerprints, () => type)
+      [...generalFingerprints(fingerprints, () => type), ...byCode]
         .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
         .map((ids) => ids.filter((id) => by !== 'tool' || isSpecific || this.#isFor(id, tool ?? '')))
         .find((ids) => ids.length > 0) ?? []
@@ -156,6 +161,14 @@ export class Matcher {
       (a, b) => weight(b) - weight(a) || b.confidence - a.confidence || verifiedRank(b) - verifiedRank(a),
     )
   }
+}
+
+/** Returns whether a fingerprint is that of a further error with another code: its fix leaves the first one. */
+function isOfOtherError({ detail, occurrences }: Problem, print: string): boolean {
+  const [first, other] = [occurrences[0], occurrences[detail.prints.get(print)?.at ?? 0]]
+  return (
+    detail.primary?.strong === true && other?.tool === first?.tool && (other?.code ?? first?.code) !== first?.code
+  )
 }
 
 /** Returns whether a person typed a few words. The output of a command is no question, however short it is. */

@@ -3,8 +3,9 @@ import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { type Level, levelOf, toDocument, understand } from '../resolve/index.ts'
+import { toDocument } from '../resolve/index.ts'
 import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
+import { generalFixes } from './general-fixes.ts'
 import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
 import { isSpecial, type SpecialCase, specialCaseOf } from './special-cases.ts'
 
@@ -57,7 +58,8 @@ export interface Pack {
   /** Fixes that were tried on a small project: it failed before and passed afterwards. */
   readonly verified: readonly ItemId[]
   /**
-   * Fixes that apply to a message with any names, by its fingerprint. If there are several, each is a possible match.
+   * Fixes that apply to a message with any names, or to a code, by its fingerprint. If there are several, each is a
+   * possible match.
    */
   readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
   readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
@@ -118,82 +120,19 @@ export function readEntries(folder: string): readonly Entry[] {
     )
 }
 
-/** Fingerprint levels that ignore names: with the error's type, and without it for a message that a user typed. */
-const GENERAL: ReadonlySet<Level | undefined> = new Set(['template', 'message'])
-
-/**
- * Returns the fingerprints that ignore names. A message that is only a name, `KeyError: 'port'`, is keyed by its
- * type.
- */
-export function generalFingerprints(
-  fingerprints: readonly string[],
-  typeOf: () => string | undefined,
-): readonly string[] {
-  const prints = fingerprints.filter((one) => GENERAL.has(levelOf(one)))
-  return prints.length > 0 ? prints : [typeOf() ?? []].flat()
-}
-
-/** Returns the general fingerprints of an error with a path for one of its names, or a name for one of its paths. */
-function swappedFingerprints(text: string): readonly string[] {
-  return (understand({ text }).detail.primary?.params ?? []).flatMap(({ kind, value }) => {
-    if (kind !== 'name' && kind !== 'path') return []
-    const swapped = text.replaceAll(/(?<=['"`‘])[^'"`’\n]+/g, (quoted) =>
-      quoted !== value ? quoted : kind === 'name' ? './any/path' : 'name',
-    )
-    return generalFingerprints(understand({ text: swapped }).query.fingerprints, () => undefined)
-  })
-}
-
 export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
-  const idOf = ({ id }: Entry): ItemId => itemId(`k_${shortHash(`starter ${id}`, 16)}`)
-  const owners = new Map<string, Map<ItemId, Entry>>()
-  const documents = entries.flatMap((entry, at) =>
-    entry.errors.map((error, place) => {
-      const document = toDocument(itemOf(entry, place), idOf(entry), at + 1)
-      if (!isSpecial(entry) && !isNamed(entry, error))
-        for (const print of generalFingerprints(
-          document.fingerprints,
-          () => understand({ text: error }).detail.primary?.type,
-        ))
-          owners.set(print, (owners.get(print) ?? new Map()).set(document.item, entry))
-      return document
-    }),
-  )
-  // A fix that was written for a message goes before one that only fits it with another kind of value.
-  for (const entry of entries.filter((one) => one.anyName && !isSpecial(one)))
-    for (const print of entry.errors.flatMap(swappedFingerprints))
-      if (!owners.has(print)) owners.set(print, new Map([[idOf(entry), entry]]))
+  const fixes = entries.map((entry, at) => {
+    const id = itemId(`k_${shortHash(`starter ${entry.id}`, 16)}`)
+    return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(entry, place), id, at + 1)) }
+  })
   return {
-    items: entries.map((entry) => [idOf(entry), itemOf(entry, 0)]),
-    index: fixedIndexOf(documents),
+    items: fixes.map((fix) => [fix.id, itemOf(fix, 0)]),
+    index: fixedIndexOf(fixes.flatMap(({ documents }) => documents)),
     guides: guides.map((guide) => packedGuide(guide)),
-    verified: entries.filter(({ verified }) => verified).map(idOf),
-    general: [...owners].flatMap(([print, fixes]) => {
-      // Prefers the verified fix. A fix for a specific name is never general, even if one of its errors has no name.
-      const tried = [...fixes].filter(([, { verified }]) => verified)
-      const found = tried.length === 1 ? tried : [...fixes]
-      const items = found.flatMap(([id, entry]) => (entry.errors.some((error) => isNamed(entry, error)) ? [] : [id]))
-      return items.length > 0 && (items.length > 1 || found.length === 1) ? [[print, items] as const] : []
-    }),
-    special: entries.filter(isSpecial).map((entry) => [idOf(entry), specialCaseOf(entry)]),
+    verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),
+    general: generalFixes(fixes.filter((fix) => !isSpecial(fix))),
+    special: fixes.filter(isSpecial).map((fix) => [fix.id, specialCaseOf(fix)]),
   }
-}
-
-/**
- * Returns true for a fix that only applies to the name in its error: `No module named 'distutils'`, `libGL.so.1:
- * cannot open`.
- */
-function isNamed({ anyName, fix, title }: Entry, error: string): boolean {
-  if (anyName) return false
-  const text = `${title} ${fix}`.toLowerCase()
-  const names = [
-    ...error.matchAll(
-      /(?:['"`‘]|(?=\blib\w)|(?<=^\S*sh: \d+: ))([\w@./-]{4,40})(?:(?: v[\d.]+)?['"`’]|: (?:cannot open|not found))/g,
-    ),
-  ]
-    // A code such as MODULE_NOT_FOUND is not a name.
-    .flatMap(([, name = '']) => (/^[A-Z][A-Z\d_]+$/.test(name) ? [] : [name.toLowerCase()]))
-  return names.some((name) => name.split(/[^a-z\d]+/).some((part) => part.length > 3 && text.includes(part)))
 }
 
 /**

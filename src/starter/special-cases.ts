@@ -1,4 +1,5 @@
 import { type Problem, understand } from '../resolve/index.ts'
+import { generalFingerprints } from './general-fixes.ts'
 
 /*
  * Special cases: fixes for one of several causes of a message, such as "No module named 'torch'" while building
@@ -31,18 +32,19 @@ export function specialCaseOf({
  * another name, or none of the `near` words. `open`: nothing rules the case out.
  */
 export function caseOf(problem: Problem, { names, near, prints }: SpecialCase): 'named' | 'open' | 'other' {
-  const { excerpt, prints: asked, program } = problem.detail
+  const { excerpt, primary, prints: asked, program } = problem.detail
   if (near !== undefined) {
     const text = `${program.name} ${excerpt}`.toLowerCase()
     if (!near.split('|').some((word) => text.includes(word))) return 'other'
   }
-  if (!prints.some((print) => asked.get(print)?.at === 0)) return 'open'
+  if (!prints.some((print) => asked.get(print)?.at === 0 || print === primary?.type)) return 'open'
   return hasName(problem, names) ? 'named' : 'other'
 }
 
 const templatesOf = ({ detail }: Problem): readonly string[] =>
-  [...detail.prints].flatMap(([print, { at, level }]) =>
-    at === 0 && (level === 'template' || level === 'message') ? [print] : [],
+  generalFingerprints(
+    [...detail.prints].flatMap(([print, { at }]) => (at === 0 ? [print] : [])),
+    () => detail.primary?.type,
   )
 
 /** The first value of a message is its subject; later ones say where it was needed. */

@@ -466,3 +466,14 @@ Test Suites: 1 failed, 1 total`
   const jest = packOf(entries.filter(({ id }) => id.startsWith('jest-')))
   assert.equal(new Matcher(jest, new Map(jest.items)).matches(understand({ text }))[0]?.confidence, POSSIBLE_MAX)
 })
+
+test('a tested fix whose title names a code of a compiler is known for other messages with that code', () => {
+  const fix = firstOf('error[E0382]: use of partially moved value: `pair`')
+  assert.deepEqual([fix?.title, fix?.band], ['Rust: a value is used after it was moved (E0382)', 'known'])
+})
+
+test('the fix for a later error of a compiler is not known for the first one', () => {
+  const later = "a.ts(2,1): error TS1005: ',' expected."
+  assert.equal(firstOf(later)?.band, 'known')
+  assert.notEqual(firstOf(`a.ts(1,19): error TS1002: Unterminated string literal.\n${later}`)?.band, 'known')
+})
