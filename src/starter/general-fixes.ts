@@ -32,12 +32,9 @@ export function generalFingerprints(
 /** Returns the general fixes, by the fingerprints that lead to them. */
 export function generalFixes(fixes: readonly Fix[]): readonly (readonly [string, readonly ItemId[]])[] {
   const byMessage = byFingerprint(fixes, ownFingerprints)
-  // A fix that was written for a message goes before one that only fits it with another kind of value.
-  for (const [print, found] of byFingerprint(fixes, (fix) =>
-    fix.anyName ? fix.errors.flatMap(swappedFingerprints) : [],
-  ))
-    if (!byMessage.has(print)) byMessage.set(print, found)
-  const messages = [...byMessage].flatMap(([print, all]) => {
+  const bySwapped = byFingerprint(fixes, (fix) => (fix.anyName ? fix.errors.flatMap(swappedFingerprints) : []))
+  // A fix that was written for a message replaces one that only fits it with another kind of value.
+  const messages = [...new Map([...bySwapped, ...byMessage])].flatMap(([print, all]) => {
     // Prefers the verified fix. A fix for a specific name is never general, even if one of its errors has no name.
     const tried = all.filter(({ verified }) => verified)
     const found = tried.length === 1 ? tried : all

@@ -163,7 +163,7 @@ export class Matcher {
   }
 }
 
-/** Returns whether a fingerprint is that of a further error with another code: its fix leaves the first one. */
+/** Returns whether a fingerprint belongs to a later error of the same tool with another code. */
 function isOfOtherError({ detail, occurrences }: Problem, print: string): boolean {
   const [first, other] = [occurrences[0], occurrences[detail.prints.get(print)?.at ?? 0]]
   return (
