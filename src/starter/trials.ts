@@ -54,7 +54,8 @@ const lineOf = (mark: string, parts: readonly string[]): string | undefined =>
 /**
  * Reads `knowledge/tried/*.txt`. A line that starts with one of these characters and a space begins a section: `=` a
  * trial, `@` a file whose lines follow, `>` a command, `$` the command that fails, `?` the command that passes after
- * the fix, if it is another one, `+` npm packages (after `$`: those of the fix), `!` a command that checks the version of a tool.
+ * the fix, if it is another one, `+` npm packages (after `$`: those of the fix), `!` a command that checks the
+ * version of a tool.
  */
 export const readTrials = (folder: string): readonly Trial[] =>
   sectionsIn(folder, 'tried/*.txt').map(([file, id, parts]) => {
