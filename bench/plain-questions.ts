@@ -2,7 +2,8 @@
  * Asks for fixes as people describe their problem, without the message: `npm run bench -- plain-questions`.
  * `plain-questions.jsonl` has questions with the built-in fixes that answer them, or none; a model wrote them without
  * seeing the fixes, and labelled them. One half (`tune`) was used to choose the ranking, the other (`held`) only for its
- * result. `--wrong` lists misses.
+ * result. `--keywords` asks `keywords.jsonl` instead: a word or three, as for a search engine, also labelled by a model.
+ * `--wrong` lists misses.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +25,8 @@ const entries = readEntries(folder)
 const pack = packOf(entries, readGuides(folder))
 const names = new Map(pack.items.map(([id], at) => [id, entries[at]?.id ?? '']))
 const starter = new Starter(pack)
-const questions = readFileSync(join(import.meta.dirname, 'plain-questions.jsonl'), 'utf8')
+const file = process.argv.includes('--keywords') ? 'keywords.jsonl' : 'plain-questions.jsonl'
+const questions = readFileSync(join(import.meta.dirname, file), 'utf8')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Question)

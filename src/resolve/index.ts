@@ -28,7 +28,7 @@ export { isPassed } from './text/document-like.ts'
 export { languageOfTool, related } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/languages.ts'
 export { passageOf } from './passage.ts'
-export { asPrinted, plainWords } from './plain.ts'
+export { asPrinted, plainWords, shareInText } from './plain.ts'
 export type { ErrorReport } from './report.ts'
 export { filledIn } from './slots.ts'
 export type {

@@ -77,6 +77,10 @@ export function shareOfWords(words: readonly string[], item: ReadonlySet<number>
   return words.length === 0 ? 0 : weightOf(hashesOf(present)) / weightOf(hashesOf(words))
 }
 
+/** Returns the share of a question's words that a text has. */
+export const shareInText = (words: readonly string[], text: string): number =>
+  shareOfWords(words, new Set(hashesOf(distinctTerms(text))))
+
 const ENDINGS = ['', 's', 'es', 'd', 'ed', 'r', 'er', 'ing']
 const formsOf = (word: string): readonly string[] => {
   const stem = word.length > 4 ? word.replace(/(?:es|s|ed|er|ing|d|r)$/, '') : word.replace(/s$/, '')

@@ -1,7 +1,6 @@
 import type { ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import {
-  asPrinted,
   type Candidate,
   isDistinctive,
   languageOf,
@@ -9,7 +8,6 @@ import {
   languagesDiffer,
   levelOf,
   type Match,
-  plainWords,
   type Problem,
   rank,
   related,
@@ -21,6 +19,7 @@ import {
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import type { Pack } from './pack.ts'
+import { isBroad, isQuestion, preference } from './questions.ts'
 import { caseOf } from './special-cases.ts'
 
 /** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
@@ -37,6 +36,10 @@ const QUOTED_MIN = 0.6
 /** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
 const AROUND_MIN = 0.8
 const CANDIDATES = 32
+/** Candidates for a question of one or two words. */
+const BROAD_CANDIDATES = 120
+/** Sort weight of a known fix: above that of any other. */
+const FIRST = 10
 /** Tools that also build code in other languages than their own, such as native modules. */
 const BUILDS_OTHERS =
   /^(?:pip|uv|poetry|conda|npm|pnpm|yarn|node-gyp|gem|bundler|cargo|go|flutter|composer|mix|gradle|maven)$/
@@ -47,6 +50,7 @@ export class Matcher {
   readonly #find: Find
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
   readonly #special: Pack['special']
+  readonly #rarities: ReadonlyMap<ItemId, number>
   readonly verified: ReadonlySet<ItemId>
 
   constructor(pack: Pack, items: ReadonlyMap<ItemId, Item>) {
@@ -54,13 +58,14 @@ export class Matcher {
     this.#find = finderOf(pack.index)
     this.#general = new Map(pack.general)
     this.#special = pack.special
+    this.#rarities = new Map(pack.items.map(([id], at) => [id, pack.rarities[at] ?? 0]))
     this.verified = new Set(pack.verified)
   }
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
     const fingerprints = problem.query.fingerprints.filter((print) => !isOfOtherError(problem, print))
-    const candidates = this.#find({ ...problem.query, fingerprints, limit: CANDIDATES })
+    const candidates = this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) })
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
@@ -105,7 +110,7 @@ export class Matcher {
 
   /** Returns how the candidates were ranked, before the rules of `matches`. */
   why(problem: Problem): readonly CandidateScores[] {
-    return scoreEach(problem, this.#find({ ...problem.query, limit: CANDIDATES }))
+    return scoreEach(problem, this.#find({ ...problem.query, limit: limitFor(problem) }))
   }
 
   /** Returns whether the error is in a source file of another language than the fix is for. */
@@ -148,14 +153,15 @@ export class Matcher {
   }
 
   /** Sorts the matches. `same`: the fixes for the same message, which come first. */
-  #inOrder({ detail }: Problem, matches: readonly Match[], same: readonly ItemId[]): readonly Match[] {
-    // A short question names its subject, as titles do.
-    const words = plainWords(detail.excerpt) ?? []
-    const weight = ({ confidence, item }: Match): number => {
-      if (confidence >= KNOWN_MIN || same.includes(item)) return 2
-      const title = this.#items.get(item)?.title.toLowerCase() ?? ''
-      return confidence + words.filter((word) => title.includes(word)).length / Math.max(1, words.length)
+  #inOrder(problem: Problem, matches: readonly Match[], same: readonly ItemId[]): readonly Match[] {
+    const isTyped = isQuestion(problem)
+    const weightOf = ({ confidence, item }: Match): number => {
+      if (confidence >= KNOWN_MIN || same.includes(item)) return FIRST
+      const fix = isTyped && this.#items.get(item)
+      return confidence + (fix ? preference(problem.detail.excerpt, fix, this.#rarities.get(item) ?? 0) : 0)
     }
+    const weights = new Map(matches.map((match) => [match, weightOf(match)]))
+    const weight = (match: Match): number => weights.get(match) ?? 0
     const verifiedRank = ({ item }: Match): number => Number(this.verified.has(item))
     return matches.toSorted(
       (a, b) => weight(b) - weight(a) || b.confidence - a.confidence || verifiedRank(b) - verifiedRank(a),
@@ -171,13 +177,11 @@ function isOfOtherError({ detail, occurrences }: Problem, print: string): boolea
   )
 }
 
-/** Returns whether a person typed a few words. The output of a command is no question, however short it is. */
-const isQuestion = ({ detail: { excerpt, program } }: Problem): boolean =>
-  program.name === '' && [excerpt, asPrinted(excerpt)].some((text) => (plainWords(text)?.length ?? 0) > 0)
+const limitFor = (problem: Problem): number => (isBroad(problem) ? BROAD_CANDIDATES : CANDIDATES)
 
 /** Ranks the candidates. The lead over the next one is a feature, and `others` do not count as the next. */
 function rankApart(problem: Problem, candidates: readonly Candidate[], others: readonly ItemId[]): readonly Match[] {
-  const all = rank(problem, candidates)
+  const all = rank(problem, candidates, isBroad(problem) ? BROAD_CANDIDATES : undefined)
   const fitting = candidates.filter(({ item }) => !others.includes(item))
   if (fitting.length === candidates.length) return all
   return [...rank(problem, fitting), ...all.filter(({ item }) => others.includes(item))]

@@ -47,11 +47,16 @@ export const Entry = z.strictObject({
   /** `scripts/try-fixes.ts` has verified it. */
   verified: z.literal(true).optional(),
 })
-export type Entry = z.infer<typeof Entry>
+export type Entry = z.infer<typeof Entry> & {
+  /** Place in its file, from 0 to 1. A file lists common errors first. */
+  readonly rarity?: number
+}
 
 /** Search data built from the entries, so that a node need not parse them. */
 export interface Pack {
   readonly items: readonly (readonly [id: ItemId, item: Item])[]
+  /** The rarity of each item, in the order of `items`. */
+  readonly rarities: readonly number[]
   /** Each error of a fix is one document. */
   readonly index: FixedIndex
   readonly guides: readonly PackedGuide[]
@@ -110,10 +115,10 @@ export function readEntries(folder: string): readonly Entry[] {
     .flatMap((file) =>
       readFileSync(file, 'utf8')
         .split('\n')
-        .flatMap((line, at) => {
+        .flatMap((line, at, lines) => {
           if (line.trim() === '') return []
           const entry = Entry.safeParse(readJson(line))
-          if (entry.success) return [entry.data]
+          if (entry.success) return [{ ...entry.data, rarity: Math.round((100 * at) / lines.length) / 100 }]
           const [issue] = entry.error.issues
           throw new Error(`${basename(file)}:${at + 1}: ${issue?.path.join('.')}: ${issue?.message}`)
         }),
@@ -127,6 +132,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
   })
   return {
     items: fixes.map((fix) => [fix.id, itemOf(fix, 0)]),
+    rarities: fixes.map(({ rarity = 0 }) => rarity),
     index: fixedIndexOf(fixes.flatMap(({ documents }) => documents)),
     guides: guides.map((guide) => packedGuide(guide)),
     verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),

@@ -191,9 +191,9 @@ const longNotesLast = (all: readonly ScoredCandidate[]): readonly ScoredCandidat
 ]
 
 /** Returns the matches for a problem, best first; none when nothing is known. */
-export const rank = (problem: Problem, candidates: readonly Candidate[]): readonly Match[] =>
+export const rank = (problem: Problem, candidates: readonly Candidate[], max = MATCHES_MAX): readonly Match[] =>
   answers(problem, candidates)
-    .slice(0, MATCHES_MAX)
+    .slice(0, max)
     .map((one) => ({
       item: one.candidate.item,
       row: one.candidate.row,

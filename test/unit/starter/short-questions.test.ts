@@ -29,3 +29,16 @@ test('at most one of ten unrelated questions gets an answer', () => {
   const answered = asked.filter(([question]) => fixesFor(question).length > 0)
   assert.ok(answered.length <= 0.1 * asked.length, answered.map(String).join('; '))
 })
+
+test('a broad question finds the common error before a special one', () => {
+  for (const [question, title] of [
+    ['CORS error', /^CORS: the browser/],
+    ['ModuleNotFoundError', /^Python: .*not installed/],
+    ['not a git repository', /is not a repository/],
+  ] as const)
+    assert.match(fixesFor(question)[0] ?? '', title)
+})
+
+test('a code alone finds a fix whose command needs a name of the message', () => {
+  assert.match(fixesFor('TS7016')[0] ?? '', /has no types/)
+})
