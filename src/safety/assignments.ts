@@ -54,6 +54,11 @@ const EXPRESSION = new RegExp(String.raw`^[&*!([]{0,3}(?:${FIELD}|${NAME})[:!]?$
 const isDeclared = (before: string, name: string, between: string): boolean =>
   /\b(?:const|let|var|val|mut) $/.test(before) || /^(?:self|this)\./.test(name) || /[a-z].* :=/.test(name + between)
 
+/** Returns true for `password: hunter` as a line of YAML. In an object of source code, the line before ends with `,` or `{`. */
+const isYamlPassword = (before: string, name: string, value: string): boolean =>
+  /passw(?:or)?d$/i.test(name) && !/[,{(;]\s+[\s+-]*$/.test(before) && !TYPE.test(value)
+const TYPE = /^(?:bool|boolean|bytes|int|text|any|unknown|[|>]-?)$|[|?]/
+
 const ANY = /./
 /** Pairs of a name and a value that are kept, because the value is not a secret. */
 const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
@@ -85,9 +90,9 @@ export const IN_ASSIGNMENTS: Secret = {
   replace: (hit, { name = '', between = '', double, single, bare, setting }, before) => {
     const value = double ?? single ?? bare ?? ''
     if (bare !== undefined) {
-      const isEnvironmentVariable = setting !== undefined && name === name.toUpperCase()
+      const isSetting = setting !== undefined && (name === name.toUpperCase() || isYamlPassword(before, name, bare))
       // "SyntaxError: Unexpected token: }" and "token: invalid" mention a token, they do not contain one.
-      if (between.trim() === ':' && !isEnvironmentVariable && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
+      if (between.trim() === ':' && !isSetting && !/\d|[A-Z].*[a-z]|.{16}/.test(bare)) return hit
       if (CODE.test(bare) || (isDeclared(before, name, between) && EXPRESSION.test(bare))) return hit
     }
     if (NO_SECRETS.some(([named, form]) => named.test(name) && form.test(value))) return hit

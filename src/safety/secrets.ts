@@ -62,6 +62,9 @@ const PREFIXES: Readonly<Record<string, string>> = {
 const NO_ADDRESS =
   /^git@|\.(?:js|ts|json|png|jpe?g|svg|py|so|service|socket|target|mount)$|^(?:this|super)@[A-Z]|^\+?[a-z\d]+(?:-[a-z\d]+)+@(?:openssh\.com|libssh\.org)$/
 
+/** A command whose next argument is a login on another machine, which looks like an address. */
+const BEFORE_LOGIN = /\b(?:ssh|sftp|ssh-copy-id|mosh)(?: -\w+(?: [^\s-]\S*)?){0,4} $/
+
 export const SECRETS: readonly Secret[] = [
   {
     kind: 'private-key',
@@ -193,8 +196,13 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'email',
     hints: ['@'],
-    pattern: /(?<![\w.+/:@-]|:\$)[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|:[\w~/])/g,
-    replace: (hit) => (NO_ADDRESS.test(hit) ? hit : '<email>'),
+    // Not before a line and a column: `render@App.vue:15:9` is a stack frame.
+    pattern:
+      /(?<![\w.+/:@-]|:\$)[\w.+-]{1,64}@(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-]|(?:\.[\w-]{1,63}){0,6}:\d{1,7}:\d)(?<path>:[~/])?/g,
+    replace: (hit, { path = '' }, before) => {
+      if (NO_ADDRESS.test(hit.slice(0, hit.length - path.length))) return hit
+      return path !== '' || BEFORE_LOGIN.test(before) ? `<user>@<host>${path}` : '<email>'
+    },
   },
   // Drive letters first: a later rule would leave `C:` before its replacement.
   {
