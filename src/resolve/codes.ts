@@ -19,7 +19,7 @@ const RULES = /^(?:eslint|stylelint|biome|oxlint|mypy|pyright|ruff|pylint|shellc
 const MEANINGLESS = /^(?:\d{1,3}|ELIFECYCLE|UNKNOWN|ERROR|ERR_ASSERTION|ERR_UNHANDLED_REJECTION|GenericFailure)$/
 /** Codes shared by unrelated problems: only the message tells them apart. */
 const BROAD =
-  /^(?:ERR_INVALID_ARG_TYPE|ERR_INVALID_ARG_VALUE|ERR_MODULE_NOT_FOUND|ERR_PNPM_RECURSIVE_\w+|TS1005|TS2339|C2143)$/
+  /^(?:ERR_INVALID_ARG_TYPE|ERR_INVALID_ARG_VALUE|ERR_MODULE_NOT_FOUND|ERR_SQLITE_ERROR|ERR_PNPM_RECURSIVE_\w+|TS1005|TS2339|C2143)$/
 
 export function normalCode(code: string | undefined, tool: string): Code | undefined {
   const raw = code?.trim()

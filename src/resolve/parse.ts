@@ -1,4 +1,5 @@
 import { type CleanedText, clean } from './text/clean.ts'
+import { withoutClient } from './clients.ts'
 import { normalCode, systemCall } from './codes.ts'
 import { documentKind, isPassed } from './text/document-like.ts'
 import { environmentOf, type Runtime } from './environment.ts'
@@ -199,13 +200,10 @@ function readAt(lines: readonly string[], at: number, readers: LineReaders): Dra
   return undefined
 }
 
-/** The type of the driver's error, which SQLAlchemy puts before its message. */
-const DRIVER_TYPE = /^\([a-z]\w{1,40}(?:\.\w{1,60}){1,3}\) /
-
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
 export function occurrenceOf(draft: Draft, role: Role): Occurrence {
   // Redacts first, so that two users get the same message and nothing derived from it can hold a secret.
-  const message = redact(draft.message.slice(0, MESSAGE_CHARS_MAX).replace(DRIVER_TYPE, '')).text
+  const message = redact(withoutClient(draft.message.slice(0, MESSAGE_CHARS_MAX))).text
   const system = systemCall(message)
   const code = normalCode(draft.code ?? system.code, draft.tool)
   const { template, params } = mask(message, draft.tool)

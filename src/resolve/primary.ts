@@ -122,13 +122,14 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
 /** An error must be this many characters longer than its cause to count as explaining it. */
 const EXPLANATION_CHARS = 40
 /**
- * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, or names
- * the key of a `KeyError`.
+ * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
+ * key of a `KeyError`, or has the reason for an HTTP status.
  */
 function explainsCause({ cause, message }: Draft): boolean {
   const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
-  return inner !== '' && isRepeated && outer.length > inner.length + EXPLANATION_CHARS
+  const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
+  return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }
 
 function weigh(chosen: Chosen & { readonly root: boolean }, position: number, { exitCode }: Run): number {

@@ -130,6 +130,10 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       // resembles this one.
       const isOther = shown !== undefined && nth > 0 && templateSimilarity === 0 && !isSameTemplate
       const lead = ahead[at] ?? 0
+      const hasOtherCode =
+        differ(primary?.code, variant.code) || (differ(key, theirKey) && !(isSameTemplate && isDistinctiveMessage))
+      // Each client has its own code for a message of a server: 1146 and ER_NO_SUCH_TABLE.
+      const isOtherClient = isSameTemplate && differ(primary?.tool, variant.tool)
       return {
         ...hits,
         variant,
@@ -166,10 +170,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           strongCode: Number(key !== undefined && key === theirKey && primary?.strong === true),
           meaning: candidate.meaning ?? 0,
           conflict: Number(isSample && conflicts(primary, variant)),
-          codeConflict: Number(
-            differ(primary?.code, variant.code) ||
-              (differ(key, theirKey) && !(isSameTemplate && isDistinctiveMessage)),
-          ),
+          codeConflict: Number(hasOtherCode && !isOtherClient),
           commandConflict: Number(
             program.isStandalone && variant.tool !== '' && !related(program.name, toolName(variant.tool)),
           ),

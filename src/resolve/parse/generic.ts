@@ -1,3 +1,4 @@
+import { withoutBody } from '../clients.ts'
 import type { Draft } from '../occurrence.ts'
 import type { Step } from '../steps.ts'
 import { STEP } from './exception.ts'
@@ -13,7 +14,7 @@ const PASSING =
 
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =
-  /^\s*(?:\S{1,200}:\d{1,7} )?(?:Uncaught (?:\(in promise\) )?|Unhandled |error: |ERROR: )?((?:[\w$]+(?:\.|::))*[A-Z][\w$]*(?:Error|Exception|Failure|Fault)|Error(?= \[\w+\]: )|(?:\w+\.){1,6}(?:errors?|exc|exceptions?)\.[A-Z]\w*|(?:[A-Z]\w*::){1,6}[A-Z]\w*)(?: \[(\w+)\])?(?:: | - (?=\S{3}))(.*)$/
+  /^\s*(?:\S{1,200}:\d{1,7} )?(?:Uncaught (?:\(in promise\) )?|Unhandled |error: |ERROR: )?((?:[\w$]+(?:\.|::))*[A-Z][\w$]*(?:Error|Exception|Failure|Fault)|Error(?= \[\w+\]: )|(?:\w+\.){1,6}(?:errors?|exc|exceptions?)\.[A-Z]\w*|(?:[A-Z]\w*::){1,6}[A-Z]\w*)(?: \[(\w+)\]| \((?:0x)?[\dA-F]{1,8}\))?(?:: | - (?=\S{3}))(.*)$/
 /** A message that itself starts with an error type. */
 const NESTED_TYPE = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|Exception)): (?<message>\S.{3,})$/
 /** An error type in the middle of a line, after a log prefix or a description of the failed action. */
@@ -154,18 +155,17 @@ const DECORATION =
   /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
-  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
+  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{1,4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
 /** Text after a message: an opening brace, or the type or SQLSTATE in parentheses. */
 const TRAILER = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
-/** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */
-const BODY = /\{.{0,300}?["']message["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
 /** Minimum length at which a reason identifies the problem without its preamble. */
 const REASON_CHARS_MIN = 34
 /** Strips the text that another program added around a message. */
 function stripBoilerplate(message: string): string {
-  const stripped = (BODY.exec(message)?.[2] ?? message).replace(DECORATION, '').replace(TRAILER, '')
+  const stripped = withoutBody(message).replace(DECORATION, '').replace(TRAILER, '')
   const reason = stripped.replace(PREAMBLE, '')
-  if (reason !== stripped && reason.length >= REASON_CHARS_MIN) return stripBoilerplate(reason)
+  if (reason !== stripped && reason.length >= REASON_CHARS_MIN && reason.includes(' '))
+    return stripBoilerplate(reason)
   return stripped || message
 }
 

@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { endOf, shortType } from './tool.ts'
+import { endOf, findBelow, shortType } from './tool.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
 /** Last line of a traceback: `package.SomeError: message`, or the type alone. */
@@ -8,6 +8,7 @@ const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?::\s(.*)|:?$)/
 const CHAIN = /^(?:The above exception was the direct cause|During handling of the above exception)|^$/
 /** The border that Python draws around the exceptions of an `ExceptionGroup`. */
 const BOX = /^\s*(?:\| ?|\+-[+-].*$|\+ (?=Exception Group))/
+const AWS = /^An error occurred \((?<code>[\w.]{1,80})\) when calling the (?<operation>\w{1,80})/
 const LINKS_MAX = 8
 const STRAY_LINES_MAX = 3
 
@@ -29,8 +30,14 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     const isBoxed = /^\s*[|+]/.test(lines[next] ?? '')
     const messageEnd = isBoxed
       ? next + 1
-      : endOf(lines, next + 1, /^\s{2,}(?!\[end of output\]|File "|[~^]+\s*$)\S/, 5)
+      : endOf(lines, next + 1, /^(?:\s{2,}|\t)(?!\[end of output\]|File "|[~^]+\s*$)\S/, 5)
     const message = [firstLine, ...lines.slice(next + 1, messageEnd).map((one) => one.trim())].join('\n').trim()
+    // Clients that are generated from OpenAPI, such as that of Kubernetes, print the answer some lines below.
+    const body = type.endsWith('ApiException')
+      ? findBelow(lines, next + 1, /^HTTP response body: (.+)/, 4)?.[1]
+      : undefined
+    // The same error of the AWS command line has this tool, code and operation.
+    const aws = AWS.exec(firstLine)?.groups
     const isGroup = type.endsWith('ExceptionGroup')
     const inner = lines.slice(messageEnd, messageEnd + 6).findIndex((one) => HEAD.test(one))
     const found: Draft = {
@@ -38,8 +45,8 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       tool: 'python',
       language: 'python',
       type: shortType(type),
-      code: /^An error occurred \(([\w.]{1,80})\) when calling/.exec(firstLine)?.[1],
-      message: isGroup ? firstLine : message,
+      ...(aws && { tool: 'aws', ...aws }),
+      message: isGroup ? firstLine : (body ?? message),
       weight: isLostWorker(lines, at, next) ? 93 : 95,
       start: at,
       end: isGroup ? next + 1 : messageEnd,

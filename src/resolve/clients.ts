@@ -1,0 +1,81 @@
+/*
+ * Each client library wraps the message of a database or a service in its own way. Without the wrapping, a fix that was
+ * found with one client is found with all, and two messages of one client do not share a template.
+ */
+
+const SQLSTATE = String.raw`(?:\d[\dA-Z]|HY|XX|P0)[\dA-Z]\d\d`
+const GRPC_STATUS =
+  'INVALID_ARGUMENT|DEADLINE_EXCEEDED|NOT_FOUND|ALREADY_EXISTS|PERMISSION_DENIED|RESOURCE_EXHAUSTED|FAILED_PRECONDITION|ABORTED|OUT_OF_RANGE|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|UNAUTHENTICATED|UNKNOWN'
+/** A sentence that is not the standard text of an HTTP status, as in `404 Client Error: Not Found for url`. */
+const SENTENCE = String.raw`(?=[A-Za-z]\w{0,20} .{30})(?!(?:Client|Server) Error|Bad |Not Found|Internal Server|Too Many|Service Un|Gateway |Unauthorized|Forbidden|Unprocessable|Method Not)`
+
+/** Text before the message. */
+const PREFIXES = [
+  // SQLAlchemy, Rails and LiteLLM name the error type of the library below them.
+  /\([a-z]\w{1,40}(?:\.\w{1,60}){1,5}\) (?:<class '[\w.]{1,100}'>: )?/,
+  /(?:Mysql2|Trilogy|SQLite3|PG)(?:::\w{1,60}){1,3}: /,
+  /\w{2,20}Exception - /,
+  // Knex repeats the statement.
+  /(?:select|insert into|update|delete from|(?:create|alter|drop) table) ["`*].{1,1500}? - (?=[A-Za-z])/,
+  // MySQL
+  /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
+  new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
+  // PostgreSQL
+  new RegExp(String.raw`(?:ERROR|FATAL) ${SQLSTATE} \(\w{1,60}\) |${SQLSTATE}: (?=[a-z])|ERROR: +`),
+  /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
+  // SQLite
+  /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
+  // PDO, sqlx and ODBC
+  /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
+  /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
+  // AWS
+  /An error occurred \([\w.]{1,80}\) when calling the \w{1,80} operation(?: \(reached max retries: \d{1,3}\))?: /,
+  // gRPC, HTTP and Docker
+  new RegExp(String.raw`(?:\d{1,2} )?(?:${GRPC_STATUS}): (?=.{30})|code = \w{1,20} desc = `),
+  new RegExp(String.raw`(?:googleapi: Error )?[45]\d\d:? ${SENTENCE}|\(HTTP code \d{3}\) [a-z ]{1,40} - `),
+]
+
+/** Text after the message: codes, the statement, and ids of the request. */
+const SUFFIXES = [
+  // Laravel. If a driver is missing, only this text shows which one.
+  /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
+  new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
+  /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
+  / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,
+]
+
+/** Wrappings around the message, which is the first group. */
+const ENCLOSING = [
+  // Python's drivers for MySQL and ODBC print a tuple.
+  /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
+  /^SQLite Error \d{1,5}: '(.+)'\.?$/,
+  /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
+  // gRPC in Python and .NET
+  /^<_\w{1,40} of RPC that terminated with:\s+status = \S{1,60}\s+details = "(.+?)"(?:\s|$)/,
+  /^Status\(StatusCode="\w{1,20}", Detail="(.+?)"[,)]/,
+  // Kubernetes in JavaScript, Docker in Python, and CloudFormation
+  /^HTTP-Code: \d{3}\s+Message: .{1,100}\s+Body: "\{.{0,300}?\\"message\\":\\"(.+?)(?<!\\)\\"[,}]/,
+  /^\d{3} \w{6} Error for http\S{1,400} [\w ]{1,40} \("(.+)"\)$/,
+  /^Resource handler returned message: "(.+)" \(RequestToken/,
+]
+
+/** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */
+const BODY = /\{.{0,300}?["']message["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
+
+/** The start of a message that has only a status before such a body. */
+const RESPONSE = /^[^{]{0,120}?\b[45]\d\d\b[^{]{0,120}\{|^\{/
+
+/** Returns the message in a response body, or the text if it has none. */
+export const withoutBody = (text: string): string => unescaped(BODY.exec(text)?.[2]) ?? text
+
+const unescaped = (quoted: string | undefined): string | undefined => quoted?.replaceAll(/\\+(?=["'])/g, '')
+
+const PREFIX = new RegExp(`^(?:${PREFIXES.map(({ source }) => source).join('|')}){1,4}(?=\\S)`)
+const SUFFIX = new RegExp(SUFFIXES.map(({ source }) => source).join('|'))
+
+/** Returns the message of the server without the text that a client has put around it. */
+export function withoutClient(message: string): string {
+  const outer = (RESPONSE.test(message) ? withoutBody(message) : message).replace(PREFIX, '')
+  const inner = unescaped(ENCLOSING.map((pattern) => pattern.exec(outer)?.[1]).find(Boolean))
+  return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '')
+}

@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { understand } from '../../../src/resolve/index.ts'
+import { fix, knowing } from '../../support/resolve-world.ts'
+
+const python = (error: string): string =>
+  `Traceback (most recent call last):\n  File "/srv/shop/app.py", line 1, in <module>\n    main()\n${error}`
+const node = (error: string): string => `${error}\n    at main (/srv/shop/app.js:1:36)`
+
+/** A message of a server, and how clients print it; `%s` stands for the message. */
+const WRAPPED: Readonly<Record<string, readonly string[]>> = {
+  "Table 'shop.carts' doesn't exist": [
+    'ERROR 1146 (42S02): %s',
+    node('Error: ER_NO_SUCH_TABLE: %s'),
+    node('Error: select * from `carts` - %s'),
+    python('pymysql.err.ProgrammingError: (1146, "%s")'),
+    python('sqlalchemy.exc.ProgrammingError: (pymysql.err.ProgrammingError) (1146, "%s")'),
+    python('mysql.connector.errors.ProgrammingError: 1146 (42S02): %s'),
+    '2026/01/02 10:00:00 query carts: Error 1146 (42S02): %s',
+    'java.sql.SQLSyntaxErrorException: (conn=12) %s',
+    'ActiveRecord::StatementInvalid: Mysql2::Error: %s',
+    'SQLSTATE[42S02]: Base table or view not found: 1146 %s (Connection: mysql, SQL: select * from `carts`)',
+    'PHP Fatal error:  Uncaught mysqli_sql_exception: %s in /srv/shop/a.php:3',
+    'MySqlConnector.MySqlException (0x80004005): %s',
+    'Error: error returned from database: 1146 (42S02): %s',
+    '** (MyXQL.Error) (1146) (ER_NO_SUCH_TABLE) %s',
+  ],
+  'database "shop" does not exist': [
+    python('psycopg2.OperationalError: connection to server at "127.0.0.1", port 5432 failed: FATAL:  %s'),
+    python('psycopg.OperationalError: connection failed: connection to server at "db", port 5432 failed: FATAL:  %s'),
+    'org.postgresql.util.PSQLException: FATAL: %s',
+    'Npgsql.PostgresException (0x80004005): 3D000: %s',
+    '** (Postgrex.Error) FATAL 3D000 (invalid_catalog_name) %s',
+    'panic: FATAL: %s (SQLSTATE 3D000)',
+  ],
+  'no such table: carts': [
+    node('Error: SQLITE_ERROR: %s'),
+    'Error: D1_ERROR: %s: SQLITE_ERROR',
+    'org.sqlite.SQLiteException: [SQLITE_ERROR] SQL error or missing database (%s)',
+    'android.database.sqlite.SQLiteException: %s (code 1 SQLITE_ERROR): , while compiling: SELECT * FROM carts',
+    "Microsoft.Data.Sqlite.SqliteException (0x80004005): SQLite Error 1: '%s'.",
+  ],
+  "Invalid object name 'carts'.": [
+    python(
+      `pyodbc.ProgrammingError: ('42S02', "[42S02] [Microsoft][ODBC Driver 18 for SQL Server][SQL Server]%s (208) (SQLExecDirectW)")`,
+    ),
+  ],
+  'The specified bucket does not exist': [
+    python(
+      'botocore.errorfactory.NoSuchBucket: An error occurred (NoSuchBucket) when calling the GetObject operation: %s',
+    ),
+    'software.amazon.awssdk.services.s3.model.NoSuchBucketException: %s (Service: S3, Status Code: 404, Request ID: 4A1B)',
+    'Resource handler returned message: "%s (Service: S3, Status Code: 404)" (RequestToken: 1a2b, HandlerErrorCode: NotFound)',
+  ],
+  'prompt is too long: 210000 tokens > 200000 maximum': [
+    python("anthropic.BadRequestError: Error code: 400 - {'type': 'error', 'error': {'message': '%s'}}"),
+    node('BadRequestError: 400 %s (request_id: req_011, path: /v1/messages, type: invalid_request_error)'),
+    python('litellm.BadRequestError: AnthropicException - %s'),
+  ],
+  'The query requires an index on the collection orders': [
+    node('Error: 9 FAILED_PRECONDITION: %s'),
+    python(
+      'grpc._channel._InactiveRpcError: <_InactiveRpcError of RPC that terminated with:\n\tstatus = StatusCode.FAILED_PRECONDITION\n\tdetails = "%s"\n>',
+    ),
+    'Grpc.Core.RpcException: Status(StatusCode="FailedPrecondition", Detail="%s")',
+    'rpc error: code = FailedPrecondition desc = %s',
+  ],
+  'exceeded quota: the namespace allows no more pods': [
+    python(
+      'kubernetes.client.exceptions.ApiException: (403)\nReason: Forbidden\nHTTP response body: {"kind":"Status","message":"%s","code":403}',
+    ),
+    node(
+      String.raw`ApiException [Error]: HTTP-Code: 403${'\n'}Message: Unknown API Status Code!${'\n'}Body: "{\"kind\":\"Status\",\"message\":\"%s\",\"code\":403}"`,
+    ),
+  ],
+  'Bind for 0.0.0.0:80 failed: port is already allocated': [
+    node('Error: (HTTP code 500) server error - %s'),
+    [
+      python(
+        'requests.exceptions.HTTPError: 500 Server Error: Internal Server Error for url: http+docker://localhost/start',
+      ),
+      'The above exception was the direct cause of the following exception:',
+      python(
+        'docker.errors.APIError: 500 Server Error for http+docker://localhost/start: Internal Server Error ("%s")',
+      ),
+    ].join('\n\n'),
+  ],
+}
+
+const messageOf = (text: string): string | undefined => understand({ text }).primary?.message
+
+for (const [message, forms] of Object.entries(WRAPPED))
+  test(`reads the same message from each client: ${message}`, () => {
+    for (const form of forms) assert.equal(messageOf(form.replace('%s', message)), message, form)
+  })
+
+test('keeps the wrapping where the message says too little without it', () => {
+  for (const message of [
+    '404 Client Error: Not Found for url: https://shop.example/a/long/path',
+    'could not find driver (Connection: sqlite, SQL: PRAGMA foreign_keys = ON)',
+    '14 UNAVAILABLE: read ECONNRESET',
+    "expected {'message': 'the cart has no items'} to be empty",
+  ])
+    assert.equal(messageOf(python(`ShopError: ${message}`)), message)
+})
+
+test('finds a fix from a client that has another code for the message', () => {
+  const message = "Table 'shop.carts' doesn't exist"
+  const ask = knowing({ migrate: fix(`ERROR 1146 (42S02): ${message}`) })
+  const [match] = ask({ text: `${node(`Error: ${message}`)} {\n  code: 'ER_NO_SUCH_TABLE'\n}` })
+  assert.equal(match?.band, 'known')
+})
+
+test('keeps the words before a long address', () => {
+  const message = 'Failed to fetch dynamically imported module: https://shop.example/assets/cart-4f1a9c.js'
+  assert.equal(messageOf(`TypeError: ${message}`), message)
+})
