@@ -21,6 +21,7 @@ import { generalFingerprints } from './general-fixes.ts'
 import type { Pack } from './pack.ts'
 import { isBroad, isQuestion, preference } from './questions.ts'
 import { caseOf } from './special-cases.ts'
+import { wordOrderSimilarity } from './word-order.ts'
 
 /** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
 export const KNOWN_MIN = 0.97
@@ -35,6 +36,9 @@ const WORDS_ONLY_MIN = 0.35
 const QUOTED_MIN = 0.6
 /** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
 const AROUND_MIN = 0.8
+/** Similarity from which a general fix is a possible match by its wording alone, and its confidence at similarity 1. */
+const WORDING_MIN = 0.75
+const WORDING_CONFIDENCE = 0.6
 const CANDIDATES = 32
 /** Candidates for a question of one or two words. */
 const BROAD_CANDIDATES = 120
@@ -49,6 +53,7 @@ export class Matcher {
   readonly #items: ReadonlyMap<ItemId, Item>
   readonly #find: Find
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
+  readonly #forAnyNames: ReadonlySet<ItemId>
   readonly #special: Pack['special']
   readonly #rarities: ReadonlyMap<ItemId, number>
   readonly verified: ReadonlySet<ItemId>
@@ -57,6 +62,7 @@ export class Matcher {
     this.#items = items
     this.#find = finderOf(pack.index)
     this.#general = new Map(pack.general)
+    this.#forAnyNames = new Set(pack.general.flatMap(([, ids]) => ids))
     this.#special = pack.special
     this.#rarities = new Map(pack.items.map(([id], at) => [id, pack.rarities[at] ?? 0]))
     this.verified = new Set(pack.verified)
@@ -88,6 +94,13 @@ export class Matcher {
     const quoted = same.length < 2 ? onlyQuoted([...best.values()], others) : undefined
     if (quoted)
       best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
+    const hasLikely = best.values().some(({ confidence }) => confidence >= SAME_MIN)
+    if (!hasLikely)
+      for (const match of this.#byWording(problem, candidates)) {
+        const found = best.get(match.item)
+        if (!found || found.confidence < match.confidence)
+          best.set(match.item, { ...match, differs: found?.differs ?? [] })
+      }
     // Weak matches, and fixes for other cases of the message, are shown only if there is nothing better.
     const isWeak = ({ confidence, item }: Match): boolean => confidence < POSSIBLE_MIN || others.includes(item)
     const isGood = ({ confidence, why }: Match): boolean => confidence >= SAME_MIN || why.some(isSameMessage)
@@ -111,6 +124,23 @@ export class Matcher {
   /** Returns how the candidates were ranked, before the rules of `matches`. */
   why(problem: Problem): readonly CandidateScores[] {
     return scoreEach(problem, this.#find({ ...problem.query, limit: limitFor(problem) }))
+  }
+
+  /** Returns the general fixes whose message has nearly the words of this one, in the same order. */
+  #byWording({ detail }: Problem, candidates: readonly Candidate[]): readonly Match[] {
+    const { template = '', tool = '', type } = detail.primary ?? {}
+    // Many programs print a short message such as "no such command".
+    const isOfAnyProgram = isDistinctive(template) || (tool === '' && type === undefined)
+    return candidates.flatMap(({ item, meta, row }): readonly Match[] => {
+      const [theirs] = unpackMeta(meta).faces
+      if (!theirs || !this.#forAnyNames.has(item)) return []
+      const isOwn =
+        theirs.tool === 'shell' || related(tool, theirs.tool) || (type !== undefined && type === theirs.type)
+      const similarity = isOfAnyProgram || isOwn ? wordOrderSimilarity(template, theirs.template) : 0
+      if (similarity < WORDING_MIN) return []
+      const confidence = Math.round(100 * WORDING_CONFIDENCE * similarity) / 100
+      return [{ item, row, level: 'lexical', confidence, band: 'similar', why: ['similar message'], differs: [] }]
+    })
   }
 
   /** Returns whether the error is in a source file of another language than the fix is for. */

@@ -477,3 +477,12 @@ test('the fix for a later error of a compiler is not known for the first one', (
   assert.equal(firstOf(later)?.band, 'known')
   assert.notEqual(firstOf(`a.ts(1,19): error TS1002: Unterminated string literal.\n${later}`)?.band, 'known')
 })
+
+test('a general fix is a possible match for nearly its wording, but not for a short message of another program', () => {
+  const denied =
+    'An error occurred (AccessDeniedException) when calling the GetSecretValue operation: User: arn:aws:iam::123456789012:user/ci is not authorized to perform: secretsmanager:GetSecretValue on resource: prod/db because no identity-based policy allows the secretsmanager:GetSecretValue action'
+  assert.match(firstOf(denied)?.title ?? '', /^AWS/)
+  assert.equal(firstOf(denied)?.band, 'similar')
+  assert.match(firstOf("Parameter 'cart' implicitly has an 'any' type.")?.title ?? '', /TS7006/)
+  assert.doesNotMatch(firstOf('TypeError: navigator.mediaDevices is undefined')?.title ?? '', /Ansible/)
+})
