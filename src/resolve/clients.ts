@@ -50,6 +50,8 @@ const ENCLOSING = [
   /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
   /^SQLite Error \d{1,5}: '(.+)'\.?$/,
   /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
+  // RabbitMQ in Go
+  /^Exception \(\d{3}\) Reason: "(.+)"$/,
   // gRPC in Python and .NET
   /^<_\w{1,40} of RPC that terminated with:\s+status = \S{1,60}\s+details = "(.+?)"(?:\s|$)/,
   /^Status\(StatusCode="\w{1,20}", Detail="(.+?)"[,)]/,

@@ -161,13 +161,17 @@ export class Matcher {
     // A distinctive message is the same problem, whichever client prints it.
     const isSpecific = !hasCase && isDistinctive(template)
     const isTyped = isSpecific || code !== undefined || (!tool && !type)
+    const fits = (id: ItemId, print: string): boolean =>
+      (isTyped || levelOf(print) !== 'message') && (by !== 'tool' || isSpecific || this.#isFor(id, tool ?? ''))
+    // Any client passes on the messages of a database, also short ones.
+    const isOfDatabase = (id: ItemId): boolean =>
+      !hasCase && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
     const byCode = fingerprints.filter(
       (print) => !hasCase && levelOf(print) === 'code' && detail.prints.get(print)?.at === 0,
     )
     return (
       [...generalFingerprints(fingerprints, () => type), ...byCode]
-        .flatMap((print) => (levelOf(print) === 'message' && !isTyped ? [] : [this.#general.get(print) ?? []]))
-        .map((ids) => ids.filter((id) => by !== 'tool' || isSpecific || this.#isFor(id, tool ?? '')))
+        .map((print) => (this.#general.get(print) ?? []).filter((id) => isOfDatabase(id) || fits(id, print)))
         .find((ids) => ids.length > 0) ?? []
     )
   }

@@ -45,6 +45,7 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
       `pyodbc.ProgrammingError: ('42S02', "[42S02] [Microsoft][ODBC Driver 18 for SQL Server][SQL Server]%s (208) (SQLExecDirectW)")`,
     ),
   ],
+  'username or password not allowed': ['panic: Exception (403) Reason: "%s"'],
   'The specified bucket does not exist': [
     python(
       'botocore.errorfactory.NoSuchBucket: An error occurred (NoSuchBucket) when calling the GetObject operation: %s',

@@ -486,3 +486,8 @@ test('a general fix is a possible match for nearly its wording, but not for a sh
   assert.match(firstOf("Parameter 'cart' implicitly has an 'any' type.")?.title ?? '', /TS7006/)
   assert.doesNotMatch(firstOf('TypeError: navigator.mediaDevices is undefined')?.title ?? '', /Ansible/)
 })
+
+test('a short message of a database is known from any client', () => {
+  const fix = firstOf('Npgsql.PostgresException (0x80004005): 3D000: database "orders" does not exist')
+  assert.deepEqual([fix?.title, fix?.band], ['PostgreSQL: the database or the role does not exist', 'known'])
+})
