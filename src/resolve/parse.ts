@@ -12,6 +12,7 @@ import { languageOf } from './parse/languages.ts'
 import { placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
+import { isRoutine, ROUTINE_WEIGHT } from './parse/routine.ts'
 import { choose, isSymptom, repeatKey } from './primary.ts'
 import { afterScript, failedSteps, passedFiles, testNoise } from './steps.ts'
 import { redact } from '../safety/index.ts'
@@ -160,6 +161,7 @@ function draftAt(
   for (let layer = 0; readers && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
     readers = new LineReaders(lines[at] ?? '')
   const draft = readers && !isQuiet(lines[at]) ? readAt(lines, at, readers) : undefined
+  if (draft && isRoutine(lines[at] ?? '')) return { ...draft, by: 'generic', weight: ROUTINE_WEIGHT, end: at + 1 }
   const level = levels[at]
   if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WARNING_WEIGHT_MAX) }
   if (level === 'error' && (draft === undefined || (draft.by === 'generic' && draft.weight < LOGGED_WEIGHT)))

@@ -70,7 +70,8 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   let cause: Draft | undefined
   let end = at + 1
   const last = Math.min(lines.length, at + MESSAGE_LINES_MAX)
-  if (!line.endsWith('{'))
+  // A warning of Node.js has one line. The stack further down is that of another error.
+  if (!line.endsWith('{') && !(lead.startsWith('(node:') && type.endsWith('Warning')))
     for (; end < last && !frameOf(lines[end]); end++) {
       cause = causeAt(end)
       if (cause || (end > at + 1 && /^\w/.test(lines[end] ?? '') && HEAD.test(lines[end] ?? ''))) break

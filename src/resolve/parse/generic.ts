@@ -42,8 +42,8 @@ const INNER = /^.{1,300}?[:.] (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$
 const STRUCT_MESSAGE = /\w ?\{.{0,600}?\bmessage: "((?:[^"\\]|\\.){4,400})"/
 /** The error field of a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */
 const REASON = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"((?:[^"\\]|\\.){8,1500})"/
-/** A property of an object that Node.js printed. */
-const FIELD = /^\s*\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
+/** A property of an object that Node.js printed; `KeyError: 'port'` is none. */
+const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
 /** Words and phrases that indicate a failure. */
 export const KEYWORD =

@@ -51,6 +51,17 @@ export const SHAPES: readonly Shape[] = [
   unique('gitlab', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{6}Z \d\d[OE][ +]?`),
   unique('heroku', String.raw`${DAY}T${CLOCK}${ZONE} (?<source>(?:app|heroku)\[[\w.-]{1,60}\]): ?`),
   unique(
+    'fly',
+    String.raw`${DAY}T${CLOCK}Z? (?<source>(?:app|runner|proxy)\[[\da-f]{8,20}\]) [a-z]{3} \[[a-z]{4,7}\] ?`,
+  ),
+  unique('provisioner', String.raw`(?<source>[\w.[\]"-]{3,200}) \((?:local|remote)-exec\): ?`),
+  // Vagrant's machine, or Packer's builder.
+  unique(
+    'provisioner',
+    String.raw` {4}(?:default|(?:[a-z]{3,20}-(?:ebs|arm|iso|clone)|googlecompute|qemu)\.[\w-]{1,60}): `,
+  ),
+  unique('nix', String.raw` {7}>(?: |$)`),
+  unique(
     'journal',
     String.raw`${MONTH} [ \d]\d \d\d:\d\d:\d\d(?:\.\d+)? \S{1,80} (?<source>[^\s:[]{1,80})(?:\[\d+\])?: ?`,
   ),
@@ -62,7 +73,7 @@ export const SHAPES: readonly Shape[] = [
   // The replica number (`web-1 | `) identifies a container; a bare word before a bar could be a table cell.
   unique('compose', String.raw`(?<source>[A-Za-z][\w.-]{0,80}[-_]\d{1,3})\s*\| ?`, { not: /^LL? *\|/ }),
   shape('compose', String.raw`^(?<source>[A-Za-z][\w.-]{0,80})\s*\| ?`, { not: /^LL? *\|/ }),
-  shape('pm2', String.raw`^(?<source>\d{1,3}\|[\w.-]{1,60})\s*\| ?`),
+  unique('pm2', String.raw`(?<source>\d{1,3}\|[\w.-]{1,60}|PM2)\s*\| ?`),
   // Timed lines (`#8 1.234 `) are mixed with step headings, which have no time: `#8 [4/5] RUN npm ci`.
   unique('buildkit', String.raw`#(?<source>\d{1,4}) \d{1,6}\.\d{1,3} ?`),
   // Dart numbers its stack frames in the same way, but pads the numbers.
@@ -85,8 +96,10 @@ export const SHAPES: readonly Shape[] = [
   shape('turbo', String.raw`^(?<source>@?[A-Za-z][\w@./-]{0,80}:[A-Za-z][\w-]{0,40}(?::[\w-]{1,40})?):(?: |$)`, {
     not: /^(?:\w+(?:Error|Exception)|(?:error|warning|fatal):\w+):/i,
   }),
+  unique('pnpm', String.raw`(?<source>[\w.-]{1,60}\/[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
   shape('pnpm', String.raw`^(?<source>[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
-  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: |$)`, {
+  // act adds a bar to the output of a step.
+  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: {3}\| ?| |$)`, {
     not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|Err|error|warning|info|debug|fatal)\]/,
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),
@@ -144,6 +157,7 @@ function loggers(): Shape[] {
     unique('logger', String.raw`(?<level>[VDIWEF])\/[\w.$-]{1,60} *\( *\d{1,7}\): ?`),
     // A level in brackets is kept, because build tools label their own errors that way.
     unique('logger', String.raw`\[?${STAMP}\]?:?(?:${thread} +${LOG_LEVEL}:?)?${name}(?: |$|(?=\[))`),
+    unique('netlify', String.raw`\d{1,2}:\d\d:\d\d [AP]M: ?`),
     shape('clock', String.raw`^\[?\d\d:\d\d:\d\d(?:[.,]\d{1,6})?\]?:? `),
     unique('clock', String.raw`(?:\d{1,2}:\d\d:\d\d [AP]M|\[\d\d:\d\d:\d\d\]) (?=\[|\w+:)`, { unique: 'line' }),
     unique('logger', String.raw`\d{1,2}:\d\d[AP]M (?<level>[A-Z]{3}) `),

@@ -44,6 +44,7 @@ export const git: readonly Tool[] = [
     ],
     wording: [
       [/^(CONFLICT \([\w/]{1,30}\): Merge conflict in )(?!')(.{1,300})$/, "$1'$2'"],
+      [/^([Cc]ouldn't find remote ref )(?!')(\S{1,300})$/, "$1'$2'"],
       [/^(src refspec )(?!')(\S{1,300})( (?:does not match|matches))/, "$1'$2'$3"],
     ],
   },

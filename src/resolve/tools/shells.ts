@@ -193,7 +193,9 @@ export const shells: readonly Tool[] = [
     // Weak, because a more specific reason may be printed above it.
     weak: [/^(?<message>Failed to connect to bus.{0,300})/],
     wrappers: [
-      /(?<message>(?:Main process exited, code=exited, status=\d+|Failed with result '[\w-]+'|Job for \S{1,120} failed because|Start request repeated too quickly|entered failed state).{0,120})/,
+      /(?<message>(?:(?:Main|Control) process exited, code=exited, status=\d+|Failed with result '[\w-]+'|Job for \S{1,120} failed because|Start request repeated too quickly|entered failed state).{0,120})/,
+      // In the journal, the reason is in the lines of the service.
+      /^(?:systemd\[\d+\]: )?(?<message>Failed to start [^:]{1,200}\.)$/,
     ],
   },
   {
