@@ -7,7 +7,7 @@
  * tools are not installed are listed and skipped. `--install` downloads the npm packages that trials need, and runs no
  * trial.
  */
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import {
   chmodSync,
   existsSync,
@@ -85,6 +85,9 @@ const env: NodeJS.ProcessEnv = {
   PYTHONDONTWRITEBYTECODE: '1',
   PGHOST: join(base, 'pg'),
   PGUSER: 'postgres',
+  MYSQL_UNIX_PORT: join(base, 'mysql.sock'),
+  // The account that the client uses.
+  USER: 'root',
 }
 
 interface Ran {
@@ -102,7 +105,7 @@ function run(command: string, cwd: string): Ran {
 }
 
 const TOOLS =
-  /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kubectl|make|markdownlint-cli2|mise|mvn|mypy|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
+  /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kubectl|make|markdownlint-cli2|mise|mvn|mypy|mysql|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
 /** Libraries of Python that the files of a trial import. */
 const LIBRARIES = /(?<=^(?:import|from) )(?:django|numpy|pandas|pydantic|sqlalchemy)\b/gm
 const toolsOf = ({ before, fails }: Trial): readonly string[] =>
@@ -163,19 +166,34 @@ function startPostgres(): (() => void) | undefined {
   return () => void own(`${bin}/pg_ctl -D ${data} -m immediate stop`)
 }
 
+/** Starts a MySQL server without a port. Returns a function that stops it; undefined where there is none. */
+function startMysql(): (() => void) | undefined {
+  const options = ['--no-defaults', '--user=root', `--datadir=${join(base, 'mysql')}`]
+  if (!run(`mysqld ${options.join(' ')} --initialize-insecure`, base).isOk) return undefined
+  const server = spawn('mysqld', [...options, '--skip-networking', '--mysqlx=0'], { env, stdio: 'ignore' })
+  const stopServer = (): void => void server.kill('SIGKILL')
+  if (run('mysqladmin --wait=10 ping', base).isOk) return stopServer
+  stopServer()
+  return undefined
+}
+
 const cleanUp = (): void => rmSync(base, { recursive: true, force: true })
 
 const entries = readEntries(knowledge)
 const titles = new Map(entries.map(({ id, title }) => [id, title]))
 const starter = new Starter(packOf(entries))
-const stop = startPostgres()
+const servers = new Map([
+  ['psql', startPostgres()],
+  ['mysql', trials.some((trial) => toolsOf(trial).includes('mysql')) ? startMysql() : undefined],
+])
+const stop = (): void => servers.forEach((stopServer) => stopServer?.())
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.once(signal, () => {
-    stop?.()
+    stop()
     cleanUp()
     process.exit(1)
   })
-const installed = new Map([['psql', stop !== undefined]])
+const installed = new Map([...servers].map(([client, server]) => [client, server !== undefined]))
 const isInstalled = (tool: string): boolean => {
   const known = installed.get(tool) ?? run(`command -v ${tool} || python3 -c 'import ${tool}'`, base).isOk
   installed.set(tool, known)
@@ -206,7 +224,7 @@ for (const trial of trials) {
   if (wrong === undefined) passed.add(trial.id)
   else failed.push(`${trial.id}: ${wrong}`)
 }
-stop?.()
+stop()
 cleanUp()
 if (process.argv.includes('--write'))
   for (const file of globSync(join(knowledge, '*.jsonl'))) {
