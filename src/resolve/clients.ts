@@ -15,7 +15,10 @@ const PREFIXES = [
   /\([a-z]\w{1,40}(?:\.\w{1,60}){1,5}\) (?:<class '[\w.]{1,100}'>: )?/,
   /(?:Mysql2|Trilogy|SQLite3|PG)(?:::\w{1,60}){1,3}: /,
   /\w{2,20}Exception - /,
-  // Knex repeats the statement.
+  // So do Spring and Java's futures.
+  /(?:.{1,600}?(?:; nested exception is|processing failed:) )?(?:[a-z]\w{0,40}\.){2,8}[A-Z]\w{1,80}Exception: /,
+  // Knex, jOOQ and redis-py repeat the statement.
+  /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
   /(?:select|insert into|update|delete from|(?:create|alter|drop) table) ["`*].{1,1500}? - (?=[A-Za-z])/,
   // MySQL
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
@@ -40,6 +43,7 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
+  /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
   / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,
 ]
@@ -48,6 +52,10 @@ const SUFFIXES = [
 const ENCLOSING = [
   // Python's drivers for MySQL and ODBC print a tuple.
   /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
+  /^could not (?:execute|prepare) \w{1,20} \[(.+?)\] \[/,
+  /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,
+  /^\[ErrorReply: (.+)\]$/,
+  /^PostgrestException\(message: (.+), code: /,
   /^SQLite Error \d{1,5}: '(.+)'\.?$/,
   /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
   // RabbitMQ in Go
@@ -55,14 +63,18 @@ const ENCLOSING = [
   // gRPC in Python and .NET
   /^<_\w{1,40} of RPC that terminated with:\s+status = \S{1,60}\s+details = "(.+?)"(?:\s|$)/,
   /^Status\(StatusCode="\w{1,20}", Detail="(.+?)"[,)]/,
-  // Kubernetes in JavaScript, Docker in Python, and CloudFormation
+  // Kubernetes in Java and JavaScript, Docker in Python, and CloudFormation
+  /^Failure executing: \w{3,6} at: \S{1,400} Message: (.+?)\. Received status: /,
   /^HTTP-Code: \d{3}\s+Message: .{1,100}\s+Body: "\{.{0,300}?\\"message\\":\\"(.+?)(?<!\\)\\"[,}]/,
   /^\d{3} \w{6} Error for http\S{1,400} [\w ]{1,40} \("(.+)"\)$/,
   /^Resource handler returned message: "(.+)" \(RequestToken/,
+  // Tasks of .NET, Celery and asyncio
+  /^One or more errors occurred\. \((.+)\)$/,
+  /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,
 ]
 
 /** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */
-const BODY = /\{.{0,300}?["']message["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
+const BODY = /\{.{0,300}?["'](?:message|errorMessage|detail)["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
 
 /** The start of a message that has only a status before such a body. */
 const RESPONSE = /^[^{]{0,120}?\b[45]\d\d\b[^{]{0,120}\{|^\{/

@@ -54,7 +54,11 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     }
     const link = endOf(lines, found.end, CHAIN, 8)
     const last = depth < LINKS_MAX && HEAD.test(lines[link] ?? '') ? traceback(lines, link, depth + 1) : undefined
-    return last ? withRootCause(last, found) : { ...found, end: found.cause?.end ?? found.end }
+    if (!last) return { ...found, end: found.cause?.end ?? found.end }
+    // PyTorch prints the error of a worker below its own.
+    return lines[link]?.startsWith('Original ')
+      ? { ...found, end: last.end, cause: last }
+      : withRootCause(last, found)
   }
   return undefined
 }

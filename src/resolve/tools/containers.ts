@@ -69,7 +69,11 @@ export const containers: readonly Tool[] = [
           return message && reason > at + 1 ? continued({ ...draft, message }, lines, reason) : undefined
         },
       ],
-      /^Error: (?:(?:INSTALLATION|UPGRADE|ROLLBACK|UNINSTALL(?:ATION)?) FAILED: )(?<message>.{3,800})/,
+      [
+        /^Error: \w{1,20} FAILED: .{0,200}\d errors? occurred:$/,
+        (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').replace(/^\s*\* /, '') }),
+      ],
+      /^Error: (?:(?:INSTALLATION|UPGRADE|ROLLBACK|UNINSTALL(?:ATION)?) FAILED: )(?:failed to create resource: )?(?<message>.{3,800})/,
       /^Error: (?<message>(?:chart |Chart\.yaml|template: |YAML parse error|parse error at|execution error at|failed to (?:parse|download|fetch|load|create|render|install)|repo(?:sitory)? |no repositories|release: |release "|query: |values don't meet|cannot re-use|unable to build kubernetes objects|Kubernetes cluster unreachable|rendered manifests contain|path "|non-absolute URLs|looks like "|found in Chart|could not find|plugin "|[Aa]n error occurred while checking for chart dependencies|"helm \w+" requires|context deadline exceeded|timed out waiting|another operation|UPGRADE).{0,800})/,
     ],
   },

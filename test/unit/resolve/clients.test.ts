@@ -45,6 +45,28 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
       `pyodbc.ProgrammingError: ('42S02', "[42S02] [Microsoft][ODBC Driver 18 for SQL Server][SQL Server]%s (208) (SQLExecDirectW)")`,
     ),
   ],
+  'not authorized on shop to execute command': [
+    python("pymongo.errors.OperationFailure: %s, full error: {'ok': 0.0, 'code': 13}"),
+    "com.mongodb.MongoCommandException: Command failed with error 13 (Unauthorized): '%s' on server db:27017.",
+  ],
+  'WRONGTYPE Operation against a key holding the wrong kind of value': [
+    '[ErrorReply: %s]',
+    python('redis.exceptions.ResponseError: Command # 1 (HGET cart id) of pipeline caused error: %s'),
+    'org.springframework.data.redis.RedisSystemException: Error in execution; nested exception is io.lettuce.core.RedisCommandExecutionException: %s',
+    'Redis::CommandError (%s (redis://localhost:6379))',
+  ],
+  'permission denied for table carts': [
+    'org.hibernate.exception.SQLGrammarException: could not execute statement [ERROR: %s] [delete from carts]',
+    'org.jooq.exception.DataAccessException: SQL [delete from carts]; ERROR: %s',
+    'PostgrestException(message: %s, code: 42501, details: Unauthorized, hint: null)',
+  ],
+  'the coupon has expired': [
+    '{"errorMessage": "%s", "errorType": "ValueError"}',
+    '{"title":"Bad Request","status":400,"detail":"%s"}',
+    "[2026-01-02 10:00:00,123: ERROR/ForkPoolWorker-1] Task shop.pay[4f1a] raised unexpected: ValueError('%s')",
+    python(`ValueError: Caught ValueError in DataLoader worker process 0.\nOriginal ${python('ValueError: %s')}`),
+    'System.AggregateException: One or more errors occurred. (%s)',
+  ],
   'username or password not allowed': ['panic: Exception (403) Reason: "%s"'],
   'The specified bucket does not exist': [
     python(
@@ -67,6 +89,9 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     'rpc error: code = FailedPrecondition desc = %s',
   ],
   'exceeded quota: the namespace allows no more pods': [
+    'Error: INSTALLATION FAILED: 1 error occurred:\n\t* %s',
+    'Error: UPGRADE FAILED: failed to create resource: %s',
+    'io.fabric8.kubernetes.client.KubernetesClientException: Failure executing: POST at: https://k8s/pods. Message: %s. Received status: Status(code=403).',
     python(
       'kubernetes.client.exceptions.ApiException: (403)\nReason: Forbidden\nHTTP response body: {"kind":"Status","message":"%s","code":403}',
     ),
