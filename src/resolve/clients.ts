@@ -28,7 +28,8 @@ const PREFIXES = [
   /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
   // SQLite
   /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
-  // PDO, sqlx and ODBC
+  // Doctrine, PDO, sqlx and ODBC
+  /(?:Doctrine\S{1,100} )?An exception occurred (?:while executing a query|in (?:the )?driver): /,
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   // AWS
@@ -52,10 +53,17 @@ const SUFFIXES = [
 const ENCLOSING = [
   // Python's drivers for MySQL and ODBC print a tuple.
   /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
+  // Hibernate, MongoDB in Java, and Redis in JavaScript
   /^could not (?:execute|prepare) \w{1,20} \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,
   /^\[ErrorReply: (.+)\]$/,
+  // Prisma
+  /^Raw query failed\. Code: `\S{1,20}`\. Message: `(.+)`$/,
+  /^ConnectorError\(.{1,300}?\bmessage: "(.+?)(?<!\\)"/,
+  // Supabase in Dart and JavaScript
   /^PostgrestException\(message: (.+), code: /,
+  /^[^{]{0,100}\{ ?code: '\w{5,8}', details: .{1,300}?, message: ['"`](.+)['"`] ?\}?$/,
+  // SQLite in .NET and Java
   /^SQLite Error \d{1,5}: '(.+)'\.?$/,
   /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
   // RabbitMQ in Go

@@ -150,6 +150,9 @@ function propertiesFrom(
   return { code, cause, end: from }
 }
 
+/** A sentence, or the error of the database below Prisma's heading for it. */
+const PRISMA_REASON = /^(?!Error occurred during query execution:$)[A-Z][a-z']+ |^ConnectorError\(/
+
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const MESSAGE_END =
   /^$|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
@@ -159,7 +162,7 @@ const CARETS = /^\^+$/
 function firstParagraph(messageLines: readonly string[]): string {
   // Prisma names the call, shows the source, and then says why.
   const call = messageLines.findIndex((line) => /^Invalid `\S{1,200}` invocation/.test(line))
-  const reason = call < 0 ? undefined : messageLines.slice(call + 1).find((line) => /^[A-Z][a-z']+ /.test(line))
+  const reason = call < 0 ? undefined : messageLines.slice(call + 1).find((line) => PRISMA_REASON.test(line))
   if (reason !== undefined) return reason
   // "Failed to launch the browser process!": the reason is the next paragraph.
   const lines =

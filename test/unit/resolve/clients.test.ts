@@ -58,6 +58,14 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
   'permission denied for table carts': [
     'org.hibernate.exception.SQLGrammarException: could not execute statement [ERROR: %s] [delete from carts]',
     'org.jooq.exception.DataAccessException: SQL [delete from carts]; ERROR: %s',
+    "Error saving: { code: '42501', details: null, hint: null, message: '%s' }",
+    'Doctrine\\DBAL\\Exception: An exception occurred while executing a query: SQLSTATE[42501]: Insufficient privilege: 7 ERROR:  %s',
+    node(
+      'PrismaClientKnownRequestError: \nInvalid `prisma.$queryRaw()` invocation:\n\nRaw query failed. Code: `42501`. Message: `ERROR: %s`',
+    ),
+    node(
+      'PrismaClientUnknownRequestError: \nInvalid `prisma.cart.create()` invocation:\n\nError occurred during query execution:\nConnectorError(ConnectorError { kind: QueryError(PostgresError { code: "42501", message: "%s", severity: "ERROR" }) })',
+    ),
     'PostgrestException(message: %s, code: 42501, details: Unauthorized, hint: null)',
   ],
   'the coupon has expired': [
