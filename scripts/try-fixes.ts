@@ -85,9 +85,6 @@ const env: NodeJS.ProcessEnv = {
   PYTHONDONTWRITEBYTECODE: '1',
   PGHOST: join(base, 'pg'),
   PGUSER: 'postgres',
-  MYSQL_UNIX_PORT: join(base, 'mysql.sock'),
-  // The account that the client uses.
-  USER: 'root',
 }
 
 interface Ran {
@@ -168,7 +165,10 @@ function startPostgres(): (() => void) | undefined {
 
 /** Starts a MySQL server without a port. Returns a function that stops it; undefined where there is none. */
 function startMysql(): (() => void) | undefined {
-  const options = ['--no-defaults', '--user=root', `--datadir=${join(base, 'mysql')}`]
+  const socket = join(base, 'mysql.sock')
+  // This file overrides the settings of the machine, which may name another server.
+  writeFileSync(join(base, '.my.cnf'), `[client]\nprotocol=socket\nhost=localhost\nsocket=${socket}\nuser=root\n`)
+  const options = ['--no-defaults', '--user=root', `--datadir=${join(base, 'mysql')}`, `--socket=${socket}`]
   if (!run(`mysqld ${options.join(' ')} --initialize-insecure`, base).isOk) return undefined
   const server = spawn('mysqld', [...options, '--skip-networking', '--mysqlx=0'], { env, stdio: 'ignore' })
   const stopServer = (): void => void server.kill('SIGKILL')

@@ -188,10 +188,10 @@ export class Matcher {
 
   /** Sorts the matches. `same`: the fixes for the same message, which come first. */
   #inOrder(problem: Problem, matches: readonly Match[], same: readonly ItemId[]): readonly Match[] {
-    const isTyped = isQuestion(problem)
+    const hasPreference = isQuestion(problem)
     const weightOf = ({ confidence, item }: Match): number => {
       if (confidence >= KNOWN_MIN || same.includes(item)) return FIRST
-      const fix = isTyped && this.#items.get(item)
+      const fix = hasPreference && this.#items.get(item)
       return confidence + (fix ? preference(problem.detail.excerpt, fix, this.#rarities.get(item) ?? 0) : 0)
     }
     const weights = new Map(matches.map((match) => [match, weightOf(match)]))
