@@ -9,6 +9,10 @@ const GRPC_STATUS =
 /** A sentence that is not the standard text of an HTTP status, as in `404 Client Error: Not Found for url`. */
 const SENTENCE = String.raw`(?=[A-Za-z]\w{0,20} .{30})(?!(?:Client|Server) Error|Bad |Not Found|Internal Server|Too Many|Service Un|Gateway |Unauthorized|Forbidden|Unprocessable|Method Not)`
 
+/** The words of the AWS command line and of boto3 before a message. */
+export const AWS_CALL =
+  /An error occurred \((?<code>[\w.]{1,80})\) when calling the (?<operation>\w{1,80}) operation(?: \([^)]{1,60}\))?: /
+
 /** Text before the message. */
 const PREFIXES = [
   // SQLAlchemy, Rails and LiteLLM name the error type of the library below them.
@@ -32,8 +36,7 @@ const PREFIXES = [
   /(?:Doctrine\S{1,100} )?An exception occurred (?:while executing a query|in (?:the )?driver): /,
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
-  // AWS
-  /An error occurred \([\w.]{1,80}\) when calling the \w{1,80} operation(?: \(reached max retries: \d{1,3}\))?: /,
+  AWS_CALL,
   // gRPC, HTTP and Docker
   new RegExp(String.raw`(?:\d{1,2} )?(?:${GRPC_STATUS}): (?=.{30})|code = \w{1,20} desc = `),
   new RegExp(String.raw`(?:googleapi: Error )?[45]\d\d:? ${SENTENCE}|\(HTTP code \d{3}\) [a-z ]{1,40} - `),

@@ -1,3 +1,4 @@
+import { AWS_CALL } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
 import { endOf, findBelow, shortType } from './tool.ts'
@@ -8,7 +9,6 @@ const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?::\s(.*)|:?$)/
 const CHAIN = /^(?:The above exception was the direct cause|During handling of the above exception)|^$/
 /** The border that Python draws around the exceptions of an `ExceptionGroup`. */
 const BOX = /^\s*(?:\| ?|\+-[+-].*$|\+ (?=Exception Group))/
-const AWS = /^An error occurred \((?<code>[\w.]{1,80})\) when calling the (?<operation>\w{1,80})/
 const LINKS_MAX = 8
 const STRAY_LINES_MAX = 3
 
@@ -37,7 +37,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       ? findBelow(lines, next + 1, /^HTTP response body: (.+)/, 4)?.[1]
       : undefined
     // The same error of the AWS command line has this tool, code and operation.
-    const aws = AWS.exec(firstLine)?.groups
+    const aws = AWS_CALL.exec(firstLine)?.groups
     const isGroup = type.endsWith('ExceptionGroup')
     const inner = lines.slice(messageEnd, messageEnd + 6).findIndex((one) => HEAD.test(one))
     const found: Draft = {

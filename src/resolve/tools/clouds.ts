@@ -1,3 +1,4 @@
+import { AWS_CALL } from '../clients.ts'
 import { continued, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 
 /** Results of an Ansible task that give no reason. */
@@ -25,7 +26,7 @@ export const clouds: readonly Tool[] = [
   {
     names: 'aws',
     errors: [
-      /An error occurred \((?<code>[\w.]{1,80})\) when calling the (?<operation>\w{1,80}) operation(?: \([^)]{1,60}\))?: (?<message>.{0,600})/,
+      new RegExp(`${AWS_CALL.source}(?<message>.{0,600})`),
       /(?:^|: )(?<message>(?:Unable to locate credentials|Could not connect to the endpoint URL|Partial credentials found|You must specify a region|The config profile \(.{1,80}\) could not|Error loading SSO Token|Error when retrieving token from sso: Token has expired|The SSO session|Could not load credentials from any providers).{0,300})/,
     ],
   },

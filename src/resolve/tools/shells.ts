@@ -186,7 +186,8 @@ export const shells: readonly Tool[] = [
         (draft) => ({
           ...draft,
           message: draft.message.replace(/^Failed to \w+ (\S{1,120}): Unit \S{1,120} /, 'Unit $1 '),
-          weight: 84,
+          // In the journal, "Failed to start Shop." has its reason in the lines of the service.
+          weight: /^Failed to start (?!.* because )[^:]+\.$/.test(draft.message) ? 40 : 84,
         }),
       ],
     ],
@@ -194,8 +195,6 @@ export const shells: readonly Tool[] = [
     weak: [/^(?<message>Failed to connect to bus.{0,300})/],
     wrappers: [
       /(?<message>(?:(?:Main|Control) process exited, code=exited, status=\d+|Failed with result '[\w-]+'|Job for \S{1,120} failed because|Start request repeated too quickly|entered failed state).{0,120})/,
-      // In the journal, the reason is in the lines of the service.
-      /^(?:systemd\[\d+\]: )?(?<message>Failed to start [^:]{1,200}\.)$/,
     ],
   },
   {

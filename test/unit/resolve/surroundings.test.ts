@@ -53,3 +53,8 @@ test('a routine complaint shows no failure, but can be asked about', () => {
   assert.equal(showsError(MYSQL_WARNING), false)
   assert.match(understand({ text: MYSQL_WARNING }).primary?.message ?? '', /Using a password/)
 })
+
+test('a failed start is the error if no other line names one', () => {
+  for (const message of ['Failed to start Shop.', 'Failed to start the importer because port 80 is busy.'])
+    assert.equal(understand({ text: `Starting\n${message}` }).primary?.message, message)
+})
