@@ -491,3 +491,12 @@ test('a short message of a database is known from any client', () => {
   const fix = firstOf('Npgsql.PostgresException (0x80004005): 3D000: database "orders" does not exist')
   assert.deepEqual([fix?.title, fix?.band], ['PostgreSQL: the database or the role does not exist', 'known'])
 })
+
+test('advice about one name is not rewritten for another', () => {
+  const action = (text: string): string => firstOf(text)?.solution?.action ?? ''
+  assert.match(action("ERROR 1045 (28000): Access denied for user 'shop'@'db' (using password: YES)"), /root logs in/)
+  assert.match(
+    action("PHP Fatal error:  Uncaught Error: Failed opening required '/srv/pdf.php'"),
+    /For vendor\/autoload/,
+  )
+})
