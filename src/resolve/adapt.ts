@@ -2,8 +2,10 @@ import { matchesIn, remembering } from '../common/index.ts'
 import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
-import { isAboutAnyPlace } from './match/look-alike.ts'
+import { differ, isAboutAnyPlace } from './match/look-alike.ts'
+import { unreachedService } from './match/numbers.ts'
 import { similarity, templateWords } from './match/words.ts'
+import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { INSTALL } from './search/bound.ts'
 import { packageOf, rewritten, withoutVersion } from './slots.ts'
@@ -41,10 +43,7 @@ const VALUE_CHARS_MIN = 2
 const VALUE_CHARS_MAX = 80
 /** Kinds of values that a fix may depend on; others differ on every machine. */
 const REPLACEABLE: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'function', 'version', 'port', 'path'])
-/** Prefixes that package managers put before a name: `ext-gd`, `php-gd`. */
-const PREFIXES = String.raw`(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-`
 const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
-const PREFIXED = `(?:${PREFIXES})?`
 
 /** Registries where anyone can publish: a misspelt module name may be a malicious package. */
 const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)\b/i
@@ -96,6 +95,12 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
 
 const runsOf = ({ commands = [] }: Adapted['solution']): readonly string[] => commands.map(({ run }) => run)
 
+/** Returns the commands of a solution, also those in backticks in its action. */
+const commandsOf = (solution: Adapted['solution']): readonly string[] => [
+  ...runsOf(solution),
+  ...(solution.action.match(/`[^`]+`/g) ?? []),
+]
+
 /** Returns whether an error is the known one at another port or path. */
 const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
   known.template === asked.template &&
@@ -106,13 +111,10 @@ const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
   )
 
 /**
- * Returns whether a fix works for any port or path, which requires that a command takes the value. A fix that only
- * mentions it is specific to it: "AirPlay listens on 5000". For a path, the fix must not delete or install anything,
- * or still name the old file.
+ * Returns whether a fix works for any port or path. For a path, it must not delete or install anything, or still name
+ * the old file.
  */
 function fitsPlace({ from, solution, to }: Substituted, installs: boolean): boolean {
-  const runs = [...runsOf(solution), ...(solution.action.match(/`[^`]+`/g) ?? [])]
-  if (!runs.some((run) => run.includes(to))) return false
   if (shapeOf(to) === 'number') return true
   const deletes =
     destructiveIn(solution.action).length > 0 || runsOf(solution).some((run) => riskOf(run) === 'destructive')
@@ -137,6 +139,7 @@ const textOf = ({ action, avoid, cause, commands, verify }: Adapted['solution'])
 /** Returns the values that differ at the same position in two messages; none when the messages are not similar. */
 function differences(known: Occurrence, asked: Occurrence): readonly Substitution[] {
   if (known.type !== undefined && asked.type !== undefined && known.type !== asked.type) return []
+  if (differ(unreachedService(known), unreachedService(asked))) return []
   const isSame = known.template === asked.template
   if (!isSame && similarity(templateWords(known.template), templateWords(asked.template)) < SIMILARITY_MIN) return []
   const isParallel = isSame || known.params.map(kindOf).join() === asked.params.map(kindOf).join()
@@ -187,7 +190,7 @@ const bare = (word: string): string => word.replaceAll(/^[^\p{L}\p{N}@<]+|[^\p{L
 
 /**
  * Replaces one value in a solution. Returns undefined if the solution names none or several of the differing values,
- * if the value is also part of other words, if the new value has another shape, or if a command would become more
+ * if it is specific to the value, if the value is also part of other words, if the new value has another shape, or if a command would become more
  * dangerous.
  */
 function substituted(solution: Adapted['solution'], differing: readonly Substitution[]): Substituted | undefined {
@@ -210,8 +213,13 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
   const put = (text: string): string => replaceWhole(text, from, to)
   const { action, commands = [], verify } = solution
-  // A name in a list is not replaced: "the usual ones are start, dev and build".
-  const next = rewritten(solution, (text) => (isListed(from, text) ? text : put(text)), put)
+  // A command that takes a port or a path shows that the fix is not about one of them.
+  const isPlace = /^\d+$|^[~.]{0,2}\//.test(from) && commandsOf(solution).some((run) => hasWhole(run, from))
+  const isGeneral = (text: string): boolean => !isListed(text, from) && (isPlace || holdsForAny(text, from))
+  if (!(isGeneral(action) || isListed(action, from)) || commands.some(({ run }) => isPinnedIn(run, from)))
+    return undefined
+  // Explanations that are only true of the original value stay as they are.
+  const next = rewritten(solution, (text) => (isGeneral(text) ? put(text) : text), put)
   if (JSON.stringify(next) === JSON.stringify(solution)) return undefined
   const isWorse = [...commands, ...(verify ? [verify] : [])].some(
     ({ run }) => worse(riskOf(run), riskOf(put(run))) !== riskOf(run),
@@ -220,14 +228,6 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
     ? undefined
     : { solution: next, from, to }
 }
-
-const isListed = (value: string, text: string): boolean =>
-  positionsOf(text, value).some((at) => {
-    const [before, after] = [text.slice(Math.max(0, at - 2), at), text.slice(at + value.length)]
-    return (before === ', ' && LIST_CONTINUES.test(after)) || (!/[\w-]$/.test(before) && LIST_FOLLOWS.test(after))
-  })
-const LIST_CONTINUES = /^(?:,| and | or )/
-const LIST_FOLLOWS = /^, [\w./-]+(?:,| and | or )/
 
 const nameOf = (value: string): string => value.replace(PREFIX, '')
 
@@ -238,34 +238,6 @@ const formsOf = (value: string, isByPath: boolean): readonly string[] => [
   isByPath ? packageOf(value) : value,
   nameOf(value),
 ]
-
-const NOT_BEFORE = String.raw`(?<![\w@/.-])`
-const NOT_AFTER = String.raw`(?![\w@-]|/(?!(?:tcp|udp)\b)|\.\w)`
-const WORD_START = new RegExp(`${NOT_BEFORE}${PREFIXED}$`)
-const WORD_END = new RegExp(`^${NOT_AFTER}`)
-/** Length of the longest prefix, `python3-`, plus the character before it. */
-const PREFIX_CHARS_MAX = 9
-/** The longest text that NOT_AFTER reads: `/tcp`, and the character after it. */
-const SUFFIX_CHARS_MAX = 5
-
-/** Returns the positions of a value in a text. Compiling a pattern for each question's values would be slow. */
-function positionsOf(text: string, value: string): readonly number[] {
-  const places: number[] = []
-  for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1)) places.push(at)
-  return places
-}
-
-const isWhole = (text: string, start: number, end: number): boolean =>
-  WORD_START.test(text.slice(Math.max(0, start - PREFIX_CHARS_MAX), start)) &&
-  WORD_END.test(text.slice(end, end + SUFFIX_CHARS_MAX))
-
-/** Returns whether a text contains a value that is not part of a longer name. */
-const hasWhole = (text: string, value: string): boolean =>
-  value === '' || positionsOf(text, value).some((at) => isWhole(text, at, at + value.length))
-
-/** Replaces a value wherever it is not part of a longer name. */
-const replaceWhole = (text: string, from: string, to: string): string =>
-  text.replaceAll(from, (found, at: number) => (isWhole(text, at, at + found.length) ? to : found))
 
 /** Returns whether one value can replace the other: both are names, files, numbers or versions. */
 const isInterchangeable = (from: string, to: string): boolean =>

@@ -3,6 +3,7 @@ import type { Item } from '../../knowledge/index.ts'
 import { NAMING } from '../match/names.ts'
 import { highestVersion, namesVersion } from '../match/numbers.ts'
 import { hasWord } from '../match/words.ts'
+import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
 import type { Shown } from './meta.ts'
 
@@ -47,10 +48,12 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
   const { context, primary } = detail
   const fixText = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n').toLowerCase()
   const installs = MISSING.test(primary?.message ?? '') && INSTALLS.test(fixText)
+  const isNamed = ({ kind, value }: Param): boolean =>
+    kind === 'port'
+      ? hasWord(fixText, value)
+      : value.length >= VALUE_CHARS_MIN && fixText.includes(value.toLowerCase())
   const values = (primary?.params ?? [])
-    .filter(({ kind, value }) =>
-      installs && NAMING.has(kind) ? true : value.length >= VALUE_CHARS_MIN && fixText.includes(value.toLowerCase()),
-    )
+    .filter((param) => (installs && NAMING.has(param.kind)) || isNamed(param))
     .map(({ value }) => value.toLowerCase())
   const conflicting = matchesIn(context, CONFLICT)
     .flatMap(([, ...names]) => names.flatMap((name: string | undefined) => name?.toLowerCase() ?? []))

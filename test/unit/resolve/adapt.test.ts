@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { adapted, understand } from '../../../src/resolve/index.ts'
-import { fix } from '../../support/resolve-world.ts'
+import { fix, knowing } from '../../support/resolve-world.ts'
 
 /** Adapts a fix of `sample` to `text`: whether it is as good, its action, its commands. */
 function asked(
@@ -65,7 +65,7 @@ test('a fix for another folder is known, unless the path identifies the problem 
   assert.equal(isSame('Trust it', 'git config --global --add safe.directory /srv/shop'), true)
   assert.equal(isSame('Clone it again', 'rm -rf /srv/shop'), false)
   assert.equal(isSame('Work as the user shop', 'ls /srv/shop'), false)
-  assert.equal(asked(PORT(5000), ['AirPlay listens on 5000: turn it off'], PORT(8080))?.[0], false)
+  assert.equal(isSame('git config --global --add safe.directory /srv/shop'), true, 'the action is the command')
   const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
   assert.equal(asked(refused(5433), ['Start the database', 'pg_ctl -o -p 5433'], refused(6380))?.[0], false)
   const denied = (path: string): string => `bash: ${path}: Permission denied`
@@ -89,6 +89,39 @@ test('keeps a fix when replacing the value is not safe', () => {
   const missing = (name: string): string => `bash: ${name}: command not found`
   assert.equal(asked(missing('jq'), ['run it', 'sudo jq /dev/sda'], missing('shred')), undefined, 'it would destroy')
   assert.equal(asked(MODULE('react'), ['npm install react'], PORT(3000)), undefined, 'another error')
+})
+
+test('keeps a fix that says something about its own value, and does not call it known', () => {
+  const attribute = (name: string): string => `AttributeError: 'DataFrame' object has no attribute '${name}'`
+  const key = (name: string): string => `KeyError: '${name}'`
+  const script = (name: string): string => `npm error Missing script: "${name}"`
+  const port = (number: string): string => PORT(Number(number))
+  const refused = (number: string): string => `Error: connect ECONNREFUSED 127.0.0.1:${number}`
+  const cases: readonly (readonly [(value: string) => string, string, string, ...string[]])[] = [
+    [MODULE, 'node-sass', 'lodash', 'node-sass is deprecated, switch to sass'],
+    [MODULE, 'chalk', 'lodash', 'Install chalk 4'],
+    [MODULE, 'numpy', 'pandas', 'Install it', 'pip install numpy==1.26.4'],
+    [attribute, 'iteritems', 'append', 'Replace `iteritems()` with `items()`'],
+    [attribute, 'append', 'iteritems', 'append was removed in pandas 2: use pd.concat'],
+    [key, 'DATABASE_URL', 'API_KEY', 'Export it', 'export DATABASE_URL=postgres://localhost/shop'],
+    [key, 'NODE_ENV', 'API_KEY', 'Set NODE_ENV to production'],
+    [key, 'name', 'total', 'Check the name in the form'],
+    [script, 'start', 'test', 'To start the server use npm run dev'],
+    [port, '5000', '8080', 'AirPlay listens on 5000: turn it off'],
+    [port, '80', '8443', 'Apache was listening on 80; stop it'],
+    [refused, '6379', '5432', 'Start Redis', 'docker run -d -p 6379:6379 redis'],
+  ]
+  for (const [errorOf, own, other, action = '', ...runs] of cases) {
+    assert.equal(asked(errorOf(own), [action, ...runs], errorOf(other)), undefined, action)
+    const item = fix(errorOf(own), action, { solution: { action, commands: runs.map((run) => ({ run })) } })
+    assert.notEqual(knowing({ item })({ text: errorOf(other) })[0]?.band, 'known', action)
+  }
+})
+
+test('adapts the instruction, and keeps a cause that is only true of the original value', () => {
+  const solution = { action: 'Add `axios` to the api workspace', cause: 'axios is our HTTP client' }
+  const other = adapted(fix(MODULE('axios'), '', { solution }), understand({ text: MODULE('dayjs') }).detail.primary)
+  assert.deepEqual(other?.solution, { ...solution, action: 'Add `dayjs` to the api workspace' })
 })
 
 test('never replaces a name in a command by an option', () => {
