@@ -4,6 +4,7 @@ import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { differ, isAboutAnyPlace } from './match/look-alike.ts'
 import { unreachedService } from './match/numbers.ts'
+import { isOwnName } from './match/own-names.ts'
 import { similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
@@ -32,6 +33,8 @@ type Substituted = Pick<Adapted, 'from' | 'solution' | 'to'>
 interface Substitution {
   readonly from: string
   readonly to: string
+  /** The values name the user's own resources, which may contain slashes: `fix/login`. */
+  readonly isOwn?: boolean
 }
 
 /** Minimum similarity of two messages with different templates, 0 to 1. */
@@ -143,10 +146,10 @@ function differences(known: Occurrence, asked: Occurrence): readonly Substitutio
   const isSame = known.template === asked.template
   if (!isSame && similarity(templateWords(known.template), templateWords(asked.template)) < SIMILARITY_MIN) return []
   const isParallel = isSame || known.params.map(kindOf).join() === asked.params.map(kindOf).join()
-  const params = known.params.flatMap(({ kind, value: from }, at) => {
+  const params = known.params.flatMap((param, at) => {
     const other = asked.params[at]
-    const isOther = isParallel && other !== undefined && other.value !== from && REPLACEABLE.has(kind)
-    return isOther ? [{ from, to: other.value }] : []
+    const isOther = isParallel && other !== undefined && other.value !== param.value && REPLACEABLE.has(param.kind)
+    return isOther ? [{ from: param.value, to: other.value, isOwn: isOwnName(known, param) }] : []
   })
   return isSame ? params : [...wordsBetween(known.template, asked.template), ...params]
 }
@@ -195,12 +198,14 @@ const bare = (word: string): string => word.replaceAll(/^[^\p{L}\p{N}@<]+|[^\p{L
  */
 function substituted(solution: Adapted['solution'], differing: readonly Substitution[]): Substituted | undefined {
   const fixText = textOf(solution)
-  const named = differing.flatMap(({ from, to }) => {
+  const named = differing.flatMap(({ from, isOwn = false, to }) => {
     const forms = formsOf(from, BY_PATH.test(fixText))
     const form = forms.find((one) => hasWhole(fixText, one))
     if (form === undefined) return []
     const others = formsOf(to, BY_PATH.test(fixText)).filter((_, at) => forms[at] === form)
-    return [{ from: form, to: others.find((other) => isInterchangeable(form, other)) ?? to }]
+    return [
+      { from: form, isOwn, to: others.find((other) => isInterchangeable({ from: form, isOwn, to: other })) ?? to },
+    ]
   })
   const [one] = named
   if (!one || named.some(({ from, to }) => from !== one.from || to !== one.to)) return undefined
@@ -209,7 +214,7 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   // A fix that installs another package only mentions the value: "setuptools, since pkg_resources is gone".
   const installed = matchesIn(fixText, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
-  if (isPart || isOtherPackage || !isInterchangeable(from, to)) return undefined
+  if (isPart || isOtherPackage || !isInterchangeable(one)) return undefined
   if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
   const put = (text: string): string => replaceWhole(text, from, to)
   const { action, commands = [], verify } = solution
@@ -240,12 +245,12 @@ const formsOf = (value: string, isByPath: boolean): readonly string[] => [
 ]
 
 /** Returns whether one value can replace the other: both are names, files, numbers or versions. */
-const isInterchangeable = (from: string, to: string): boolean =>
+const isInterchangeable = ({ from, isOwn, to }: Substitution): boolean =>
   [from, to].every((value) => value.length >= VALUE_CHARS_MIN && value.length <= VALUE_CHARS_MAX) &&
   !from.endsWith(to) &&
   !to.endsWith(from) &&
   from.startsWith('-') === to.startsWith('-') &&
-  shapeOf(from) === shapeOf(to) &&
+  (shapeOf(from) === shapeOf(to) || (isOwn === true && /^\w/.test(to))) &&
   shapeOf(to) !== 'other'
 
 function shapeOf(value: string): 'file' | 'name' | 'number' | 'other' | 'version' {

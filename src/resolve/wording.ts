@@ -22,6 +22,15 @@ const BARE: readonly Wording[] = [
   [/^(Unable to make )(.{1,400}?)( accessible: module )/, "$1'$2'$3"],
   // The reason in parentheses identifies the problem; the branch names do not.
   [/^(\[(?:remote )?rejected\])\s+(\S{1,200}) -> (\S{1,200})/, "$1 '$2' -> '$3'"],
+  // Names of the user's own branches, tables and other resources.
+  [
+    /\b(current branch |cannot drop [a-z]{4,9} |Topic |Stack |release |in namespace )([\w./-]{1,200})(?= (?:has no|because|not present|is in |failed,))/,
+    "$1'$2'",
+  ],
+  [/\b((?:owner of|permission denied for) (?:table|relation|view|sequence|database) )(\w{1,63})$/, "$1'$2'"],
+  [/\b(index )\[([\w.-]{1,200})\](?= blocked)/, "$1'$2'"],
+  [/\b(pull access denied for )([\w./:-]{1,200}),/, "$1'$2',"],
+  [/^remove ([\w.-]{1,200}): volume /, "volume '$1' "],
   // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [
     /(^|: )([^\s:'"]{1,200}): (?=(?:No such file|[Pp]ermission denied|[Ii]s a directory|Not a directory|File exists|Directory not empty|Operation not|Argument list|Text file busy|Exec format|cannot execute|unbound variable|(?:command )?not found|cannot open|Too many|Read-only|Device not|Unknown command))/,

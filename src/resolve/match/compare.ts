@@ -9,6 +9,7 @@ import type { Problem } from '../understand.ts'
 import { differ, isDistinctive, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
+import { decidingParams } from './own-names.ts'
 import { quoteTest } from './quote.ts'
 import { similarity, hashesOf, weightOf, shareIn, templateWords, unpackWords } from './words.ts'
 
@@ -82,6 +83,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const own = hashesOf(detail.message)
   const key = primary === null ? undefined : codeKeyOf(primary)
   const params = primary?.params ?? []
+  const deciding = decidingParams(primary)
   const looksAlike = lookAlikeTest(detail)
   const repeats = quoteTest(detail)
   const names = namesChecksum(params)
@@ -122,9 +124,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         hasFailed ||
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
-      const isSame =
-        isExact ||
-        (isSameTemplate && !isLookAlike && (isConfirmed || (isSpecific && !namesDiffer(params, variant.params))))
+      const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)
+      const isSame = isExact || (isSameTemplate && !isLookAlike && (isConfirmed || hasSameNames))
       const stated = isSame ? 1 : shareIn(message, vocabulary)
       // Among few items one always has the best score, so another error that the item solved counts only if it
       // resembles this one.
@@ -162,7 +163,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           around,
           same: Number(isSame),
           // Clients of one service wrap its message in types of their own.
-          exact: Number(isExact || (isSame && (isConfirmed || params.length === 0))),
+          exact: Number(isExact || (isSame && (isConfirmed || deciding.length === 0))),
           whole: Number(isExact && around > WHOLE_MIN),
           template: Number(isSameTemplate || levels.has('template') || levels.has('message')),
           alike: templateSimilarity,

@@ -4,6 +4,7 @@ import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
+import { decidingParams } from './own-names.ts'
 import {
   hashesOf,
   hasWord,
@@ -49,8 +50,6 @@ const FAULT =
 const TITLED_MIN = 0.4
 /** Maven's summary, which refers to a reason further up. Without that reason, the context is always the same. */
 const SUMMARY = /^some enforcer rules have failed/i
-/** Names that differ for each person: accounts, branches and containers. */
-const PERSONAL = /\b(?:user|role|account|login|owner|current branch|container)(?: name)?:? <q>|<q> -> <q>/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
 
@@ -86,6 +85,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${context}`.toLowerCase()
   const asked = templateWords(template)
+  const deciding = decidingParams(primary)
   const version = highestVersion(detail)
   const service = unreachedService({ params, template })
   const target = REFUSAL.test(template) ? targetOf(params) : undefined
@@ -118,14 +118,11 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const hasOtherValues = ({ variant, isConfirmed, own, shown }: Compared): boolean => {
     const isSame = variant.template !== '' && variant.template === template
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
-    if (variant !== own) return isSame && !isConfirmed && !sharesName(params, own?.params)
+    if (variant !== own) return isSame && !isConfirmed && !sharesName(deciding, own?.params)
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
-      (isSame &&
-        !isConfirmed &&
-        !PERSONAL.test(template) &&
-        (namesDiffer(params, variant.params) || phrasesDiffer(params, variant.params))) ||
+      (isSame && !isConfirmed && (namesDiffer(deciding, variant.params) || phrasesDiffer(params, variant.params))) ||
       (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, vocabulary) < NOTES_MIN)
     )
   }

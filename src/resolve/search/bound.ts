@@ -1,8 +1,10 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
+import { destructiveIn, riskOf } from '../../safety/index.ts'
 import { NAMING } from '../match/names.ts'
 import { highestVersion, namesVersion } from '../match/numbers.ts'
 import { hasWord } from '../match/words.ts'
+import { hasWhole } from '../mentions.ts'
 import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
 import type { Shown } from './meta.ts'
@@ -41,8 +43,8 @@ const ANY_CONFLICT = /peer-dep|install-peers|--force|--nodeps|overrides|resoluti
 const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
 
 /**
- * Returns the values of an error that its solution is specific to: those that it names, all names if it installs
- * something missing, the conflicting packages unless it resolves any conflict, and the version in the error.
+ * Returns the values of an error that its solution is specific to: those that it names or acts on, all names if it
+ * installs something missing, the conflicting packages unless it resolves any conflict, and the version in the error.
  */
 export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'version'> {
   const { context, primary } = detail
@@ -70,7 +72,35 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     .filter((name) => hasWord(fixText, name))
     .slice(0, PARTS_MAX)
   return {
-    bound: [...new Set([...values, ...parts, ...(isSpecific ? conflicting : []), ...(isIpv6 ? ['::1'] : [])])],
+    bound: [
+      ...new Set([
+        ...values,
+        ...parts,
+        ...targetsOf(context, solution),
+        ...(isSpecific ? conflicting : []),
+        ...(isIpv6 ? ['::1'] : []),
+      ]),
+    ],
     version: namesVersion(fixText) ? highestVersion(detail) : undefined,
   }
 }
+
+/** An argument of a command, without its quotes. */
+const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{0,100}(?=$|[ '";])/g
+
+/**
+ * Returns what a solution's commands take from the text of its error: the arguments of a destructive command
+ * (`helm rollback shop`), and ids in any command (`--rolled-back 20240101_add_users`).
+ */
+function targetsOf(context: string, solution: Item['solution']): readonly string[] {
+  const { action = '', commands = [] } = solution ?? {}
+  return [...commands.map(({ run }) => run), ...destructiveIn(action)]
+    .flatMap((run) => {
+      const taken = (run.match(ARGUMENT) ?? []).filter((value) => value.length > 1 && hasWhole(context, value))
+      return taken.length > 0 && riskOf(run) === 'destructive' ? taken : taken.filter((value) => ID.test(value))
+    })
+    .map((value) => value.toLowerCase())
+    .slice(0, PARTS_MAX)
+}
+/** A name with a number in it, unlike a program or a version: `preview-12`, but not `python3` or `20.1`. */
+const ID = /^(?=.*[a-z])(?![a-z]+\d[\d.]*$).*\d/i

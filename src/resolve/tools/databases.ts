@@ -16,7 +16,7 @@ export const databases: readonly Tool[] = [
     language: 'sql',
     isCompiler: true,
     errors: [
-      /^(?:ERROR )?(?<code>\d{4}) \([0-9A-Z]{5}\)(?: at line \d+)?(?: in file: '[^']{1,200}')?: (?<message>.*)$/,
+      /^(?:ERROR )?(?<code>\d{3,4}) \([0-9A-Z]{5}\)(?: at line \d+)?(?: in file: '[^']{1,200}')?: (?<message>.*)$/,
       /^(?:mysql\w{0,10}|mariadb[\w-]{0,12}): (?:Got error: (?<code>\d{4}): |\[ERROR\] |error: )?"?'?(?<message>.{3,400}?)'?"?(?: when (?:trying to connect|doing .{1,40}|executing .{1,200}))?$/,
       // phpMyAdmin, Navicat, HeidiSQL and DBeaver.
       /^(?:#|\[Err\] |\/\* SQL Error \(|SQL Error \[)(?<code>\d{4})(?: - |\): |\] \[\w{5}\]: )(?<message>.{3,400}?)(?: \*\/)?$/,
@@ -60,7 +60,10 @@ export const databases: readonly Tool[] = [
     errors: [
       [
         /^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/,
-        (draft, lines, at) => ({ ...draft, message: draft.message || (lines[at + 1] ?? '').trim() }),
+        (draft, lines, at) => ({
+          ...draft,
+          message: draft.message || (lines[at + 1] || (lines[at + 2] ?? '')).trim(),
+        }),
       ],
     ],
   },

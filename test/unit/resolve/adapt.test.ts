@@ -130,3 +130,10 @@ test('never replaces a name in a command by an option', () => {
   assert.equal(asked(branch('team/cart'), solution, branch('team/shop'))?.at(-1), 'git fetch origin team/shop')
   assert.equal(asked(branch('team/cart'), solution, branch('--prune')), undefined)
 })
+
+test('a command for a branch is adapted to a branch with a slash, as a possible match', () => {
+  const error = (branch: string): string => `fatal: The current branch ${branch} has no upstream branch.`
+  const item = fix(error('fix-login'), 'git push -u origin fix-login')
+  const other = adapted(item, understand({ text: error('feat/cart') }).detail.primary)
+  assert.deepEqual([other?.solution.action, other?.isSame], ['git push -u origin feat/cart', false])
+})

@@ -450,3 +450,70 @@ test('the required version is the first difference that is shown', () => {
   const match = matchOf(shared, 'go: go.mod requires go >= 1.24 (running go 1.22.1)')
   assert.equal(match?.differs[0], 'number 1.24 instead of 1.22')
 })
+
+/** An error with `%` for a name, the name in the shared error, the name in the asked one, and a command of the fix. */
+type NamedError = readonly [error: string, shared: string, asked: string, run?: string | undefined]
+
+function isKnownFor([error, shared, asked, run]: NamedError): boolean {
+  const item = {
+    error: error.replaceAll('%', shared),
+    action: 'Do what the runbook says',
+    commands: run ? [{ run }] : [],
+  }
+  return bandOf(item, error.replaceAll('%', asked)) === 'known'
+}
+
+test("a fix is known for the same message about another of the user's accounts, branches or resources", () => {
+  const cases: readonly NamedError[] = [
+    ['FATAL: password authentication failed for user "%"', 'shop', 'billing'],
+    ['fatal: The current branch % has no upstream branch.', 'fix-login', 'feat/cart'],
+    ["fatal: '%' is already checked out at '/srv/shop'", 'fix-login', 'tax'],
+    ['Error: UPGRADE FAILED: "%" has no deployed releases', 'shop', 'cart'],
+    ['ERROR:  database "%" is being accessed by other users', 'test_shop', 'test_cart'],
+    ['ERROR:  cannot drop table % because other objects depend on it', 'orders', 'users'],
+    ["ERROR 145 (HY000): Table '%' is marked as crashed and should be repaired", 'orders', 'events'],
+    ['TimeoutException: Topic % not present in metadata after 60000 ms.', 'orders', 'payments'],
+    ['Error response from daemon: network % has active endpoints', 'shop_default', 'cart_default'],
+  ]
+  for (const one of cases) assert.equal(isKnownFor(one), true, one[0])
+})
+
+test('the name decides if the thing is missing, forbidden, failing, or shared by the team', () => {
+  const cases: readonly NamedError[] = [
+    ['FATAL:  role "%" does not exist', 'postgres', 'root'],
+    ['Error from server (NotFound): namespaces "%" not found', 'staging', 'preview'],
+    ['ERROR:  permission denied for table %', 'orders', 'salaries'],
+    ['Error: container "%" failed liveness probe, will be restarted', 'api', 'istio-proxy'],
+    ['Error from server (Forbidden): User "kim" cannot list resource "%" in API group ""', 'pods', 'secrets'],
+    ['Error response from daemon: pull access denied for %, repository does not exist', 'acme/api', 'ngnix'],
+    [' ! [rejected]        % -> % (non-fast-forward)', 'fix-login', 'main'],
+  ]
+  for (const one of cases) assert.equal(isKnownFor(one), false, one[0])
+})
+
+test('a fix whose command acts on something in its error is known only for that thing', () => {
+  const lock = 'Error: Error acquiring the state lock\n\nLock Info:\n  ID:        %'
+  const [one, other] = ['7c3f90ab-41de-4f00-a000-123456789abc', '11111111-41de-4f00-a000-123456789abc']
+  const cases: readonly NamedError[] = [
+    ['The Deployment "%" is invalid: spec.selector: field is immutable', 'api', 'web', 'kubectl delete deploy api'],
+    [lock, one, other, `terraform force-unlock ${one}`],
+    ['E: Could not get lock /var/lib/dpkg/lock. It is held by process % (apt)', '47', '902', 'sudo kill 47'],
+    [
+      'error: Your local changes to the following files would be overwritten by merge:\n\t%',
+      'yarn.lock',
+      'src/cart.ts',
+      'git checkout -- yarn.lock',
+    ],
+    [
+      'Error: P3009\n\nmigrate found failed migrations\nThe `%` migration failed',
+      '20240101_users',
+      '20250303_orders',
+      'npx prisma migrate resolve --rolled-back 20240101_users',
+    ],
+  ]
+  for (const [error, shared, asked, run] of cases) {
+    assert.equal(isKnownFor([error, shared, asked, run]), false, run)
+    assert.equal(isKnownFor([error, shared, shared, run]), true, run)
+    assert.equal(isKnownFor([error, shared, asked]), true, `${error}: without the command`)
+  }
+})

@@ -1,0 +1,50 @@
+import type { Occurrence, Param } from '../occurrence.ts'
+
+/*
+ * People name their own accounts, branches, databases and releases. A message about the state of such a thing is the
+ * same problem under any name. The name decides only if the thing is missing or forbidden, or is a program that fails.
+ */
+
+const ACCOUNTS_AND_BRANCHES = 'user|role|account|login|owner|branch|tag'
+const RESOURCES =
+  'database|table|view|index|topic|queue|slot|bucket|stack|network|volume|namespace|workspace|migration|extend file'
+const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
+
+/** Returns a pattern for the text before a name of one of these kinds: `branch named '`. */
+const labelled = (kinds: string): RegExp =>
+  new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
+
+const MISSING = /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't) find/i
+const FORBIDDEN = /denied|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
+const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
+
+/** The text before each kind of name, and the messages in which that name decides. */
+const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] = [
+  [labelled(ACCOUNTS_AND_BRANCHES), [MISSING]],
+  [labelled(RESOURCES), [MISSING, FORBIDDEN]],
+  [labelled(WORKLOADS), [MISSING, FORBIDDEN, FAILING]],
+]
+/** Messages in which all names are branches, releases or migrations, without a label before them. */
+const UNLABELLED = /<q> -> <q>|^<q> (?:is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
+/** What is right for one's own branch or database, such as a forced push, may be wrong for these. */
+const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
+const LABEL_CHARS_MAX = 32
+
+/** Returns whether a parameter is a name that differs between people who have the same problem. */
+export function isOwnName(
+  { message, template }: Pick<Occurrence, 'message' | 'template'>,
+  { kind, value }: Param,
+): boolean {
+  if (kind !== 'name' || SHARED.test(value)) return false
+  if (UNLABELLED.test(template)) return true
+  const labels = KINDS.filter(([, decisive]) => !decisive.some((pattern) => pattern.test(template)))
+  for (let at = message.indexOf(value); at >= 0; at = message.indexOf(value, at + value.length)) {
+    const before = message.slice(Math.max(0, at - LABEL_CHARS_MAX), at)
+    if (labels.some(([label]) => label.test(before))) return true
+  }
+  return false
+}
+
+/** Returns the parameters of an error without such names. */
+export const decidingParams = (error: Occurrence | null): readonly Param[] =>
+  error?.params.filter((param) => !isOwnName(error, param)) ?? []
