@@ -37,6 +37,8 @@ const PREFIXES = [
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   AWS_CALL,
+  // MCP, Kubernetes' controllers, and MongoDB in Ruby
+  /MCP error -?\d{1,5}: (?=.{20})|Error creating: |\[\d{1,6}(?::\w{1,60})?\]: (?=E\d{5} )/,
   // gRPC, HTTP and Docker
   new RegExp(String.raw`(?:\d{1,2} )?(?:${GRPC_STATUS}): (?=.{30})|code = \w{1,20} desc = `),
   new RegExp(String.raw`(?:googleapi: Error )?[45]\d\d:? ${SENTENCE}|\(HTTP code \d{3}\) [a-z ]{1,40} - `),
@@ -47,7 +49,7 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
-  /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$/,
+  /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
   / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,
 ]
@@ -60,6 +62,13 @@ const ENCLOSING = [
   /^could not (?:execute|prepare) \w{1,20} \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,
   /^\[ErrorReply: (.+)\]$/,
+  // MongoDB in Go and .NET
+  /^(?:bulk )?write exception: write errors: \[(.+)\]$/,
+  /^A (?:bulk )?write operation resulted in .{1,200}? Message : "(.+)" \}/,
+  // golang-migrate, Jest and Rust's `io::Error`
+  /\(details: (?:pq: |ERROR: )(.+)\)$/,
+  /^Rejected to value: \[\w{0,60}Error: (.+)\]$/,
+  /^Custom \{ kind: \w{1,40}, error: "(.+)" \}$/,
   // Prisma
   /^Raw query failed\. Code: `\S{1,20}`\. Message: `(.+)`$/,
   /^ConnectorError\(.{1,300}?\bmessage: "(.+?)(?<!\\)"/,

@@ -83,7 +83,7 @@ function quoted(inside: string, before: string, add: (kind: Param['kind'], value
     return "'vtable for <q>'"
   }
   const bare = inside.replaceAll(/^["'`]|["'`]$/g, '')
-  const kind = /(?:host(?: ?name| header)?|server at)[=: ]{1,2}$/i.test(before) ? 'host' : kindOf(bare)
+  const kind = /(?:host(?: ?name| header)?|server at)[=: (]{1,2}$/i.test(before) ? 'host' : kindOf(bare)
   add(kind, bare)
   return kind === 'path' ? '<path>' : kind === 'url' ? '<url>' : '<q>'
 }

@@ -122,7 +122,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
-      (isSame && !isConfirmed && (namesDiffer(deciding, variant.params) || phrasesDiffer(params, variant.params))) ||
+      (isSame &&
+        !isConfirmed &&
+        (namesDiffer(deciding, variant.params) || phrasesDiffer(deciding, variant.params))) ||
       (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, vocabulary) < NOTES_MIN)
     )
   }

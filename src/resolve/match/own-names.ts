@@ -1,4 +1,6 @@
 import type { Occurrence, Param } from '../occurrence.ts'
+import { NAMING } from './names.ts'
+import { templateWords, weightOf } from './words.ts'
 
 /*
  * People name their own accounts, branches, databases and releases. A message about the state of such a thing is the
@@ -7,7 +9,7 @@ import type { Occurrence, Param } from '../occurrence.ts'
 
 const ACCOUNTS_AND_BRANCHES = 'user|role|account|login|owner|branch|tag'
 const RESOURCES =
-  'database|table|view|index|topic|queue|slot|bucket|stack|network|volume|namespace|workspace|migration|extend file'
+  'database|table|view|index|topic|queue|slot|bucket|stack|network|volume|namespace|workspace|migration|extend file|collection'
 const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
 
 /** Returns a pattern for the text before a name of one of these kinds: `branch named '`. */
@@ -24,13 +26,14 @@ const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] 
   [labelled(RESOURCES), [MISSING, FORBIDDEN]],
   [labelled(WORKLOADS), [MISSING, FORBIDDEN, FAILING]],
 ]
-/** Messages in which all names are branches, releases or migrations, without a label before them. */
-const UNLABELLED = /<q> -> <q>|^<q> (?:is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
+/** Messages in which all names are of these kinds, without a label before them. */
+const UNLABELLED =
+  /<q> -> <q>|^cannot lock ref|^Signing for|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
 /** What is right for one's own branch or database, such as a forced push, may be wrong for these. */
 const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
 const LABEL_CHARS_MAX = 32
 
-/** Returns whether a parameter is a name that differs between people who have the same problem. */
+/** Returns whether a parameter is the name of one of the user's accounts, branches or resources. */
 export function isOwnName(
   { message, template }: Pick<Occurrence, 'message' | 'template'>,
   { kind, value }: Param,
@@ -45,6 +48,20 @@ export function isOwnName(
   return false
 }
 
-/** Returns the parameters of an error without such names. */
-export const decidingParams = (error: Occurrence | null): readonly Param[] =>
-  error?.params.filter((param) => !isOwnName(error, param)) ?? []
+/** A message of this weight, about nine rare words, explains its cause; its names only say where it happened. */
+const EXPLAINING_WEIGHT_MIN = 45
+/** Messages about a dependency or an option, each of which has its own fix. */
+const ABOUT_OTHERS =
+  /\b(?:options?|arg|depend\w+|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
+
+const explainsItself = (template: string): boolean =>
+  weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN &&
+  ![MISSING, FORBIDDEN, ABOUT_OTHERS].some((pattern) => pattern.test(template))
+
+/** Returns the parameters of an error without the names that differ between people who have the same problem. */
+export function decidingParams(error: Occurrence | null): readonly Param[] {
+  if (error === null) return []
+  return explainsItself(error.template)
+    ? error.params.filter(({ kind }) => !NAMING.has(kind))
+    : error.params.filter((param) => !isOwnName(error, param))
+}

@@ -146,7 +146,14 @@ export const jvm: readonly Tool[] = [
     ...java,
     names: 'gradle gradlew kotlin scala',
     versions: { gradle: /^(?:Welcome to )?Gradle <V>/ },
-    errors: [[/^\* What went wrong:$/, readWhatWentWrong]],
+    errors: [
+      [/^\* What went wrong:$/, readWhatWentWrong],
+      // The same block, copied without its heading.
+      [
+        /^(?:Execution failed for task|A problem occurred (?:evaluating|configuring)|Could not determine the dependencies of) /,
+        (draft, lines, at) => (lines[at + 1]?.startsWith('> ') ? readWhatWentWrong(draft, lines, at - 1) : undefined),
+      ],
+    ],
     // A failed test whose exception has no message.
     weak: [[/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, 'test failed: $<message>']],
     // The arguments differ in every build script.

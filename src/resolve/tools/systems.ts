@@ -1,4 +1,11 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ContextReader, Tool } from '../parse/tool.ts'
+
+/** Reads the reason below dpkg's heading. A script of the package that failed has printed its own error above. */
+const readDpkgReason: ContextReader = (draft, lines, at) => {
+  const message = draft.message || (/^ (\S.*)/.exec(lines[at + 1] ?? '')?.[1] ?? '')
+  const isConsequence = /^$|returned error exit status|^dependency problems/.test(message)
+  return { ...draft, message: message || 'error processing package', ...(isConsequence ? { weight: 46 } : {}) }
+}
 
 /** System package managers. */
 export const systems: readonly Tool[] = [
@@ -6,15 +13,23 @@ export const systems: readonly Tool[] = [
     names: 'apt apt-get aptitude',
     standalone: 'apt apt-get',
     errors: [
-      /^E: (?<message>(?!Sub-process |Unable to correct problems|Some index files).{3,400})/,
+      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to correct problems|Some index files).{3,400})/,
       /^(?<message>The following packages have unmet dependencies)/,
     ],
+    wrappers: [/^E: (?<message>Sub-process \S{1,100} returned an error code.*)/],
     wording: [[/^(Unable to locate package |Invalid operation )(\S{1,200})$/, "$1'$2'"]],
   },
   {
     names: 'dpkg',
     errors: [
-      /^dpkg(?:-\w{1,12})?: (?:error: |error processing (?:package|archive) .{1,200}(?: \(--\w+\))?:?|unrecoverable fatal error, aborting:)(?<message>.{0,300})/,
+      [
+        /^dpkg(?:-\w{1,12})?: (?:error: |error processing (?:package |archive )?\S{1,200}(?: \(--\w+\))?:? ?|unrecoverable fatal error, aborting:)(?<message>.{0,300})/,
+        readDpkgReason,
+      ],
+    ],
+    wording: [
+      [/^(installed |new |old )(\S{1,100})(?= package )/, "$1'$2'"],
+      [/(also in package )(\S{1,100}).*/, "$1'$2'"],
     ],
   },
   {

@@ -75,6 +75,17 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     python(`ValueError: Caught ValueError in DataLoader worker process 0.\nOriginal ${python('ValueError: %s')}`),
     'System.AggregateException: One or more errors occurred. (%s)',
   ],
+  'E11000 duplicate key error collection: shop.users index: email_1': [
+    'write exception: write errors: [%s]',
+    'Mongo::Error::OperationFailure: [11000]: %s (on localhost:27017, legacy retry, attempt 1)',
+    'MongoDB.Driver.MongoWriteException: A write operation resulted in an error. WriteError: { Code : 11000, Message : "%s" }.',
+  ],
+  'relation "carts" already exists': [
+    'McpError: MCP error -32603: %s',
+    'Rejected to value: [Error: %s]',
+    'error: migration failed in line 0: CREATE TABLE carts (id int); (details: pq: %s)',
+  ],
+  'failed to lookup address information': ['Error: Custom { kind: Other, error: "%s" }'],
   'username or password not allowed': ['panic: Exception (403) Reason: "%s"'],
   'The specified bucket does not exist': [
     python(

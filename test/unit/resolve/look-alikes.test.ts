@@ -473,6 +473,18 @@ test("a fix is known for the same message about another of the user's accounts, 
     ['ERROR:  cannot drop table % because other objects depend on it', 'orders', 'users'],
     ["ERROR 145 (HY000): Table '%' is marked as crashed and should be repaired", 'orders', 'events'],
     ['TimeoutException: Topic % not present in metadata after 60000 ms.', 'orders', 'payments'],
+    ['% is not in the sudoers file.  This incident will be reported.', 'dev1', 'ops2'],
+    ['Blocked request. This host ("%") is not allowed.', 'shop.example.com', 'cart.example.org'],
+    [
+      "InvalidRequestError: Table '%' is already defined for this MetaData instance. Specify 'extend_existing=True' to redefine options and columns on an existing Table object.",
+      'users',
+      'orders',
+    ],
+    [
+      "RuntimeError: Model class % doesn't declare an explicit app_label and isn't in an application in INSTALLED_APPS.",
+      'shop.models.Item',
+      'tax.models.Rate',
+    ],
     ['Error response from daemon: network % has active endpoints', 'shop_default', 'cart_default'],
   ]
   for (const one of cases) assert.equal(isKnownFor(one), true, one[0])
@@ -486,6 +498,11 @@ test('the name decides if the thing is missing, forbidden, failing, or shared by
     ['Error: container "%" failed liveness probe, will be restarted', 'api', 'istio-proxy'],
     ['Error from server (Forbidden): User "kim" cannot list resource "%" in API group ""', 'pods', 'secrets'],
     ['Error response from daemon: pull access denied for %, repository does not exist', 'acme/api', 'ngnix'],
+    [
+      "Error: The '%' option has been removed, and you should configure granular compiler assumptions instead, as the migration guide explains.",
+      'loose',
+      'spec',
+    ],
     [' ! [rejected]        % -> % (non-fast-forward)', 'fix-login', 'main'],
   ]
   for (const one of cases) assert.equal(isKnownFor(one), false, one[0])
