@@ -28,7 +28,9 @@ const PREFIXES = [
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
   // PostgreSQL
-  new RegExp(String.raw`(?:ERROR|FATAL) ${SQLSTATE} \(\w{1,60}\) |${SQLSTATE}: (?=[a-z])|ERROR: +`),
+  new RegExp(
+    String.raw`(?:ERROR|FATAL) ${SQLSTATE} \(\w{1,60}\) |${SQLSTATE}: (?=[a-z])|(?:Message +)?(?:: )?ERROR: +`,
+  ),
   /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
   // SQLite
   /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
@@ -37,6 +39,12 @@ const PREFIXES = [
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   AWS_CALL,
+  // Testify, Lambda, Helm, Spring and PHP say what they were doing.
+  /Received unexpected error: |Unable to import module '[\w.]{1,200}': (?=cannot import)/,
+  /unable to build kubernetes objects from \w{1,20} manifest: |An error occurred while checking for chart dep.{1,120}?: /,
+  /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,
+  /resource mapping not found for name: "[^"]{0,200}" namespace: "[^"]{0,80}" from "[^"]{0,300}": /,
+  /(?:require|include)(?:_once)?\(\): /,
   // MCP, Kubernetes' controllers, and MongoDB in Ruby
   /MCP error -?\d{1,5}: (?=.{20})|Error creating: |\[\d{1,6}(?::\w{1,60})?\]: (?=E\d{5} )/,
   // gRPC, HTTP and Docker
@@ -49,6 +57,8 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
+  // Laravel's log
+  / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
   / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,

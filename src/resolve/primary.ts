@@ -49,7 +49,7 @@ const CASCADE =
   /^(?:current transaction is aborted|cannot continue (?:due to|because of) (?:earlier|previous)|skipped (?:due to|because of) (?:earlier|previous)|aborting due to|too many errors|compilation aborted|dependency (?:failed|job failed)|previous errors? )/i
 /** Messages that report a failure without its cause: `exited with code 1`, `build failed`. */
 const SYMPTOM =
-  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) |exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means)/i
+  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) |exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed)/i
 const SYMPTOM_END = /(?:failures?|failed|(?:as|than|not) expected)[.:]?$/i
 /** A quoted name, a path, a number or an identifier. */
 const SPECIFIC = /['"`\u2018\u201c/\\_]|\w\.\w|[a-z][A-Z]|\d/
@@ -123,11 +123,13 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
 const EXPLANATION_CHARS = 40
 /**
  * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
- * key of a `KeyError`, or has the reason for an HTTP status.
+ * key of a `KeyError`, has the reason for an HTTP status, or is about a refused connection.
  */
 function explainsCause({ cause, message }: Draft): boolean {
   const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
+  // The outer error names the service that refused.
+  if (/^Connection refused\b/.test(inner) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }

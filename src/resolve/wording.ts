@@ -30,10 +30,13 @@ const BARE: readonly Wording[] = [
   [/\b((?:owner of|permission denied for) (?:table|relation|view|sequence|database) )(\w{1,63})$/, "$1'$2'"],
   [/\b(index )\[([\w.-]{1,200})\](?= blocked)/, "$1'$2'"],
   [/\b(pull access denied for )([\w./:-]{1,200}),/, "$1'$2',"],
-  [/^(Permission to \S{1,200} denied to )([\w-]{1,80})/, "$1user '$2'"],
+  [/^Permission to (\S{1,200}) denied to /, "Permission to '$1' denied to "],
+  // A bot needs another fix than a person.
+  [/(?<= denied to )[\w-]{1,80}(?=\.?$)/, "'$&'"],
   [/^([\w.-]{1,80})(?= is not in the sudoers)/, "'$1'"],
   [/\b(User: )(arn:aws\S{1,400})/, "$1'$2'"],
   [/(in the migration graph: )\((.{1,400})\)/, "$1'$2'"],
+  [/(missing in charts\/ directory: )(.{1,400})/, "$1'$2'"],
   [/^remove ([\w.-]{1,200}): volume /, "volume '$1' "],
   // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [

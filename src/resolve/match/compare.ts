@@ -6,7 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { differ, isDistinctive, lookAlikeTest } from './look-alike.ts'
+import { differ, endInSameReason, isDistinctive, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
 import { decidingParams } from './own-names.ts'
@@ -120,12 +120,17 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isExact = levels.has('exact')
       const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
+      const isSecondary = levels.size === 0 && hits.secondaryLevels.size > 0 && templateSimilarity === 0
       const isLookAlike =
         hasFailed ||
         (shown !== undefined &&
-          looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
+          looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isSecondary }))
       const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)
-      const isSame = isExact || (isSameTemplate && !isLookAlike && (isConfirmed || hasSameNames))
+      const hasSameReason =
+        endInSameReason(primary?.template ?? '', variant.template) &&
+        !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
+      const isSame =
+        isExact || (!isLookAlike && (isSameTemplate ? isConfirmed || hasSameNames : isSample && hasSameReason))
       const stated = isSame ? 1 : shareIn(message, vocabulary)
       // Among few items one always has the best score, so another error that the item solved counts only if it
       // resembles this one.

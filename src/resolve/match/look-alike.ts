@@ -2,7 +2,7 @@ import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
+import { fileName, hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
 import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
 import { decidingParams } from './own-names.ts'
 import {
@@ -30,6 +30,8 @@ export interface Compared {
   readonly isExact: boolean
   /** The item is reported to work for this message with these names, or with many different names. */
   readonly isConfirmed: boolean
+  /** The item's error is one of the other errors of the text, and unlike the primary one. */
+  readonly isSecondary: boolean
 }
 
 /** Headings, and reasons of the operating system: each has many causes. */
@@ -37,7 +39,7 @@ const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
@@ -60,6 +62,22 @@ const DISTINCTIVE_WEIGHT_MIN = 12
 export const isDistinctive = (template: string): boolean =>
   !REASON.test(template) && weightOf(templateWords(template)) >= DISTINCTIVE_WEIGHT_MIN
 
+/** Minimum weight of a reason that identifies a problem whatever the program was doing: about four rare words. */
+const SHARED_REASON_WEIGHT_MIN = 20
+
+/** Returns whether two messages end in the same reason: `open db: REASON` and `migrate: connect: REASON`. */
+export function endInSameReason(ours: string, theirs: string): boolean {
+  if (ours.slice(-SHARED_END_CHARS) !== theirs.slice(-SHARED_END_CHARS)) return false
+  const [a, b] = [ours.split(': ').reverse(), theirs.split(': ').reverse()]
+  const differs = a.findIndex((part, at) => part !== b[at])
+  const reason = a
+    .slice(0, differs < 0 ? a.length : differs)
+    .reverse()
+    .join(': ')
+  return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
+}
+const SHARED_END_CHARS = 16
+
 /** Returns whether a message is about the same problem with any port or path in it. */
 export const isAboutAnyPlace = (template: string): boolean =>
   isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
@@ -81,15 +99,16 @@ interface ErrorFields {
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
-  const { context, notes, primary, vocabulary, thrower } = detail
+  const { excerpt, notes, primary, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
-  const text = `${message}\n${context}`.toLowerCase()
+  const text = `${message}\n${excerpt}`.toLowerCase()
   const asked = templateWords(template)
   const deciding = decidingParams(primary)
   const version = highestVersion(detail)
   const service = unreachedService({ params, template })
   const target = REFUSAL.test(template) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
+  const endsInReason = REASON.test(template) && params.length > 0
   const isVerdict = VERDICT.test(template)
   const isFault = FAULT.test(`${type}: ${message}`)
   // A quoted expression, `left == right`, is no name.
@@ -133,9 +152,15 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirs = templateWords(compared.variant.template)
     return (
       isSummary ||
+      compared.isSecondary ||
       differ(version, compared.shown.version) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
       differ(mark, markOf(compared.variant.template)) ||
+      // "Python.h: No such file" has the words of "command 'gcc' failed: No such file" around it.
+      (endsInReason &&
+        compared.variant.template !== template &&
+        REASON.test(compared.variant.template) &&
+        !sharesValue(params, compared.variant.params)) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
       differInReason(asked, theirs) ||
@@ -144,9 +169,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   }
 }
 
-/** Tokens that are not words but identify the problem: an HTTP status, an operator, a carriage return after `#!`. */
-const MARK = /\b[45]\d\d\b|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
+/** Tokens that are not words but identify the problem: an HTTP status, an operator, a carriage return after `#!`, the first byte of a file format. */
+const MARK =
+  /\b[45]\d\d\b|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
+
+const sharesValue = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
+  theirs.length === 0 || ours.some(({ value }) => theirs.some((one) => fileName(one.value) === fileName(value)))
 
 /** Returns whether two values are both known, and not equal. */
 export const differ = (a: string | undefined, b: string | undefined): boolean =>

@@ -17,7 +17,7 @@ const labelled = (kinds: string): RegExp =>
   new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
 
 const MISSING = /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't) find/i
-const FORBIDDEN = /denied|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
+const FORBIDDEN = /denied|deny|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
 const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
 
 /** The text before each kind of name, and the messages in which that name decides. */
@@ -28,7 +28,7 @@ const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] 
 ]
 /** Messages in which all names are of these kinds, without a label before them. */
 const UNLABELLED =
-  /<q> -> <q>|^cannot lock ref|^Signing for|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
+  /<q> -> <q>|^cannot lock ref|^Signing for|^Permission to <q>|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
 /** What is right for one's own branch or database, such as a forced push, may be wrong for these. */
 const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
 const LABEL_CHARS_MAX = 32

@@ -25,7 +25,9 @@ const HEAD = new RegExp(
 const LOOSE_HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
 )
-const CAUSE = /^\s*(?:\[cause\]|\[errors\]|Caused by: |---> )/
+const CAUSE = /^\s*(?:\[cause\]|\[errors\]|Caused by:(?: |$)|---> )/
+/** Gradle prints the cause on the next line. */
+const CAUSE_ALONE = /^\s*Caused by:$/
 /** Source lines that Vitest prints between an error and its cause. */
 const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10
@@ -66,7 +68,9 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   const withoutBrace = message.replace(/ ?\{$/, '')
   const messageLines = [bracket ? withoutBrace.replace(/\]$/, '') : withoutBrace]
   const causeAt = (from: number): Draft | undefined =>
-    depth < CAUSES_MAX && CAUSE.test(lines[from] ?? '') ? exception(lines, from, depth + 1) : undefined
+    depth < CAUSES_MAX && CAUSE.test(lines[from] ?? '')
+      ? exception(lines, CAUSE_ALONE.test(lines[from] ?? '') ? from + 1 : from, depth + 1)
+      : undefined
   let cause: Draft | undefined
   let end = at + 1
   const last = Math.min(lines.length, at + MESSAGE_LINES_MAX)
@@ -96,7 +100,10 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   const block = hasProperties ? propertiesFrom(lines, end, indent(line), causeAt) : { end }
   cause ??= block.cause ?? causeAt(endOf(lines, block.end, SOURCE, SOURCE_LINES_MAX))
   const [tool, language] =
-    frame ?? (type.startsWith('java') ? ['java', 'java'] : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
+    frame ??
+    (/^(?:java|jakarta|org\.|com\.|io\.)/.test(type)
+      ? ['java', 'java']
+      : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
@@ -112,7 +119,11 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
         : /^$|:$/.test(messageLines[0] ?? '')
           ? messageLines.filter(Boolean).join(' ')
           : (messageLines[0] ?? ''),
-    weight: isStep ? 15 : frame || cause ? 95 : 85,
+    weight: isStep
+      ? 15
+      : frame || cause || lead.includes('Caused by') || CAUSE_ALONE.test(lines[at - 1] ?? '')
+        ? 95
+        : 85,
     start: at,
     end: Math.max(block.end, cause?.end ?? 0),
     cause: SELF_EXPLANATORY.test(shortType(type)) ? undefined : cause,

@@ -47,7 +47,7 @@ const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
 /** Words and phrases that indicate a failure. */
 export const KEYWORD =
-  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires)\b/i
+  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|deny(?=\(\d))\b/i
 /** "Error" as the first word of a sentence rather than a label: `Error syncing pod`. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
 /** A compiler message after a location: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title`. */
@@ -152,7 +152,7 @@ export const generic: Reader = {
 
 /** Decoration before a message: source locations, progress bars, symbols and labels. */
 const DECORATION =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )[\w ]{1,20}\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯×▸✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )(?:[\w ]{1,20}|[a-z]\w{0,40}(?:\.\w{1,40}){1,6})\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
   /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{1,4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:[]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i

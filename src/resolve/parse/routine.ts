@@ -31,6 +31,7 @@ const ROUTINE = [
   'Unable to register cu\\w+ factory',
   'Could not find TensorRT',
   'Failed to hardlink files',
+  'Manifest\\.lock: No such file',
   'Sentry is attempting to send',
   'Could not connect to debugging client',
   'because its extensions are not built',

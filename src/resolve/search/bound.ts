@@ -27,6 +27,7 @@ const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w{1,80}/g
 /** The name of a file, without folder and extension. */
 const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
+const GIT_HOST = /(?<=\bgit@)[a-z]\w{2,40}/g
 /** Messages that say that something is missing, but leave its name to the lines around them. */
 const UNNAMED = /\b(?:cannot|can't|could not) (?:find|open)\b|not found/i
 const QUOTED_NAME = /(?<=['"])[\w@][\w@./-]{2,80}(?=['"])/g
@@ -66,6 +67,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     ...(primary?.message.split('. ', 1)[0]?.match(PROPER_NAME) ?? []),
     ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
     ...(context.match(PACKAGE_FOLDER) ?? []),
+    ...(context.match(GIT_HOST) ?? []),
     ...(primary?.params.length === 0 && UNNAMED.test(primary.message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ]
     .map((name) => name.toLowerCase())
@@ -76,7 +78,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
       ...new Set([
         ...values,
         ...parts,
-        ...targetsOf(context, solution),
+        ...targetsOf(detail, solution),
         ...(isSpecific ? conflicting : []),
         ...(isIpv6 ? ['::1'] : []),
       ]),
@@ -85,6 +87,9 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
   }
 }
 
+/** Commands that discard all changes. They were harmless for the files in their own error. */
+const EVERYTHING = /\bgit (?:reset --hard|clean|(?:checkout|restore) (?:--\w* )?\.(?: |$))/
+const LISTED_FILE = /(?<=^\s|Merge conflict in )[\w./-]{1,200}$/gm
 /** An argument of a command, without its quotes. */
 const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{0,100}(?=$|[ '";])/g
 
@@ -92,11 +97,14 @@ const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{0,100}(?=$|[ '";])/g
  * Returns what a solution's commands take from the text of its error: the arguments of a destructive command
  * (`helm rollback shop`), and ids in any command (`--rolled-back 20240101_add_users`).
  */
-function targetsOf(context: string, solution: Item['solution']): readonly string[] {
+function targetsOf({ context, excerpt }: Detail, solution: Item['solution']): readonly string[] {
   const { action = '', commands = [] } = solution ?? {}
   return [...commands.map(({ run }) => run), ...destructiveIn(action)]
     .flatMap((run) => {
-      const taken = (run.match(ARGUMENT) ?? []).filter((value) => value.length > 1 && hasWhole(context, value))
+      // Only the command line above the error may name the target. Its first two words are the command itself.
+      const isShown = (value: string, at: number): boolean => hasWhole(at === 0 ? context : excerpt, value)
+      const named = EVERYTHING.test(run) ? context.match(LISTED_FILE) : run.match(ARGUMENT)
+      const taken = (named ?? []).filter((value, at) => value.length > 1 && isShown(value, at))
       return taken.length > 0 && riskOf(run) === 'destructive' ? taken : taken.filter((value) => ID.test(value))
     })
     .map((value) => value.toLowerCase())

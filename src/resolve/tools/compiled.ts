@@ -74,7 +74,13 @@ function lastBuildScriptLine(
 ): [message: string | undefined, start: number, end: number] {
   const from = lines.findIndex((line, row) => row > at && row < at + 8 && /^\s*--- std(?:out|err)$/.test(line))
   const end = from < 0 ? at : endOf(lines, from, /^(?!(?:warning|error): )/, 400)
-  const last = lines.slice(from, end).findLastIndex((line) => /^\s*(?!cargo:|--- |note: )[^=\s]+ \S/.test(line))
+  const block = lines.slice(from, end)
+  // openssl-sys and pkg-config follow their complaint with pages of advice.
+  const complaint = block.findLastIndex((line) =>
+    /^\s*(?:Could not find|The system library|The pkg-config command)/.test(line),
+  )
+  const last =
+    complaint >= 0 ? complaint : block.findLastIndex((line) => /^\s*(?!cargo:|--- |note: )[^=\s]+ [^=\s]/.test(line))
   // Before Rust 1.73 the message was on the same line as "panicked at".
   const text = lines[from + last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
   return from < 0 || last < 0 ? [undefined, at, at + 1] : [text, from + last, from + last + 1]

@@ -90,7 +90,7 @@ export const compilers: readonly Tool[] = [
     isCompiler: true,
     errors: [
       [
-        new RegExp(`${MSBUILD_LOCATION}error (?<code>${DOTNET_CODE}) ?: (?<message>.*?)${PROJECT_SUFFIX}`),
+        new RegExp(`${MSBUILD_LOCATION}[Ee]rror (?<code>${DOTNET_CODE}) ?: (?<message>.*?)${PROJECT_SUFFIX}`),
         (draft) => ({ ...draft, weight: /^MSB(?:3073|3721|4181|8066)$/.test(draft.code ?? '') ? 40 : 92 }),
       ],
       // A row copied from Visual Studio's Error List.

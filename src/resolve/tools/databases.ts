@@ -1,4 +1,4 @@
-import type { ContextReader, Tool } from '../parse/tool.ts'
+import { continued, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
@@ -51,6 +51,18 @@ export const databases: readonly Tool[] = [
     names: 'mongodb mongosh mongo mongod mongoose',
     errors: [
       /^(?:Uncaught:? ?)?(?<type>Mongo\w{0,40}Error)(?:\[(?<operation>\w{1,60})\])?: (?:(?<code>E\d{5}) )?(?<message>.{3,400})/,
+    ],
+  },
+  {
+    names: 'dbt',
+    errors: [
+      [
+        /^(?:[\d:]{8}|dbt\.\S{1,80}:)? {0,4}(?:Database|Compilation|Runtime|Parsing) Error(?: in \w{1,20} \S{1,200} \((?<file>\S{1,300})\))?$/,
+        (draft, lines, at) => {
+          const message = lines[at + 1]?.trim()
+          return message ? continued({ ...draft, message }, lines, at + 1) : undefined
+        },
+      ],
     ],
   },
   {

@@ -16,7 +16,7 @@ export const git: readonly Tool[] = [
       /^(?<message>CONFLICT \(.*)$/,
       // The server gives the reason for a rejection; git only reports that it happened.
       [
-        /^remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must )\b.{0,300})$/,
+        /^ {0,4}remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must )\b.{0,300})$/,
         (draft) => ({ ...draft, weight: 91 }),
       ],
       [

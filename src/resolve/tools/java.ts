@@ -96,7 +96,7 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
   }
 }
 /** Summaries, headings and help. */
-const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
+const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
 
 /** Quotes the names in messages from javac, kotlinc and the JVM. */
 const WORDING: readonly Wording[] = [
@@ -106,6 +106,8 @@ const WORDING: readonly Wording[] = [
   [/^(package |unreported exception |exception )([\w.$]{1,160})(?=[; ])/, "$1'$2'"],
   [/^((?:U|u)nresolved reference:? )([^\s'.]{1,120})\.?$/, "$1'$2'"],
   [/^([Tt]ype mismatch:? inferred type is )(\S{1,160}) but (\S{1,160}) was expected/, "$1'$2' but '$3' was expected"],
+  // The message of NoClassDefFoundError is the name of a class, not a path.
+  [/^(?:[a-z]\w{0,40}\/){1,12}[A-Z][\w$]{1,200}$/, "'$&'"],
   [/^(Could not find or load main class )([\w.$/-]{1,200})$/, "$1'$2'"],
 ]
 
@@ -154,8 +156,17 @@ export const jvm: readonly Tool[] = [
         (draft, lines, at) => (lines[at + 1]?.startsWith('> ') ? readWhatWentWrong(draft, lines, at - 1) : undefined),
       ],
     ],
-    // A failed test whose exception has no message.
-    weak: [[/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, 'test failed: $<message>']],
+    // A failed test. If its exception has a message, that is read below.
+    weak: [
+      [
+        /^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/,
+        (draft, lines, at) => ({
+          ...draft,
+          message: `test failed: ${draft.message}`,
+          end: /^\s+[\w.$]{1,300}: \S/.test(lines[at + 1] ?? '') ? at + 1 : draft.end,
+        }),
+      ],
+    ],
     // The arguments differ in every build script.
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [

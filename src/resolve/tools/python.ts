@@ -4,7 +4,7 @@ const py = { family: 'python', language: 'python' } as const
 const lint = { ...py, isCompiler: true } as const
 const PLACE = String.raw`^\s{0,40}(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}\.pyi?):(?<line>\d{1,7}):`
 const TYPED =
-  /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)): )?(?<message>.*)$/
+  /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)|(?:[a-z_]\w*\.){1,8}[A-Z]\w*): )?(?<message>.*)$/
 
 /** Reads an error code, such as `[arg-type]`, that wrapped onto a later line. */
 const readWrappedCode: ContextReader = (draft, lines, at) => {

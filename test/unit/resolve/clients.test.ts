@@ -83,6 +83,10 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
   'relation "carts" already exists': [
     'McpError: MCP error -32603: %s',
     'Rejected to value: [Error: %s]',
+    "org.springframework.beans.factory.BeanCreationException: Error creating bean with name 'flyway': %s",
+    'Error: INSTALLATION FAILED: unable to build kubernetes objects from release manifest: %s',
+    '[2026-01-02 10:00:00] local.ERROR: %s {"exception":"[object] (PDOException(code: 0)',
+    'ERROR [alembic.util.messaging] %s',
     'error: migration failed in line 0: CREATE TABLE carts (id int); (details: pq: %s)',
   ],
   'failed to lookup address information': ['Error: Custom { kind: Other, error: "%s" }'],

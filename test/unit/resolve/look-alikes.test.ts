@@ -513,6 +513,13 @@ test('a fix whose command acts on something in its error is known only for that 
   const [one, other] = ['7c3f90ab-41de-4f00-a000-123456789abc', '11111111-41de-4f00-a000-123456789abc']
   const cases: readonly NamedError[] = [
     ['The Deployment "%" is invalid: spec.selector: field is immutable', 'api', 'web', 'kubectl delete deploy api'],
+    [
+      '$ helm upgrade % ./chart\nError: UPGRADE FAILED: another operation is in progress',
+      'shop',
+      'cart',
+      'helm rollback shop',
+    ],
+    ['CONFLICT (content): Merge conflict in %', 'pnpm-lock.yaml', 'src/cart.ts', 'git checkout --theirs .'],
     [lock, one, other, `terraform force-unlock ${one}`],
     ['E: Could not get lock /var/lib/dpkg/lock. It is held by process % (apt)', '47', '902', 'sudo kill 47'],
     [
@@ -532,5 +539,51 @@ test('a fix whose command acts on something in its error is known only for that 
     assert.equal(isKnownFor([error, shared, asked, run]), false, run)
     assert.equal(isKnownFor([error, shared, shared, run]), true, run)
     assert.equal(isKnownFor([error, shared, asked]), true, `${error}: without the command`)
+  }
+})
+
+test('a fix is known for the same reason after another description of the step', () => {
+  const reason = "Binary was compiled with 'CGO_ENABLED=0', go-sqlite3 requires cgo to work. This is a stub"
+  const action = 'Build with cgo'
+  assert.equal(bandOf({ error: `open orders: ${reason}`, action }, `migrate: connect: ${reason}`), 'known')
+  assert.notEqual(bandOf({ error: 'open orders: permission denied', action }, 'migrate: permission denied'), 'known')
+})
+
+test('a fix is not known for another library, class, file, cause or git server', () => {
+  const cases: readonly (readonly [own: string, action: string, asked: string])[] = [
+    [
+      'dyld[7]: Library not loaded: @rpath/libomp.dylib',
+      'Install OpenMP',
+      'dyld[7]: Library not loaded: @rpath/libpq.5.dylib',
+    ],
+    [
+      'java.lang.NoClassDefFoundError: javax/xml/bind/JAXBException',
+      'Add version 2 of the API',
+      'java.lang.NoClassDefFoundError: jakarta/xml/bind/JAXBException',
+    ],
+    [
+      "error: command 'gcc' failed: No such file or directory",
+      'Install a compiler',
+      "a.c:1:10: fatal error: Python.h: No such file or directory\nerror: command '/usr/bin/gcc' failed with exit code 1",
+    ],
+    [
+      'git@example.com: Permission denied (publickey).',
+      'Add the key to the agent',
+      'Load key "/srv/keys/deploy": bad permissions\ngit@example.com: Permission denied (publickey).',
+    ],
+    [
+      "UnicodeDecodeError: 'utf-8' codec can't decode byte 0xfc in position 2291: invalid start byte",
+      'Read it as Windows-1252',
+      "UnicodeDecodeError: 'utf-8' codec can't decode byte 0x8b in position 1: invalid start byte",
+    ],
+    [
+      'git@github.com: Permission denied (publickey).',
+      'Add the key to your GitHub account',
+      'git@bitbucket.org: Permission denied (publickey).',
+    ],
+  ]
+  for (const [error, action, asked] of cases) {
+    assert.equal(bandOf({ error, action }, error), 'known', error)
+    assert.notEqual(bandOf({ error, action }, asked), 'known', asked)
   }
 })

@@ -17,7 +17,7 @@ const cases: readonly (readonly [message: string, template: string, tool?: strin
     'Unable to make private final byte[] acme.A.b accessible: module m does not open',
     'Unable to make <q> accessible: module <q> does not open',
   ],
-  ["codec 'utf-8' can't decode byte 0xff in position 0", "codec <q> can't decode byte <id> in position <n>"],
+  ["codec 'utf-8' can't decode byte 0xe9 in position 12", "codec <q> can't decode byte <id> in position <n>"],
   ["invalid literal for int() with base 10: 'x'", 'invalid literal for <q>() with base 10: <q>'],
   ['No matching version found for ms@99.0.0.', 'No matching version found for <package>'],
   ['4,150,908 rows in 3.2s', '<n> rows in <n>'],
