@@ -37,6 +37,8 @@ const BARE: readonly Wording[] = [
   [/\b(User: )(arn:aws\S{1,400})/, "$1'$2'"],
   [/(in the migration graph: )\((.{1,400})\)/, "$1'$2'"],
   [/(missing in charts\/ directory: )(.{1,400})/, "$1'$2'"],
+  [/\b(Stack:)(arn:aws\S{1,400})/, "$1 '$2'"],
+  [/\b(executable [\w-]{1,80})\.exe\b/, '$1'],
   [/^remove ([\w.-]{1,200}): volume /, "volume '$1' "],
   // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [
@@ -76,6 +78,11 @@ const BARE: readonly Wording[] = [
   ],
   [/\b((?:can't|cannot|could not) load [a-z]{2,20}: )(?!['"<`\u2018])([\w$@./:+-]{1,120})$/i, "$1'$2'"],
   [/\b(cannot load such file -- |no matches found: )(\S{1,200})/, "$1'$2'"],
+  // The fix is the same whichever package needs the extension.
+  [
+    /^\S+ \S+ requires (?:PHP extension )?ext-([\w-]{1,40}) .*missing from your system.*$/,
+    "PHP extension '$1' is missing",
+  ],
   // Python 2, and Node.js before 16.
   [/^(No module named )([\w.]{1,200})$/, "$1'$2'"],
   [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],

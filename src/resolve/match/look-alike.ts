@@ -171,7 +171,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 
 /** Tokens that are not words but identify the problem: an HTTP status, an operator, a carriage return after `#!`, the first byte of a file format. */
 const MARK =
-  /\b[45]\d\d\b|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
+  /\b[45]\d\d\b|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
 
 const sharesValue = (ours: readonly Param[], theirs: readonly Param[]): boolean =>

@@ -27,6 +27,9 @@ const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w{1,80}/g
 /** The name of a file, without folder and extension. */
 const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
+/** A name in code: `aws_db_instance`, and `Order.items` of `com.shop.Order.items`. */
+const IDENTIFIER = /\b(?!node_modules)[a-z]{2,20}(?:_[a-z\d]{2,20}){1,6}\b/g
+const MEMBER = /(?<=\.)[A-Z]\w{1,80}\.\w{1,80}$/
 const GIT_HOST = /(?<=\bgit@)[a-z]\w{2,40}/g
 /** Messages that say that something is missing, but leave its name to the lines around them. */
 const UNNAMED = /\b(?:cannot|can't|could not) (?:find|open)\b|not found/i
@@ -63,14 +66,16 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     .slice(0, CONFLICTS_MAX)
   const isSpecific = !ANY_CONFLICT.test(fixText) || conflicting.some((name) => hasWord(fixText, name))
   const isIpv6 = primary?.params.some(({ value }) => /^\[?::1\b/.test(value)) === true && USES_IPV4.test(fixText)
-  const parts = [
+  const candidates = [
     ...(primary?.message.split('. ', 1)[0]?.match(PROPER_NAME) ?? []),
     ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
     ...(context.match(PACKAGE_FOLDER) ?? []),
     ...(context.match(GIT_HOST) ?? []),
+    ...(context.match(IDENTIFIER) ?? []),
+    ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'name' ? (MEMBER.exec(value) ?? []) : [])),
     ...(primary?.params.length === 0 && UNNAMED.test(primary.message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ]
-    .map((name) => name.toLowerCase())
+  const parts = [...new Set(candidates.map((name) => name.toLowerCase()))]
     .filter((name) => hasWord(fixText, name))
     .slice(0, PARTS_MAX)
   return {
@@ -102,7 +107,8 @@ function targetsOf({ context, excerpt }: Detail, solution: Item['solution']): re
   return [...commands.map(({ run }) => run), ...destructiveIn(action)]
     .flatMap((run) => {
       // Only the command line above the error may name the target. Its first two words are the command itself.
-      const isShown = (value: string, at: number): boolean => hasWhole(at === 0 ? context : excerpt, value)
+      const isShown = (value: string, at: number): boolean =>
+        ID.test(value) ? hasWord(context, value) : hasWhole(at === 0 ? context : excerpt, value)
       const named = EVERYTHING.test(run) ? context.match(LISTED_FILE) : run.match(ARGUMENT)
       const taken = (named ?? []).filter((value, at) => value.length > 1 && isShown(value, at))
       return taken.length > 0 && riskOf(run) === 'destructive' ? taken : taken.filter((value) => ID.test(value))

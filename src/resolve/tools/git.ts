@@ -14,6 +14,8 @@ export const git: readonly Tool[] = [
     family: 'ssh',
     errors: [
       /^(?<message>CONFLICT \(.*)$/,
+      // gpg gives the reason below.
+      [/^error: (?<message>gpg failed to sign the data):$/, (draft) => ({ ...draft, weight: 50 })],
       // The server gives the reason for a rejection; git only reports that it happened.
       [
         /^ {0,4}remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must )\b.{0,300})$/,

@@ -214,6 +214,14 @@ export const javascript: readonly Tool[] = [
     errors: [
       [/(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/, '$<message>'],
       /^(?:\s*FATAL ERROR: |# Fatal error in )(?<message>.{3,300})$/,
+      // A native module for another version, printed without its stack.
+      [
+        /Error: (?<message>The module '[^']{1,400}')$/,
+        (draft, lines, at) => {
+          const end = endOf(lines, at + 1, /^(?:was compiled|NODE_MODULE_VERSION)/, 3)
+          return { ...draft, message: [draft.message, ...lines.slice(at + 1, end)].join('\n'), end }
+        },
+      ],
       [/--trace-uncaught|^Node\.js v\d/, readThrownValue],
     ],
     warnings: [/^\(node:\d+\) (?:\[(?<code>DEP\d{4})\] )?(?<type>\w*Warning): (?<message>.*)$/],

@@ -167,8 +167,6 @@ export const scripts: readonly Tool[] = [
       ],
       /^\s*(?:- |\[\w+\] )?(?<message>(?:Composer could not find|Required package .{1,200} is not present in the lock|The requested package|Could not find (?:a matching version of )?package|Root composer\.json requires|The lock file is not up to date|Your Composer dependencies require).*)$/,
     ],
-    // The fix is the same whichever package needs the extension.
-    wording: [[/^\S+ \S+ requires ext-([\w-]{1,40}) .*missing from your system.*$/, "PHP extension '$1' is missing"]],
   },
   {
     ...ruby,

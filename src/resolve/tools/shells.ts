@@ -167,7 +167,9 @@ export const shells: readonly Tool[] = [
       [
         /cannot be loaded(?: because|\.) ?(?<message>.{3,200})/,
         (draft, lines, at) => {
-          const found = { ...draft, message: `cannot be loaded because ${draft.message}` }
+          // The console wraps this sentence, and people often copy it without the lines below.
+          const rest = draft.message.includes('.') ? '' : ` ${/^[a-z][^.]*\./.exec(lines[at + 1] ?? '')?.[0] ?? ''}`
+          const found = { ...draft, message: `cannot be loaded because ${draft.message}${rest}`.trim() }
           return readPowershellDetails(found, lines, at) ?? found
         },
       ],

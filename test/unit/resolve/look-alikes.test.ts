@@ -577,6 +577,16 @@ test('a fix is not known for another library, class, file, cause or git server',
       "UnicodeDecodeError: 'utf-8' codec can't decode byte 0x8b in position 1: invalid start byte",
     ],
     [
+      "  - Root composer.json requires PHP extension ext-intl * but it is missing from your system. Install or enable PHP's intl extension.",
+      'intl was not loaded by the command line; enable it there',
+      "  - Root composer.json requires PHP extension ext-gd * but it is missing from your system. Install or enable PHP's gd extension.",
+    ],
+    [
+      'Error: Unsupported argument\n\n  on a.tf line 4, in resource "aws_db_instance" "main":\n\nAn argument named "name" is not expected here.',
+      'In aws_db_instance it is called db_name',
+      'Error: Unsupported argument\n\n  on a.tf line 4, in resource "aws_s3_bucket" "main":\n\nAn argument named "name" is not expected here.',
+    ],
+    [
       'git@github.com: Permission denied (publickey).',
       'Add the key to your GitHub account',
       'git@bitbucket.org: Permission denied (publickey).',
