@@ -193,8 +193,8 @@ const bare = (word: string): string => word.replaceAll(/^[^\p{L}\p{N}@<]+|[^\p{L
 
 /**
  * Replaces one value in a solution. Returns undefined if the solution names none or several of the differing values,
- * if it is specific to the value, if the value is also part of other words, if the new value has another shape, or if a command would become more
- * dangerous.
+ * if it is specific to the value, if the value is also part of other words, if the new value has another shape, or if
+ * a command would become more dangerous.
  */
 function substituted(solution: Adapted['solution'], differing: readonly Substitution[]): Substituted | undefined {
   const fixText = textOf(solution)

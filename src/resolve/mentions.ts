@@ -28,15 +28,15 @@ const isWhole = ({ after, before }: Mention): boolean =>
   WORD_START.test(before.slice(-PREFIX_CHARS_MAX)) && WORD_END.test(after)
 
 /** Returns the mentions that are not part of a longer name. Compiling a pattern for each value would be slow. */
-function mentionsOf(text: string, value: string): readonly Mention[] {
-  const all: Mention[] = []
-  for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1))
-    all.push(mentionAt(text, at, value))
-  return all.filter(isWhole)
+function* mentionsOf(text: string, value: string): Generator<Mention> {
+  for (let at = text.indexOf(value); at >= 0 && at < text.length; at = text.indexOf(value, at + 1)) {
+    const mention = mentionAt(text, at, value)
+    if (isWhole(mention)) yield mention
+  }
 }
 
 /** Returns whether a text contains a value that is not part of a longer name. */
-export const hasWhole = (text: string, value: string): boolean => value === '' || mentionsOf(text, value).length > 0
+export const hasWhole = (text: string, value: string): boolean => value === '' || !mentionsOf(text, value).next().done
 
 /** Replaces a value wherever it is not part of a longer name. */
 export const replaceWhole = (text: string, from: string, to: string): string =>

@@ -64,6 +64,8 @@ export const isDistinctive = (template: string): boolean =>
 
 /** Minimum weight of a reason that identifies a problem whatever the program was doing: about four rare words. */
 const SHARED_REASON_WEIGHT_MIN = 20
+/** Such a reason is longer than this, which allows a quick first test. */
+const SHARED_END_CHARS = 16
 
 /** Returns whether two messages end in the same reason: `open db: REASON` and `migrate: connect: REASON`. */
 export function endInSameReason(ours: string, theirs: string): boolean {
@@ -76,7 +78,6 @@ export function endInSameReason(ours: string, theirs: string): boolean {
     .join(': ')
   return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
 }
-const SHARED_END_CHARS = 16
 
 /** Returns whether a message is about the same problem with any port or path in it. */
 export const isAboutAnyPlace = (template: string): boolean =>
@@ -108,7 +109,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const service = unreachedService({ params, template })
   const target = REFUSAL.test(template) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
-  const endsInReason = REASON.test(template) && params.length > 0
+  const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)
   const isFault = FAULT.test(`${type}: ${message}`)
   // A quoted expression, `left == right`, is no name.
@@ -123,6 +124,14 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
     (theirs !== thrower || (fix !== undefined && line !== primary?.line)) &&
     (fix === 'edit' || isFault || (fix === 'seen' && isNameless))
+
+  /** Two different messages give a reason of the operating system for different files: `Python.h` and `gcc`. */
+  const hasOtherSubject = ({ variant }: Compared): boolean =>
+    subjects.length > 0 &&
+    variant.params.length > 0 &&
+    variant.template !== template &&
+    REASON.test(variant.template) &&
+    !variant.params.some(({ value }) => subjects.includes(fileName(value)))
 
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>
@@ -156,11 +165,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       differ(version, compared.shown.version) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
       differ(mark, markOf(compared.variant.template)) ||
-      // "Python.h: No such file" has the words of "command 'gcc' failed: No such file" around it.
-      (endsInReason &&
-        compared.variant.template !== template &&
-        REASON.test(compared.variant.template) &&
-        !sharesValue(params, compared.variant.params)) ||
+      hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
       differInReason(asked, theirs) ||
@@ -173,9 +178,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 const MARK =
   /\b[45]\d\d\b|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
-
-const sharesValue = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
-  theirs.length === 0 || ours.some(({ value }) => theirs.some((one) => fileName(one.value) === fileName(value)))
 
 /** Returns whether two values are both known, and not equal. */
 export const differ = (a: string | undefined, b: string | undefined): boolean =>

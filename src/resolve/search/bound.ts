@@ -1,13 +1,12 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
-import { destructiveIn, riskOf } from '../../safety/index.ts'
 import { NAMING } from '../match/names.ts'
 import { highestVersion, namesVersion } from '../match/numbers.ts'
 import { hasWord } from '../match/words.ts'
-import { hasWhole } from '../mentions.ts'
 import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
 import type { Shown } from './meta.ts'
+import { targetsOf } from './targets.ts'
 
 /** Shorter values occur in any sentence. */
 const VALUE_CHARS_MIN = 3
@@ -91,30 +90,3 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     version: namesVersion(fixText) ? highestVersion(detail) : undefined,
   }
 }
-
-/** Commands that discard all changes. They were harmless for the files in their own error. */
-const EVERYTHING = /\bgit (?:reset --hard|clean|(?:checkout|restore) (?:--\w* )?\.(?: |$))/
-const LISTED_FILE = /(?<=^\s|Merge conflict in )[\w./-]{1,200}$/gm
-/** An argument of a command, without its quotes. */
-const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{0,100}(?=$|[ '";])/g
-
-/**
- * Returns what a solution's commands take from the text of its error: the arguments of a destructive command
- * (`helm rollback shop`), and ids in any command (`--rolled-back 20240101_add_users`).
- */
-function targetsOf({ context, excerpt }: Detail, solution: Item['solution']): readonly string[] {
-  const { action = '', commands = [] } = solution ?? {}
-  return [...commands.map(({ run }) => run), ...destructiveIn(action)]
-    .flatMap((run) => {
-      // Only the command line above the error may name the target. Its first two words are the command itself.
-      const isShown = (value: string, at: number): boolean =>
-        ID.test(value) ? hasWord(context, value) : hasWhole(at === 0 ? context : excerpt, value)
-      const named = EVERYTHING.test(run) ? context.match(LISTED_FILE) : run.match(ARGUMENT)
-      const taken = (named ?? []).filter((value, at) => value.length > 1 && isShown(value, at))
-      return taken.length > 0 && riskOf(run) === 'destructive' ? taken : taken.filter((value) => ID.test(value))
-    })
-    .map((value) => value.toLowerCase())
-    .slice(0, PARTS_MAX)
-}
-/** A name with a number in it, unlike a program or a version: `preview-12`, but not `python3` or `20.1`. */
-const ID = /^(?=.*[a-z])(?![a-z]+\d[\d.]*$).*\d/i
