@@ -54,7 +54,8 @@ const LIST_FOLLOWS = /^, [\w./-]+(?:,| and | or )/
 /** Returns whether a command gives a value its own version or content: `numpy==1.26.4`, `DATABASE_URL=postgres://…`. */
 export const isPinnedIn = (command: string, value: string): boolean => mentionsOf(command, value).some(isPinned)
 const isPinned = ({ after }: Mention): boolean => PINNED.test(after)
-const PINNED = /^(?:[`'"]? ?(?:[<>=!~^]=|[<>~^] ?\d|[-=]>|→)|=(?![{$<.…]|\s|$)|[`'"]?[ :]v?\d)/
+const PINNED =
+  /^(?:[`'"]? ?(?:[<>=!~^]=|[<>~^] ?\d|[-=]>|→)|=(?![{$<.…]|\s|$)|[`'"]?(?:[ :]| (?:to|below|at) (?:version )?)v?\d)/
 
 /** Returns whether all that a text says about a value also holds for another value. */
 export function holdsForAny(text: string, value: string): boolean {
@@ -77,7 +78,7 @@ const within = ({ after, before }: Mention, end: RegExp): Mention => ({
 
 /** Words about the history or the successor of a name. */
 const ABOUT_CHANGE =
-  /\b(?:replac|renam|deprecat|obsolet|swap|downgrad)|\b(?:instead of (?!\w+ing\b)|rather than|in place of|no longer|removed|dropped|pin\b|switch to)/i
+  /\b(?:replac|renam|deprecat|obsolet|swap|downgrad)|\b(?:instead of (?!\w+ing\b)|rather than|in place of|no longer|removed|dropped|pin(?:ned)?\b|switch to|remove .* (?:install|add|use)\b)/i
 
 /** Returns whether a mention is part of an expression or a command, not the whole of it: `user?.name`. */
 function isCode({ after, before }: Mention): boolean {
@@ -94,13 +95,20 @@ const MISSING =
 
 /** Returns whether a mention is the object of an instruction that fits any value, or the argument of a command. */
 const isArgument = ({ after, before }: Mention): boolean =>
-  (INSTRUCTION.test(before) || COMMAND.test(before)) &&
+  (INSTRUCTION.test(before) || (COMMAND.test(before) && COMMAND_END.test(after))) &&
   !STATEMENT.test(before) &&
   !(/\bset /i.test(before) && TO_VALUE.test(after))
-const INSTRUCTION =
-  /^\W*(?:(?:and|or|then|first|just|also|please) )*(?:(?:re)?(?:install|start|build|create|run)|add|allow|check|copy|declare|define|delete|download|enable|export|fetch|find|free|grant|import|insert|kill|make|move|pass|publish|pull|push|put|register|remove|set|stop|trust|update|upgrade)\b/i
-/** A command begins with a program in lower case, and has no articles. */
-const COMMAND = /^[\s`$]*(?!.*\b(?:an?|the|use|not?|we|it)\b)[a-z][\w.-]* /
+/** Verbs without their ending: a fix may say "Install gd" or "Installed gd". */
+const VERBS =
+  '(?:re)?(?:install|start|buil[dt]|creat|r[au]n)|add|allow|check|cop[yi]|declar|defin|delet|download|enabl|export|fetch|find|fre|grant|import|insert|kill|ma[kd]|mov|pass|publish|pull|push|put|register|remov|set|stopp?|trust|updat|upgrad'
+const INSTRUCTION = new RegExp(
+  String.raw`^\W*(?:(?:and|or|then|first|just|also|please|I) )*(?:${VERBS})e{0,2}d?\b`,
+  'i',
+)
+/** A command begins with a program in lower case, and has no articles or prepositions. */
+const COMMAND = /^[\s`$]*(?!.*\b(?:an?|the|use|not?|we|it|from|with|to)\b)[a-z][\w.-]* /
+/** Only options or another command follow its argument. */
+const COMMAND_END = /^\S*(?:$| [-|&;/])/
 const STATEMENT = /\b(?:is|are|was|were|has|have|had|needs?|uses|requires|listens|runs)\b/
 /** "Set NODE_ENV to production", but not "to your key". */
 const TO_VALUE = /^[`'"]? to (?!the|your|an? )/

@@ -31,14 +31,13 @@ const BARE: readonly Wording[] = [
   [/\b(index )\[([\w.-]{1,200})\](?= blocked)/, "$1'$2'"],
   [/\b(pull access denied for )([\w./:-]{1,200}),/, "$1'$2',"],
   [/^Permission to (\S{1,200}) denied to /, "Permission to '$1' denied to "],
-  // A bot needs another fix than a person.
+  // A bot, `github-actions[bot]`, stays in the template: it needs another fix than a person.
   [/(?<= denied to )[\w-]{1,80}(?=\.?$)/, "'$&'"],
   [/^([\w.-]{1,80})(?= is not in the sudoers)/, "'$1'"],
   [/\b(User: )(arn:aws\S{1,400})/, "$1'$2'"],
   [/(in the migration graph: )\((.{1,400})\)/, "$1'$2'"],
   [/(missing in charts\/ directory: )(.{1,400})/, "$1'$2'"],
   [/\b(Stack:)(arn:aws\S{1,400})/, "$1 '$2'"],
-  [/\b(executable [\w-]{1,80})\.exe\b/, '$1'],
   [/^remove ([\w.-]{1,200}): volume /, "volume '$1' "],
   // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [
@@ -78,6 +77,8 @@ const BARE: readonly Wording[] = [
   ],
   [/\b((?:can't|cannot|could not) load [a-z]{2,20}: )(?!['"<`\u2018])([\w$@./:+-]{1,120})$/i, "$1'$2'"],
   [/\b(cannot load such file -- |no matches found: )(\S{1,200})/, "$1'$2'"],
+  // The same program on Windows.
+  [/\b(executable [\w-]{1,80})\.exe\b/, '$1'],
   // The fix is the same whichever package needs the extension.
   [
     /^\S+ \S+ requires (?:PHP extension )?ext-([\w-]{1,40}) .*missing from your system.*$/,

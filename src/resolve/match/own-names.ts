@@ -29,7 +29,7 @@ const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] 
 /** Messages in which all names are of these kinds, without a label before them. */
 const UNLABELLED =
   /<q> -> <q>|^cannot lock ref|^Signing for|^Permission to <q>|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
-/** What is right for one's own branch or database, such as a forced push, may be wrong for these. */
+/** Names that a team shares. A fix for a personal branch or database, such as a forced push, may be wrong for them. */
 const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
 const LABEL_CHARS_MAX = 32
 

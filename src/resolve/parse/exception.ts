@@ -105,6 +105,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
       ? ['java', 'java']
       : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)
+  const isCause = lead.includes('Caused by') || CAUSE_ALONE.test(lines[at - 1] ?? '')
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
     by: 'tool',
@@ -119,11 +120,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
         : /^$|:$/.test(messageLines[0] ?? '')
           ? messageLines.filter(Boolean).join(' ')
           : (messageLines[0] ?? ''),
-    weight: isStep
-      ? 15
-      : frame || cause || lead.includes('Caused by') || CAUSE_ALONE.test(lines[at - 1] ?? '')
-        ? 95
-        : 85,
+    weight: isStep ? 15 : frame || cause || isCause ? 95 : 85,
     start: at,
     end: Math.max(block.end, cause?.end ?? 0),
     cause: SELF_EXPLANATORY.test(shortType(type)) ? undefined : cause,

@@ -60,7 +60,9 @@ export const databases: readonly Tool[] = [
         /^(?:[\d:]{8}|dbt\.\S{1,80}:)? {0,4}(?:Database|Compilation|Runtime|Parsing) Error(?: in \w{1,20} \S{1,200} \((?<file>\S{1,300})\))?$/,
         (draft, lines, at) => {
           const message = lines[at + 1]?.trim()
-          return message ? continued({ ...draft, message }, lines, at + 1) : undefined
+          // Other programs print such headings too, but without a model or an indented reason.
+          const isOwn = draft.file !== undefined || lines[at + 1]?.startsWith('  ')
+          return message && isOwn ? continued({ ...draft, message }, lines, at + 1) : undefined
         },
       ],
     ],

@@ -34,6 +34,8 @@ test('adapts a fix that names a value of its error', () => {
       "Root composer.json requires PHP extension ext-gmp * but it is missing from your system. Install or enable PHP's gmp extension.",
       [true, 'Install and enable gmp.'],
     ],
+    [PORT(3000), ['Stopped the server on port 3000'], PORT(8080), [true, 'Stopped the server on port 8080']],
+    [MODULE('left-pad'), ['Added left-pad to the app'], MODULE('zod'), [false, 'Added zod to the app']],
     [PORT(3000), ['Free port 3000', 'lsof -i :3000'], PORT(8080), [true, 'Free port 8080', 'lsof -i :8080']],
     [PORT(3000), ['See who has it', 'fuser 3000/tcp'], PORT(8080), [true, 'See who has it', 'fuser 8080/tcp']],
     [MODULE('left-pad'), ['npm install left-pad'], MODULE('@acme/ui/x'), [false, 'npm install @acme/ui']],
@@ -99,6 +101,9 @@ test('keeps a fix that says something about its own value, and does not call it 
   const refused = (number: string): string => `Error: connect ECONNREFUSED 127.0.0.1:${number}`
   const cases: readonly (readonly [(value: string) => string, string, string, ...string[]])[] = [
     [MODULE, 'node-sass', 'lodash', 'node-sass is deprecated, switch to sass'],
+    [MODULE, 'node-sass', 'lodash', 'change node-sass to sass'],
+    [MODULE, 'node-sass', 'lodash', 'Remove node-sass and install sass'],
+    [MODULE, 'node-sass', 'lodash', 'Update node-sass to version 9'],
     [MODULE, 'chalk', 'lodash', 'Install chalk 4'],
     [MODULE, 'numpy', 'pandas', 'Install it', 'pip install numpy==1.26.4'],
     [attribute, 'iteritems', 'append', 'Replace `iteritems()` with `items()`'],
