@@ -216,7 +216,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   // A peer returns only item ids. Text and trust always come from this node.
   const { failing, heads, held, missing, offered } = yield* readMatches(node, problem, audience, matches)
 
-  const fits = fitsOf(heads, withRuntimes(input.env ?? {}, problem))
+  const fits = fitsOf(heads, input, problem)
   const ranked = inOrder(offered, fits)
   const { limit = LIMIT, strict = false } = input
   // A match is certain to be a known fix only once its item is screened, so `strict` keeps all of them.
@@ -337,8 +337,13 @@ const withRuntimes = (env: Environment, { environment }: Problem): Environment =
   runtime: { ...Object.fromEntries(environment.map(({ name, version }) => [name, version])), ...env.runtime },
 })
 
-const fitsOf = (heads: readonly StoredRevision[], env: Environment): ReadonlyMap<ItemId, Fit> =>
-  new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body)?.applies, env)]))
+function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: Problem): ReadonlyMap<ItemId, Fit> {
+  const env = withRuntimes(input.env ?? {}, problem)
+  const text = input.text ?? input.report?.stack
+  return new Map(
+    heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body) ?? {}, env, text)]),
+  )
+}
 
 /** Sorts by weight, adjusted for how well each item fits the environment. */
 function inOrder(all: readonly WeightedMatch[], fits: ReadonlyMap<ItemId, Fit>): readonly WeightedMatch[] {
@@ -364,7 +369,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   const audience = node.scopes.audience(input)
   const candidates = yield* node.find({ ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
-  const [heads, fits] = [byItem(stored), fitsOf(stored, withRuntimes(input.env ?? {}, problem))]
+  const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
   return {
     recognised: isRecognised(problem),
     occurrences: problem.occurrences,

@@ -30,6 +30,13 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     assert.match(stdout, says)
     assert.doesNotMatch(stdout, not)
   }
+  const missing = 'Error: pg_config executable not found.'
+  await home.cli(['share', '--error', missing, '--action', 'brew install libpq'])
+  assert.match((await home.cli(['ask', `in /Users/kim/shop\n${missing}`])).stdout, /^ {2}brew install libpq/m)
+  assert.match(
+    (await home.cli(['ask', `PS C:\\shop> pip install psycopg2\n${missing}`])).stdout,
+    /possible matches.*\n.*\(Windows here, known fix is for macOS\)/,
+  )
   await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')

@@ -1,5 +1,6 @@
 import { coerce, satisfies } from 'semver'
 import type { Item } from '../../knowledge/index.ts'
+import { otherSystem } from './systems.ts'
 
 /** The environment of a problem; unknown values are left out. */
 export interface Environment {
@@ -36,10 +37,15 @@ const canonical = (names: Readonly<Record<string, string>>, name: string): strin
   return names[low] ?? low
 }
 
-/** Compares what an item applies to with the environment; values unknown on one side are ignored. */
-export function fitOf(applies: Item['applies'], here: Environment): Fit {
+/**
+ * Compares what an item applies to with the environment; values unknown on one side are ignored. If the item names no
+ * system, its commands are compared with the system that `text`, the error, shows.
+ */
+export function fitOf({ applies, solution }: Pick<Item, 'applies' | 'solution'>, here: Environment, text = ''): Fit {
   const checks = [
-    oneOf(applies?.os, here.os, SYSTEMS),
+    applies?.os?.length
+      ? oneOf(applies.os, here.os, SYSTEMS)
+      : otherSystem(solution, text, here.os && canonical(SYSTEMS, here.os)),
     oneOf(applies?.arch, here.arch, ARCHES),
     ...versions(applies?.runtime, here.runtime),
     ...versions(applies?.packages, here.packages),

@@ -43,7 +43,8 @@ export function brief(fix: Fix, fixTokens: number): Brief {
   const difference = adapted
     ? undefined
     : differs.map(oneLine).find((one) => tokenBound(one) <= fixTokens * DIFFERS_SHARE)
-  const different = difference === undefined ? '' : ` (here: ${difference})`
+  const different =
+    difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
   const action = `${solution?.action ?? passage ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
