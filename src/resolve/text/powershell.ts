@@ -1,19 +1,22 @@
 import type { NumberedLines } from './log-level.ts'
 
-/** Line that Windows PowerShell prints below each error. */
-const CATEGORY = /^\s*\+ CategoryInfo\b/
+/** Line that Windows PowerShell prints below each error. A narrow window wraps it within the word. */
+const CATEGORY = /^\s*\+ Catego(?:ryInfo\b|\w{0,5} *$)/
 /** First row of an error: `npm : message`. */
 const HEAD = /^[\w.\\/:~-]{1,160} :(?: |$)/
 const QUOTED_COMMAND = /^\s*\+ /
-/** Rows that start a new line even after a full-width row: indented rows, inner exceptions, log levels, locations. */
-const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] |\S{1,200}:\d+:)/
-/** A row that ends in the middle of a path. */
+/** Rows that start a new line even after a full-width row: indented rows, inner exceptions, log levels. */
+const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] )/
+/** A location starts a new line too, unless the row above ends in the middle of a path. */
+const LOCATION = /^\S{1,200}:\d+:/
 const PATH_CUT = /[\\/][^\s:]*$/
 /** Maximum number of rows in an error block above and below the `CategoryInfo` line. */
 const HEAD_LINES_MAX = 60
 const TAIL_LINES_MAX = 24
 /** Lengths of a full row in the usual windows. */
 const FULL_ROWS = new Set([79, 80, 119, 120])
+/** Widest window, in columns. */
+const WIDTH_MAX = 400
 /** Columns by which full rows may differ in length. */
 const SLACK = 4
 
@@ -26,11 +29,13 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
   if (!lines.some((line) => CATEGORY.test(line))) return text
   const out: string[] = []
   const outOrigins: number[] = []
+  const votes = widthVotes(lines)
   const copy = (start: number, end: number, width = 0): void => {
+    const byWords = (votes[width] ?? 0) >= VOTES_MIN
     for (let at = start; at < end; at++) {
       outOrigins.push(origins[at] ?? 0)
       let row = lines[at] ?? ''
-      while (at + 1 < end && isWrapped(lines[at] ?? '', lines[at + 1] ?? '', width)) row += lines[++at] ?? ''
+      while (at + 1 < end && isWrapped(lines[at] ?? '', lines[at + 1] ?? '', width, byWords)) row += lines[++at] ?? ''
       out.push(row)
     }
   }
@@ -41,7 +46,7 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
     const block = blockAround(lines, at, done)
     copy(done, block.start, width)
     // The row after the block is a single space, unless trailing whitespace was stripped.
-    width = widthOf(lines.slice(block.start, block.place > block.start + 1 ? block.end + 1 : block.end))
+    width = widthOf(lines.slice(block.start, block.place > block.start + 1 ? block.end + 1 : block.end), votes)
     const message = out.length
     copy(block.start, block.place, width)
     // The message becomes one line even when the wrap width is unknown.
@@ -49,16 +54,41 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
     outOrigins.splice(message + 1)
     if (block.native) out[message] = (out[message] ?? '').replace(HEAD, '')
     else copy(block.place, block.end)
-    done = block.end
+    // The empty row after the block would separate a message from its details.
+    done = block.end + Number(block.native && lines[block.end] === ' ')
   }
   copy(done, lines.length, width)
   return { lines: out, origins: outOrigins }
 }
 
+/** Counts for each width the rows that would be wrapped at it: they end in a space, and the next word does not fit. */
+function widthVotes(lines: readonly string[]): readonly number[] {
+  const votes = Array.from({ length: WIDTH_MAX }, () => 0)
+  for (const [at, row] of lines.entries()) {
+    if (!WORD_END.test(row.slice(-2))) continue
+    const end = Math.min(WIDTH_MAX, row.length + firstWord(lines[at + 1] ?? '').length)
+    for (let width = row.length + 1; width < end; width++) votes[width] = (votes[width] ?? 0) + 1
+  }
+  return votes
+}
+/** Rows that show that lines were wrapped between words. */
+const VOTES_MIN = 2
+const WORD_END = /\S $/
+/** Returns the first word of a row, with the space after it. */
+const firstWord = (row: string): string => row.slice(0, row.indexOf(' ') + 1 || row.length)
+
 /** Returns the width at which rows were wrapped; 0 if they were not, or if trimmed trailing spaces hide it. */
-function widthOf(rows: readonly string[]): number {
+function widthOf(rows: readonly string[], votes: readonly number[]): number {
   const width = Math.max(...rows.map(({ length }) => length))
-  return rows.some((row) => row.endsWith(' ')) || rows.filter(({ length }) => length === width).length > 1 ? width : 0
+  // In a wide window the block fits, and only the rows below it show the width.
+  if (rows.some((row) => CATEGORY.test(row) && row.endsWith('Exception'))) {
+    const most = Math.max(1, ...votes.slice(width))
+    const fitting = votes.flatMap((count, at) => (at >= width && count === most ? [at] : []))
+    const usual = [...FULL_ROWS].find((one) => fitting.includes(one))
+    if (fitting.length > 0) return usual ?? Math.max(...fitting)
+  }
+  const hasFullRows = rows.filter(({ length }) => length === width).length > 1
+  return hasFullRows || rows.some((row) => row.endsWith(' ')) || (votes[width] ?? 0) >= VOTES_MIN ? width : 0
 }
 
 interface Block {
@@ -85,18 +115,28 @@ function blockAround(lines: readonly string[], category: number, done: number): 
     start = Math.max(top, place - (lines[place - 1]?.startsWith('Parameter name: ') ? 2 : 1))
     while (start > top && FULL_ROWS.has((lines[start - 1] ?? '').length)) start -= 1
   }
+  // A narrow window wraps the head too, and fills the first row of the category.
+  const { length: width } = lines[category] ?? ''
+  const goesOn = (row = '', next = ''): boolean => row.length === width || isWrapped(row, next, width, true)
+  const first = Math.max(done, category - HEAD_LINES_MAX)
+  while (start > first && goesOn(lines[start - 1], lines[start])) start -= 1
   let end = category
   while (end < Math.min(lines.length, category + TAIL_LINES_MAX) && (lines[end] ?? '').trim() !== '') end += 1
   const native = lines.slice(category, end).join('').replaceAll(/\s/g, '').includes('NativeCommandError')
   return { start, place, end, native }
 }
 
-/** Returns whether a row continues in the next: it ends between two words, or has the full width. */
-function isWrapped(row: string, next: string, width: number): boolean {
+/**
+ * Returns whether a row continues in the next: it ends between two words, or has the full width. `byWords`: only words
+ * that are longer than a row are cut, as on systems in English and other Western languages.
+ */
+function isWrapped(row: string, next: string, width: number, byWords: boolean): boolean {
   if (row.length > width || next === '' || row.trim() === '') return false
   const [word = ''] = next.split(' ', 1)
-  return (
-    (row.length === width && (PATH_CUT.test(row) || !OWN_LINE.test(next))) ||
-    (row.endsWith(' ') && row.length + word.length > width - SLACK)
-  )
+  // Git pads the messages of a server with spaces.
+  if (row.endsWith(' ')) return row.length + word.length > width - SLACK && !next.startsWith('remote:')
+  if (row.length < width || OWN_LINE.test(next) || /[~^][A-Za-z]/.test(`${row.at(-1)}${next[0]}`)) return false
+  return byWords
+    ? row.length - row.lastIndexOf(' ') + word.length > width
+    : PATH_CUT.test(row) || !LOCATION.test(next)
 }

@@ -73,7 +73,7 @@ test('joins errors that Windows PowerShell wrapped', () => {
   const rows = [
     'node.exe : the prices ',
     'of the shop/listings.js',
-    'on are not there',
+    'on?page=all are gone',
     'At line:1 char:1',
     '+ node shop.js 2> log.t',
     'xt',
@@ -90,11 +90,10 @@ test('joins errors that Windows PowerShell wrapped', () => {
   ]
   const { lines, origins } = clean(rows.join('\r\n'))
   assert.deepEqual(lines, [
-    'the prices of the shop/listings.json are not there',
-    '',
+    'the prices of the shop/listings.json?page=all are gone',
     'Ask the owner of the list for a new one.',
   ])
-  assert.deepEqual(origins, [0, 13, 14])
+  assert.deepEqual(origins, [0, 14])
 })
 
 test('repairs UTF-8 that was read in a Windows code page', () => {
@@ -155,4 +154,40 @@ test('joins a path that Windows PowerShell wrapped, whatever its language', () =
     clean(rows.join('\n')).lines[0],
     'e: file:///C:/shop/app/src/main/java/shop/Main.kt:33:33 Unresolved reference: Cart',
   )
+})
+
+/** Wraps a line as Windows PowerShell does: between words, and within a word that is longer than a row. */
+function wrapped(line: string, width: number): readonly string[] {
+  const rows = ['']
+  for (const word of line.match(/[^ ]* |[^ ]+$/g) ?? [])
+    for (const part of word.length > width ? word : [word])
+      rows.push(...((rows.at(-1) ?? '').length + part.length > width ? [part] : [`${rows.pop()}${part}`]))
+  return rows
+}
+
+test('joins the rows of Windows PowerShell in windows of any width', () => {
+  const lines = [
+    'Building shop',
+    '> Build error occurred',
+    String.raw`Error: the list C:\Users\kim\projects\shop\data\prices\2026\listings.json:12:3 names a carrier that the shop does not know, and so the prices of all its parcels are missing.`,
+    'Ask the owner of the list for a new one, or remove the carrier from the list and from all orders that name it, and build the shop again.',
+  ]
+  const [first, ...rest] = lines
+  const block = [
+    '    + CategoryInfo          : NotSpecified: (Building shop:String) [], RemoteException',
+    '    + FullyQualifiedErrorId : NativeCommandError',
+  ]
+  for (const width of [15, 22, 40, 60, 100, 119]) {
+    const rows = [
+      ...[
+        String.raw`C:\Users\kim\AppData\Roaming\npm\shop.cmd : ${first}`,
+        'At line:1 char:1',
+        '+ shop 2> log',
+      ].flatMap((line) => wrapped(line, width)),
+      ...block.flatMap((line) => line.match(new RegExp(`.{1,${width}}`, 'g')) ?? []),
+      ' ',
+      ...rest.flatMap((line) => wrapped(line, width)),
+    ]
+    assert.deepEqual(clean(rows.join('\r\n')).lines, lines, `${width} columns`)
+  }
 })
