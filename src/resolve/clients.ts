@@ -24,6 +24,8 @@ const PREFIXES = [
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
   /(?:select|insert into|update|delete from|(?:create|alter|drop) table) ["`*].{1,1500}? - (?=[A-Za-z])/,
+  // Programs that run Git
+  /fatal: /,
   // MySQL
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
@@ -40,7 +42,7 @@ const PREFIXES = [
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   AWS_CALL,
   // Testify, Lambda, Helm, Spring and PHP say what they were doing.
-  /Received unexpected error: |Unable to import module '[\w.]{1,200}': (?=cannot import)/,
+  /Received unexpected error: |Unable to import module '[\w.]{1,200}': (?!No module|attempted rel)/,
   /unable to build kubernetes objects from \w{1,20} manifest: |An error occurred while checking for chart dep.{1,120}?: /,
   /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,
   /resource mapping not found for name: "[^"]{0,200}" namespace: "[^"]{0,80}" from "[^"]{0,300}": /,
@@ -69,7 +71,7 @@ const ENCLOSING = [
   // Python's drivers for MySQL and ODBC print a tuple.
   /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
   // Hibernate, MongoDB in Java, and Redis in JavaScript
-  /^could not (?:execute|prepare) \w{1,20} \[(.+?)\] \[/,
+  /^(?:could not (?:execute|prepare) \w{1,20}|Unable to open JDBC Connection for DDL execution) \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,
   /^\[ErrorReply: (.+)\]$/,
   // MongoDB in Go and .NET

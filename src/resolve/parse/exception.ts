@@ -33,10 +33,10 @@ const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10
 /** Messages to skip, mostly from bundlers: the actual errors follow, or the tool has its own rule for them. */
 const BUNDLER_MESSAGE =
-  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|^Module not found: |^Could not find or load main class/
+  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|Unable to compile TypeScript:$|^Module not found: |^Could not find or load main class/
 /** Build tool messages that only say which step failed, or that the reason was printed above. */
 export const STEP =
-  /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Multiple build operations failed|A build operation failed|There was a failure while executing)/
+  /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Manifest merger failed with multiple|Multiple build operations failed|A build operation failed|There was a failure while executing)/
 /** Types that are more informative than their cause, which is therefore dropped. */
 const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
 /** Maximum number of message lines before the stack. */
@@ -75,7 +75,8 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   let end = at + 1
   const last = Math.min(lines.length, at + MESSAGE_LINES_MAX)
   // A warning of Node.js has one line. The stack further down is that of another error.
-  if (!line.endsWith('{') && !(lead.startsWith('(node:') && type.endsWith('Warning')))
+  const isWarning = type.endsWith('Warning') && (lead.startsWith('(node:') || lines[end] === '')
+  if (!line.endsWith('{') && !isWarning)
     for (; end < last && !frameOf(lines[end]); end++) {
       cause = causeAt(end)
       if (cause || (end > at + 1 && /^\w/.test(lines[end] ?? '') && HEAD.test(lines[end] ?? ''))) break

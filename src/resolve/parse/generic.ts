@@ -21,7 +21,9 @@ const NESTED_TYPE = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|
 const TYPED_WITHIN =
   /^.{1,200}?[\s:\])(]((?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{0,80}(?:Error|Exception|Violation)) {0,2}: (\S.{3,})$/
 /** A label on its own line; the message is on the next. */
-const LABEL_ALONE = /^\s*(?:fatal error|error|fatal)[:!]?$/i
+const LABEL_ALONE = /^\s*(?:\S{1,300}\.xml(?::[\d:-]{1,30})? )?(?:fatal error|error|fatal)[:!]?$/i
+/** An error type on its own line; the message follows, sometimes after a rule of asterisks. Prisma's follows much later. */
+const TYPE_ALONE = /^(?!Prisma)((?:\w{1,80}\.){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
   /^\s*(?:[-⨯] |mise )?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
@@ -29,6 +31,8 @@ const LABELLED =
 const R_ERROR = /^Error in .{1,300}[ `]:(?: (\S.*)|\s*)$/
 /** Symbols that electron-builder (`⨯`) and CocoaPods (`[!]`) print before errors. */
 const ERROR_SYMBOL = /^\s*(?:⨯|\[!\])\s+(\S.{8,})$/
+/** An annotation for GitHub Actions after a log prefix. */
+const ANNOTATION = /^.{1,60}? ::error(?: .{1,400}?)?::(\S.{8,})$/
 /** A message after a failure symbol: `✘ no token`, `[FAIL] x.md: no title`, `FAIL cart is empty`. */
 const MARKED =
   /^\s*(?:\[[^\]\n]{1,60}\] ?){0,3}(?:› +)?(?:[✘❌✗⛔]\ufe0f?|\[FAIL(?:ED)?\]|FAIL:?(?= [\w-]+ \w))\s+(\S.{8,})$/u
@@ -117,11 +121,21 @@ export const generic: Reader = {
     const [, type, detail = ''] = TYPED_WITHIN.exec(line) ?? []
     if (type !== undefined) return draft(detail, 82, { type: shortType(type) })
     const next = (lines[at + 1] ?? '').trim()
-    if (LABEL_ALONE.test(line) && next.length > 8 && !/error/i.test(next)) return draft(next, 70, { end: at + 2 })
+    if (LABEL_ALONE.test(line) && next.length > 8 && !/error/i.test(next))
+      return draft(next, 70, { end: at + 2, firstWins: line.includes('.xml') })
+    const alone = TYPE_ALONE.exec(line)?.[1]
+    if (alone !== undefined && /\w/.test(`${next}${lines[at + 2] ?? ''}`)) {
+      const from = /\w/.test(next) ? at + 1 : at + 2
+      const end = endOf(lines, from + 1, /^\s*[a-z]+ [a-z]/, 3)
+      const rows = lines.slice(from, end).map((row) => row.trim())
+      return draft(rows.join(' '), 84, { type: shortType(alone), end })
+    }
     const rError = R_ERROR.exec(line)
     if (rError) return rError[1] ? draft(rError[1], 78) : draft(next.replace(/^! /, ''), 78, { end: at + 2 })
     const flagged = KEYWORD.test(line) ? ERROR_SYMBOL.exec(line) : null
     if (flagged) return draft(flagged[1] ?? '', 80)
+    const annotated = ANNOTATION.exec(line)
+    if (annotated) return draft(annotated[1] ?? '', 76)
     const warning = WARNING.exec(line)
     if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', 28)
     const reason = REASON.exec(line)?.[1]
@@ -146,7 +160,10 @@ export const generic: Reader = {
     const plain = PLAIN.exec(line)?.groups
     if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: programName(plain['who'] ?? '') })
     if (STEP.test(stripBoilerplate(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)
-    return draft(line.trim(), /^\s/.test(line) || ADVICE.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT)
+    const weight = /^\s/.test(line) || ADVICE.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT
+    // A paragraph names the problem first, and then explains it.
+    const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
+    return draft(line.trim(), weight - Number(KEYWORD.test(above) && !/: \S+$/.test(above)))
   },
 }
 

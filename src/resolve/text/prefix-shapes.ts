@@ -41,7 +41,7 @@ const unique = (layer: string, pattern: string, more: Partial<Shape> = {}): Shap
 export const SHAPES: readonly Shape[] = [
   shape('quote', '^> ?', { not: /^> (?:[@\w./-]+@\d|Task :|nx run )/ }),
   // Build output that a server such as Heroku's sends back during `git push`.
-  unique('push', 'remote: (?: {7}|(?=-{5}> | !))'),
+  unique('push', 'remote: (?: {7}|(?=-{5}> | !|E: |debconf: ))'),
   // A line that also ends in a bar is a table row.
   shape('quote', String.raw`^\|(?: |$)`, { not: /^\|.{1,400}\|\s*$/ }),
   unique('flutter', String.raw`\[(?: {5,9}| {1,7}\+\d{1,6} ms)\] ?`),
@@ -55,6 +55,8 @@ export const SHAPES: readonly Shape[] = [
     String.raw`${DAY}T${CLOCK}Z? (?<source>(?:app|runner|proxy)\[[\da-f]{8,20}\]) [a-z]{3} \[[a-z]{4,7}\] ?`,
   ),
   unique('provisioner', String.raw`(?<source>[\w.[\]"-]{3,200}) \((?:local|remote)-exec\): ?`),
+  // Workers of Ray and vLLM.
+  unique('worker', String.raw`\((?<source>\w{1,80} pid=\d{1,8})(?:, ip=[\d.]{7,15})?\) ?`),
   // Vagrant's machine, or Packer's builder.
   unique(
     'provisioner',

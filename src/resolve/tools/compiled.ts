@@ -76,8 +76,10 @@ function lastBuildScriptLine(
   const end = from < 0 ? at : endOf(lines, from, /^(?!(?:warning|error): )/, 400)
   const block = lines.slice(from, end)
   // openssl-sys and pkg-config follow their complaint with pages of advice.
-  const complaint = block.findLastIndex((line) =>
-    /^\s*(?:Could not find|The system library|The pkg-config command)/.test(line),
+  const complaint = block.findLastIndex(
+    (line, row) =>
+      /^\s*(?:Could not find|The system library|The pkg-config command)/.test(line) ||
+      /^\s*CMake Error at .*:$/.test(block[row - 1] ?? ''),
   )
   const last =
     complaint >= 0 ? complaint : block.findLastIndex((line) => /^\s*(?!cargo:|--- |note: )[^=\s]+ [^=\s]/.test(line))

@@ -76,7 +76,7 @@ export const databases: readonly Tool[] = [
         /^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/,
         (draft, lines, at) => ({
           ...draft,
-          message: draft.message || (lines[at + 1] || (lines[at + 2] ?? '')).trim(),
+          message: draft.message || (lines[at + 1] || (lines[at + 2] ?? '')).trim().replace(/^error: /, ''),
         }),
       ],
     ],

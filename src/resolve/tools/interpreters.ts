@@ -10,7 +10,7 @@ const readJuliaException: ContextReader = (draft, lines, at) => {
   return { ...draft, message, end: endOf(lines, stack + 1, /^\s+(?:\[\d+\]|@) /, SPAN_LINES_MAX) }
 }
 
-/** Julia, Lua and Clojure. */
+/** Julia, Lua, GDScript and Clojure. */
 export const interpreters: readonly Tool[] = [
   {
     names: 'julia',
@@ -36,6 +36,7 @@ export const interpreters: readonly Tool[] = [
     ],
     wording: [[/ \(to close '\w{1,20}' at line \d+\)/, '']],
   },
+  { names: 'godot', isCompiler: true, errors: [/^SCRIPT ERROR: (?:(?<type>Parse|Compile) Error: )?(?<message>.+)$/] },
   {
     names: 'clojure clj lein',
     family: 'java',

@@ -81,7 +81,6 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
     ...draft,
     // Drops unhelpful types: a download fails for the same reason whether it is a plugin, a dependency or a parent
     // POM, and the Mojo types are generic.
-    // POM, and the Mojo types are generic.
     type: /^(?:Mojo(?:Execution|Failure)Exception|\w*ResolutionException)$/.test(type ?? '') ? undefined : type,
     operation:
       failedGoal
@@ -97,6 +96,10 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
 }
 /** Summaries, headings and help. */
 const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
+
+const SCALA_MESSAGE = /^(?:\[error\])? +\| *([^\s^].*)$/
+const SCALATEST_FAILURE =
+  /^(?:\[info\])? *(?:(?:\w{1,40}\.){1,8}(?<type>\w{1,80}(?:Error|Exception)): )?(?<message>.{1,600}?)(?: \(\w{1,200}\.scala:\d{1,7}\))?$/
 
 /** Quotes the names in messages from javac, kotlinc and the JVM. */
 const WORDING: readonly Wording[] = [
@@ -156,8 +159,9 @@ export const jvm: readonly Tool[] = [
         (draft, lines, at) => (lines[at + 1]?.startsWith('> ') ? readWhatWentWrong(draft, lines, at - 1) : undefined),
       ],
     ],
-    // A failed test. If its exception has a message, that is read below.
     weak: [
+      /^(?:Error: |Exception: )?(?<message>Gradle task \w{1,80} failed with exit code \d{1,4})$/,
+      // A failed test. If its exception has a message, that is read below.
       [
         /^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/,
         (draft, lines, at) => ({
@@ -171,8 +175,30 @@ export const jvm: readonly Tool[] = [
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [
       // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
-      [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 46 })],
+      [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 47 })],
     ],
+  },
+  {
+    ...java,
+    names: 'sbt',
+    language: 'scala',
+    isCompiler: true,
+    errors: [
+      /^(?:\[error\] )?(?<file>\S{1,300}\.scala):(?<line>\d{1,7}):(?:\d{1,6}:)? (?!warning: |error: )(?<message>.+)$/,
+      // Scala 3 prints the message below the source.
+      [
+        /^(?:\[error\] )?-- (?:\[(?<code>E\d{3})\] )?[\w ]{0,40}Error: (?<file>\S{1,300}\.scala):(?<line>\d{1,7}):/,
+        (draft, lines, at) => ({ ...draft, message: findBelow(lines, at + 1, SCALA_MESSAGE, 12)?.[1] ?? '' }),
+      ],
+      [
+        /^(?:\[info\] )?- .{1,300} \*{3} FAILED \*{3}/,
+        (draft, lines, at) => ({ ...draft, ...SCALATEST_FAILURE.exec(lines[at + 1] ?? '')?.groups, end: at + 2 }),
+      ],
+    ],
+    wrappers: [
+      /^(?:\[error\] )?(?<message>Total time: \d+ s\b.*|\([\w ]{1,80}[/:][\w /:]{1,80}\) .*(?:failed|unsuccessful))$/,
+    ],
+    wording: [[/^([Nn]ot found: (?:(?:value|type|object) )?)(\w{1,200})$/, "$1'$2'"]],
   },
   {
     ...java,
@@ -195,6 +221,11 @@ export const jvm: readonly Tool[] = [
             weight: 92,
           }
         },
+      ],
+      // Surefire's summary shortens the type of an exception: `CartTest.total:28 » NullPointer …`.
+      [
+        /^\[ERROR\] {1,4}[\w$>.]{1,300}(?::\d{1,7}(?:->\S{1,600})?)? » \w{1,80} (?<message>\S.{8,})$/,
+        (draft) => ({ ...draft, tool: 'java', weight: 80 }),
       ],
       [
         new RegExp(

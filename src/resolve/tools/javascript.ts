@@ -65,7 +65,10 @@ const readThrownValue: ContextReader = (draft, lines, at) => {
 /** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
 const readJestFailure: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
-  const message = (lines[next] ?? '').trim().replace(/ \/\/ [\w. ]{1,60}$/, '')
+  // A sentence may go on in the next lines.
+  const goesOn = /^ +(?!at )[a-z]+ [a-z]+ [a-z]/.test(lines[next + 1] ?? '')
+  const rows = lines.slice(next, goesOn ? endOf(lines, next, /\S/, 4) : next + 1).map((row) => row.trim())
+  const message = rows.join('\n').replace(/ \/\/ [\w. ]{1,60}$/, '')
   if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
   // This message is only Jest's advice; the actual error follows it, with a stack.
@@ -114,7 +117,7 @@ export const javascript: readonly Tool[] = [
     standalone: 'prettier',
     errors: [
       /^(?:\[error\] )?(?<file>[^\s:[][^:\n]{0,300}\.\w{1,12}): (?<type>\w{0,40}Error): (?<message>.{3,400}?)(?: \((?<line>\d{1,7}):\d{1,7}\))?$/,
-      /^\[error\] (?<message>(?:No (?:parser|files|supported)|Invalid configuration|Couldn't|Cannot|Explicitly specified|.{1,200}:\s).{0,400})/,
+      /^\[error\] (?<message>(?:No (?:parser|files|supported)|Invalid configuration|Couldn't|Cannot|Explicitly specified|\S{1,200}\.\w{1,12}:\s).{0,400})/,
     ],
     weak: [[/^(?:\[warn\] )?(?<message>Code style issues found in .{1,60}\. )/, 'Code style issues found']],
   },

@@ -58,6 +58,7 @@ export const native: readonly Tool[] = [
   {
     names: 'ninja',
     errors: [/^ninja: (?:fatal|error): (?<message>.*)$/],
+    wrappers: [/^(?<message>FAILED: (?:\[code=\d{1,4}\] )?\S{0,300}(?:CMakeFiles|\.(?:o|obj|so|a)\b).*)$/],
   },
   {
     names: 'meson',
