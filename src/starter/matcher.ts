@@ -28,6 +28,15 @@ export const KNOWN_MIN = 0.97
 export const POSSIBLE_MAX = 0.84
 /** Minimum confidence given to each of several fixes for the same message. */
 const SAME_MIN = 0.5
+/** A fix for another error of the text: it comes after the likely matches for the cause. */
+const FOR_OTHER_ERROR: Omit<Match, 'item'> = {
+  row: 0,
+  level: 'near',
+  confidence: 0.45,
+  band: 'similar',
+  why: ['another error of this text is known'],
+  differs: [],
+}
 /** Threshold for a possible match: hundreds of general fixes always share some words with an error. */
 const POSSIBLE_MIN = 0.2
 /** Threshold for a fix that shares neither message, type nor tool with the error. */
@@ -76,12 +85,14 @@ export class Matcher {
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
     const best = ranked(problem, candidates, others)
-    const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one)))
+    // A log may have many errors. If its cause is clear, a fix for another one is only a possible match.
+    const own = fingerprints.filter((print) => problem.detail.vague || problem.detail.prints.get(print)?.at === 0)
+    const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
     const same =
       [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ??
-      this.#forAnyName(problem, fingerprints, hasCase)
+      this.#forAnyName(problem, own, hasCase)
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
       const floor = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
@@ -91,6 +102,9 @@ export class Matcher {
       const differs = named.includes(id) ? [] : found.differs
       best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })
     }
+    if (same.length === 0)
+      for (const id of this.#forAnyName(problem, fingerprints, hasCase))
+        if (!best.has(id)) best.set(id, { ...FOR_OTHER_ERROR, item: id })
     const quoted = same.length < 2 ? onlyQuoted([...best.values()], others) : undefined
     if (quoted)
       best.set(quoted.item, { ...quoted, confidence: Math.max(quoted.confidence, KNOWN_MIN), band: 'known' })
@@ -251,5 +265,5 @@ function onlyQuoted(matches: readonly Match[], excluded: readonly ItemId[]): Mat
 const isSameMessage = (reason: string): boolean => reason.startsWith('same message')
 
 /** Returns whether a candidate has the message of the error with the same names. */
-const isExact = ({ fingerprints }: Candidate): boolean =>
-  fingerprints.some((print) => ['exact', 'param'].includes(levelOf(print) ?? ''))
+const isExact = ({ fingerprints }: Candidate, asked: readonly string[]): boolean =>
+  fingerprints.some((print) => asked.includes(print) && ['exact', 'param'].includes(levelOf(print) ?? ''))

@@ -6,7 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { differ, endInSameReason, isDistinctive, lookAlikeTest } from './look-alike.ts'
+import { differ, endInSameReason, isDistinctive, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { unreachedService } from './numbers.ts'
 import { decidingParams } from './own-names.ts'
@@ -40,6 +40,8 @@ export interface Comparison {
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
+  /** The error is clear, and the item is about another line near it, such as a warning. */
+  readonly isAside: boolean
   /** The messages differ, and the title is too short to name a problem: "npm install". */
   readonly isByTitle: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
@@ -89,6 +91,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const names = namesChecksum(params)
   const hash = sampleHash({ template: primary?.template ?? '', names })
   const isDistinctiveMessage = isDistinctive(primary?.template ?? '')
+  const isClear = !detail.vague && !leavesCauseOpen(primary?.template ?? '')
   // A name, a distinctive message, or the standard port of a service identifies the problem.
   const service = primary === null ? undefined : unreachedService(primary)
   const isSpecific = hasNames(params) || isDistinctiveMessage || (service !== undefined && service !== 'web')
@@ -153,6 +156,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isPart: isPart && isSample,
         isQuoted: isSample && repeats(variant.template),
         isAround,
+        isAside: isAround && levels.size === 0 && isClear,
         isByTitle: isAround && levels.size === 0 && stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN,
         isLongNote: isLong && isByWords && templateSimilarity < SIMILAR_TITLE_MIN,
         standsOut,

@@ -79,6 +79,9 @@ export function endInSameReason(ours: string, theirs: string): boolean {
   return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
 }
 
+/** Returns whether a message only says that something failed, or is a heading: the cause is in the lines around it. */
+export const leavesCauseOpen = (template: string): boolean => VERDICT.test(template) || /:\W*$/.test(template)
+
 /** Returns whether a message is about the same problem with any port or path in it. */
 export const isAboutAnyPlace = (template: string): boolean =>
   isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))

@@ -500,3 +500,11 @@ test('advice about one name is not rewritten for another', () => {
     /For vendor\/autoload/,
   )
 })
+
+test('a fix for another error of a log is only a possible match', () => {
+  const traceback = (last: string): string => `Traceback (most recent call last):\n  File "a.py", line 3\n${last}\n`
+  const first = traceback("AttributeError: 'Cart' object has no attribute 'total'")
+  assert.equal(firstOf(first)?.band, 'known')
+  const fix = firstOf(`${first}${'loading\n'.repeat(20)}${traceback('TariffError: zone 7 lacks weights')}`)
+  assert.deepEqual([fix?.band, fix?.why], ['similar', ['another error of this text is known']])
+})
