@@ -11,7 +11,7 @@ import {
 } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { levelOf, packagesNamed, understand } from '../resolve/index.ts'
+import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './exchange.ts'
 import { withRisks } from './item-view.ts'
 
@@ -32,7 +32,7 @@ export function draftItem(
   const { error: output, ...rest } = fields
   const { value: clean, found } = redactDeep({
     ...plainDeep(rest),
-    ...(output === undefined ? {} : { error: output }),
+    ...(output === undefined ? {} : { error: beforeRedaction(output) }),
   })
   const read = clean.error === undefined ? undefined : readError(clean.error)
   const { qa, slug, tags, text } = clean
@@ -90,7 +90,7 @@ export function readError(clean: string): {
   readonly problem: string | undefined
 } {
   const { detail, primary } = understand({ text: clean })
-  const sample = primary ? detail.excerpt.slice(0, SAMPLE_MAX) : headAndTail(clean)
+  const sample = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
   return {
     error: {
       sample,

@@ -9,6 +9,7 @@ import {
 } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId } from '../knowledge/index.ts'
+import { beforeRedaction } from '../resolve/index.ts'
 import { checkedItem, readError, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed } from './answers/index.ts'
 import type { Shared } from './exchange.ts'
@@ -81,7 +82,9 @@ function errorFrom(
   if (patch === null) return { value: undefined, found: [] }
   const given = isObject(patch) ? patch : typeof patch === 'string' ? { sample: patch } : undefined
   if (!given) return { value: patch, found: [] }
-  const { value, found } = redactDeep(given)
+  const { sample: output } = given
+  const isNew = typeof output === 'string' && output !== old?.sample
+  const { value, found } = redactDeep(isNew ? { ...given, sample: beforeRedaction(output) } : given)
   const { sample, ...fields } = value
   if (typeof sample !== 'string' || sample === old?.sample) return { value: mergePatch(old, fields), found }
   return { value: mergePatch(readError(sample).error, fields), found }

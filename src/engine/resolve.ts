@@ -5,6 +5,7 @@ import {
   type Adapted,
   adapted,
   askedText,
+  beforeRedaction,
   type Environment,
   FAILED_BEFORE,
   filledIn,
@@ -253,7 +254,15 @@ function errorLookUp(input: ResolveInput, problem: Problem, projects: readonly s
     about: 'error',
     input:
       isSmall && !isLocal
-        ? () => outbound('peers', 'swarm', { text, report, command, exitCode, projects, trace }).value
+        ? () =>
+            outbound('peers', 'swarm', {
+              text: text && beforeRedaction(text),
+              report,
+              command,
+              exitCode,
+              projects,
+              trace,
+            }).value
         : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
     key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects]),

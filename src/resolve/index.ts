@@ -24,6 +24,7 @@ export {
   type CandidateScores,
   scoreEach,
 } from './match/rank.ts'
+export { beforeRedaction } from './text/before-redaction.ts'
 export { isPassed } from './text/document-like.ts'
 export { languageOfTool, related } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/languages.ts'
@@ -48,5 +49,6 @@ export {
   type Problem,
   type ProblemInput,
   showsError,
+  storedExcerpt,
   understand,
 } from './understand.ts'

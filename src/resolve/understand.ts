@@ -50,6 +50,8 @@ export interface Detail {
   readonly vague: boolean
   /** The text around the primary error as it was printed; stored with a recorded error. */
   readonly excerpt: string
+  /** The lines of the error itself. */
+  readonly ownLines: string
   /** The excerpt without frames and noise. */
   readonly context: string
   /** Hashes of the words of the error, then of its context. */
@@ -124,6 +126,7 @@ function understandUncached(input: ProblemInput): Problem {
       prints,
       vague,
       excerpt: around.join('\n').slice(0, TEXT_CHARS_MAX),
+      ownLines: primary === null ? '' : linesAround(lines, primary, false, 0).join('\n'),
       context,
       hashes: hashesOf(all.slice(0, 200)),
       message,
@@ -178,11 +181,31 @@ const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[.
 const FRAME = /^\s+at |^\s+File "|^\s+from \S+:\d+:in /
 
 /** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
-function linesAround(lines: readonly string[], primary: Occurrence | null, vague: boolean): readonly string[] {
+function linesAround(
+  lines: readonly string[],
+  primary: Occurrence | null,
+  vague: boolean,
+  margin = CONTEXT_LINES,
+): readonly string[] {
   if (primary === null || (vague && lines.length <= 4 * CONTEXT_LINES)) return lines
-  const from = Math.max(0, primary.start - CONTEXT_LINES)
-  const to = Math.min(primary.end, primary.start + 3 * CONTEXT_LINES) + CONTEXT_LINES
-  return lines.slice(from, to)
+  const from = Math.max(0, primary.start - margin)
+  const { end, start } = primary
+  const to = end + margin
+  if (end - start <= 3 * CONTEXT_LINES) return lines.slice(from, to)
+  // Python prints the message last, so the middle of a long error is left out.
+  return [...lines.slice(from, start + 2 * CONTEXT_LINES), ...lines.slice(end - CONTEXT_LINES, to)]
+}
+
+/**
+ * Returns the text that is stored with an error, of at most `charsMax`. It is read again for the index, so the lines
+ * around the error are left out if they would hide it: they are too long, or have another error.
+ */
+export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: number): string {
+  const [whole = '', ...shorter] = [excerpt, ownLines, ownLines.slice(-charsMax)].map((text) =>
+    text.slice(0, charsMax),
+  )
+  const isRead = (text: string): boolean => understand({ text }).primary?.template === primary?.template
+  return [whole, ...shorter].find(isRead) ?? whole
 }
 
 interface Fingerprinted {

@@ -39,6 +39,8 @@ export const STEP =
   /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Manifest merger failed with multiple|Multiple build operations failed|A build operation failed|There was a failure while executing)/
 /** Types that are more informative than their cause, which is therefore dropped. */
 const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
+/** Maven's own lines, between those of a test. */
+const MAVEN_LINE = /^\[(?:INFO|WARNING|ERROR)\]/
 /** Maximum number of message lines before the stack. */
 const MESSAGE_LINES_MAX = 40
 const CAUSES_MAX = 8
@@ -80,7 +82,8 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     for (; end < last && !frameOf(lines[end]); end++) {
       cause = causeAt(end)
       if (cause || (end > at + 1 && /^\w/.test(lines[end] ?? '') && HEAD.test(lines[end] ?? ''))) break
-      if (!STACK.test(lines[end] ?? '')) messageLines.push((lines[end] ?? '').trim())
+      if (!STACK.test(lines[end] ?? '') && !MAVEN_LINE.test(lines[end] ?? ''))
+        messageLines.push((lines[end] ?? '').trim())
     }
   const frame = frameOf(lines[cause?.end ?? end])
   if (

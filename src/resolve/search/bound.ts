@@ -60,6 +60,8 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
   const values = (primary?.params ?? [])
     .filter((param) => (installs && NAMING.has(param.kind)) || isNamed(param))
     .map(({ value }) => value.toLowerCase())
+    // A value is looked for as a word, and the `1.24` of `go1.24` is none.
+    .filter((value) => hasWord(`${primary?.message}\n${detail.excerpt}`.toLowerCase(), value))
   const conflicting = matchesIn(context, CONFLICT)
     .flatMap(([, ...names]) => names.flatMap((name: string | undefined) => name?.toLowerCase() ?? []))
     .slice(0, CONFLICTS_MAX)

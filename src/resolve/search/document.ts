@@ -50,7 +50,7 @@ export function toDocument(
       ? { text: title }
       : sample === ''
         ? { report: { ...error, message: error.message ?? '' } }
-        : { text: sample.replace(LAST_LINE, '') },
+        : { text: withLastLine(sample.replace(LAST_LINE, ''), error) },
   )
   const { detail } = problem
   const code = normalCode(error.code, error.tool ?? detail.primary?.tool ?? '')
@@ -115,6 +115,10 @@ export function toDocument(
     }),
   }
 }
+
+/** Completes a long traceback that release 0.1.0 stored without its end. */
+const withLastLine = (sample: string, { message = '', tool, type }: NonNullable<Item['error']>): string =>
+  tool === 'python' && type !== undefined && !sample.includes(type) ? `${sample}\n${type}: ${message}` : sample
 
 /** Returns the document of an item that this version cannot read: it is listed, but never found. */
 export const bareDocument = (

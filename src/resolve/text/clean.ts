@@ -51,7 +51,7 @@ const SECTION =
 export function clean(input: string): CleanedText {
   const gap = gapToCut(input)
   const cut = gap !== undefined
-  let marked = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
+  let marked: LinesWithLevels = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
   if (cut) {
     const head = countNewlines(input, 0, gap.from)
     const missing = countNewlines(input, gap.from, gap.to) - 1
@@ -69,6 +69,13 @@ export function clean(input: string): CleanedText {
     marked = records ? renderRecords(records) : peeled
   }
   return { ...markQuietLines(dedentHooks(dedent(marked))), layers, cut }
+}
+
+/** Returns the text as a terminal of any width shows it; the text itself if no row was wrapped. */
+export function withRowsJoined(text: string): string {
+  if (gapToCut(text) !== undefined) return text
+  const { isJoined, lines } = renderLines(text)
+  return isJoined ? lines.join('\n') : text
 }
 
 /** Returns the range to cut from the middle of an overlong text; undefined if the text fits. */
@@ -118,7 +125,7 @@ function markQuietLines({ lines, levels, origins }: LinesWithLevels): Omit<Clean
 }
 
 /** Splits a text into lines and removes escapes and fences. */
-function renderLines(input: string): LinesWithLevels {
+function renderLines(input: string): LinesWithLevels & { readonly isJoined: boolean } {
   const normalized = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
   const rows = (normalized.includes('\n') ? normalized : normalized.replaceAll('\r', '\n')).split('\n')
   const placed = unwrapPowershell({ lines: rows, origins: rows.map((_, at) => at) })
@@ -135,7 +142,7 @@ function renderLines(input: string): LinesWithLevels {
     lines.push(line)
     origins.push(joined.origins[at] ?? 0)
   }
-  return { lines, levels: lines.map(() => ''), origins }
+  return { lines, levels: lines.map(() => ''), origins, isJoined: joined.lines.length < rows.length }
 }
 
 function stripEscapes(text: string): string {

@@ -6,6 +6,7 @@ import { newerView, readBody, viewOf } from '../../../src/engine/item-view.ts'
 import { asSwarmError, itemId, nodeId, originId } from '../../../src/common/index.ts'
 import { HERE, THERE } from '../../support/errors.ts'
 import { Item, newItemId, type Revision } from '../../../src/knowledge/index.ts'
+import { understand } from '../../../src/resolve/index.ts'
 
 const by = { node: 'a', at: 5 }
 const drafted = (input: Omit<NewItem, 'source'>): ReturnType<typeof draftItem> =>
@@ -145,4 +146,30 @@ test('what a guide says to avoid is kept as pitfalls of its first step', () => {
     { node: 'a', at: 0 },
   )
   assert.match(JSON.stringify(item), /"pitfalls":\["It flashes.","Does not help: a filter \(slow\)"\]/)
+})
+
+test('the stored part of a text is read as the same error', () => {
+  const frames = Array.from(
+    { length: 40 },
+    (_, at) => `  File "/srv/shop/m${at}.py", line 3, in f\n    return f(x)\n`,
+  )
+  const texts = [
+    `Traceback (most recent call last):\n${frames.join('')}TypeError: the cart has no total`,
+    `${`gcc ${'-Iinclude '.repeat(400)}-c cart.c\n`.repeat(8)}cart.c:3:1: error: 'total' undeclared`,
+  ]
+  for (const error of texts) {
+    const { primary } = understand({ text: written({ action: 'Add it.', error }).error?.sample })
+    assert.deepEqual(primary?.fingerprints, understand({ text: error }).primary?.fingerprints)
+  }
+})
+
+test('a secret that a terminal wrapped is redacted whole', () => {
+  const token = `ghp_${'aB3dE5gH7jK9'.repeat(3)}`
+  const line = `Error: the request to the server of the shop was refused for this key ${token} and so on`
+  const { item, redacted } = drafted({ action: 'Renew it.', error: `${line.slice(0, 80)}\n${line.slice(80)}` })
+  assert.doesNotMatch(JSON.stringify(item), /gH7jK9/)
+  assert.equal(redacted.length, 1)
+  // These rows only look wrapped. Joined, they would hide where the token begins.
+  const rows = `${'Error: the key of the shop was refused by the server'.padEnd(80, 'x')}\n${token}`
+  assert.doesNotMatch(JSON.stringify(drafted({ action: 'Renew it.', error: rows }).item), /gH7jK9/)
 })

@@ -597,3 +597,29 @@ test('a fix is not known for another library, class, file, cause or git server',
     assert.notEqual(bandOf({ error, action }, asked), 'known', asked)
   }
 })
+
+test('a fix for a warning is not known for an error near that warning', () => {
+  const warning = 'WARN[0000] compose.yml: the attribute `version` is obsolete, it will be ignored, please remove it'
+  const error = 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'
+  for (const title of [undefined, 'Compose: the attribute version is obsolete']) {
+    const shared = { title, error: warning, action: 'Remove the first line.' }
+    assert.equal(matchOf(shared, `${warning}\nContainer shop-db Started`)?.band, 'known')
+    assert.equal(matchOf(shared, `${warning}\n${error}`)?.band, 'similar')
+  }
+})
+
+test('a fix is known for its own error if it names a value that is part of a word there', () => {
+  const error = "Error: can't load config: the Go language version (go1.24) is lower than the targeted one (1.25.5)"
+  assert.equal(matchOf({ error, action: 'The linter was built with Go 1.24. Update it.' }, error)?.band, 'known')
+})
+
+test('a traceback that was stored without its end is found by its message', () => {
+  const sample = 'Traceback (most recent call last):\n  File "/srv/shop/main.py", line 3, in f\n    return f(x)'
+  const error = { sample, tool: 'python', type: 'TypeError', message: 'the cart has no total' }
+  const { item } = draftItem({ source: 'cli', error: sample, action: 'Add it.' }, { node: 'a', at: 0 })
+  const { fingerprints } = toDocument(Item.parse({ ...item, error }), itemId('k_aaaaaaaaaaaaaaaa'), 1)
+  assert.deepEqual(
+    fingerprints,
+    understand({ text: `${sample}\nTypeError: the cart has no total` }).primary?.fingerprints,
+  )
+})
