@@ -2,6 +2,7 @@ import { type Done, type ItemId, type NodeId, ok, readJson, type Steps } from '.
 import type { Coordinator } from '../cluster/leadership/index.ts'
 import { isGone, type Members } from '../cluster/membership/index.ts'
 import { millisOf } from '../knowledge/index.ts'
+import { beforeRedaction } from '../resolve/index.ts'
 import {
   type NewTask,
   type TaskKind,
@@ -112,7 +113,8 @@ function questionOf(
   const { project, ...rest } = input
   // Clones of a project in one swarm have the same first key, whatever swarms their nodes were in before.
   const projects = scopes.keys(project).slice(0, 1)
-  const question = outbound('peers', 'swarm', { ...rest, projects, forOthers: true }).value
+  const joined = 'text' in rest && rest.text ? { ...rest, text: beforeRedaction(rest.text) } : rest
+  const question = outbound('peers', 'swarm', { ...joined, projects, forOthers: true }).value
   // Uses the format of release 0.1.0, so that a retry after an upgrade is recognised.
   const { value } = redactDeep(rest)
   const named = project === undefined ? value : { ...value, project: withoutPassword(project) }

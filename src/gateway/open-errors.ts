@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { LEARN_AGENT } from '../agents/capture/index.ts'
 import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, type ItemId, shortHash } from '../common/index.ts'
-import { type Answer, isComplaint, type NodeEvent, type ResolveInput } from '../engine/index.ts'
+import { type Answer, isComplaint, type NodeEvent, type ResolveInput, shortenedOutput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
 import type { Ask } from './traffic.ts'
 
@@ -309,7 +309,7 @@ export class AwaitedFixes {
     if (problem === null || (verdict === 'known' && this.#questions.size === 0)) return
     const form = formOf(problem)
     if (verdict === 'known') return void this.#questions.delete(form)
-    const text = input.text?.slice(-QUESTION_CHARS)
+    const text = input.text && shortenedOutput(input.text, problem.message, QUESTION_CHARS)
     this.#questions.set(form, {
       at: this.#parts.clock.now(),
       input: { ...input, text, limit: 1, strict: true, isLocal: true },

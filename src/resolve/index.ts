@@ -48,6 +48,7 @@ export {
   isRecognised,
   type Problem,
   type ProblemInput,
+  shortenedOutput,
   showsError,
   storedExcerpt,
   understand,

@@ -208,6 +208,14 @@ export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: 
   return [whole, ...shorter].find(isRead) ?? whole
 }
 
+/** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */
+export function shortenedOutput(text: string, message: string, charsMax: number): string {
+  const end = text.slice(-charsMax)
+  if (end === text || understand({ text: end }).primary?.message === message) return end
+  const { detail } = understand({ text })
+  return detail.primary ? storedExcerpt(detail, charsMax) : end
+}
+
 interface Fingerprinted {
   readonly one: Occurrence
   readonly prints: ReadonlyMap<Level, string>

@@ -1,5 +1,6 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
+import { shortenedOutput } from '../../resolve/index.ts'
 import {
   type Cause,
   causeInWords,
@@ -109,7 +110,7 @@ export class Capture {
       ran,
       since: this.#parts.clock.now(),
       root,
-      output: output.slice(-OUTPUT_CHARS),
+      output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
       problem: problem.message,
       tree,
       installed,

@@ -170,6 +170,6 @@ test('a secret that a terminal wrapped is redacted whole', () => {
   assert.doesNotMatch(JSON.stringify(item), /gH7jK9/)
   assert.equal(redacted.length, 1)
   // These rows only look wrapped. Joined, they would hide where the token begins.
-  const rows = `${'Error: the key of the shop was refused by the server'.padEnd(80, 'x')}\n${token}`
+  const rows = `${'Error: the key of the shop was refused by the server'.padEnd(80, 'x')}\nsk-ant-api03-${token.slice(4)}aB3dE5gH7jK9aB3dE5gH7jK9`
   assert.doesNotMatch(JSON.stringify(drafted({ action: 'Renew it.', error: rows }).item), /gH7jK9/)
 })

@@ -656,3 +656,11 @@ test('over the limit, old fixes are deleted unless they helped a colleague; patc
   assert.deepEqual(await deletedAfter(() => write('a.js', 'start()\n')), [idOf('patch', 1)])
   assert.deepEqual(await deletedAfter(() => capture.passed(ran('make schema'))), [idOf('shared', 1)])
 })
+
+test('a fix is kept for its error, however much output follows it', async (t) => {
+  const { capture, ran, shared } = bench(t)
+  await capture.failed(ran('npm test'), `TypeError: it is broken\n${'cleaning up\n'.repeat(10_000)}`, answer())
+  await capture.passed(ran('npm run generate'))
+  await capture.passed(ran('npm test'))
+  assert.match(String(shared()?.['error']), /^TypeError: it is broken\n[^]{0,1000}$/)
+})
