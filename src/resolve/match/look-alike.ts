@@ -48,6 +48,7 @@ const AROUND_MIN = 0.9
 /** Runtime faults that any program can have: only the file that threw them tells them apart. */
 const FAULT =
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException): |^\w+Exception: $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|Bad state: No element|Null check operator|attempt to (?:index|call|concatenate|compare|perform)|integer overflow|^BoundsError: |expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
+const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 /** An item is about such a message in general if the error has this share of its title's words. */
 const TITLED_MIN = 0.4
 /** Maven's summary, which refers to a reason further up. Without that reason, the context is always the same. */
@@ -123,9 +124,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const needsContext = thrower === undefined && isGeneric({ message, tool, type })
   const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
 
+  // The text shows the statement that spells the message out, so it is the same one after lines have moved.
+  const isSpelledOut =
+    isDistinctive(template) && excerpt.split('\n').some((line) => THROWS.test(line) && line.includes(message))
+
   /** A captured fix is for one line: the next failed test in that file has the same message but another cause. */
   const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
-    (theirs !== thrower || (fix !== undefined && line !== primary?.line)) &&
+    (theirs !== thrower || (fix !== undefined && line !== primary?.line && !isSpelledOut)) &&
     (fix === 'edit' || isFault || (fix === 'seen' && isNameless))
 
   /** Two different messages give a reason of the operating system for different files: `Python.h` and `gcc`. */

@@ -623,3 +623,16 @@ test('a traceback that was stored without its end is found by its message', () =
     understand({ text: `${sample}\nTypeError: the cart has no total` }).primary?.fingerprints,
   )
 })
+
+test("a captured fix for a project's own message is known after its line has moved", () => {
+  const message = 'the tariff cache was never built for this checkout'
+  const thrown = (line: number, source: string): string =>
+    `Traceback (most recent call last):\n  File "app.py", line ${line}, in load\n    ${source}\nRuntimeError: ${message}`
+  const bandFor = (source: string): string | undefined =>
+    matchOf(
+      { source: 'capture', error: thrown(12, source), action: 'Run `make cache`.', commands: [{ run: 'make cache' }] },
+      thrown(15, source),
+    )?.band
+  assert.equal(bandFor(`raise RuntimeError("${message}")`), 'known')
+  assert.equal(bandFor('check(cache)'), 'similar')
+})
