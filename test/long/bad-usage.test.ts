@@ -10,6 +10,7 @@ test('an unknown flag, command or choice: exit code 2, and a suggestion', async 
     ['statu', /unknown command 'statu'[\s\S]*Did you mean status\?/],
     ['start --detatch', /unknown option '--detatch'[\s\S]*Did you mean --detach\?[\s\S]*mcp-swarm start --help/],
     ['start --token mcpst_x', /Did you mean --token-file\?/],
+    ['share --file build.log', /Did you mean --error-file\?/],
     ['start --role worke', /'worke' is invalid[\s\S]*Allowed choices are auto, [\s\S]*Did you mean worker\?/],
     ['start --port http', /'http' is invalid/],
     ['start --port 70000', /0 to 65535/],

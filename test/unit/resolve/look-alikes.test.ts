@@ -630,7 +630,12 @@ test("a captured fix for a project's own message is known after its line has mov
     `Traceback (most recent call last):\n  File "app.py", line ${line}, in load\n    ${source}\nRuntimeError: ${message}`
   const bandFor = (source: string): string | undefined =>
     matchOf(
-      { source: 'capture', error: thrown(12, source), action: 'Run `make cache`.', commands: [{ run: 'make cache' }] },
+      {
+        source: 'capture',
+        error: thrown(12, source),
+        action: 'Run `make cache`.',
+        commands: [{ run: 'make cache' }],
+      },
       thrown(15, source),
     )?.band
   assert.equal(bandFor(`raise RuntimeError("${message}")`), 'known')
