@@ -36,6 +36,8 @@ const PREFIXES = [
   /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
   // SQLite
   /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
+  // Flyway
+  /Unable to obtain connection from database \(.{1,400}?\) for user '[^']{0,80}': /,
   // Doctrine, PDO, sqlx and ODBC
   /(?:Doctrine\S{1,100} )?An exception occurred (?:while executing a query|in (?:the )?driver): /,
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,

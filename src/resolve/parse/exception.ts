@@ -107,9 +107,11 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     frame ??
     (/^(?:java|jakarta|org\.|com\.|io\.)/.test(type)
       ? ['java', 'java']
-      : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
+      : /^(?:System|Microsoft)\./.test(type)
+        ? ['dotnet', 'csharp']
+        : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)
-  const isCause = lead.includes('Caused by') || CAUSE_ALONE.test(lines[at - 1] ?? '')
+  const isCause = /Caused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
     by: 'tool',

@@ -56,7 +56,7 @@ const readDartException: ContextReader = (draft, lines, at) => {
 }
 
 /** The start of an MSBuild diagnostic: `1>Cart.cs(12,5): ` or `CSC : `. */
-const MSBUILD_LOCATION = String.raw`^\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
+const MSBUILD_LOCATION = String.raw`^(?=.{0,700}?(?:rror|warning) [A-Z]{1,6}\d{4})\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
 const PROJECT_SUFFIX = String.raw`(?: \[[^\]\n]{1,400}\])?$`
 const DOTNET_CODE = '(?:CS|MSB|NU|NETSDK|FS|BC|CA|IDE|RZ|IL|MC|XA)\\d{4,5}'
 
@@ -91,7 +91,12 @@ export const compilers: readonly Tool[] = [
     errors: [
       [
         new RegExp(`${MSBUILD_LOCATION}[Ee]rror (?<code>${DOTNET_CODE}) ?: (?<message>.*?)${PROJECT_SUFFIX}`),
-        (draft) => ({ ...draft, weight: /^MSB(?:3073|3721|4181|8066)$/.test(draft.code ?? '') ? 40 : 92 }),
+        (draft, lines, at) => {
+          // NuGet gives the reason in a further, indented message.
+          const reason = /error NU\d{4}: {3}(\S.{0,400}?)(?: \[\S{1,400}\])?$/.exec(lines[at + 1] ?? '')?.[1]
+          const weight = /^MSB(?:3073|3721|4181|8066)$/.test(draft.code ?? '') ? 40 : 92
+          return { ...draft, weight, ...(reason && { message: `${draft.message} ${reason}`, end: at + 2 }) }
+        },
       ],
       // A row copied from Visual Studio's Error List.
       new RegExp(`^Error\\t(?<code>${DOTNET_CODE})\\t(?<message>[^\\t]{3,2000})`),

@@ -32,7 +32,7 @@ export const native: readonly Tool[] = [
     language: 'c',
     isCompiler: true,
     errors: [
-      /^(?:.{0,300}?(?:(?<file>[\w./+-]{1,200}\.\w{1,5}):(?<line>\d{1,7}): |\): |: ))?(?:error: |warning: )?(?<message>(?:undefined reference to|undefined symbol:|hidden symbol|unresolved external symbol) .*)$/,
+      /^(?=.{0,600}?(?:undefined |hidden s|unresolved e))(?:.{0,300}?(?:(?<file>[\w./+-]{1,200}\.\w{1,5}):(?<line>\d{1,7}): |\): |: ))?(?:error: |warning: )?(?<message>(?:undefined reference to|undefined symbol:|hidden symbol|unresolved external symbol) .*)$/,
 
       /(?<message>(?:multiple definition of|duplicate symbol:?) [^;]{1,400})/,
 
