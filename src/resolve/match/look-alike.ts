@@ -118,6 +118,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isFault = FAULT.test(`${type}: ${message}`)
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
+  // The entries of a list look like progress, which the vocabulary leaves out.
+  const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const mark = markOf(template)
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
@@ -161,7 +163,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (isSame &&
         !isConfirmed &&
         (namesDiffer(deciding, variant.params) || phrasesDiffer(deciding, variant.params))) ||
-      (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, vocabulary) < NOTES_MIN)
+      (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, withNotes) < NOTES_MIN)
     )
   }
 

@@ -82,8 +82,8 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     for (; end < last && !frameOf(lines[end]); end++) {
       cause = causeAt(end)
       if (cause || (end > at + 1 && /^\w/.test(lines[end] ?? '') && HEAD.test(lines[end] ?? ''))) break
-      if (!STACK.test(lines[end] ?? '') && !MAVEN_LINE.test(lines[end] ?? ''))
-        messageLines.push((lines[end] ?? '').trim())
+      const row = lines[end] ?? ''
+      if (row !== line && !STACK.test(row) && !MAVEN_LINE.test(row)) messageLines.push(row.trim())
     }
   const frame = frameOf(lines[cause?.end ?? end])
   if (
@@ -169,7 +169,7 @@ const PRISMA_REASON = /^(?!Error occurred during query execution:$)[A-Z][a-z']+ 
 
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const MESSAGE_END =
-  /^$|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */

@@ -11,6 +11,7 @@ const ROUTINE = [
   'unable to re-open stdin',
   'Ignoring unknown extended header keyword',
   'Permanently added ',
+  "'credential-[\\w-]+' is not a git command",
   'X11 forwarding request failed',
   'Shell cwd was reset',
   // Graphics and sound on a server
@@ -32,6 +33,7 @@ const ROUTINE = [
   'Unable to register cu\\w+ factory',
   'Could not find TensorRT',
   'Failed to hardlink files',
+  'Deprecated Gradle features were used',
   'Defaulting to user installation',
   'Manifest\\.lock: No such file',
   'Sentry is attempting to send',

@@ -14,6 +14,8 @@ export interface Shape {
   readonly unique?: boolean | 'line'
   /** Lines that match the pattern but are content. */
   readonly not?: RegExp
+  /** The shorter prefix of the further lines of a message. */
+  readonly further?: RegExp
   /** Text that the same logger adds after the line. */
   readonly after?: RegExp
 }
@@ -46,7 +48,9 @@ export const SHAPES: readonly Shape[] = [
   shape('quote', String.raw`^\|(?: |$)`, { not: /^\|.{1,400}\|\s*$/ }),
   unique('flutter', String.raw`\[(?: {5,9}| {1,7}\+\d{1,6} ms)\] ?`),
   unique('npm-debug', String.raw`\d{1,6} (?<level>silly|verbose|info|http|timing|notice|warn|error) (?!in [\d.]+s)`),
-  unique('gh-run', String.raw`[^\t]{1,120}\t[^\t]{1,120}\t\ufeff?${DAY}T${CLOCK}Z ?`),
+  unique('gh-run', String.raw`[^\t]{1,120}\t[^\t]{1,120}\t\ufeff?${DAY}T${CLOCK}Z ?`, {
+    further: /^[^\t]{1,120}\t[^\t]{1,120}(?:\t|$)/,
+  }),
   unique('k8s', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d+(?:Z|[+-]\d\d:\d\d) std(?:out|err) [FP] ?`),
   unique('gitlab', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{6}Z \d\d[OE][ +]?`),
   unique('heroku', String.raw`${DAY}T${CLOCK}${ZONE} (?<source>(?:app|heroku)\[[\w.-]{1,60}\]): ?`),

@@ -48,7 +48,7 @@ function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels):
   const sources: string[] = []
   for (const [at, line] of lines.entries()) {
     const hit = matchPrefix(shape, line)
-    out.push(hit ? afterPrefix(shape, line, hit) : line)
+    out.push(hit ? afterPrefix(shape, line, hit) : shape.further ? line.replace(shape.further, '') : line)
     outLevels.push((hit && severityOf(hit.groups?.['level'])) || (levels[at] ?? ''))
     // A line without the prefix belongs to the same source as the line above.
     sources.push(hit?.groups?.['source'] ?? sources.at(-1) ?? '')

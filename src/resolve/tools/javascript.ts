@@ -72,13 +72,17 @@ const readJestFailure: ContextReader = (draft, lines, at) => {
   if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
   // This message is only Jest's advice; the actual error follows it, with a stack.
-  const weight = message.startsWith('Jest encountered an unexpected') ? 70 : 94
+  const weight = message.startsWith('Jest encountered an unexpected')
+    ? 70
+    : type?.endsWith('Warning')
+      ? WARNING_WEIGHT
+      : 94
   return {
     ...draft,
     message,
     type,
     weight,
-    end: weight === 70 ? next + 1 : endOf(lines, next + 1, /^\s+(?!● )|^$/, 60),
+    end: weight < 94 ? next + 1 : endOf(lines, next + 1, /^\s+(?!● )|^$/, 60),
   }
 }
 
@@ -104,7 +108,9 @@ export const javascript: readonly Tool[] = [
     versions: { eslint: /^ESLint: <V>/ },
     errors: [
       [
-        new RegExp(String.raw`^\s*(?<line>\d{1,7}):\d{1,7}\s+(?:error|✖)\s+(?<message>\S.{0,800}?)${RULE_NAME}$`),
+        new RegExp(
+          String.raw`^\s*(?:Line )?(?<line>\d{1,7}):\d{1,7}(?:\s+(?:error|✖)|(?<=Line \S{3,15}):)\s+(?<message>\S.{0,800}?)${RULE_NAME}$`,
+        ),
         readFileHeading,
       ],
       [/^Oops! Something went wrong! :\($/, readEslintCrash],

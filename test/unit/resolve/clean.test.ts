@@ -191,3 +191,12 @@ test('joins the rows of Windows PowerShell in windows of any width', () => {
     assert.deepEqual(clean(rows.join('\r\n')).lines, lines, `${width} columns`)
   }
 })
+
+test('removes the job and the step from lines of `gh run view` that have no time', () => {
+  const text = 'build\tTest\t2026-01-22T05:04:44.1536007Z Command failed: make\nbuild\tTest\tthe cart is empty'
+  assert.deepEqual(clean(`build\tTest\t2026-01-22T05:04:44.1Z make\n${text}`).lines, [
+    'make',
+    'Command failed: make',
+    'the cart is empty',
+  ])
+})

@@ -641,3 +641,10 @@ test("a captured fix for a project's own message is known after its line has mov
   assert.equal(bandFor(`raise RuntimeError("${message}")`), 'known')
   assert.equal(bandFor('check(cache)'), 'similar')
 })
+
+test('a fix is known for the same list below a message, and not for another', () => {
+  const listing = (entry: string): string => `Error: These routes were not found while crawling\n  - ${entry}`
+  const shared = { error: listing('/checkout/receipt'), action: 'Link to the page.' }
+  assert.equal(matchOf(shared, shared.error)?.band, 'known')
+  assert.equal(matchOf(shared, listing('/admin/tariffs'))?.band, 'similar')
+})
