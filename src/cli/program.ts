@@ -104,11 +104,8 @@ export function usageError({ message }: CommanderError, program: Command, args: 
 /** Returns the flag that takes the value from a file. By spelling alone, --token is closer to --open than to --token-file. */
 function longerFlag(message: string, command: Command | undefined): string | undefined {
   const [, given] = /^unknown option '(--[a-z]+)['=]/.exec(message) ?? []
-  return (
-    given &&
-    command?.options.find(({ long }) => long === `${given}-file` || (given === '--file' && long?.endsWith('-file')))
-      ?.long
-  )
+  const end = given === '--file' ? '-file' : `${given}-file`
+  return given && command?.options.find(({ long }) => long?.endsWith(end))?.long
 }
 
 /** Commander suggests commands and flags, but not values of a flag. */

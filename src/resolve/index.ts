@@ -24,7 +24,7 @@ export {
   type CandidateScores,
   scoreEach,
 } from './match/rank.ts'
-export { beforeRedaction } from './text/before-redaction.ts'
+export { beforeRedaction, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
 export { languageOfTool, related } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/languages.ts'
@@ -48,8 +48,6 @@ export {
   isRecognised,
   type Problem,
   type ProblemInput,
-  shortenedOutput,
   showsError,
-  storedExcerpt,
   understand,
 } from './understand.ts'

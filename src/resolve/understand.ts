@@ -196,26 +196,6 @@ function linesAround(
   return [...lines.slice(from, start + 2 * CONTEXT_LINES), ...lines.slice(end - CONTEXT_LINES, to)]
 }
 
-/**
- * Returns the text that is stored with an error, of at most `charsMax`. It is read again for the index, so the lines
- * around the error are left out if they would hide it: they are too long, or have another error.
- */
-export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: number): string {
-  const [whole = '', ...shorter] = [excerpt, ownLines, ownLines.slice(-charsMax)].map((text) =>
-    text.slice(0, charsMax),
-  )
-  const isRead = (text: string): boolean => understand({ text }).primary?.template === primary?.template
-  return [whole, ...shorter].find(isRead) ?? whole
-}
-
-/** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */
-export function shortenedOutput(text: string, message: string, charsMax: number): string {
-  const end = text.slice(-charsMax)
-  if (end === text || understand({ text: end }).primary?.message === message) return end
-  const { detail } = understand({ text })
-  return detail.primary ? storedExcerpt(detail, charsMax) : end
-}
-
 interface Fingerprinted {
   readonly one: Occurrence
   readonly prints: ReadonlyMap<Level, string>

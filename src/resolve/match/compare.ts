@@ -41,7 +41,7 @@ export interface Comparison {
   /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
   /** The error is clear, and the item is about another line near it, such as a warning. */
-  readonly isAside: boolean
+  readonly isAboutOtherLine: boolean
   /** The messages differ, and the title is too short to name a problem: "npm install". */
   readonly isByTitle: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
@@ -156,7 +156,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isPart: isPart && isSample,
         isQuoted: isSample && repeats(variant.template),
         isAround,
-        isAside: isAround && levels.size === 0 && isClear,
+        isAboutOtherLine: isAround && levels.size === 0 && isClear,
         isByTitle: isAround && levels.size === 0 && stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN,
         isLongNote: isLong && isByWords && templateSimilarity < SIMILAR_TITLE_MIN,
         standsOut,

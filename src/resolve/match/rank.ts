@@ -104,7 +104,7 @@ const relevance = ({ best, candidate }: ScoredCandidate): number =>
 const LIBRARIES_BASE = 0.3
 
 function judge({
-  isAside,
+  isAboutOtherLine,
   isByTitle,
   isLookAlike,
   isPart,
@@ -118,7 +118,9 @@ function judge({
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
   const least = (isPart || isQuoted) && features.codeConflict + features.commandConflict === 0 ? PART_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
-  const isIdentified = isSample ? !isByTitle && !isAside : features.template + features.exact + features.code > 0
+  const isIdentified = isSample
+    ? !isByTitle && !isAboutOtherLine
+    : features.template + features.exact + features.code > 0
   return { weights, confidence: isIdentified ? confidence : Math.min(confidence, LEXICAL_MAX) }
 }
 

@@ -18,7 +18,7 @@ const LINUX: System = {
   words: /\bon Linux/i,
   platform: 'linux',
   signs:
-    /(?<![\w.:/~-])\/(?:home|root|mnt\/c|usr\/src\/app)\/|\.so\.\d|\blinux-(?:x86_64|aarch64)|manylinux|\bsystemd\[|(?<![\w.])\/(?:usr|var)\/lib\/(?:jvm|gems|node_modules|python3)|\w@[\w.-]{1,60}:[~/]\S{0,200}[$#] /,
+    /(?<![\w.:/~-])\/(?:home\/[^\s/]{1,80}|root|mnt\/c|usr\/src\/app)\/|\.so\.\d|\blinux-(?:x86_64|aarch64)|manylinux|\bsystemd\[|(?<![\w.])\/(?:usr|var)\/lib\/(?:jvm|gems|node_modules|python3)|\w@[\w.-]{1,60}:[~/]\S{0,200}[$#] /,
   commands:
     /\b(?:systemctl (?:--\w+ )?(?:start|enable|stop|disable)|usermod -|ldconfig\b|modprobe |setenforce |setsebool |semanage |setcap |snap install|locale-gen\b)/,
 }
@@ -62,9 +62,9 @@ const SYSTEMS: readonly System[] = [
     platform: 'darwin',
     // Homebrew runs on Linux too, in a folder of its own.
     signs:
-      /(?<![\w:])\/(?:Users|Library|Applications|opt\/homebrew|var\/folders)\/|\bdyld\b|-darwin-?\d|\bmacosx[-_]\d|MacBook|linuxbrew/,
+      /(?<![\w:])\/(?:Users\/[^\s/]{1,80}|Library|Applications|opt\/homebrew|var\/folders)\/|\bdyld\b|-darwin-?\d|\bmacosx[-_]\d|MacBook|linuxbrew/,
     commands:
-      /\b(?:brew (?:install|reinstall|upgrade|link|services|uninstall)\b|open -a |xcode-select -|xattr -|launchctl |softwareupdate -|defaults write|security (?:add-|unlock-|import)|colima start|System (?:Settings|Preferences) >)|\/(?:Applications|Library|opt\/homebrew|usr\/libexec\/java_home)\b/,
+      /\b(?:brew (?:install|reinstall|upgrade|link|services|uninstall)\b|open -a |xcode-select -|xattr -|launchctl |softwareupdate -|defaults write|security (?:add-|unlock-|import)|colima start|System (?:Settings|Preferences) >)|(?:(?<![\w.-])|HOME)\/(?:Applications\/|Library\/|opt\/homebrew|usr\/libexec\/java_home)/,
   },
   {
     name: 'Windows',

@@ -29,9 +29,9 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
   if (!lines.some((line) => CATEGORY.test(line))) return text
   const out: string[] = []
   const outOrigins: number[] = []
-  const votes = widthVotes(lines)
+  const wraps = wrapCounts(lines)
   const copy = (start: number, end: number, width = 0): void => {
-    const byWords = (votes[width] ?? 0) >= VOTES_MIN
+    const byWords = (wraps[width] ?? 0) >= WRAPS_MIN
     for (let at = start; at < end; at++) {
       outOrigins.push(origins[at] ?? 0)
       let row = lines[at] ?? ''
@@ -46,7 +46,7 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
     const block = blockAround(lines, at, done)
     copy(done, block.start, width)
     // The row after the block is a single space, unless trailing whitespace was stripped.
-    width = widthOf(lines.slice(block.start, block.place > block.start + 1 ? block.end + 1 : block.end), votes)
+    width = widthOf(lines.slice(block.start, block.place > block.start + 1 ? block.end + 1 : block.end), wraps)
     const message = out.length
     copy(block.start, block.place, width)
     // The message becomes one line even when the wrap width is unknown.
@@ -62,33 +62,33 @@ export function unwrapPowershell(text: NumberedLines): NumberedLines {
 }
 
 /** Counts for each width the rows that would be wrapped at it: they end in a space, and the next word does not fit. */
-function widthVotes(lines: readonly string[]): readonly number[] {
-  const votes = Array.from({ length: WIDTH_MAX }, () => 0)
+function wrapCounts(lines: readonly string[]): readonly number[] {
+  const wraps = Array.from({ length: WIDTH_MAX }, () => 0)
   for (const [at, row] of lines.entries()) {
     if (!WORD_END.test(row.slice(-2))) continue
     const end = Math.min(WIDTH_MAX, row.length + firstWord(lines[at + 1] ?? '').length)
-    for (let width = row.length + 1; width < end; width++) votes[width] = (votes[width] ?? 0) + 1
+    for (let width = row.length + 1; width < end; width++) wraps[width] = (wraps[width] ?? 0) + 1
   }
-  return votes
+  return wraps
 }
 /** Rows that show that lines were wrapped between words. */
-const VOTES_MIN = 2
+const WRAPS_MIN = 2
 const WORD_END = /\S $/
 /** Returns the first word of a row, with the space after it. */
 const firstWord = (row: string): string => row.slice(0, row.indexOf(' ') + 1 || row.length)
 
 /** Returns the width at which rows were wrapped; 0 if they were not, or if trimmed trailing spaces hide it. */
-function widthOf(rows: readonly string[], votes: readonly number[]): number {
+function widthOf(rows: readonly string[], wraps: readonly number[]): number {
   const width = Math.max(...rows.map(({ length }) => length))
   // In a wide window the block fits, and only the rows below it show the width.
   if (rows.some((row) => CATEGORY.test(row) && row.endsWith('Exception'))) {
-    const most = Math.max(1, ...votes.slice(width))
-    const fitting = votes.flatMap((count, at) => (at >= width && count === most ? [at] : []))
+    const most = Math.max(1, ...wraps.slice(width))
+    const fitting = wraps.flatMap((count, at) => (at >= width && count === most ? [at] : []))
     const usual = [...FULL_ROWS].find((one) => fitting.includes(one))
     if (fitting.length > 0) return usual ?? Math.max(...fitting)
   }
   const hasFullRows = rows.filter(({ length }) => length === width).length > 1
-  return hasFullRows || rows.some((row) => row.endsWith(' ')) || (votes[width] ?? 0) >= VOTES_MIN ? width : 0
+  return hasFullRows || rows.some((row) => row.endsWith(' ')) || (wraps[width] ?? 0) >= WRAPS_MIN ? width : 0
 }
 
 interface Block {
@@ -135,6 +135,7 @@ function isWrapped(row: string, next: string, width: number, byWords: boolean): 
   const [word = ''] = next.split(' ', 1)
   // Git pads the messages of a server with spaces.
   if (row.endsWith(' ')) return row.length + word.length > width - SLACK && !next.startsWith('remote:')
+  // A row of carets below Python's source ends there, even if it is full.
   if (row.length < width || OWN_LINE.test(next) || /[~^][A-Za-z]/.test(`${row.at(-1)}${next[0]}`)) return false
   return byWords
     ? row.length - row.lastIndexOf(' ') + word.length > width

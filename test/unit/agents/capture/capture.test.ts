@@ -664,3 +664,13 @@ test('a fix is kept for its error, however much output follows it', async (t) =>
   await capture.passed(ran('npm test'))
   assert.match(String(shared()?.['error']), /^TypeError: it is broken\n[^]{0,1000}$/)
 })
+
+test('a key that ends above the error is not kept in part', async (t) => {
+  const { capture, ran, shared } = bench(t)
+  const key = `-----BEGIN RSA PRIVATE KEY-----\n${'MIIEowIBAAKCAQEAu7Qx3nLr8vTz5kWb2cYd9fGh4jMp6sVa1eNo0iUy\n'.repeat(25)}`
+  const output = `${key}-----END RSA PRIVATE KEY-----\nTypeError: it is broken\n${'cleaning up\n'.repeat(10_000)}`
+  await capture.failed(ran('npm test'), output, answer())
+  await capture.passed(ran('npm run generate'))
+  await capture.passed(ran('npm test'))
+  assert.match(String(shared()?.['error']), /^(?![^]*MIIE)[^]*it is broken/)
+})

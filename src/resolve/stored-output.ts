@@ -1,0 +1,38 @@
+import { redact } from '../safety/index.ts'
+import { withRowsJoined } from './text/clean.ts'
+import { type Detail, understand } from './understand.ts'
+
+/* Prepares terminal output for being stored or sent, so that it is read as the same error afterwards. */
+
+const secretsIn = (text: string): number => redact(text).found.reduce((sum, { count }) => sum + count, 0)
+
+/**
+ * Joins the rows that a terminal wrapped, as the step before redaction: a secret may span two rows, and redacted rows
+ * have other lengths, so they cannot be joined later. Rows that only look wrapped may hide a secret when they are
+ * joined; then the text stays as it is.
+ */
+export function beforeRedaction(output: string): string {
+  const joined = withRowsJoined(output)
+  return joined === output || secretsIn(joined) < secretsIn(output) ? output : joined
+}
+
+/**
+ * Returns the text that is stored with an error, of at most `charsMax`. It is read again for the index, so the lines
+ * around the error are left out if they would hide it: they are too long, or have another error.
+ */
+export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: number): string {
+  const [whole = '', ...shorter] = [excerpt, ownLines, ownLines.slice(-charsMax)].map((text) =>
+    text.slice(0, charsMax),
+  )
+  const isRead = (text: string): boolean => understand({ text }).primary?.template === primary?.template
+  return [whole, ...shorter].find(isRead) ?? whole
+}
+
+/** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */
+export function shortenedOutput(text: string, message: string, charsMax: number): string {
+  const end = text.slice(-charsMax)
+  if (end === text || understand({ text: end }).primary?.message === message) return end
+  // A key must be redacted while it is whole: the excerpt may begin inside it.
+  const { detail } = understand({ text: redact(beforeRedaction(text)).text })
+  return detail.primary ? storedExcerpt(detail, charsMax) : end
+}
