@@ -177,7 +177,7 @@ test('joins the rows of Windows PowerShell in windows of any width', () => {
     '    + CategoryInfo          : NotSpecified: (Building shop:String) [], RemoteException',
     '    + FullyQualifiedErrorId : NativeCommandError',
   ]
-  for (const width of [15, 22, 40, 60, 100, 119]) {
+  for (const width of [15, 22, 40, 60, 79, 100, 119]) {
     const rows = [
       ...[
         String.raw`C:\Users\kim\AppData\Roaming\npm\shop.cmd : ${first}`,
