@@ -9,6 +9,8 @@ const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?::\s(.*)|:?$)/
 const CHAIN = /^(?:The above exception was the direct cause|During handling of the above exception)|^$/
 /** The border that Python draws around the exceptions of an `ExceptionGroup`. */
 const BOX = /^\s*(?:\| ?|\+-[+-].*$|\+ (?=Exception Group))/
+/** A further line of a message. */
+const INDENTED = /^(?:\s{2,}|\t)(?!\[end of output\]|File "|[~^]+\s*$)\S/
 const LINKS_MAX = 8
 const STRAY_LINES_MAX = 3
 
@@ -28,13 +30,15 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     if (type === undefined && (strayLines += 1) > STRAY_LINES_MAX) return undefined
     if (type === undefined) continue
     const isBoxed = /^\s*[|+]/.test(lines[next] ?? '')
-    const messageEnd = isBoxed
-      ? next + 1
-      : endOf(lines, next + 1, /^(?:\s{2,}|\t)(?!\[end of output\]|File "|[~^]+\s*$)\S/, 5)
+    const messageEnd = isBoxed ? next + 1 : endOfMessage(lines, next, announcedType !== undefined)
     const message = [firstLine, ...lines.slice(next + 1, messageEnd).map((one) => one.trim())].join('\n').trim()
     // Clients that are generated from OpenAPI, such as that of Kubernetes, print the answer some lines below.
     const body = type.endsWith('ApiException')
       ? findBelow(lines, next + 1, /^HTTP response body: (.+)/, 4)?.[1]
+      : undefined
+    // NumPy gives the reason at the end of its advice.
+    const original = message.startsWith('IMPORTANT: ')
+      ? findBelow(lines, next + 1, /^Original error was: (.+)/, 30)?.[1]
       : undefined
     // The same error of the AWS command line has this tool, code and operation.
     const aws = AWS_CALL.exec(firstLine)?.groups
@@ -46,7 +50,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       language: 'python',
       type: shortType(type),
       ...(aws && { tool: 'aws', ...aws }),
-      message: isGroup ? firstLine : (body ?? message),
+      message: isGroup ? firstLine : (body ?? original ?? message),
       weight: isLostWorker(lines, at, next) ? 93 : 95,
       start: at,
       end: isGroup ? next + 1 : messageEnd,
@@ -61,6 +65,16 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       : withRootCause(last, found)
   }
   return undefined
+}
+
+/** Returns the index after the message of the exception in line `at`. */
+function endOfMessage(lines: readonly string[], at: number, isIPython: boolean): number {
+  const end = endOf(lines, at + 1, INDENTED, 5)
+  // After a bare colon the message starts with a line break. Only IPython prints the colon without a message.
+  if (end > at + 1 || isIPython || !/^\s*[\w.]+(?:Error|Exception):\s*$/.test(lines[at] ?? '')) return end
+  const first = endOf(lines, end, /^\s*$/, 2)
+  const text = lines[first] ?? ''
+  return /\w \w+ \w/.test(text) && !CHAIN.test(text) && !HEAD.test(text) ? first + 1 : end
 }
 
 /** Returns whether a traceback ends in the pipe to another process, whose own error is the cause. */

@@ -88,6 +88,8 @@ export const SHAPES: readonly Shape[] = [
     unique: 'line',
   }),
   unique('ant', String.raw` {1,6}\[(?:exec|javac|java|junit)\] ?`),
+  // Google Cloud Build.
+  unique('step', String.raw`Step #(?<source>\d{1,3})(?: - "[^"\n]{1,100}")?:(?: |$)`),
   unique('vercel', 'Building: '),
   unique('dagger', String.raw`\d{1,5} +: \[[\d.]{1,8}s\] \| ?`),
   unique(

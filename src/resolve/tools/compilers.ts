@@ -55,6 +55,15 @@ const readDartException: ContextReader = (draft, lines, at) => {
   return { ...draft, type, message, weight: 95, firstWins: false, end }
 }
 
+/** Reads the message below the name of a failed test, unless it only refers to an error that was printed elsewhere. */
+const readDartTest: ContextReader = (draft, lines, at) => {
+  const end = endOf(lines, at + 1, /^ {2}(?:Expected|  Actual): /, 2)
+  const rows = lines.slice(at + 1, Math.max(end, at + 2))
+  const message = rows.map((row) => row.trim()).join('\n')
+  if (!rows[0]?.startsWith('  ') || /^(?:Test failed\. See|Failed to load )/.test(message)) return undefined
+  return { ...draft, message, end: at + 1 + rows.length }
+}
+
 /** The start of an MSBuild diagnostic: `1>Cart.cs(12,5): ` or `CSC : `. */
 const MSBUILD_LOCATION = String.raw`^(?=.{0,700}?(?:rror|warning) [A-Z]{1,6}\d{4})\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
 const PROJECT_SUFFIX = String.raw`(?: \[[^\]\n]{1,400}\])?$`
@@ -99,7 +108,7 @@ export const compilers: readonly Tool[] = [
         },
       ],
       // A row copied from Visual Studio's Error List.
-      new RegExp(`^Error\\t(?<code>${DOTNET_CODE})\\t(?<message>[^\\t]{3,2000})`),
+      new RegExp(`^Error(?: \\(active\\))?\\t(?<code>${DOTNET_CODE})\\t(?<message>[^\\t]{3,2000})`),
       [
         /^\s+Error Message:$/,
         (draft, lines, at) => ({ ...draft, type: 'assertion', message: (lines[at + 1] ?? '').trim(), end: at + 2 }),
@@ -156,6 +165,7 @@ export const compilers: readonly Tool[] = [
         /^e: (?:file:\/\/(?:\/(?=[A-Z]:))?)?(?<file>[^\n(]{1,300}\.kts?): ?\(?(?<line>\d{1,7})[:,] ?\d{1,6}\)?:? (?<message>.*)$/,
         readDiagnostic,
       ],
+      [/^e: \S[^\n]{1,600}\.kotlin_module: (?<message>.*)$/, (draft) => ({ ...draft, tool: 'kotlinc' })],
       // The format of xcpretty and xcbeautify.
       [/^❌ {1,2}(?<file>\/[^:\n]{1,300}):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/, readDiagnostic],
       // The compiler driver's own errors: `gcc: error: unrecognized command-line option`.
@@ -193,6 +203,7 @@ export const compilers: readonly Tool[] = [
       /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
       /^\s*(?:error )?- (?<file>[^\s:]{1,300}\.dart):(?<line>\d{1,7}):\d{1,6} - (?<message>.{3,2000}?)(?: Try .*)? - (?<code>\w{3,80})$/,
       [/^Unhandled exception:$/, readDartException],
+      [/^(?:\d\d:\d\d )?\+\d{1,6}(?: ~\d{1,6})? -\d{1,6}: .{1,600} \[E\]\s*$/, readDartTest],
       [
         /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,
         (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),

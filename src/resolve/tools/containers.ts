@@ -87,6 +87,7 @@ export const containers: readonly Tool[] = [
         /^(?:[EF]\d{4} [\d:.]{8,16} +\d{1,8} [\w.]{1,40}:\d{1,5}\] )?"(?!Unhandled)[^"]{1,120}" err="(?<message>.{3,600}?)"(?: \w{1,40}=.{0,300})?$/,
         (draft) => ({ ...draft, message: draft.message.replaceAll('\\"', '"') }),
       ],
+      [/^\s*\[ERROR [A-Z][\w.-]{1,100}\]: (?<message>.{3,600})/, (draft) => ({ ...draft, tool: 'kubeadm' })],
       /^(?:\S{1,60}: )?Error from server(?: \((?<type>\w{1,40})\))?: (?:error when \w{1,20} "[^"]{1,200}": )?(?<message>.{3,600})/,
       /^(?:error: )?(?<message>(?:The connection to the server .{1,200} was refused|Unable to connect to the server: |You must be logged in to the server).{0,400})/,
       [

@@ -90,10 +90,14 @@ export const databases: readonly Tool[] = [
     errors: [
       [
         /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: )?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
-        stripLevelAndPosition,
+        // In `pg_dump | pg_restore`, the second error follows from the first.
+        (draft, lines, at) =>
+          stripLevelAndPosition({ ...draft, weight: draft.tool === 'pg_dump' ? 91 : 90 }, lines, at),
       ],
       [
-        new RegExp(`${PSQL}(?:ERROR|FATAL|PANIC): {2}(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`),
+        new RegExp(
+          `${PSQL}(?:ERROR|FATAL|PANIC): {2}(?!Error installing )(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`,
+        ),
         stripLevelAndPosition,
       ],
       [

@@ -82,7 +82,7 @@ const readJestFailure: ContextReader = (draft, lines, at) => {
     message,
     type,
     weight,
-    end: weight < 94 ? next + 1 : endOf(lines, next + 1, /^\s+(?!● )|^$/, 60),
+    end: weight < 94 ? next + 1 : endOf(lines, next + 1, /^(?!\s*● )(?:\s|$)/, 60),
   }
 }
 

@@ -120,6 +120,16 @@ export const scripts: readonly Tool[] = [
         (draft) => ({ ...draft, weight: 94 }),
       ],
       [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, readMessageBelow],
+      // With --testdox, the message is in a box below the name of the test.
+      [
+        /^ ✘ \S/,
+        (draft, lines, at) => {
+          const end = endOf(lines, at + 1, /^\s*[│├┐┊╵┴]/, SPAN_LINES_MAX)
+          const text = findBelow(lines, at + 1, /^\s*[│├] (\S.*)/, end - at - 1)?.[1]
+          const { message = text, type } = TYPED.exec(text ?? '')?.groups ?? {}
+          return message ? { ...draft, type: type && shortType(type), message, firstWins: true, end } : undefined
+        },
+      ],
       // PHP_CodeSniffer's table.
       [
         /^ {0,6}(?<line>\d{1,6}) \| ERROR +\| (?:\[[x ]\] )?(?<message>\S.*)$/,
@@ -189,6 +199,7 @@ export const scripts: readonly Tool[] = [
     standalone: 'gem',
     wrappers: [
       /^(?:Gem::\S{1,80}: |.{0,300}?: )?(?:ERROR: {1,2})?(?<message>Failed to build gem native extension.*)$/,
+      /^ERROR: {2}(?<message>Error installing \S{1,80}):$/,
       /^(?<message>Could not create Makefile due to|\*\*\* extconf\.rb failed|An error occurred while installing \S{1,80}(?= \()|Make sure that `gem install ).*$/,
     ],
     errors: [

@@ -173,6 +173,8 @@ export const shells: readonly Tool[] = [
           return readPowershellDetails(found, lines, at) ?? found
         },
       ],
+      // A transcript.
+      /^(?:PS>|>> )?TerminatingError\((?<operation>[\w.-]{1,80})?\): "(?:The running command stopped .{1,120}? set to Stop: )?(?<message>.{3,600}?)"?$/,
       [/^(?<operation>[A-Za-z][\w.-]{1,80}) : (?<message>.{3,600})/, readPowershellDetails],
       [/^\s{0,40}\+ CategoryInfo\s{1,40}: (?<type>\w{3,60}): /, readPowershellMessage],
       /^(?<operation>(?:Get|Set|New|Remove|Add|Invoke|Import|Export|Start|Stop|Copy|Move|Test|Write|Read|Out|Select|ConvertFrom|ConvertTo|Install|Uninstall|Update|Enable|Disable|Register|Resolve|Connect|Expand|Compress|Enter|Rename|Clear)-[A-Z]\w{1,60}): (?<message>.{3,600})/,

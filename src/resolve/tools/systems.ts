@@ -1,4 +1,4 @@
-import type { ContextReader, Tool } from '../parse/tool.ts'
+import { type ContextReader, findBelow, type Tool } from '../parse/tool.ts'
 
 /** Reads the reason below dpkg's heading. A script of the package that failed has printed its own error above. */
 const readDpkgReason: ContextReader = (draft, lines, at) => {
@@ -13,6 +13,12 @@ export const systems: readonly Tool[] = [
     names: 'apt apt-get aptitude',
     standalone: 'apt apt-get',
     errors: [
+      // The warning gives the reason why a repository "is not signed".
+      [
+        /^W: (?:GPG|OpenPGP signature verification) (?:error|failed): (?:\S{1,300} ){1,3}(?:In)?Release: (?<message>.{3,400})/,
+        (draft, lines, at) =>
+          findBelow(lines, at + 1, /^E: The repository .* is not signed/, 1) && { ...draft, end: at + 2 },
+      ],
       /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to correct problems|Some index files).{3,400})/,
       /^(?<message>The following packages have unmet dependencies)/,
     ],

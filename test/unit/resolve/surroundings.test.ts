@@ -58,3 +58,9 @@ test('a failed start is the error if no other line names one', () => {
   for (const message of ['Failed to start Shop.', 'Failed to start the importer because port 80 is busy.'])
     assert.equal(understand({ text: `Starting\n${message}` }).primary?.message, message)
 })
+
+test('the line below an exception without a message in IPython is not its message', () => {
+  const text =
+    'AssertionError      Traceback (most recent call last)\nCell In[1]\n\nAssertionError: \nRun the next cell'
+  assert.equal(understand({ text }).primary?.message, '')
+})
