@@ -41,7 +41,7 @@ const FOR_OTHER_ERROR: Omit<Match, 'item'> = {
 const POSSIBLE_MIN = 0.2
 /** Threshold for a fix that shares neither message, type nor tool with the error. */
 const WORDS_ONLY_MIN = 0.35
-/** A fix becomes known from this confidence if the error repeats its message, and that of no other fix. */
+/** A fix becomes known from this confidence if the error repeats its message, and that of no other likely fix. */
 const QUOTED_MIN = 0.6
 /** Threshold for a fix that shares only the text around the message: a tool prints that around all its errors. */
 const AROUND_MIN = 0.8
@@ -255,11 +255,13 @@ function ranked(problem: Problem, candidates: readonly Candidate[], others: read
   return best
 }
 
-/** Returns the best match, if the error repeats its message and that of no other fix. */
+/** Returns the best match, if the error repeats its message and that of no other likely fix. */
 function onlyQuoted(matches: readonly Match[], excluded: readonly ItemId[]): Match | undefined {
-  const [only, second] = matches.filter(({ isQuoted, item }) => isQuoted && !excluded.includes(item))
+  const [only, second] = matches
+    .filter(({ isQuoted, item }) => isQuoted && !excluded.includes(item))
+    .toSorted((a, b) => b.confidence - a.confidence)
   const floor = Math.max(QUOTED_MIN, ...matches.map(({ confidence }) => confidence))
-  return only && !second && only.confidence >= floor ? only : undefined
+  return only && (second?.confidence ?? 0) < SAME_MIN && only.confidence >= floor ? only : undefined
 }
 
 const isSameMessage = (reason: string): boolean => reason.startsWith('same message')

@@ -394,7 +394,7 @@ test('Vitest without jsdom is told to install it', () => {
   assert.deepEqual(firstOf(text)?.solution?.commands?.[0]?.run, 'npm install -D jsdom')
 })
 
-test('a fix is known when the error repeats its message inside other text, and that of no other fix', () => {
+test('a fix is known when the error repeats its message inside other text, and that of no other likely fix', () => {
   const fix = (id: string, title: string, error: string) => ({
     id,
     title,
@@ -408,7 +408,7 @@ test('a fix is known when the error repeats its message inside other text, and t
   assert.equal(bandWith(wrapped), 'known')
   assert.equal(bandWith('error: posting invoices stopped early: auditor sealed nightly ledger'), 'similar')
   assert.equal(
-    bandWith(wrapped, fix('stopped', 'Posting stopped', 'error: posting invoices stopped early')),
+    bandWith(wrapped, fix('sealed', 'Accounts: closed today', 'error: ledger sealed by nightly auditor, retry')),
     'similar',
   )
 })
@@ -507,4 +507,20 @@ test('a fix for another error of a log is only a possible match', () => {
   assert.equal(firstOf(first)?.band, 'known')
   const fix = firstOf(`${first}${'loading\n'.repeat(20)}${traceback('TariffError: zone 7 lacks weights')}`)
   assert.deepEqual([fix?.band, fix?.why], ['similar', ['another error of this text is known']])
+})
+
+test('a fix is known if the error continues its message, also one with many paths', () => {
+  const fix = firstOf(
+    'CMake Error: The current CMakeCache.txt directory /srv/shop/build/CMakeCache.txt is different than the directory /tmp/shop/build where CMakeCache.txt was created. This may result in binaries being created in the wrong place.',
+  )
+  assert.match(fix?.title ?? '', /different source directory/)
+  assert.equal(fix?.band, 'known')
+})
+
+test('of several fixes whose messages begin alike, the one with the same reason is known', () => {
+  const fix = firstOf(
+    'Error: Failed to query available provider packages\n\nCould not retrieve the list of available versions for provider hashicorp/random: locked provider registry.terraform.io/hashicorp/random 3.1.0 does not match configured version constraint 3.6.0; must use terraform init -upgrade to allow selection of new versions',
+  )
+  assert.match(fix?.title ?? '', /locked provider/)
+  assert.equal(fix?.band, 'known')
 })
