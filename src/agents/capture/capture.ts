@@ -97,9 +97,9 @@ export class Capture {
         ? { receipt, item: fix.id, commands: (fix.solution?.commands ?? []).map(({ run }) => run) }
         : undefined
     if (before && this.#failures.again(ran, problem.message)) {
-      // The known fix was applied, and the command fails in the same way.
+      // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
       if (isApplied(before)) await this.#report(before, 'failed')
-      before.shown ??= shown
+      else if (!isApplied({ ...before, shown })) before.shown ??= shown
       return
     }
     const [tree, installed] = await Promise.all([
@@ -255,6 +255,9 @@ export class Capture {
     const { shown } = failure
     failure.shown = undefined
     if (shown?.item === undefined) return
+    // The user may have reported since that it failed, and the success may be due to a later step.
+    const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
+    if (item && !item.trust.confirmed) return
     await this.#parts.ask('outcome', {
       of: shown.receipt,
       item: shown.item,

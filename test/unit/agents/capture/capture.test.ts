@@ -25,7 +25,7 @@ const KNOWN = answer('it is broken', [{ id: ITEM, band: 'known', solution: { com
 function bench(
   t: TestContext,
   mode: CaptureMode = 'on',
-  items: Readonly<Record<string, object>> = { [ITEM]: { trust: { state: 'offered' } } },
+  items: Readonly<Record<string, object>> = { [ITEM]: { trust: { state: 'offered', confirmed: true } } },
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'capture-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
@@ -673,4 +673,24 @@ test('a key that ends above the error is not kept in part', async (t) => {
   await capture.passed(ran('npm run generate'))
   await capture.passed(ran('npm test'))
   assert.match(String(shared()?.['error']), /^(?![^]*MIIE)[^]*it is broken/)
+})
+
+test('a known fix that failed gets no credit for a later success, and the real fix is kept', async (t) => {
+  const { calls, capture, ran, shared } = bench(t)
+  await capture.failed(ran('make'), 'Error', KNOWN)
+  await capture.passed(ran('make schema'))
+  await capture.failed(ran('make'), 'Error', KNOWN)
+  await capture.failed(ran('make'), 'Error', KNOWN)
+  await capture.passed(ran('make client'))
+  await capture.passed(ran('make'))
+  const results = calls.filter(({ input }) => input['of'] === 'r_a').map(({ input }) => input['result'])
+  assert.deepEqual(results, ['failed'])
+  assert.deepEqual(shared()?.['commands'], [{ run: 'make client' }])
+})
+
+test('a success does not replace the report of the user that the known fix failed', async (t) => {
+  const { calls, capture, ran } = bench(t, 'on', { [ITEM]: { trust: { state: 'offered', confirmed: false } } })
+  await capture.failed(ran('make'), 'Error', KNOWN)
+  for (const command of ['make schema', 'make client', 'make']) await capture.passed(ran(command))
+  assert.ok(!calls.some(({ input }) => input['of'] === 'r_a'))
 })
