@@ -1,5 +1,5 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { garbageCollector } from './exit.ts'
 
 /** A node is idle if it uses at most this much processor time per second; a voter uses 30 ms. Microseconds. */
 const IDLE_US_MAX = 80_000
@@ -22,8 +22,7 @@ const GROWN_BYTES_MIN = 16 * 1024 * 1024
  */
 export function keepHeapSmall(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`)
-  setFlagsFromString('--expose-gc')
-  const gc = runInNewContext('gc') as (options: object) => void
+  const gc = garbageCollector()
   const sample = collectingWhenIdle(
     () => getHeapStatistics().total_heap_size,
     () => gc({ type: 'major', execution: 'sync', flavor: 'last-resort' }),

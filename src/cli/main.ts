@@ -1,8 +1,15 @@
+import { preventHangAtExit } from './exit.ts'
 import { FREQUENT, loadFrequent } from './frequent.ts'
 
 const [, , verb = '', ...rest] = process.argv
 
 async function main(): Promise<void> {
+  if (verb === 'start') {
+    const { copyFor } = await import('./own-copy.ts')
+    const copy = copyFor(rest)
+    if (copy !== undefined) return void (await import(copy))
+  }
+  preventHangAtExit()
   // An agent waits for the first answer of `mcp`, so nothing else is loaded before it.
   if (verb === 'mcp' && rest.length === 0) {
     const { mcp } = await import('./verbs/mcp.ts')
@@ -11,11 +18,6 @@ async function main(): Promise<void> {
     const code = await mcp({})
     process.stdout.write('', () => process.exit(code))
     return
-  }
-  if (verb === 'start') {
-    const { copyFor } = await import('./own-copy.ts')
-    const copy = copyFor(rest)
-    if (copy !== undefined) return void (await import(copy))
   }
   const isBuilt = import.meta.url.endsWith('.js')
   if (isBuilt && FREQUENT.includes(verb)) loadFrequent(import.meta.dirname).runInThisContext()
