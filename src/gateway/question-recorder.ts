@@ -128,7 +128,7 @@ export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 
 }
 
 /** Describes a problem in one line. */
-const lineOf = ({ code, message, tool }: NonNullable<Answer['problem']>): string =>
-  [tool, code, message].filter(Boolean).join(': ').slice(0, QUESTION_CHARS)
+const lineOf = ({ code, message, tool, type }: NonNullable<Answer['problem']>): string =>
+  [tool, code ?? type, message].filter(Boolean).join(': ').slice(0, QUESTION_CHARS)
 
 const cut = (text: string): string => text.slice(0, RESPONSE_CHARS)

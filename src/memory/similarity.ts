@@ -1,4 +1,5 @@
-import { cosineOf } from '../common/index.ts'
+import { cosineOf, isReversed, stem, terms } from '../common/index.ts'
+import { questionKey } from './record.ts'
 import type { MemoryHit, MemoryVector } from './store.ts'
 
 /** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
@@ -21,7 +22,11 @@ export function ranked(question: string, hits: readonly MemoryHit[]): readonly S
   const asked = gramVector(question)
   const scored = hits.map((hit): Scored => {
     const letters = cosineOf(asked, gramVector(hit.memory.question))
-    return { ...hit, score: Math.min(1, Math.max(0, letters, hit.cosine ?? 0)) }
+    const cosine = hit.cosine ?? 0
+    if (Math.max(letters, cosine) <= OTHER_MAX) return { ...hit, score: Math.max(0, letters, cosine) }
+    const cap = asksOtherThing(question, hit.memory.question) ? OTHER_MAX : 1
+    const byLetters = replacesWord(question, hit.memory.question) ? Math.min(letters, OTHER_MAX) : letters
+    return { ...hit, score: Math.min(cap, Math.max(byLetters, cosine)) }
   })
   const sums = new Map<string, number>()
   const rankings = [
@@ -32,9 +37,39 @@ export function ranked(question: string, hits: readonly MemoryHit[]): readonly S
     for (const [at, { memory }] of ranking.entries())
       sums.set(memory.questionId, (sums.get(memory.questionId) ?? 0) + 1 / (RANK_CONSTANT + at + 1))
   const sum = ({ memory }: Scored): number => sums.get(memory.questionId) ?? 0
+  const key = questionKey(question)
+  const same = new Set(scored.filter(({ memory }) => questionKey(memory.question) === key))
   return scored.toSorted(
-    (a, b) => sum(b) - sum(a) || b.score - a.score || (a.memory.questionId < b.memory.questionId ? -1 : 1),
+    (a, b) =>
+      Number(same.has(b)) - Number(same.has(a)) ||
+      sum(b) - sum(a) ||
+      b.score - a.score ||
+      (a.memory.questionId < b.memory.questionId ? -1 : 1),
   )
+}
+
+/** Highest score of a question that resembles the asked one, but may have another answer. */
+const OTHER_MAX = 0.8
+const TOKEN = /[\p{L}\p{N}]+(?:\.\d+)*(?:\+\+|#|['’]t)?/gu
+const NEGATION = /^(?:not|no|never|without|cannot)$|n['’]t$/
+/** Words that decide the answer, and that similarity barely sees: numbers, C++ and C#, a negation. */
+const DECIDING = /^\d|[+#]$|^not$/
+
+/** Returns whether two questions differ in a deciding word, or in their direction. */
+function asksOtherThing(first: string, second: string): boolean {
+  const wordsIn = (text: string): readonly string[] => text.slice(0, TEXT_CHARS_MAX).toLowerCase().match(TOKEN) ?? []
+  const deciding = (words: readonly string[]): ReadonlySet<string> =>
+    new Set(words.map((word) => (NEGATION.test(word) ? 'not' : word)).filter((word) => DECIDING.test(word)))
+  const [a, b] = [wordsIn(first), wordsIn(second)]
+  return deciding(a).symmetricDifference(deciding(b)).size > 0 || isReversed(a, b)
+}
+
+/** Returns whether each question has a word that the other lacks: "staging" for "production". */
+function replacesWord(first: string, second: string): boolean {
+  const stemsIn = (text: string): ReadonlySet<string> =>
+    new Set(terms(text.slice(0, TEXT_CHARS_MAX)).map((word) => stem(word)))
+  const [a, b] = [stemsIn(first), stemsIn(second)]
+  return !a.isSubsetOf(b) && !b.isSubsetOf(a)
 }
 
 /** A text as a vector: feature hashing of its character n-grams, one byte per dimension. */

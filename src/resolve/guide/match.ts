@@ -1,8 +1,8 @@
-import { type ItemId, terms } from '../../common/index.ts'
+import { isReversed, type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint } from '../concepts/index.ts'
-import { isAgainst, type Rival, rivalsBetween, spellings, type Word, wordsIn } from './words.ts'
+import { isAgainst, type Rival, rivalsBetween, sequenceOf, spellings, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
 export interface Goal {
@@ -29,6 +29,7 @@ export interface ReadGoal {
   readonly words: readonly Word[]
   readonly stack: ReadonlySet<string>
   readonly against: boolean
+  readonly sequence: readonly string[]
   readonly isComplaint: boolean
   readonly text: string
 }
@@ -41,6 +42,7 @@ export function readGoal({ goal, stack }: Goal): ReadGoal {
     words: wordsIn(text),
     stack: new Set(known),
     against: isAgainst(text),
+    sequence: sequenceOf(text),
     isComplaint: isComplaint(text),
     text,
   }
@@ -143,6 +145,8 @@ interface GuideWords {
   readonly head: ReadonlySet<string>
   readonly body: ReadonlySet<string>
   readonly against: boolean
+  /** The words of its title and of its goal, in order. */
+  readonly sequences: readonly (readonly string[])[]
 }
 
 /** Cache: all built-in guides are compared with every goal. */
@@ -163,13 +167,14 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
     head: keysOf([...names.flat(), ...(item.tags ?? []).flatMap((tag) => wordsIn(tag))], stack),
     body: keysOf(wordsIn(bodyOf(item))),
     against: isAgainst(item.title),
+    sequences: texts.slice(0, 2).map((text) => sequenceOf(text)),
   }
   cache.set(item, words)
   return words
 }
 
 function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideScore {
-  const { against, body, normalised: exactNames, head, names, stack, title } = guideWords(item, also)
+  const { against, body, normalised: exactNames, head, names, sequences, stack, title } = guideWords(item, also)
   const own = keysOf(goal.words)
   const inHead = new Set(goal.words.filter(({ key }) => hasKey(head, key)))
   const shared = [...inHead]
@@ -181,8 +186,9 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const rivals = rivalsBetween(own, head)
   const otherStack = rivals.length > 0 ? [] : rivalsBetween(goal.stack, new Set([...title, ...stack]))
   const isAside = subjects.length === 1 && !subjects.some(({ key }) => hasKey(title, key))
-  const isContrary = goal.against !== against
   const isSame = exactNames.has(normalised(goal.text))
+  const isOtherWay = !isSame && subjects.length > 0 && sequences.some((words) => isReversed(goal.sequence, words))
+  const isContrary = goal.against !== against || isOtherWay
   // Rival technologies have their own penalty, so they do not also count as missing words.
   const conflicting = new Set([...rivals, ...otherStack].flatMap(({ ours, theirs }) => [ours, theirs]))
   const counted = (words: readonly Word[], others: ReadonlySet<string>): readonly Word[] =>

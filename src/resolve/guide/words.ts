@@ -155,6 +155,12 @@ export const isAgainst = (text: string): boolean =>
     .slice(0, 1)
     .some((token) => AGAINST.has(token.stem))
 
+/** Returns the words of a text in order, each in its canonical form. */
+export const sequenceOf = (text: string): readonly string[] =>
+  tokensIn(text).map((token) =>
+    RIVALS.has(KNOWN.get(token.stem) ?? '') ? (KNOWN.get(token.stem) ?? '') : token.word,
+  )
+
 /** The words of all phrases of a concept, by its name and by the stem of its name. */
 const SYNONYMS = new Map<string, readonly string[]>()
 for (const [phrase, name] of KNOWN)

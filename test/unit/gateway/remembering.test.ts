@@ -24,7 +24,7 @@ async function keptOf(
     solution: { action: 'quiet words' },
     ...(visibility ? { visibility } : {}),
   }
-  const answer = { problem: { tool: 'node', code: null, message: 'it fails' }, fixes: [fix] }
+  const answer = { problem: { tool: 'node', type: 'TypeError', code: null, message: 'it fails' }, fixes: [fix] }
   let kept: GivenMemory | undefined
   const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
     recall: () => Promise.resolve([]),
@@ -70,4 +70,8 @@ test("a guest's unconfirmed fix is not remembered as the answer", async () => {
 
 test('the past errors that `learn` looks up are not remembered', async () => {
   assert.equal(await keptOf(undefined, { agent: LEARN_AGENT }), undefined)
+})
+
+test('a remembered error is named with its type', async () => {
+  assert.equal((await keptOf(undefined))?.question, 'node: TypeError: it fails')
 })

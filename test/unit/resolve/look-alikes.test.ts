@@ -227,13 +227,14 @@ const failedIn = (file: string, error = 'AssertionError'): string =>
   `Traceback (most recent call last):\n  File "/srv/${file}", line 2, in <module>\n    check()\n${error}`
 
 test('a patch of source code is known only where the same line throws, and one of settings anywhere', () => {
+  const failed = (file: string): string => failedIn(file, 'AssertionError: the totals differ')
   const bands = (file: string): readonly unknown[] => {
     const shared = {
-      error: failedIn('a/cart.py'),
+      error: failed('a/cart.py'),
       action: 'Apply the patch.',
       patch: `--- a/${file}\n+++ b/${file}\n-a\n+b\n`,
     }
-    const others = [failedIn('b/cart.py'), failedIn('a/feed.py'), failedIn('a/cart.py').replace('line 2', 'line 9')]
+    const others = [failed('b/cart.py'), failed('a/feed.py'), failed('a/cart.py').replace('line 2', 'line 9')]
     return others.map((other) => bandOf(shared, other))
   }
   const sources = 'prices.py src/config/parser.ts app/user_settings_view.py app/settings/views.py setup_db.py'
@@ -647,4 +648,12 @@ test('a fix is known for the same list below a message, and not for another', ()
   const shared = { error: listing('/checkout/receipt'), action: 'Link to the page.' }
   assert.equal(matchOf(shared, shared.error)?.band, 'known')
   assert.equal(matchOf(shared, listing('/admin/tariffs'))?.band, 'similar')
+})
+
+test('a fix for an exception without a message is known only in the file that threw it', () => {
+  for (const error of ['NotImplementedError', 'AssertionError']) {
+    const shared = { error: failedIn('a/pay.py', error), action: 'Set PAYMENT_BACKEND=fake' }
+    const bands = ['b/pay.py', 'b/shapes.py'].map((file) => bandOf(shared, failedIn(file, error)))
+    assert.deepEqual(bands, ['known', 'similar'], error)
+  }
 })

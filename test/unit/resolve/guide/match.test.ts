@@ -99,3 +99,20 @@ test('reads any goal in linear time', () => {
   ]
   for (const goal of strange) assert.ok(readGoal({ goal, stack: [goal] }).words.length <= 2_000)
 })
+
+test('a guide for the opposite direction is not known', () => {
+  const opposite: readonly [title: string, goal: string][] = [
+    ['Copy the database from staging to production', 'copy the database from production to staging'],
+    ['Copy the staging database to production', 'copy the production database to staging'],
+    ['Migrate from MySQL to Postgres', 'how to migrate from PostgreSQL to MySQL'],
+    ['Migrate to Redis', 'migrate from Redis'],
+    ['Replace Jest with Vitest', 'replace vitest with jest'],
+  ]
+  for (const [title, goal] of opposite) assert.notEqual(asked(title, goal)[0], 'known', goal)
+  const same: readonly [title: string, goal: string][] = [
+    ['Copy the database from staging to production', 'copy the database to production from staging'],
+    ['Migrate from MySQL to Postgres', 'I want to migrate our MySQL to PostgreSQL'],
+    [DARK, 'in a react app, how to add dark mode'],
+  ]
+  for (const [title, goal] of same) assert.equal(asked(title, goal)[0], 'known', goal)
+})
