@@ -13,7 +13,7 @@ $ mcp-swarm ask "how do we release"
   3/3  Approve the deployment in CI`,
   resolve: `The error can be piped in, typed, or read from a file; UTF-8, UTF-16 and Windows-1252 are accepted. A few words work too: mcp-swarm resolve EADDRINUSE.
 
-"known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
+"known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you or others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
 
 A mark after a command says what it may do: network, writes or destructive.
 
@@ -88,7 +88,7 @@ save which? [all, or numbers such as 1 3; Enter for none] all`,
 
 Without --action, --text, --step or --question, an item is read as JSON from a file or standard input, in the format that "knowledge get" prints.
 
-The same fix, guide or question on several nodes is one item. If you share a new text for your own guide or answer, the item is updated; another author's item keeps both versions (see "knowledge conflicts").
+The same fix, guide or question on several nodes is one item. If you share a new text for your own guide or answer, the item is updated; another author's item keeps both versions (see "knowledge conflicts"). If you share your own fix again with other commands, another cause or check, it is updated too; for another author's fix, the answer names what was not saved.
 $ npm test 2>&1 | mcp-swarm share --action "npm install left-pad" --verify "npm test"
 $ mcp-swarm share --question "Which port does the API use?" --response "Any free one; --port sets it."
 $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/common" --done-when "the tests pass"`,
@@ -102,6 +102,8 @@ $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   'knowledge publish': `This cannot be undone.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
   'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
+
+Earlier outcomes stop counting when you change the commands or the patch of a fix, or most of its action if it has neither.
 
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
@@ -132,7 +134,7 @@ $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge review accept': `$ mcp-swarm knowledge review accept --all`,
   'knowledge review reject': `Applies to your nodes. Accept it later to undo this.
 $ mcp-swarm knowledge review reject k_hgiypcu65rixvxuc`,
-  outcome: `Others see how often a fix worked. A verified result counts twice.
+  outcome: `Others see how often a fix worked. A verified result counts twice. "knowledge get" shows the five newest notes.
 
 A fix that worked becomes a known fix for the reported error too. Once it has worked for the same message with five different names, it is known for any name. A fix that failed for an error other than its own is only a possible match for that error.
 
@@ -144,7 +146,7 @@ $ mcp-swarm backup /backups/alpha.backup`,
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item, and an exported fix that was edited becomes its new version. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
 On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note.
 $ mcp-swarm import items.ndjson

@@ -25,6 +25,7 @@ import {
 } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
+import { withSolutionTime } from './solution-change.ts'
 
 /** Fields that an edit cannot change, each with what to do instead. */
 const FIXED: Readonly<Record<string, string>> = {
@@ -53,7 +54,10 @@ function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
     at: by.at,
   }
   const { item } = checkedItem(normalised({ ...value, provenance }))
-  return { ...checkedItem(withRisks(item)), redacted: summed([...clean.found, ...read.found, ...found]) }
+  return {
+    ...checkedItem(withRisks(withSolutionTime(old, item))),
+    redacted: summed([...clean.found, ...read.found, ...found]),
+  }
 }
 
 /** Throws when a patch changes a fixed field, or names one that the item cannot have. */
@@ -244,7 +248,7 @@ function* write(
       follows: replaces.map(revisionId),
       counts,
       others: others.filter((one) => !follows.includes(one)),
-      note: counts ? null : proposalNote(id, written),
+      note: counts ? (deleted ? null : keptCommandsNote(before, text.item)) : proposalNote(id, written),
     },
   }
 }
@@ -300,6 +304,16 @@ function liveItem(revision: Revision): Item {
       ? 'a newer version of mcp-swarm wrote it, and this one would lose unknown fields'
       : 'this version of mcp-swarm cannot read its text'
   throw new SwarmError('SWARM_CONFLICT', why, 'Update mcp-swarm on this machine.')
+}
+
+/** Returns a note if the action has changed and the commands have not: agents may be shown only the commands. */
+function keptCommandsNote(old: Item | undefined, { solution }: Item): string | null {
+  const [before, after] = [old?.solution, solution].map((one) =>
+    (one?.commands ?? []).map(({ run }) => `\`${run}\``).join(', '),
+  )
+  return after && after === before && solution?.action !== old?.solution?.action
+    ? `its commands are still ${after}; change them with --run "…", or remove them with --run ""`
+    : null
 }
 
 /** The note for a change that did not take effect, which happens only when a guest changes another node's item. */

@@ -164,7 +164,10 @@ export type ItemView = (SeenItem | NewerItem) & {
 /** judgedView returns an item with its version and this node's trust verdict. */
 export function judgedView(head: StoredRevision, trust: TrustService): ItemView | undefined {
   const view = viewOf(head) ?? newerView(head.revision)
-  return view && { ...view, version: revisionId(head.revision), trust: trustOf(trust.verdict(view.id)) }
+  if (!view) return undefined
+  const notes = trust.notes(view.id)
+  const judged = { ...trustOf(trust.verdict(view.id)), ...(notes.length > 0 ? { notes } : {}) }
+  return { ...view, version: revisionId(head.revision), trust: judged }
 }
 
 /** newerView returns the kind, title, author and time of an item written by a newer release. */

@@ -2,12 +2,13 @@ import { isItemId, type ItemId, type Steps, SwarmError, type Visibility } from '
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
 import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
-import { redactDeep } from '../safety/index.ts'
+import { plainDeep, redactDeep } from '../safety/index.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from './exchange.ts'
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
+import { addedFields, withSolutionTime } from './solution-change.ts'
 import { noItem } from './versions.ts'
 
 /** Maximum number of known fixes for the same problem listed in the reply. */
@@ -60,7 +61,8 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
 /**
  * Writes an item unless it is known. A guide or answer with different text becomes a new version: it replaces the
  * current one if both have the same owner, and otherwise conflicts with it, because the author may not have seen it. An
- * imported item replaces only older versions, unless `restore` is set.
+ * imported item replaces only older versions, unless `restore` is set. A fix with the same action and other details
+ * updates the owner's own fix; for that of another owner, the reply names the details.
  */
 function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Shared>> {
   const { imported, item, report } = given
@@ -88,12 +90,37 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
   if (present && isOther) {
     if (isWider(present, item)) throw narrower(visibilityOf(present))
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
-    return isOwn
-      ? yield* record(node, replacement, item, { ...report, updated: true })
-      : yield* record(node, draft, item, report)
+    return isOwn ? yield* update(node, replacement, present, item, report) : yield* record(node, draft, item, report)
   }
   if (present && isWider(item, present)) return yield* record(node, replacement, item, report)
-  return { reply: { id: draft.item, duplicate: true, visibility: visibilityOf(present ?? {}), ...report } }
+  const unsaved = present ? unsavedOf(present, item) : {}
+  if (present?.solution && unsaved.unsaved && authors.isOwn(authors.of(head), now) && !isWider(present, item)) {
+    const added = Object.entries(item.solution ?? {}).filter(([field]) => unsaved.unsaved?.includes(field))
+    const solution = { ...present.solution, ...Object.fromEntries(added) }
+    const { derived_from } = present.provenance
+    const provenance = { ...item.provenance, ...(derived_from && { derived_from }) }
+    return yield* update(node, replacement, present, { ...present, solution, provenance }, report)
+  }
+  const visibility = visibilityOf(present ?? {})
+  return { reply: { id: draft.item, duplicate: true, visibility, ...unsaved, ...report } }
+}
+
+/** Returns the `unsaved` field of a reply. Captured and imported fixes repeat with small differences, which are ignored. */
+function unsavedOf(known: Item, given: Item): Pick<Shared, 'unsaved'> {
+  const unsaved = ['capture', 'import'].includes(given.provenance.source) ? [] : addedFields(known, given)
+  return unsaved.length > 0 ? { unsaved } : {}
+}
+
+/** Writes a version that replaces the present one. */
+function* update(
+  node: RequestContext,
+  draft: Contribution['draft'],
+  present: Item,
+  next: Item,
+  report: Contribution['report'],
+): Steps<WriteResult<Shared>> {
+  const { body, item } = checkedItem(withSolutionTime(present, next))
+  return yield* record(node, { ...draft, body }, item, { ...report, updated: true })
 }
 
 /** Writes an item that has no usable version here, unless the same fix exists with a longer or shorter error sample. */
@@ -106,12 +133,12 @@ function* writeNew(
   // Imports skip the comparison, because they may have thousands of lines.
   if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
   const { same, similar } = yield* findSimilar(node, understand({ text: sample }), item, draft.item)
-  if (same) return { reply: { id: same.id, duplicate: true, visibility: same.visibility, ...report } }
+  if (same) return { reply: { ...same, duplicate: true, ...report } }
   return yield* record(node, draft, item, similar.length === 0 ? report : { ...report, near: similar })
 }
 
 interface Similar {
-  readonly same?: { readonly id: ItemId; readonly visibility: Visibility }
+  readonly same?: Pick<Shared, 'id' | 'unsaved' | 'visibility'>
   readonly similar: readonly SimilarItem[]
 }
 
@@ -127,7 +154,8 @@ function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: It
       const head = heads.find(({ revision }) => revision.item === other)
       const known = head && readItem(head.revision.body)
       if (!known) continue
-      if (isSameFix(known, item)) return { same: { id: other, visibility: visibilityOf(known) }, similar: [] }
+      if (isSameFix(known, item))
+        return { same: { id: other, visibility: visibilityOf(known), ...unsavedOf(known, item) }, similar: [] }
       const shown = viewOf(head, { error: false })
       // The reply names only swarm-wide items with a solution, and has no place for a warning.
       if (shown?.solution && visibilityOf(shown) === 'swarm' && shown.suspicious.length === 0)
@@ -181,13 +209,24 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
  */
 function compareImport(present: Revision, item: Item, line: ExportMetadata): 'same' | 'older' | 'newer' {
   const known = present.deleted ? undefined : readItem(present.body)
-  if (line.version === revisionId(present) || (known && hasSameContent(known, item))) return 'same'
+  if (known && hasSameContent(known, item)) return 'same'
+  // A line of the present version with another solution was edited in the file.
+  if (line.version === revisionId(present)) return known && hasOtherSolution(known, item) ? 'newer' : 'same'
   if (line.version !== undefined && present.follows?.includes(line.version)) return 'older'
   // An item keeps its kind.
   if (line.at === undefined || (known && known.kind !== item.kind)) return 'older'
   // An imported item keeps the time at which it was written.
   const since = known?.provenance.at ?? millisOf(present.hlc)
   return known && line.at === since ? 'same' : line.at > since ? 'newer' : 'older'
+}
+
+/** An export is redacted by the current rules, so the stored item is too before they are compared. */
+function hasOtherSolution(stored: Item, given: Item): boolean {
+  const known = redactDeep(plainDeep(stored)).value
+  return (
+    folded(known.solution?.action ?? '') !== folded(given.solution?.action ?? '') ||
+    addedFields(known, given).length > 0
+  )
 }
 
 /** A text with narrower visibility cannot become a version of a wider item, because that would reveal it. */

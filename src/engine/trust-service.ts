@@ -28,6 +28,7 @@ import {
 } from '../knowledge/index.ts'
 import { type Admission, type Certificate, mayAdmit } from '../cluster/admission/index.ts'
 import { type ConfirmedSample, KNOWN_MIN } from '../resolve/index.ts'
+import { inbound } from '../safety/index.ts'
 import type { Finding } from '../router/index.ts'
 import {
   type AuthorFacts,
@@ -37,6 +38,7 @@ import {
   itemsWithErrors,
   Judge,
   Ledger,
+  notesOn,
   type TriedError,
   type TriedErrors,
   newestOf,
@@ -356,7 +358,19 @@ export class TrustService {
 
   /** Returns the errors that an item was tried against. */
   tried(item: ItemId): TriedErrors {
-    return errorsTried(this.authors, item, this.now)
+    return errorsTried(this.authors, item, this.now, this.#since(item))
+  }
+
+  /** Returns the notes of those who tried an item, redacted. A note that seems to instruct agents is left out. */
+  notes(item: ItemId): NonNullable<ItemTrust['notes']> {
+    return notesOn(this.authors, item, this.now, this.#since(item)).flatMap(({ at, node, note, result }) => {
+      const { suspicious, value } = inbound({ by: this.authors.nameOf(node, this.now) ?? null, note })
+      return suspicious.length > 0 ? [] : [{ ...value, result, at }]
+    })
+  }
+
+  #since(item: ItemId): number | undefined {
+    return this.judge.standingClaim(item, this.now)?.since
   }
 
   /** Returns the items to reindex because an author started or stopped counting since the last call. */

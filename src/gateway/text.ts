@@ -186,6 +186,8 @@ export const itemText = (item: ItemView): string =>
         ...destructiveText(item.destructive),
       ),
     ),
+    item.trust.notes &&
+      framed('those who tried it', item.trust.notes.map(({ note, result }) => `${result}: ${note}`).join('\n')),
   )
 
 /** The author, named in the frame. */
@@ -198,7 +200,7 @@ const copiesText = (copies: number): string =>
 const mark = (risk: string | undefined): string =>
   risk === 'destructive' ? '  [destructive: ask first]' : risk && risk !== 'none' ? `  [${risk}]` : ''
 
-export function sharedText({ duplicate, id, near, redacted, updated, visibility }: Shared): string {
+export function sharedText({ duplicate, id, near, redacted, unsaved, updated, visibility }: Shared): string {
   const out =
     redacted.length > 0 ? ` Redacted: ${redacted.map(({ count, kind }) => `${count} × ${kind}`).join(', ')}.` : ''
   const who =
@@ -208,7 +210,10 @@ export function sharedText({ duplicate, id, near, redacted, updated, visibility 
   const offer = known
     ? ` Also known for this error: ${known.id}\n${framed('a node', known.action.slice(0, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one.`
     : ''
-  return `${done} ${id}.${who}${duplicate ? '' : out}${offer}`
+  const lost = unsaved
+    ? ` Not saved: ${unsaved.join(', ')}. To save them, share again with an action that says what differs.`
+    : ''
+  return `${done} ${id}.${who}${duplicate ? lost : out}${offer}`
 }
 
 export function reportedText({ item, result, trust }: Reported): string {

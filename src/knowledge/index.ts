@@ -2,6 +2,7 @@ export {
   type Claim,
   claimOf,
   derivedIn,
+  sinceIn,
   type Draft,
   following,
   isNewer,

@@ -105,6 +105,8 @@ const Provenance = z.looseObject({
     .optional(),
   /** Milliseconds since 1970 on the writer's clock. */
   at: z.int().nonnegative(),
+  /** Time at which the solution was replaced by another one. Earlier outcomes do not count. */
+  solution_at: z.int().nonnegative().optional(),
 })
 
 /** Fields of every kind. */

@@ -1,3 +1,4 @@
+import { millisOf } from './clock.ts'
 import { z } from 'zod'
 import {
   isItemId,
@@ -85,18 +86,25 @@ export interface Claim {
   /** The name that the writing node gave itself; empty when the body has none. */
   readonly name: string
   readonly derived: readonly ItemId[]
+  /** Time from which outcomes count, if the solution was replaced. Milliseconds since 1970. */
+  readonly since?: number
 }
 
 type WithProvenance =
-  | { readonly provenance?: { readonly node?: unknown; readonly derived_from?: unknown } }
+  | { readonly provenance?: Readonly<Partial<Record<'derived_from' | 'node' | 'solution_at', unknown>>> }
   | undefined
 
 /** Returns undefined for a record. */
 export function claimOf({ body, deleted, hlc, item, origin, priority, seq }: Revision): Claim | undefined {
   if (!isItemId(item)) return undefined
-  const { derived_from, node } = (readJson(body) as WithProvenance)?.provenance ?? {}
-  return { item, origin, seq, hlc, priority, deleted, name: nameIn(node), derived: derivedIn(derived_from) }
+  const { derived_from, node, solution_at } = (readJson(body) as WithProvenance)?.provenance ?? {}
+  const written = { name: nameIn(node), derived: derivedIn(derived_from), ...sinceIn(solution_at, hlc) }
+  return { item, origin, seq, hlc, priority, deleted, ...written }
 }
+
+/** Limits the time to that of the revision, so that an author cannot exclude future outcomes. */
+export const sinceIn = (at: unknown, hlc: number): Pick<Claim, 'since'> =>
+  typeof at === 'number' ? { since: Math.min(at, millisOf(hlc)) } : {}
 
 /** Returns the value as a node name, or an empty string: bodies are not validated on arrival. */
 export const nameIn = (node: unknown): string =>

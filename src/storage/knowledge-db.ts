@@ -12,6 +12,7 @@ import {
   type Claim,
   type CommitReport,
   derivedIn,
+  sinceIn,
   type KnowledgeStore,
   nameIn,
   type Revision,
@@ -118,7 +119,7 @@ export const revisionOf = ({ revision }: StoredRevision): Revision => revision
  */
 export function claimReader(): (row: ClaimRow) => Claim {
   const intern = interning()
-  return ({ deleted, derived, hlc, item, name, origin, priority, seq }) => ({
+  return ({ deleted, derived, hlc, item, name, origin, priority, seq, since }) => ({
     item: item as ItemId,
     origin: intern(origin as OriginId),
     seq,
@@ -127,6 +128,7 @@ export function claimReader(): (row: ClaimRow) => Claim {
     deleted: deleted === 1,
     name: intern(nameIn(name)),
     derived: derivedIn(typeof derived === 'string' ? readJson(derived) : undefined),
+    ...sinceIn(since, hlc),
   })
 }
 

@@ -58,7 +58,8 @@ export function knowledgeReads(db: Database) {
   // using the index on `item`, which would sort all rows for each page.
   const claims = db.prepare<[number, number, number], ClaimRow>(
     `SELECT row, item, origin, seq, hlc, priority, deleted,
-            ${provenance('node')} AS name, ${provenance('derived_from')} AS derived
+            ${provenance('node')} AS name, ${provenance('derived_from')} AS derived,
+            ${provenance('solution_at')} AS since
      FROM revisions WHERE row > ? AND row <= ? AND +item GLOB 'k_*' ORDER BY row LIMIT ?`,
   )
   const records = db.prepare<[number, number, number], RevisionRow>(

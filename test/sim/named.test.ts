@@ -37,16 +37,12 @@ test('guides of the same name by two authors stand beside each other', () => {
   assert.equal(again.updated, true)
 })
 
-test('the owner of an answer can replace it, and a fix that is shared again stays as it is', () => {
+test('the owner of an answer can replace it', () => {
   const world = simulate({ seed: 3, nodes: 1 }).run(20)
   const qa = (response: string): object => ({ qa: { question: 'Which port?', response } })
   const first = world.share('a', qa('7700'))
   assert.equal(world.share('a', { qa: { question: 'which  port', response: '7701' } }).updated, true)
   assert.equal(world.wait('a', 'get', first.id).kind, 'qa')
-  const fix = { error: "Error: Cannot find module 'x'", action: 'npm install x' }
-  world.share('a', fix)
-  const said = world.share('a', { ...fix, cause: 'it is missing' })
-  assert.deepEqual([said.duplicate, said.updated ?? false], [true, false])
 })
 
 test('a public item gets no private version', () => {

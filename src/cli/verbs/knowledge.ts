@@ -157,6 +157,7 @@ function itemText(item: Exclude<ItemView, { newer: true }>, text: string | undef
         applies && `applies to: ${JSON.stringify(applies)}`,
         tags && `tags: ${tags.join(', ')}`,
         trust.evidence.text && `evidence: ${trust.evidence.text}`,
+        ...(trust.notes ?? []).map(({ by, note, result }) => `  ${result}${by === null ? '' : ` on ${by}`}: ${note}`),
         `from: ${provenance.node}${age}; all fields: --json`,
       ],
       'dim',

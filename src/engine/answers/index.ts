@@ -70,6 +70,9 @@ export const ItemTrust = z.object({
   belief: z.number(),
   confirmed: z.boolean(),
   evidence: Evidence,
+  notes: list({ by: z.string().nullable(), result: z.string(), note: z.string(), at: millis })
+    .optional()
+    .describe('The newest notes of members who tried the item.'),
 })
 export type ItemTrust = DeepReadonly<z.output<typeof ItemTrust>>
 
@@ -211,7 +214,8 @@ const redacted = list({ kind: z.string(), count }).describe('Secrets that were r
 export const Shared = z.object({
   id: itemId,
   duplicate: z.boolean().describe('The item was known; nothing was written.'),
-  updated: z.boolean().optional().describe('An item with this name existed, and this is its new version.'),
+  updated: z.boolean().optional().describe('The item existed, and this is its new version.'),
+  unsaved: texts.optional().describe('Fields of the solution that differ from the known fix, and were not saved.'),
   visibility: z.enum(VISIBILITIES),
   redacted,
   shortened: list({ field: z.literal('error'), kept: count, of: count })

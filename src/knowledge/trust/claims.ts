@@ -40,7 +40,13 @@ export class Claims {
   set(item: ItemId, writings: readonly AuthorClaim[]): void {
     const [only] = writings
     const held = this.#items.get(item) ?? this.#rows.length
-    if (!only || writings.length > 1 || only.derived.length > 0 || typeof held !== 'number') {
+    if (
+      !only ||
+      writings.length > 1 ||
+      only.derived.length > 0 ||
+      only.since !== undefined ||
+      typeof held !== 'number'
+    ) {
       this.#items.set(item, writings)
       return
     }

@@ -24,6 +24,7 @@ export interface Report {
   readonly met?: Outcome['met']
   /** The system on which it was tried. */
   readonly os?: string
+  readonly note?: string
 }
 
 /** Reports that count per owner, item and hour; more are mere repetition. */
@@ -218,7 +219,12 @@ export class Ledger {
     }
   }
 
-  #outcome(id: RecordId, node: NodeId, hlc: number, { env, item, met, principal, result, verified }: Outcome): void {
+  #outcome(
+    id: RecordId,
+    node: NodeId,
+    hlc: number,
+    { env, item, met, note, principal, result, verified }: Outcome,
+  ): void {
     const anonymous = principal === 'anonymous'
     const os = env?.['os']
     this.outcomes.add(item, {
@@ -231,6 +237,7 @@ export class Ledger {
       anonymous,
       ...(met ? { met } : {}),
       ...(os ? { os } : {}),
+      ...(note ? { note } : {}),
     })
   }
 

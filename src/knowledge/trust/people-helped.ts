@@ -27,9 +27,9 @@ export interface TriedErrors {
  * Returns the errors that an item was tried against. Reports of guests and of excluded authors do not count, or anybody
  * could attach an item to any error. The last report of each owner on an error counts, and the majority of owners decides.
  */
-export function errorsTried(authors: Authors, item: ItemId, now: number): TriedErrors {
+export function errorsTried(authors: Authors, item: ItemId, now: number, since?: number): TriedErrors {
   const errors = new Map<string, { readonly met: TriedError; readonly votes: Map<string, Vote> }>()
-  for (const { met, ...vote } of votesOn(authors, item, now)) {
+  for (const { met, ...vote } of votesOn(authors, item, now, since)) {
     if (!met) continue
     const key = JSON.stringify([met.tool, met.code, met.template, met.names])
     const one = errors.get(key) ?? { met, votes: new Map() }
@@ -49,6 +49,16 @@ export function errorsTried(authors: Authors, item: ItemId, now: number): TriedE
   return { helped: judgedAs(true), failed: judgedAs(false) }
 }
 
+/** Notes that are shown with an item. */
+const NOTES_MAX = 5
+
+/** Returns the newest outcomes with a note, newest first. Those of guests and of excluded authors are left out. */
+export const notesOn = (authors: Authors, item: ItemId, now: number, since?: number) =>
+  votesOn(authors, item, now, since)
+    .flatMap(({ at, node, note, result }) => (note ? [{ at, node, note, result }] : []))
+    .toSorted((a, b) => b.at - a.at)
+    .slice(0, NOTES_MAX)
+
 /** Items with reports that name an error, from any author. */
 export const itemsWithErrors = (ledger: Ledger): readonly ItemId[] =>
   [...ledger.outcomes.items].filter((item) =>
@@ -56,12 +66,19 @@ export const itemsWithErrors = (ledger: Ledger): readonly ItemId[] =>
   )
 
 /** Returns the reports about an item that count: not anonymous, and by no guest or excluded author. */
-const votesOn = (authors: Authors, item: ItemId, now: number): readonly (Vote & Pick<Report, 'met' | 'node'>)[] =>
+const votesOn = (
+  authors: Authors,
+  item: ItemId,
+  now: number,
+  since?: number,
+): readonly (Vote & Pick<Report, 'met' | 'node' | 'note' | 'result'>)[] =>
   authors
-    .reportsOn(item, now)
+    .reportsOn(item, now, since)
     .filter(({ anonymous, node }) => !anonymous && (authors.isOwn(node, now) || !authors.isGuest(node, now)))
-    .map(({ at, met, node, result }) => ({
+    .map(({ at, met, node, note, result }) => ({
       node,
+      result,
+      ...(note ? { note } : {}),
       owner: authors.fact(node, now).owner,
       at,
       met,

@@ -61,6 +61,13 @@ export const UNTRIED: Tally = {
   verifiedAt: undefined,
 }
 
+interface Counting {
+  /** System of this node; outcomes on another one weigh less. */
+  readonly os?: string | undefined
+  /** Time of the item's present solution; earlier outcomes are about another one. */
+  readonly since?: number | undefined
+}
+
 type VoterClass = 'own' | 'member' | 'guest'
 
 interface Principal {
@@ -70,11 +77,16 @@ interface Principal {
 
 /**
  * Evaluates the reports about an item. Only an owner's last report of each day counts, across all the owner's nodes;
- * all anonymous reports together count as one owner. `os`: of this node; outcomes on another one weigh less. The same
- * set of records gives the same result in any order.
+ * all anonymous reports together count as one owner. The same set of records gives the same result in any order.
  */
-export function tally(authors: Authors, item: ItemId, author: NodeId | undefined, now: number, os?: string): Tally {
-  const all = authors.reportsOn(item, now)
+export function tally(
+  authors: Authors,
+  item: ItemId,
+  author: NodeId | undefined,
+  now: number,
+  { os, since }: Counting = {},
+): Tally {
+  const all = authors.reportsOn(item, now, since)
   if (all.length === 0) return UNTRIED
   const weigh = (tries: readonly Report[]): Weight => sum(tries.map((one) => weightOf(one, now, os)))
   const principals = principalsOf(authors, all, author, now).map(({ reports, voter }) => {

@@ -6,7 +6,7 @@ import { ITEM, NOW, Office } from '../../../support/trust.ts'
 
 const weighed = (office: Office, os?: string): Weight => {
   const { authors } = office.judged()
-  return tally(authors, ITEM, 'me' as NodeId, NOW, os).known
+  return tally(authors, ITEM, 'me' as NodeId, NOW, { os }).known
 }
 const one = (at: number, os?: string): Office => new Office().let('ana').report('ana', { at, ...(os ? { os } : {}) })
 
