@@ -32,14 +32,6 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     const isBoxed = /^\s*[|+]/.test(lines[next] ?? '')
     const messageEnd = isBoxed ? next + 1 : endOfMessage(lines, next, announcedType !== undefined)
     const message = [firstLine, ...lines.slice(next + 1, messageEnd).map((one) => one.trim())].join('\n').trim()
-    // Clients that are generated from OpenAPI, such as that of Kubernetes, print the answer some lines below.
-    const body = type.endsWith('ApiException')
-      ? findBelow(lines, next + 1, /^HTTP response body: (.+)/, 4)?.[1]
-      : undefined
-    // NumPy gives the reason at the end of its advice.
-    const original = message.startsWith('IMPORTANT: ')
-      ? findBelow(lines, next + 1, /^Original error was: (.+)/, 30)?.[1]
-      : undefined
     // The same error of the AWS command line has this tool, code and operation.
     const aws = AWS_CALL.exec(firstLine)?.groups
     const isGroup = type.endsWith('ExceptionGroup')
@@ -50,7 +42,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       language: 'python',
       type: shortType(type),
       ...(aws && { tool: 'aws', ...aws }),
-      message: isGroup ? firstLine : (body ?? original ?? message),
+      message: isGroup ? firstLine : (reasonBelow(lines, next, `${type}: ${message}`) ?? message),
       weight: isLostWorker(lines, at, next) ? 93 : 95,
       start: at,
       end: isGroup ? next + 1 : messageEnd,
@@ -65,6 +57,21 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       : withRootCause(last, found)
   }
   return undefined
+}
+
+/** Exceptions whose reason stands further below: their first line, the line of the reason, and the most lines between. */
+const REASONS_BELOW: readonly (readonly [exception: RegExp, reason: RegExp, linesMax: number])[] = [
+  // Clients that are generated from OpenAPI, such as that of Kubernetes.
+  [/^\S*ApiException: /, /^HTTP response body: (.+)/, 4],
+  // NumPy.
+  [/^ImportError: IMPORTANT: /, /^Original error was: (.+)/, 30],
+  // Hugging Face.
+  [/ Client Error\. \(Request ID: /, /^([A-Z].{8,80} for url.+)/, 2],
+]
+
+function reasonBelow(lines: readonly string[], at: number, exception: string): string | undefined {
+  const [, reason, linesMax = 0] = REASONS_BELOW.find(([pattern]) => pattern.test(exception)) ?? []
+  return reason && findBelow(lines, at + 1, reason, linesMax)?.[1]
 }
 
 /** Returns the index after the message of the exception in line `at`. */

@@ -203,6 +203,8 @@ export const compilers: readonly Tool[] = [
       /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
       /^\s*(?:error )?- (?<file>[^\s:]{1,300}\.dart):(?<line>\d{1,7}):\d{1,6} - (?<message>.{3,2000}?)(?: Try .*)? - (?<code>\w{3,80})$/,
       [/^Unhandled exception:$/, readDartException],
+      // Bundler and Poetry explain conflicts in the same words, but have no SDK.
+      /^(?<message>Because .{1,600} from sdk\b.{0,600})/,
       [/^(?:\d\d:\d\d )?\+\d{1,6}(?: ~\d{1,6})? -\d{1,6}: .{1,600} \[E\]\s*$/, readDartTest],
       [
         /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,

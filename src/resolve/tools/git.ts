@@ -1,4 +1,4 @@
-import type { Tool } from '../parse/tool.ts'
+import { continued, type Tool } from '../parse/tool.ts'
 
 /** Messages that identify git after `error: `, a label that other programs use too. */
 const GIT_MESSAGES =
@@ -37,6 +37,7 @@ export const git: readonly Tool[] = [
       /^(?<message>The following paths are ignored by one of your \.gitignore files|There is no tracking information for the current branch)/,
       [/^warning: Not a git repository\. Use --no-index/, 'not a git repository'],
       /^(?<file>[^:]{1,300}):(?<line>\d{1,7}): (?<message>trailing whitespace|new blank line at EOF|leftover conflict marker)\.?$/,
+      [/^fatal: (?<message>remote error:) ?$/, continued],
       // Ansible prints `fatal: [host]: FAILED!`.
       /^fatal: (?<message>(?!\[|Could not read from remote|Exiting because|early EOF|fetch-pack|index-pack|[Tt]he remote end|clone of).{3,600})/,
       new RegExp(`^error: (?<message>(?:${GIT_MESSAGES}).{0,400})`),
