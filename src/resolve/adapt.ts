@@ -3,8 +3,9 @@ import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { differ, isAboutAnyPlace } from './match/look-alike.ts'
-import { unreachedService } from './match/numbers.ts'
-import { isOwnName } from './match/own-names.ts'
+import { fileName } from './match/names.ts'
+import { serviceAt, unreachedService } from './match/numbers.ts'
+import { isOwnName, isSharedName } from './match/own-names.ts'
 import { similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
@@ -114,11 +115,13 @@ const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
   )
 
 /**
- * Returns whether a fix works for any port or path. For a path, it must not delete or install anything, or still name
- * the old file.
+ * Returns whether a fix works for any port or path. A port must not be that of another service, such as SSH. For a path,
+ * the fix must not delete, overwrite or install anything, or still name the old file.
  */
 function fitsPlace({ from, solution, to }: Substituted, installs: boolean): boolean {
-  if (shapeOf(to) === 'number') return true
+  if (shapeOf(to) === 'number') return ['web', serviceAt(from)].includes(serviceAt(to) ?? 'web')
+  const overwrites = new RegExp(String.raw`(?:>|\b(?:tee|(?:cp|mv) [^;&|]+)) ?['"]?${RegExp.escape(to)}`)
+  if (commandsOf(solution).some((run) => overwrites.test(run))) return false
   const deletes =
     destructiveIn(solution.action).length > 0 || runsOf(solution).some((run) => riskOf(run) === 'destructive')
   const name = from.slice(from.lastIndexOf('/') + 1)
@@ -214,7 +217,8 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   // A fix that installs another package only mentions the value: "setuptools, since pkg_resources is gone".
   const installed = matchesIn(fixText, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
-  if (isPart || isOtherPackage || !isInterchangeable(one)) return undefined
+  const isAmount = new RegExp(String.raw`(?<!\w)${RegExp.escape(from)} ?${UNIT}`).test(fixText) && /^\d+$/.test(from)
+  if (isPart || isAmount || isOtherPackage || !isInterchangeable(one) || endangers(solution, one)) return undefined
   if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
   const put = (text: string): string => replaceWhole(text, from, to)
   const { action, commands = [], verify } = solution
@@ -232,6 +236,19 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   return isWorse || destructiveIn(next.action).length > destructiveIn(action).length
     ? undefined
     : { solution: next, from, to }
+}
+
+/** Units after a number that only happens to equal a port: "wait 3000 ms". */
+const UNIT = String.raw`(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b`
+
+/**
+ * Returns whether a replacement would turn a fix against something that its author did not judge: production, a
+ * shared branch, or another file that it deletes. The sentence beside such a command often says that it is harmless.
+ */
+function endangers(solution: Adapted['solution'], { from, to }: Substitution): boolean {
+  const risks = commandsOf(solution).flatMap((run) => (hasWhole(run, from) ? [riskOf(run.replaceAll('`', ''))] : []))
+  if (isSharedName(to) && !isSharedName(from)) return risks.some((risk) => risk !== 'none')
+  return risks.includes('destructive') && /^[~.]{0,2}\//.test(to) && fileName(from) !== fileName(to)
 }
 
 const nameOf = (value: string): string => value.replace(PREFIX, '')

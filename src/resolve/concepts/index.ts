@@ -78,7 +78,7 @@ repository: repo, codebase
 browser: chrome, firefox, safari, webkit
 `
 
-/** Alternatives: a project uses one technology of each line. */
+/** Alternatives: a project uses one technology of each line, and a goal is about one environment. */
 const RIVALS = `
 react | vue | svelte | angular | solid | ember | preact | lit
 express | fastify | koa | hapi | nest | hono
@@ -104,6 +104,7 @@ zod | joi | yup
 linux ubuntu debian fedora | mswindows | macos
 android | ios
 docker | lxc
+production | staging
 `
 
 /** A guide for one of these is of little use without it. Other tools are installed by their guide. */

@@ -2,6 +2,7 @@ import { isReversed, type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint } from '../concepts/index.ts'
+import { otherTask, type Task, taskOf } from './other-task.ts'
 import { isAgainst, type Rival, rivalsBetween, sequenceOf, spellings, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
@@ -30,6 +31,7 @@ export interface ReadGoal {
   readonly stack: ReadonlySet<string>
   readonly against: boolean
   readonly sequence: readonly string[]
+  readonly task: Task
   readonly isComplaint: boolean
   readonly text: string
 }
@@ -43,6 +45,7 @@ export function readGoal({ goal, stack }: Goal): ReadGoal {
     stack: new Set(known),
     against: isAgainst(text),
     sequence: sequenceOf(text),
+    task: taskOf(text),
     isComplaint: isComplaint(text),
     text,
   }
@@ -96,6 +99,8 @@ interface GuideScore {
   readonly otherStack: readonly Rival[]
   /** A framework in the title of the guide that neither goal nor project names. */
   readonly lacking: string | undefined
+  /** How the goal asks for another task. */
+  readonly other: string | undefined
   readonly isContrary: boolean
   readonly isSame: boolean
 }
@@ -147,6 +152,7 @@ interface GuideWords {
   readonly against: boolean
   /** The words of its title and of its goal, in order. */
   readonly sequences: readonly (readonly string[])[]
+  readonly task: Task
 }
 
 /** Cache: all built-in guides are compared with every goal. */
@@ -167,6 +173,7 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
     head: keysOf([...names.flat(), ...(item.tags ?? []).flatMap((tag) => wordsIn(tag))], stack),
     body: keysOf(wordsIn(bodyOf(item))),
     against: isAgainst(item.title),
+    task: taskOf(item.title),
     sequences: texts.slice(0, 2).map((text) => sequenceOf(text)),
   }
   cache.set(item, words)
@@ -174,7 +181,7 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
 }
 
 function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideScore {
-  const { against, body, normalised: exactNames, head, names, sequences, stack, title } = guideWords(item, also)
+  const { against, body, normalised: exactNames, head, names, sequences, stack, task, title } = guideWords(item, also)
   const own = keysOf(goal.words)
   const inHead = new Set(goal.words.filter(({ key }) => hasKey(head, key)))
   const shared = [...inHead]
@@ -213,8 +220,10 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const hasFramework = !goal.stack.isDisjointFrom(frameworks)
   const lacking =
     hasFramework && conflicting.size === 0 && !needed.some((key) => asked.has(key)) ? needed[0] : undefined
+  const other = isSame || isContrary ? undefined : otherTask(goal.task, task, head)
   const isHint =
     goal.isComplaint ||
+    other !== undefined ||
     conflicting.size > 0 ||
     lacking !== undefined ||
     isAside ||
@@ -222,14 +231,14 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   // One shared common word is not a match.
   const confidence =
     sum(shared) < SHARED_MIN && !isSame ? 0 : Math.min(sigmoid(logit), isHint && !isSame ? HINT_MAX : 1)
-  return { confidence, missing, shared, rivals, otherStack, lacking, isContrary, isSame }
+  return { confidence, missing, shared, rivals, otherStack, lacking, other, isContrary, isSame }
 }
 
 const MISSING_MIN = 0.6
 const SHARED_MIN = 0.65
 const LISTED_MIN = 0.31
 /**
- * Maximum confidence for a complaint, for another stack, and when only a technology matches, or only one word that is
+ * Maximum confidence for a complaint, for another stack or task, and when only a technology matches, or only one word that is
  * not in the title.
  */
 const HINT_MAX = 0.8
@@ -292,11 +301,12 @@ function whyOf({ isSame, shared }: GuideScore): readonly string[] {
   return [`about ${words.slice(0, SHOWN_MAX).join(', ')}`]
 }
 
-function differencesOf({ isContrary, lacking, missing, otherStack, rivals }: GuideScore): readonly string[] {
+function differencesOf({ isContrary, lacking, missing, other, otherStack, rivals }: GuideScore): readonly string[] {
   const covered = new Set(rivals.map(({ ours }) => ours))
   const unmentioned = missing.filter(({ key }) => !covered.has(key)).map(({ written }) => written)
   return [
     ...(isContrary ? ['it does the contrary'] : []),
+    ...(other ? [other] : []),
     ...rivals.map(({ ours, theirs }) => `it is for ${theirs}, not ${ours}`),
     ...otherStack.map(({ ours, theirs }) => `it is for ${theirs}, this project has ${ours}`),
     ...(lacking ? [`it is for ${lacking}, which this project does not have`] : []),

@@ -72,6 +72,9 @@ const ACTION_STEMS = stems(actionWords)
 const COMMONS = stems(common)
 const AGAINST = stems(against)
 
+/** Returns whether a word is a verb that says little about a goal, such as `add`. */
+export const isAction = (key: string): boolean => ACTION_STEMS.has(key)
+
 /** Returns the distinct words of a text with their weights; phrases before their words. */
 export function wordsIn(text: string): readonly Word[] {
   const tokens = tokensIn(text)

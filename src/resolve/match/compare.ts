@@ -8,7 +8,7 @@ import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
 import { differ, endInSameReason, isDistinctive, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
 import { hasNames, namesChecksum, namesDiffer } from './names.ts'
-import { unreachedService } from './numbers.ts'
+import { asksOtherNumber, unreachedService } from './numbers.ts'
 import { decidingParams } from './own-names.ts'
 import { quoteTest } from './quote.ts'
 import { similarity, hashesOf, weightOf, shareIn, templateWords, unpackWords } from './words.ts'
@@ -126,6 +126,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isSecondary = levels.size === 0 && hits.secondaryLevels.size > 0 && templateSimilarity === 0
       const isLookAlike =
         hasFailed ||
+        (shown === undefined && nth === 0 && isSameTemplate && asksOtherNumber(params, variant)) ||
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isSecondary }))
       const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)

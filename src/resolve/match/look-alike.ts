@@ -3,8 +3,8 @@ import type { Param } from '../occurrence.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { fileName, hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
-import { highestVersion, UNREACHED, unreachedService } from './numbers.ts'
-import { decidingParams } from './own-names.ts'
+import { directionOf, highestVersion, UNREACHED, unreachedService } from './numbers.ts'
+import { decidingParams, stageOf } from './own-names.ts'
 import {
   hashesOf,
   hasWord,
@@ -42,7 +42,7 @@ const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
-  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code \d+|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
+  /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
 /** Runtime faults that any program can have: only the file that threw them tells them apart. */
@@ -121,6 +121,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   // The entries of a list look like progress, which the vocabulary leaves out.
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const mark = markOf(template)
+  const [direction, stage] = [directionOf({ params, template }), stageOf(params)]
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
   const needsContext = thrower === undefined && isGeneric({ message, tool, type })
@@ -160,6 +161,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
+      (isSame && differ(direction, directionOf(variant))) ||
+      (!isConfirmed && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&
         (namesDiffer(deciding, variant.params) || phrasesDiffer(deciding, variant.params))) ||

@@ -2,7 +2,7 @@ import { matchesIn } from '../../common/index.ts'
 import type { Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 
-/* Numbers differ on every machine, so matching ignores them, except for required versions and standard ports. */
+/* Numbers differ on every machine, so matching ignores them, except for required versions, standard ports, which of two is greater, and those in a question. */
 
 /** Messages about a version that does not fit. */
 const ABOUT_VERSION = /\b(?:version|engine|incompatible)\b/i
@@ -31,6 +31,31 @@ export function highestVersion({ context, primary }: Detail): string | undefined
 /** Returns whether a fix names a version: "Java 17", "python3.9", "postgresql-client-16". */
 export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/.test(fix)
 
+/** Messages that compare an actual number with a wanted one. */
+const COMPARES = /\b(?:expect|want|need|requir|instead|should)/i
+
+/** Returns whether the first of a message's two numbers is above or below the second: too many, or too few. */
+export function directionOf({
+  params,
+  template,
+}: Pick<Variant, 'params' | 'template'>): 'above' | 'below' | undefined {
+  const numbers = params.flatMap(({ kind, value }) =>
+    kind === 'number' && /^\d+,?$/.test(value) ? Number.parseInt(value) : [],
+  )
+  const [first = 0, second = 0] = numbers
+  if (numbers.length !== 2 || first === second || !COMPARES.test(template)) return undefined
+  return first > second ? 'above' : 'below'
+}
+
+const QUESTION = /^(?:how|what|which|when|where|who|why|is|are|can|should|do|does) /i
+
+/** Returns whether two questions with the same words have other numbers: "migration 118" and "migration 131". */
+export const asksOtherNumber = (params: Variant['params'], theirs: Pick<Variant, 'params' | 'template'>): boolean =>
+  QUESTION.test(theirs.template) &&
+  theirs.params.some(
+    ({ kind, value }, at) => ['id', 'number', 'version'].includes(kind) && params[at]?.value !== value,
+  )
+
 /** Services by their standard ports. All usual ports of web servers count as one service. */
 const SERVICES: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -54,6 +79,9 @@ const SERVICES: ReadonlyMap<string, string> = new Map(
   }).flatMap(([service, ports]) => ports.map((port) => [String(port), service] as const)),
 )
 export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
+
+/** Returns the service that usually has a port. */
+export const serviceAt = (port: string): string | undefined => SERVICES.get(port)
 
 /** Returns the service that a program could not connect to, if the port identifies it. */
 export const unreachedService = ({ params, template }: Pick<Variant, 'params' | 'template'>): string | undefined => {

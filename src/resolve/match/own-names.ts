@@ -33,6 +33,15 @@ const UNLABELLED =
 const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
 const LABEL_CHARS_MAX = 32
 
+export const isSharedName = (value: string): boolean => SHARED.test(value)
+
+/** Returns `production` or `staging` if the names, hosts or paths of an error show one of them. */
+export function stageOf(params: readonly Param[]): string | undefined {
+  const values = params.map(({ value }) => value).join(' ')
+  const [isProduction, isStaging] = [/(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i.test(values), /staging/i.test(values)]
+  return isProduction === isStaging ? undefined : isProduction ? 'production' : 'staging'
+}
+
 /** Returns whether a parameter is the name of one of the user's accounts, branches or resources. */
 export function isOwnName(
   { message, template }: Pick<Occurrence, 'message' | 'template'>,

@@ -310,7 +310,7 @@ const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly
       const place = KINDS_BY_IMPORTANCE.indexOf(kind === 'number' && /^\d+\.\d+$/.test(value) ? 'version' : kind)
       // The same file in another folder is the same file.
       return isOther && !(kind === 'path' && fileName(value) === fileName(other.value))
-        ? [{ place, kind, text: `${value} instead of ${other.value}` }]
+        ? [{ place, kind, text: `${value} instead of ${other.value}`.replaceAll(/(?<=\d),(?= |$)/g, '') }]
         : []
     })
     .toSorted((a, b) => a.place - b.place)

@@ -65,7 +65,7 @@ test('a fix for another folder is known, unless the path identifies the problem 
   const owner = (path: string): string => `fatal: detected dubious ownership in repository at '${path}'`
   const isSame = (...said: readonly string[]): unknown => asked(owner('/srv/shop'), said, owner('/srv/billing'))?.[0]
   assert.equal(isSame('Trust it', 'git config --global --add safe.directory /srv/shop'), true)
-  assert.equal(isSame('Clone it again', 'rm -rf /srv/shop'), false)
+  assert.equal(isSame('Clone it again', 'rm -rf /srv/shop'), undefined)
   assert.equal(isSame('Work as the user shop', 'ls /srv/shop'), false)
   assert.equal(isSame('git config --global --add safe.directory /srv/shop'), true, 'the action is the command')
   const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
@@ -141,4 +141,23 @@ test('a command for a branch is adapted to a branch with a slash, as a possible 
   const item = fix(error('fix-login'), 'git push -u origin fix-login')
   const other = adapted(item, understand({ text: error('feat/cart') }).detail.primary)
   assert.deepEqual([other?.solution.action, other?.isSame], ['git push -u origin feat/cart', false])
+})
+
+test('a fix that overwrites another file, or acts on the port of another service, is not as good', () => {
+  const header = (path: string): string => `error: cannot parse ${path}: bad header checksum`
+  const regenerate = ['Generate it', './generate > fixtures/sample.db']
+  assert.equal(asked(header('fixtures/sample.db'), regenerate, header('/srv/shop/orders.db'))?.[0], false)
+  assert.equal(asked(PORT(3000), ['Free the port', 'fuser -k 3000/tcp'], PORT(22))?.[0], false)
+})
+
+test('a fix is not turned against production, a shared branch or another file, nor is a time taken for a port', () => {
+  const corrupt = (path: string): string => `RuntimeError: corrupt data directory: ${path}`
+  const remove = ['It is only a cache', 'rm -rf /tmp/shop/cache']
+  assert.equal(asked(corrupt('/tmp/shop/cache'), remove, corrupt('/var/lib/postgresql/data')), undefined)
+  assert.equal(asked(corrupt('/tmp/shop/cache'), remove, corrupt('/tmp/cart/cache'))?.[2], 'rm -rf /tmp/cart/cache')
+  const diverged = (name: string): string => `error: branch '${name}' has diverged from origin`
+  assert.equal(asked(diverged('wip'), ['It is yours', 'git push --force origin wip'], diverged('main')), undefined)
+  const drift = (stage: string): string => `ERROR: drift found in envs/${stage}/main.tf`
+  assert.equal(asked(drift('staging'), ['Apply it', './apply envs/staging/main.tf'], drift('production')), undefined)
+  assert.equal(asked(PORT(3000), ['Free port 3000 and wait 3000 ms'], PORT(8080)), undefined)
 })

@@ -657,3 +657,29 @@ test('a fix for an exception without a message is known only in the file that th
     assert.deepEqual(bands, ['known', 'similar'], error)
   }
 })
+
+test('a fix is a possible match for the opposite comparison, for production, and for another program that was killed', () => {
+  const cases: readonly (readonly [shared: string, same: string, other: string])[] = [
+    [
+      'ERROR: replica count is 1, wanted 3',
+      'ERROR: replica count is 2, wanted 5',
+      'ERROR: replica count is 3, wanted 1',
+    ],
+    ['staging', 'eu/staging', 'production'].map((name) => `ERROR: checksum of config/${name}.yaml differs`) as never,
+    [
+      'FATAL: export exited with code 143',
+      'FATAL: export exited with code 143',
+      'FATAL: payments exited with code 143',
+    ],
+  ]
+  for (const [error, same, other] of cases) {
+    const bands = [same, other].map((text) => bandOf({ error, action: 'Run it again' }, text))
+    assert.deepEqual(bands, ['known', 'similar'], error)
+  }
+})
+
+test('an answer is known only for the number in its question', () => {
+  const question = (number: number): string => `Is it safe to run migration ${number} during business hours?`
+  const shared = { qa: { question: question(118), response: 'Yes, it takes no lock.' } }
+  assert.deepEqual([bandOf(shared, question(118)), bandOf(shared, question(131))], ['known', 'similar'])
+})

@@ -116,3 +116,15 @@ test('a guide for the opposite direction is not known', () => {
   ]
   for (const [title, goal] of same) assert.equal(asked(title, goal)[0], 'known', goal)
 })
+
+test('a guide for another environment, verb or number is a possible match that names the difference', () => {
+  const cases: readonly [title: string, goal: string, difference: string][] = [
+    ['Rotate the API keys in staging', 'rotate the API keys in prod', 'it is for staging, not production'],
+    ['Start the nightly billing run', 'Pause the nightly billing run', 'it does not say how to pause'],
+    ['Restore the orders database from a backup', 'backup the orders database', 'it says how to restore'],
+    ['Delete a tenant and its data', 'delete a tenant but keep its data', 'it includes what the goal leaves out'],
+    ['Scale the workers to 10 replicas', 'scale the workers to 0 replicas', 'it is for 10, not 0'],
+  ]
+  for (const [title, goal, difference] of cases)
+    assert.deepEqual(asked(title, goal).slice(0, 2), ['similar', difference])
+})

@@ -1,0 +1,46 @@
+import { isAction, wordsIn } from './words.ts'
+
+/* A goal can have nearly all words of a guide and still ask for another task. */
+
+/** The verb that a goal starts with, recognised by the article after it: "how do I roll back the release". */
+const VERB =
+  /^(?:how (?:do|can|should) (?:i|we|you) |how to )?([a-z]+(?: (?:back|up|down|out|off|over))?) (?:the|an?|our|my) /
+/** Words before something that is not wanted. */
+const EXCLUDES = /\b(?:without|but (?:not|keep)|except|zero|no)\b/
+const NUMBER = /(?<![\w.])\d+(?:\.\d+)*(?![\w])/g
+
+/** The parts of a goal or title that say which task it is. */
+export interface Task {
+  /** Its verb, unless that is as general as "add". */
+  readonly verb: { readonly keys: readonly string[]; readonly written: string } | undefined
+  /** The words of what it excludes. */
+  readonly excluded: readonly string[]
+  readonly numbers: readonly string[]
+  readonly keys: ReadonlySet<string>
+}
+
+const keysIn = (text: string): readonly string[] => wordsIn(text).map(({ key }) => key)
+
+export function taskOf(text: string): Task {
+  const lower = text.toLowerCase()
+  const written = VERB.exec(lower)?.[1] ?? ''
+  const keys = keysIn(written).filter((key) => !isAction(key))
+  const [, ...excluded] = lower.split(EXCLUDES)
+  return {
+    verb: keys.length > 0 ? { keys, written } : undefined,
+    excluded: keysIn(excluded.join(' ')),
+    numbers: lower.match(NUMBER) ?? [],
+    keys: new Set(keysIn(text)),
+  }
+}
+
+/** Returns how a goal differs from the task in a guide's title, in words. `head`: the words of all names of the guide. */
+export function otherTask(goal: Task, title: Task, head: ReadonlySet<string>): string | undefined {
+  const isIn = (keys: ReadonlySet<string>, { verb }: Task): boolean => verb?.keys.some((key) => keys.has(key)) ?? true
+  if (goal.verb && !isIn(head, goal)) return `it does not say how to ${goal.verb.written}`
+  if (goal.verb && title.verb && !isIn(goal.keys, title)) return `it says how to ${title.verb.written}`
+  if (title.excluded.length === 0 && goal.excluded.some((key) => title.keys.has(key)))
+    return 'it includes what the goal leaves out'
+  const hasOtherNumber = title.numbers.length > 0 && goal.numbers.some((number) => !title.numbers.includes(number))
+  return hasOtherNumber ? `it is for ${title.numbers.join(', ')}, not ${goal.numbers.join(', ')}` : undefined
+}
