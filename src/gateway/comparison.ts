@@ -109,6 +109,11 @@ export class Comparison {
     return { read: files, done }
   }
 
+  /** Records that the command with this error passes again. */
+  solved(problem: Answer['problem']): void {
+    if (problem) this.#parts.solved(formOf(problem))
+  }
+
   /** Returns how these package changes affected projects on all machines. */
   async forecast(
     changes: Changes,

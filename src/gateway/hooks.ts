@@ -71,7 +71,10 @@ interface HookOutput {
 /** Texts that an agent has seen in its context window. Each subagent has its own window. */
 interface Context {
   /** Occurrences of each error since its command last succeeded. */
-  readonly failures: RecentMap<string, { readonly times: number; readonly command: string | undefined }>
+  readonly failures: RecentMap<
+    string,
+    { readonly times: number; readonly command: string | undefined; readonly problem: Answer['problem'] }
+  >
   /** Fixes that the agent was shown, and errors that it was warned about. */
   readonly shown: RecentMap<string, true>
 }
@@ -127,7 +130,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const [fix] = answer.fixes
     const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(output)}`
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
-    failures.set(failure, { times, command })
+    failures.set(failure, { times, command, problem: answer.problem })
     const isNew = fix !== undefined && !shown.get(fix.id)
     const isStuck = times >= STUCK_AFTER && !shown.get(failure)
     const compared =
@@ -200,7 +203,11 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
         return NOTHING
       }
       const { failures } = contextOf(event)
-      for (const [failure, last] of failures) if (last.command === command) failures.delete(failure)
+      for (const [failure, last] of failures) {
+        if (last.command !== command) continue
+        failures.delete(failure)
+        comparison.solved(last.problem)
+      }
       const captured = capture.passed(ran).catch(logError)
       const recorded = record(place, { item: captured.then((kept) => kept?.item) })
       if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING

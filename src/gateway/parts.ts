@@ -99,7 +99,7 @@ export interface GatewayParts {
   readonly load: Load
   readonly traffic: Traffic
   readonly reports: Pick<Reports, 'all' | 'stages' | 'withElsewhere'>
-  readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'withDifferences'>
+  readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
   readonly folders: Pick<Folders, 'add' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
   readonly capture: Pick<Capture, 'briefing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'stepped' | 'warning'>

@@ -249,7 +249,9 @@ export class Reports {
     const [own, ...others] = await this.#askAbout(formOf(problem), msMax)
     const ages = others.flatMap(({ reply }) => reply?.agoMs ?? [])
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
-    const lease = isGeneric(problem) ? undefined : leaseOf(others, own?.reply?.metMs ?? 0)
+    // A node that solved the error may have shared the fix that is shown as unconfirmed.
+    const isAnswered = answer.fixes.some(({ band }) => band === 'unconfirmed')
+    const lease = isGeneric(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0)
     return {
       ...answer,
       ...(verdict === 'nothing' && ages.length > 0 ? { elsewhere } : {}),

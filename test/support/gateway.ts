@@ -141,6 +141,7 @@ export function gatewayBench({
       compare: async () => ({ fails: 0, passes: 0, recorded: true, differences: [], missing: [] }),
       forecast: async () => ({ packages: [], missing: [] }),
       record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
+      solved: () => {},
       withDifferences: async (answer) => answer,
     },
     folders: {

@@ -1,12 +1,14 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
+import { hasFailed, hasWorked, isApplied, type ShownFix, shownIn } from './applied.ts'
 import {
   type Cause,
   causeInWords,
   causeOf,
   fixOf,
   isWrittenBy,
+  PROSE,
   quoted,
   type Success,
   withoutUndoing,
@@ -15,8 +17,8 @@ import { Failures, type Failure as OpenFailure, withLaterSteps } from './failure
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import { type Command, lastArgumentOf, type Period } from './steps.ts'
-import { mainFolderOf, type Workspace } from './workspace.ts'
+import { type Command, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
+import { hasSwitched, mainFolderOf, reflogOf, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Command {
@@ -57,10 +59,9 @@ interface Failure extends OpenFailure {
   readonly tree: string | undefined
   /** Versions at the time of the failure: its fix may change them. */
   readonly installed: Versions
-  /** The known fix that was shown for it. */
-  shown:
-    | { readonly receipt: string; readonly item: PastFailure['item']; readonly commands: readonly string[] }
-    | undefined
+  /** Length of Git's reflog at the time of the failure. */
+  readonly reflogChars: number
+  shown: ShownFix | undefined
 }
 
 const OUTPUT_CHARS = 64 * 1024
@@ -85,20 +86,18 @@ export class Capture {
     this.#parts = parts
   }
 
-  async failed(line: CommandRun, output: string, { fixes: [fix], problem, receipt }: Answer): Promise<void> {
+  async failed(line: CommandRun, output: string, answer: Answer): Promise<void> {
+    const { problem } = answer
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
     if ((await this.#parts.modeOf(line.cwd)) === 'off') return
     const unedited = this.#failures.splitInlineEdit(line, problem.message)
     const ran = this.#failures.splitInlineFix(unedited, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
-    const shown =
-      fix?.band === 'known' && receipt !== null
-        ? { receipt, item: fix.id, commands: (fix.solution?.commands ?? []).map(({ run }) => run) }
-        : undefined
+    const shown = shownIn(answer)
     if (before && this.#failures.again(ran, problem.message)) {
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
-      if (isApplied(before)) await this.#report(before, 'failed')
+      if (hasFailed(before)) await this.#report(before, 'failed')
       else if (!isApplied({ ...before, shown })) before.shown ??= shown
       return
     }
@@ -114,6 +113,7 @@ export class Capture {
       problem: problem.message,
       tree,
       installed,
+      reflogChars: reflogOf(root).length,
       shown,
     })
   }
@@ -172,17 +172,21 @@ export class Capture {
    * instead.
    */
   async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
-    const { root, shown, steps, tree: before } = failure
-    if (isApplied(failure)) await this.#report(failure, 'worked')
+    const { reflogChars, root, shown, steps, tree: before } = failure
+    // People run Git without `mcp-swarm run`.
+    const isSeen = steps.some(({ command }) => SWITCHES.test(command))
+    if (!isSeen && hasSwitched(reflogOf(root).slice(reflogChars))) return undefined
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
-    if (before === undefined) return undefined
     const { workspace } = this.#parts
-    const [tree, ignored] = await Promise.all([
-      workspace.snapshot(root, success.to),
-      workspace.ignoredWrittenAt(root),
-    ])
-    const changes = tree && !ignored.some(isEdit) && (await workspace.changes(root, before, tree))
+    const [tree, ignored] =
+      before === undefined
+        ? []
+        : await Promise.all([workspace.snapshot(root, success.to), workspace.ignoredWrittenAt(root)])
+    const isSettingEdited = ignored?.some(isEdit) ?? false
+    const changes = before && tree && !isSettingEdited && (await workspace.changes(root, before, tree))
     const cause = changes ? causeOf(changes, withoutUndoing(steps, changes), success, failure.output) : undefined
+    const isEdited = isSettingEdited || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
+    if (hasWorked(failure, isEdited)) await this.#report(failure, 'worked')
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 
@@ -254,7 +258,7 @@ export class Capture {
   async #report(failure: Failure, result: 'failed' | 'worked'): Promise<void> {
     const { shown } = failure
     failure.shown = undefined
-    if (shown?.item === undefined) return
+    if (shown === undefined) return
     // The user may have reported since that it failed, and the success may be due to a later step.
     const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
     if (item && !item.trust.confirmed) return
@@ -315,11 +319,6 @@ export class Capture {
 }
 
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
-
-const isApplied = ({ shown, steps }: Failure): boolean =>
-  shown !== undefined &&
-  shown.commands.length > 0 &&
-  shown.commands.every((run) => steps.some(({ command }) => command.trim() === run.trim()))
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
 function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {

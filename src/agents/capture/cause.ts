@@ -37,7 +37,7 @@ const SLACK_MS = { before: 10, after: 50 } as const
 const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
 
 /** Documentation, which fixes only an error that names it. */
-const PROSE = /\.(?:md|rst|adoc)$/i
+export const PROSE = /\.(?:md|rst|adoc)$/i
 
 const withoutSpace = (lines: readonly string[]): string => lines.join('').replaceAll(/\s/g, '')
 
@@ -72,10 +72,11 @@ export function causeOf(
   // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
   const isFollowed =
     all.some(({ isFailedAttempt }) => !isFailedAttempt) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
-  const steps = all.filter(
-    (one) => !one.isFailedAttempt || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)),
-  )
-  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return undefined
+  const steps = all
+    .filter(({ command }) => !isBeside(command, output))
+    .filter((one) => !one.isFailedAttempt || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)))
+  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command) || fakesTarget(command, output)))
+    return undefined
   const commands = [...new Set(steps.map(({ command }) => command))]
   const files = [...new Set(edited.map(({ file }) => file))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
@@ -86,6 +87,16 @@ export function causeOf(
   if (patch.length > PATCH_CHARS_MAX) return undefined
   return { steps: commands, lines: publicLines(edited), patch, files, places: [...new Set(edited.map(placeOf))] }
 }
+
+/** Returns whether a command only repeats the failed script, or makes a temporary folder that the error does not name. */
+function isBeside(command: string, output: string): boolean {
+  const folder = /^mkdir (?:-p )?(\/tmp\/\S+)$/.exec(command)?.[1]
+  return output.includes(`\n> ${command}\n`) || (folder !== undefined && !output.includes(basename(folder)))
+}
+
+/** Returns whether a command only marks the target that `make` failed to build as up to date. */
+const fakesTarget = (command: string, output: string): boolean =>
+  command.startsWith('touch ') && output.includes(` ${command.slice('touch '.length)}] Error `)
 
 /** Git commands that stash or revert edits. */
 const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/

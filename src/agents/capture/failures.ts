@@ -3,6 +3,7 @@ import { isVariantOf } from './other-call.ts'
 import { bareCommand } from './shell-line.ts'
 import {
   type Command,
+  isEditing,
   isOnlyEditing,
   isSafeToRepeat,
   lastArgumentOf,
@@ -14,7 +15,7 @@ import {
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
-  readonly ran: Command
+  readonly ran: Command & Pick<Period, 'session'>
   /** Commands below this folder may be a part of the fix. */
   readonly root: string
   /** The message of the error. */
@@ -71,6 +72,10 @@ export class Failures<One extends Failure> {
     const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
     for (const one of this.#open.values()) {
       if (keyOf(one.ran) === keyOf(ran) || !`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) continue
+      const isOtherSession = [one.ran.session, period.session].every(Boolean) && one.ran.session !== period.session
+      // The edit of another agent would look like a part of the fix.
+      if (isOtherSession && isEditing(ran.command))
+        one.steps.push({ ...period, command: ran.command, isRepeatable: false })
       const isFailedAttempt = one.steps.some(
         (step) => step.isFailedAttempt && lastArgumentOf(step.command) === removed,
       )

@@ -49,7 +49,7 @@ export const READING_CMDLET = String.raw`\b(?:Get-(?:ChildItem|Command|Content|I
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
 const INVESTIGATES = new RegExp(
   [
-    String.raw`^git (?:add|branch|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag(?: -|$)|config (?:.*--(?:get|list)|[\w.]+$))`,
+    String.raw`^git (?:add|branch|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag|config (?:.*--(?:get|list)|[\w.]+$))`,
     String.raw`^gh (?:api|pr|issue|run|search|repo set-default|\w+ (?:view|list))\b|^command -v |^/tmp/`,
     String.raw`^[\w.-]+ (?:list|show|info|print)(?:-\w+)?(?!\S)| --(?:body|title|message|description)[ =]`,
     // Parts of a PowerShell script mean nothing alone.
@@ -59,7 +59,7 @@ const INVESTIGATES = new RegExp(
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)|[ "']\.(?:schema|tables)\b| showmigrations\b`,
-    String.raw` --(?:help|check|explain|dry-run|list[\w-]*)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
+    String.raw` (?:--(?:help|check|explain|dry-run|list[\w-]*)|-fsyntax-only)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
     String.raw`\b(?:python[\d.]*|node|bun|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
@@ -75,11 +75,14 @@ const EDITS =
   /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |[^-=0-9&]>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
-const SWITCHES =
+export const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b)/
 /** Commands with the name of one person, or the id of one process or container. */
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
+
+/** Commands that replace a script of a package by one that always succeeds. */
+const SILENCES = /\bpkg set ['"]?scripts\.[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!\w)/
 
 /** Commands that publish something or act on another machine. Repeating them does not repair a colleague's project. */
 const PUBLISHES =
@@ -174,7 +177,7 @@ function useOf(line: string): Use {
     /\bgit (?:(?:-C \S+|-c [\w.]+=(?:"[^"]*"|\S*)|--no-pager) )+/g,
     'git ',
   )
-  if (SWITCHES.test(command) || PERSONAL.test(command)) return 'unrepeatable'
+  if (SWITCHES.test(command) || PERSONAL.test(command) || SILENCES.test(command)) return 'unrepeatable'
   if (isEditing(command)) return 'none'
   // The parts of a loop cannot be judged alone.
   if (!/\bexport /.test(command) && riskOf(command) === 'none') return 'none'

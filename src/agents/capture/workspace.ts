@@ -78,6 +78,18 @@ export function mainFolderOf(root: string): string {
   return main === undefined ? root : resolve(root, main)
 }
 
+/** Returns Git's log of the commits that were checked out; empty without one. */
+export function reflogOf(root: string): string {
+  const own = /^gitdir: (.+)$/m.exec(readText(join(root, '.git')))?.[1] ?? '.git'
+  return readText(resolve(root, own, 'logs', 'HEAD'))
+}
+
+/** Returns whether these lines of a reflog replaced files. A commit and a new branch do not; a stash does. */
+export const hasSwitched = (reflog: string): boolean =>
+  reflog
+    .matchAll(/^(\w+) (\w+) .*\t(\w+)/gm)
+    .some(([, from, to, verb]) => verb !== 'commit' && (verb !== 'checkout' || from !== to))
+
 export class Workspace {
   readonly #folder: string
   /** The last snapshot of each project: when it was asked for, milliseconds since 1970, and its result. */

@@ -114,11 +114,11 @@ export class Authors {
     return standing === 'revoked' || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
   }
 
-  /** Returns the reports on an item that count: dated after their author's admission and `from`, and not in the future. */
-  reportsOn(item: ItemId, now: number, from = 0): readonly Report[] {
+  /** Returns the reports on an item that count: dated after their author's admission, and not in the future. */
+  reportsOn(item: ItemId, now: number): readonly Report[] {
     return [...this.#parts.ledger.outcomes.of(item)].flatMap(([node, reports]) => {
       if (this.isShutOut(node, now)) return []
-      const since = Math.max(from, this.fact(node, now).admitted - ADMITTED_SLACK_MS)
+      const since = this.fact(node, now).admitted - ADMITTED_SLACK_MS
       return reports.filter(({ at }) => at >= since && at <= now + AHEAD_MS_MAX)
     })
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -693,4 +694,63 @@ test('a success does not replace the report of the user that the known fix faile
   await capture.failed(ran('make'), 'Error', KNOWN)
   for (const command of ['make schema', 'make client', 'make']) await capture.passed(ran(command))
   assert.ok(!calls.some(({ input }) => input['of'] === 'r_a'))
+})
+
+test('a known fix gets no outcome if something else may explain the result', async (t) => {
+  const resultsAfter = async (steps: readonly string[], passes: boolean, answered = KNOWN): Promise<unknown> => {
+    const { calls, capture, ran, write } = bench(t)
+    await capture.failed(ran('make'), 'Error', answered)
+    for (const step of steps)
+      if (step === 'edit') write('cart.c', 'int cart;\n')
+      else await capture.passed(ran(step))
+    await (passes ? capture.passed(ran('make')) : capture.failed(ran('make'), 'Error', answered))
+    return calls.flatMap(({ input }) => (input['of'] === 'r_a' ? input['result'] : [])).join()
+  }
+  assert.equal(await resultsAfter(['make -s schema'], true), 'worked')
+  for (const other of ['make client', 'git checkout old', 'edit'])
+    assert.equal(await resultsAfter(['make schema', other], true), '', other)
+  assert.equal(await resultsAfter(['make schema', 'make client'], false), 'failed')
+  assert.equal(await resultsAfter(['make schema', 'git clean -fdx'], false), '')
+  const run = 'export USE_MOCK=1'
+  const variable = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }])
+  assert.equal(await resultsAfter([run], false, variable), '')
+})
+
+test('nothing is kept after a checkout that was not reported, unless it only made a branch', async (t) => {
+  const isKept = async (...args: readonly string[]): Promise<boolean> => {
+    const { capture, cwd, ran, shared, write } = bench(t)
+    const git = (...more: readonly string[]): unknown =>
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...more], { cwd, stdio: 'ignore' })
+    git('init')
+    for (const text of ['1\n', '2\n']) {
+      write('version.txt', text)
+      git('add', '.')
+      git('commit', '-m', text)
+    }
+    await capture.failed(ran('make'), 'Error', answer())
+    git('checkout', ...args)
+    await capture.passed(ran('make schema'))
+    await capture.passed(ran('make'))
+    return shared() !== undefined
+  }
+  assert.deepEqual([await isKept('HEAD~1'), await isKept('-b', 'repair')], [false, true])
+})
+
+test('a command that repeats or silences the check is not kept as its fix', async (t) => {
+  const output = 'Error\n> node check.js\nmake: *** [Makefile:2: app] Error 1\n'
+  const commands = ['node check.js', 'git tag v1', 'gcc -fsyntax-only a.c', 'mkdir -p /tmp/scratch', 'touch app']
+  for (const command of [...commands, 'npm pkg set scripts.test=true']) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran('make'), output, answer())
+    for (const one of [command, 'make']) await capture.passed(ran(one))
+    assert.equal(shared(), undefined, command)
+  }
+})
+
+test('nothing is kept if another session edited a file meanwhile', async (t) => {
+  const { capture, ran, shared } = bench(t)
+  await capture.failed({ ...ran('make'), session: 'a' }, 'Error', answer())
+  await capture.passed({ ...ran('sed -i s/true/false/ tsconfig.json'), session: 'b' })
+  for (const command of ['make schema', 'make']) await capture.passed({ ...ran(command), session: 'a' })
+  assert.equal(shared(), undefined)
 })

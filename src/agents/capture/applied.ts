@@ -1,0 +1,58 @@
+import type { ItemId } from '../../common/index.ts'
+import type { Answer } from '../../engine/index.ts'
+import type { Step } from './steps.ts'
+
+/* Decides whether a known fix was applied, and whether the next run of the command says anything about it. */
+
+/** The known fix that was shown for a failure. */
+export interface ShownFix {
+  readonly receipt: string
+  readonly item: ItemId
+  readonly commands: readonly string[]
+  /** The fix asks for an edit too. */
+  readonly hasEdit: boolean
+}
+
+interface Attempt {
+  readonly shown: ShownFix | undefined
+  readonly steps: readonly Step[]
+}
+
+const EDITS = /\b(?:add|set|edit|change|remove|replace)\b/i
+/** Commands whose effect ends with their shell. Agents start a new one for each call. */
+const FOR_SHELL = /^(?:export|source|cd|\.) /
+
+export function shownIn({ fixes: [fix], receipt }: Answer): ShownFix | undefined {
+  if (fix?.band !== 'known' || receipt === null) return undefined
+  const { action = '', commands = [], patch } = fix.solution ?? {}
+  const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
+  return { receipt, item: fix.id, commands: commands.map(({ run }) => run), hasEdit }
+}
+
+/** Removes differences in spelling that do not change what a command does. */
+const normalised = (command: string): string =>
+  command
+    .trim()
+    .replace(/^npm run-script /, 'npm run ')
+    .replace(/(?<=^(?:npm|pnpm|yarn|make)\b.*) (?:-s|--silent)(?!\S)/, '')
+
+const isOfFix = ({ commands }: ShownFix, { command }: Step): boolean =>
+  commands.some((run) => normalised(run) === normalised(command))
+
+export const isApplied = ({ shown, steps }: Attempt): boolean =>
+  shown !== undefined &&
+  shown.commands.length > 0 &&
+  shown.commands.every((run) => steps.some(({ command }) => normalised(command) === normalised(run)))
+
+/** Returns whether the same error shows that the fix does not help. A later step, such as `git clean`, may have undone it. */
+export function hasFailed({ shown, steps }: Attempt): boolean {
+  if (!shown || !isApplied({ shown, steps }) || shown.commands.some((run) => FOR_SHELL.test(run))) return false
+  return steps.slice(steps.findLastIndex((step) => isOfFix(shown, step)) + 1).every((step) => step.isRepeatable)
+}
+
+/** Returns whether a success is due to the fix: nothing else was run or edited since the error last occurred. */
+export const hasWorked = ({ shown, steps }: Attempt, isEdited: boolean): boolean =>
+  shown !== undefined &&
+  isApplied({ shown, steps }) &&
+  steps.every((step) => step.isFailedAttempt === true || isOfFix(shown, step)) &&
+  (!isEdited || shown.hasEdit)
