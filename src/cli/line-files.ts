@@ -261,7 +261,7 @@ export function itemsIn(file: string | undefined): Readable {
 }
 
 /** Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. */
-function markdownFiles(path: string): readonly string[] | undefined {
+export function markdownFiles(path: string): readonly string[] | undefined {
   const found = statSync(path, { throwIfNoEntry: false })
   if (!found?.isDirectory()) return found && MARKDOWN.test(path) ? [path] : undefined
   return globSync('**/*', { cwd: path, exclude: (inner) => basename(inner) === 'node_modules' })

@@ -103,7 +103,7 @@ $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
   'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
 
-Earlier outcomes stop counting when you change the commands or the patch of a fix, or most of its action if it has neither.
+Earlier outcomes stop counting when you change the commands or the patch of an item, or most of its advice if it has neither. Your version counts as yours, also if a guest wrote the item.
 
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
@@ -146,7 +146,7 @@ $ mcp-swarm backup /backups/alpha.backup`,
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item, and an exported fix that was edited becomes its new version. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item, and the old one stays until you delete it. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
 On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note.
 $ mcp-swarm import items.ndjson

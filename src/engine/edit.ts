@@ -19,13 +19,14 @@ import {
   type ItemVersions,
   type Merge,
   noVersion,
+  proposalNote,
   type OfItem,
   type OfVersion,
   readHistory,
 } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
-import { withSolutionTime } from './solution-change.ts'
+import { withSolutionId } from './solution-change.ts'
 
 /** Fields that an edit cannot change, each with what to do instead. */
 const FIXED: Readonly<Record<string, string>> = {
@@ -55,7 +56,7 @@ function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
   }
   const { item } = checkedItem(normalised({ ...value, provenance }))
   return {
-    ...checkedItem(withRisks(withSolutionTime(old, item))),
+    ...checkedItem(withRisks(withSolutionId(old, item))),
     redacted: summed([...clean.found, ...read.found, ...found]),
   }
 }
@@ -151,10 +152,17 @@ interface Plan {
 }
 
 export const editItem = (node: RequestContext, input: Edit): Steps<Changed> =>
-  change(node, input, ({ present }) => ({
-    text: edited(liveItem(present), input.patch, editingOf(node, input)),
-    replaces: [present],
-  }))
+  change(node, input, ({ others, present }) => {
+    // A private fix has the same id as a colleague's fix with the same error and action.
+    const hasPrivate = others.some(({ deleted, origin }) => !deleted && isPrivateOrigin(origin))
+    if (hasPrivate && !isPrivateOrigin(present.origin) && input.expected === undefined)
+      throw new SwarmError(
+        'SWARM_CONFLICT',
+        'your private version of this item is not the current one: this would change the shared version, which others see',
+        `To change the shared version, add --expected ${revisionId(present)}.`,
+      )
+    return { text: edited(liveItem(present), input.patch, editingOf(node, input)), replaces: [present] }
+  })
 
 export const deleteItem = (node: RequestContext, input: OfItem): Steps<Changed> =>
   change(node, input, ({ kept, present }) => ({ text: 'deleted', replaces: present.deleted ? [] : kept }))
@@ -235,10 +243,13 @@ function* write(
   // An unreadable item has no known scope, so its origin decides whether the deletion is private.
   const isPrivate = visibility === 'private' || (deleted && isPrivateOrigin(present.origin))
   const draft: Draft = { item: id, body: deleted ? '' : text.body, deleted, isPrivate, follows, above }
+  const wasOfGuest = node.trust.verdict(id).standing === 'new'
   const { revision, row } = yield* node.record(draft)
   const written = revisionId(revision)
-  const standing = node.trust.standing(id)
-  const counts = !standing || (standing.origin === revision.origin && standing.seq === revision.seq)
+  const proposal = proposalNote(node, id, revision)
+  const notes = deleted
+    ? []
+    : [wasOfGuest && node.trust.verdict(id).standing !== 'new' && ADOPTED, keptCommandsNote(before, text.item)]
   return {
     row,
     reply: {
@@ -246,9 +257,9 @@ function* write(
       version: written,
       changed: true,
       follows: replaces.map(revisionId),
-      counts,
+      counts: proposal === undefined,
       others: others.filter((one) => !follows.includes(one)),
-      note: counts ? (deleted ? null : keptCommandsNote(before, text.item)) : proposalNote(id, written),
+      note: proposal ?? (notes.filter(Boolean).join('; ') || null),
     },
   }
 }
@@ -316,9 +327,7 @@ function keptCommandsNote(old: Item | undefined, { solution }: Item): string | n
     : null
 }
 
-/** The note for a change that did not take effect, which happens only when a guest changes another node's item. */
-const proposalNote = (id: ItemId, version: string): string =>
-  `this node is a guest, so this is a proposal; a member accepts it with: mcp-swarm knowledge merge ${id} --take ${version}`
+const ADOPTED = 'a guest wrote it, and this version counts as yours: it is not marked as unconfirmed'
 
 const stale = (present: string, expected: string): SwarmError =>
   new SwarmError(

@@ -51,7 +51,7 @@ const LISTED_MAX = 100
 /** Records whether an item helped. */
 export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps<Reported> {
   const { trust } = node
-  const { item, met } = triedItem(node, input)
+  const { item, met, solution } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
   const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readTriedError(met) : undefined
   // The record goes to the whole swarm, unless the item is private (`Replica.record`).
@@ -65,6 +65,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     item,
     // The origin and sequence number of a private version must not leave this node.
     ...(isPrivateOrigin(claim.origin) ? {} : { revision: { origin: claim.origin, seq: claim.seq } }),
+    ...(solution ? { solution } : {}),
     result,
     verified,
     principal: anonymous ? 'anonymous' : 'owner',
@@ -82,11 +83,11 @@ function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
   return visibilityOf(readItem(head?.revision.body ?? '') ?? {}) === 'swarm'
 }
 
-/** triedItem returns the item that was tried and the error it was tried against. */
+/** triedItem returns the item that was tried, its solution at that time, and the error it was tried against. */
 function triedItem(
   { trust }: RequestContext,
   { error, item, of }: OutcomeInput,
-): { readonly item: ItemId; readonly met: ConfirmedSample | undefined } {
+): { readonly item: ItemId; readonly met: ConfirmedSample | undefined; readonly solution: string | undefined } {
   const given = error === undefined ? undefined : sampleOf(understand({ text: error }))
   if (error !== undefined && !given)
     throw new SwarmError(
@@ -94,7 +95,7 @@ function triedItem(
       'no error found in this text',
       'Use the unchanged output of the tool, or omit it.',
     )
-  if (isItemId(of)) return { item: of, met: given }
+  if (isItemId(of)) return { item: of, met: given, solution: trust.solutionOf(of) }
   const shown = isReceipt(of) ? trust.receipts.find(of) : undefined
   if (!shown)
     throw new SwarmError(
@@ -103,7 +104,8 @@ function triedItem(
       'Use the id of an item (k_…), or the receipt of an answer (r_…).',
     )
   const named = item ?? (shown.items.length === 1 ? shown.items[0] : undefined)
-  if (named && shown.items.includes(named)) return { item: named, met: given ?? shown.met }
+  if (named && shown.items.includes(named))
+    return { item: named, met: given ?? shown.met, solution: shown.solutions?.[shown.items.indexOf(named)] }
   throw new SwarmError(
     'SWARM_BAD_INPUT',
     `that answer had several items: ${shown.items.join(', ')}`,
@@ -274,17 +276,22 @@ export function reportPurges(node: RequestContext, stored: readonly Revision[]):
 /** Returns a purge with the titles of its items, read from the store. */
 function* showPurge(node: RequestContext, withdrawal: Purge): Steps<PurgeView> {
   const view = purgeView(node, withdrawal)
-  const heads = yield* node.heads([...view.written, ...view.derived].map(({ id }) => id))
+  const heads = yield* node.heads([...view.written, ...view.derived, ...view.edited].map(({ id }) => id))
   const titles = new Map(
     heads.flatMap((head) => judgedView(head, node.trust) ?? []).map(({ id, title }) => [id, title]),
   )
   const titled = ({ id }: PurgedItem): PurgedItem => ({ id, title: titles.get(id) ?? null })
-  return { ...view, written: view.written.map(titled), derived: view.derived.map(titled) }
+  return {
+    ...view,
+    written: view.written.map(titled),
+    derived: view.derived.map(titled),
+    edited: view.edited.map(titled),
+  }
 }
 
 function purgeView(node: RequestContext, withdrawal: Purge) {
   const { authors, ledger, now, receipts } = node.trust
-  const { derived, written } = reachOf(ledger, authors, withdrawal.author, now)
+  const { derived, edited, written } = reachOf(ledger, authors, withdrawal.author, now)
   const shown = receipts.of(new Set([...written, ...derived]))
   const listed = written.slice(0, PURGED_MAX)
   const further = derived.slice(0, PURGED_MAX - listed.length)
@@ -293,6 +300,7 @@ function purgeView(node: RequestContext, withdrawal: Purge) {
     ...purgeSummary(node, withdrawal),
     written: listed.map(untitled),
     derived: further.map(untitled),
+    edited: edited.slice(0, PURGED_MAX).map(untitled),
     /** Answers of this node that showed any of the items, newest first. */
     shown: shown.slice(0, SHOWN_MAX),
     /** Items and answers beyond those listed. */

@@ -8,8 +8,8 @@ import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from '.
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
-import { addedFields, withSolutionTime } from './solution-change.ts'
-import { noItem } from './versions.ts'
+import { addedFields, saysOther, withSolutionId } from './solution-change.ts'
+import { noItem, proposalNote } from './versions.ts'
 
 /** Maximum number of known fixes for the same problem listed in the reply. */
 const SIMILAR_MAX = 3
@@ -80,7 +80,11 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
   }
   if (!head) return yield* writeNew(node, given, draft)
   const replacement = { ...draft, ...following([head]) }
-  if (head.deleted) return yield* writeNew(node, given, replacement)
+  if (head.deleted) {
+    const versions = (yield* node.versions(draft.item)).filter(({ deleted }) => !deleted)
+    const last = readItem(versions.toSorted((a, b) => b.hlc - a.hlc)[0]?.body ?? '')
+    return yield* writeNew(node, given, last ? after(last, item, replacement) : replacement)
+  }
   if (isExcluded) return yield* writeNew(node, given, draft)
 
   const present = readItem(head.body)
@@ -90,16 +94,19 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
   if (present && isOther) {
     if (isWider(present, item)) throw narrower(visibilityOf(present))
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
-    return isOwn ? yield* update(node, replacement, present, item, report) : yield* record(node, draft, item, report)
+    return isOwn
+      ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })
+      : yield* record(node, after(present, item, draft), item, report)
   }
-  if (present && isWider(item, present)) return yield* record(node, replacement, item, report)
+  if (present && isWider(item, present)) return yield* record(node, after(present, item, replacement), item, report)
   const unsaved = present ? unsavedOf(present, item) : {}
   if (present?.solution && unsaved.unsaved && authors.isOwn(authors.of(head), now) && !isWider(present, item)) {
     const added = Object.entries(item.solution ?? {}).filter(([field]) => unsaved.unsaved?.includes(field))
     const solution = { ...present.solution, ...Object.fromEntries(added) }
     const { derived_from } = present.provenance
     const provenance = { ...item.provenance, ...(derived_from && { derived_from }) }
-    return yield* update(node, replacement, present, { ...present, solution, provenance }, report)
+    const next = { ...present, solution, provenance }
+    return yield* record(node, after(present, next, replacement), next, { ...report, updated: true })
   }
   const visibility = visibilityOf(present ?? {})
   return { reply: { id: draft.item, duplicate: true, visibility, ...unsaved, ...report } }
@@ -111,17 +118,11 @@ function unsavedOf(known: Item, given: Item): Pick<Shared, 'unsaved'> {
   return unsaved.length > 0 ? { unsaved } : {}
 }
 
-/** Writes a version that replaces the present one. */
-function* update(
-  node: RequestContext,
-  draft: Contribution['draft'],
-  present: Item,
-  next: Item,
-  report: Contribution['report'],
-): Steps<WriteResult<Shared>> {
-  const { body, item } = checkedItem(withSolutionTime(present, next))
-  return yield* record(node, { ...draft, body }, item, { ...report, updated: true })
-}
+/** Returns the draft of a version that comes after another one, with the id of its solution. */
+const after = (old: Item, next: Item, draft: Contribution['draft']): Contribution['draft'] => ({
+  ...draft,
+  body: checkedItem(withSolutionId(old, next)).body,
+})
 
 /** Writes an item that has no usable version here, unless the same fix exists with a longer or shorter error sample. */
 function* writeNew(
@@ -173,8 +174,12 @@ function* record(
   item: Item,
   report: Pick<Shared, 'near' | 'redacted' | 'shortened' | 'updated'>,
 ): Steps<WriteResult<Shared>> {
-  const { row } = yield* node.record(draft)
-  return { row, reply: { id: draft.item, duplicate: false, visibility: visibilityOf(item), ...report } }
+  const { revision, row } = yield* node.record(draft)
+  const note = proposalNote(node, draft.item, revision)
+  return {
+    row,
+    reply: { id: draft.item, duplicate: false, visibility: visibilityOf(item), ...report, ...(note && { note }) },
+  }
 }
 
 /** Widens an item's visibility, or moves it from one project to another. */
@@ -223,10 +228,7 @@ function compareImport(present: Revision, item: Item, line: ExportMetadata): 'sa
 /** An export is redacted by the current rules, so the stored item is too before they are compared. */
 function hasOtherSolution(stored: Item, given: Item): boolean {
   const known = redactDeep(plainDeep(stored)).value
-  return (
-    folded(known.solution?.action ?? '') !== folded(given.solution?.action ?? '') ||
-    addedFields(known, given).length > 0
-  )
+  return saysOther(known, given) || addedFields(known, given).length > 0
 }
 
 /** A text with narrower visibility cannot become a version of a wider item, because that would reveal it. */

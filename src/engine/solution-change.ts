@@ -1,34 +1,48 @@
-import { distinctTerms } from '../common/index.ts'
-import type { Item } from '../knowledge/index.ts'
+import { distinctTerms, shortHash } from '../common/index.ts'
+import { type Item, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
 
-type Solution = NonNullable<Item['solution']>
-
-/** An action that keeps less than this share of its words is another one. */
+/** Advice that keeps less than this share of its words is other advice. */
 const KEPT_SHARE_MIN = 0.5
 
-/** Returns what is run or applied. */
-const instructionsOf = ({ commands = [], patch }: Solution): string =>
-  [...commands.map(({ run }) => run.trim()), patch ?? ''].join('\n').trim()
+const runsOf = (commands: readonly { readonly run: string }[] = []): string =>
+  commands.map(({ run }) => run.trim()).join('\n')
+const stepsOf = (item: Item) => (item.kind === 'guide' && item.guide?.steps) || []
 
-/** Returns whether those who tried one solution have not tried the other. A reworded solution is the same one. */
-function isReplaced(old: Solution, next: Solution): boolean {
+/** Returns what a user runs or applies. */
+const instructionsOf = ({ solution }: Item): string => [runsOf(solution?.commands), solution?.patch].join('\n').trim()
+
+/** Returns what an item says to do, in words. */
+const adviceOf = (item: Item): string =>
+  [item.solution?.action, ...stepsOf(item).map((step) => step.do), item.kind === 'qa' ? item.qa?.response : '']
+    .join('\n')
+    .trim() ||
+  (item.text ?? '')
+
+/** Returns whether those who tried one version have not tried the other. A reworded solution is the same one. */
+function isReplaced(old: Item, next: Item): boolean {
   if (instructionsOf(old) !== '') return instructionsOf(old) !== instructionsOf(next)
-  const [before, after] = [distinctTerms(old.action), new Set(distinctTerms(next.action))]
-  return before.filter((word) => after.has(word)).length < KEPT_SHARE_MIN * before.length
+  const [before, after] = [distinctTerms(adviceOf(old)), new Set(distinctTerms(adviceOf(next)))]
+  return before.length === 0
+    ? adviceOf(old) !== adviceOf(next)
+    : before.filter((word) => after.has(word)).length < KEPT_SHARE_MIN * before.length
 }
 
-/** Returns the next version of an item with `provenance.solution_at`: the time from which outcomes count for it. */
-export function withSolutionTime(old: Item, next: Item): Item {
-  const isNew = old.solution !== undefined && next.solution !== undefined && isReplaced(old.solution, next.solution)
-  const at = isNew ? next.provenance.at : old.provenance.solution_at
-  return at === undefined ? next : { ...next, provenance: { ...next.provenance, solution_at: at } }
+/** Returns the next version of an item with the id of its solution, by which outcomes name what was tried. */
+export function withSolutionId(old: Item, next: Item): Item {
+  const id = isReplaced(old, next)
+    ? shortHash(instructionsOf(next) || adviceOf(next), SOLUTION_ID_CHARS)
+    : old.provenance.solution_id
+  return id === undefined ? next : { ...next, provenance: { ...next.provenance, solution_id: id } }
 }
+
+/** Returns whether two versions differ in their advice or instructions, however little. */
+export const saysOther = (known: Item, given: Item): boolean =>
+  adviceOf(known) !== adviceOf(given) || instructionsOf(known) !== instructionsOf(given)
 
 /** Returns the fields of a solution that another one with the same action lacks, or has with other values. */
 export function addedFields(known: Item, { solution: given }: Item): readonly string[] {
   if (!given || !known.solution) return []
-  const { avoid = [], cause, commands = [], patch, verify } = known.solution
-  const runsOf = (all: readonly { readonly run: string }[]): string => all.map(({ run }) => run.trim()).join('\n')
+  const { avoid = [], cause, commands, patch, verify } = known.solution
   const isAdded = {
     commands: given.commands?.length && runsOf(given.commands) !== runsOf(commands),
     patch: given.patch && given.patch !== patch,

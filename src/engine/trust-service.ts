@@ -99,6 +99,8 @@ export interface AnswerRecord {
   /** Name that the caller gave. */
   readonly agent?: string | undefined
   readonly items: readonly ItemId[]
+  /** The ids of their solutions, with an empty one for a first solution. Omitted if all are empty. */
+  readonly solutions?: readonly string[]
   /** The question's error, if all shown items are swarm-wide; it is reported with an outcome. */
   readonly met?: ConfirmedSample
 }
@@ -358,19 +360,20 @@ export class TrustService {
 
   /** Returns the errors that an item was tried against. */
   tried(item: ItemId): TriedErrors {
-    return errorsTried(this.authors, item, this.now, this.#since(item))
+    return errorsTried(this.authors, item, this.now, this.solutionOf(item))
   }
 
   /** Returns the notes of those who tried an item, redacted. A note that seems to instruct agents is left out. */
   notes(item: ItemId): NonNullable<ItemTrust['notes']> {
-    return notesOn(this.authors, item, this.now, this.#since(item)).flatMap(({ at, node, note, result }) => {
+    return notesOn(this.authors, item, this.now, this.solutionOf(item)).flatMap(({ at, node, note, result }) => {
       const { suspicious, value } = inbound({ by: this.authors.nameOf(node, this.now) ?? null, note })
       return suspicious.length > 0 ? [] : [{ ...value, result, at }]
     })
   }
 
-  #since(item: ItemId): number | undefined {
-    return this.judge.standingClaim(item, this.now)?.since
+  /** Returns the id of an item's present solution; undefined for its first one. */
+  solutionOf(item: ItemId): string | undefined {
+    return this.judge.standingClaim(item, this.now)?.solution
   }
 
   /** Returns the items to reindex because an author started or stopped counting since the last call. */
@@ -401,7 +404,9 @@ export class TrustService {
     this.#answers += 1
     const at = this.now
     const receipt = `r_${shortHash(JSON.stringify([this.#self, at, this.#answers, items]), 16)}`
-    this.receipts.add({ receipt, at, via, ...(agent === undefined ? {} : { agent }), items, ...(met ? { met } : {}) })
+    const solutions = items.map((item) => this.solutionOf(item) ?? '')
+    const more = { ...(solutions.some(Boolean) ? { solutions } : {}), ...(met ? { met } : {}) }
+    this.receipts.add({ receipt, at, via, ...(agent === undefined ? {} : { agent }), items, ...more })
     return receipt
   }
 

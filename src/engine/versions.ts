@@ -198,6 +198,14 @@ export function* readHistory(node: RequestContext, id: ItemId): Steps<ItemVersio
 const judgedHistory = (item: ItemId, revisions: readonly Revision[], trust: TrustService): History =>
   historyOf(revisions, trust.standing(item), (one) => trust.authors.isShutOut(trust.authors.of(one), trust.now))
 
+/** Returns the note for a version that did not take effect, which happens only when a guest changes another node's item. */
+export function proposalNote({ trust }: RequestContext, id: ItemId, written: Revision): string | undefined {
+  const standing = trust.standing(id)
+  return !standing || (standing.origin === written.origin && standing.seq === written.seq)
+    ? undefined
+    : `this node is a guest, so this is a proposal; a member accepts it with: mcp-swarm knowledge merge ${id} --take ${revisionId(written)}`
+}
+
 export const noItem = (): SwarmError =>
   new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
 

@@ -200,7 +200,7 @@ const copiesText = (copies: number): string =>
 const mark = (risk: string | undefined): string =>
   risk === 'destructive' ? '  [destructive: ask first]' : risk && risk !== 'none' ? `  [${risk}]` : ''
 
-export function sharedText({ duplicate, id, near, redacted, unsaved, updated, visibility }: Shared): string {
+export function sharedText({ duplicate, id, near, note, redacted, unsaved, updated, visibility }: Shared): string {
   const out =
     redacted.length > 0 ? ` Redacted: ${redacted.map(({ count, kind }) => `${count} × ${kind}`).join(', ')}.` : ''
   const who =
@@ -213,7 +213,7 @@ export function sharedText({ duplicate, id, near, redacted, unsaved, updated, vi
   const lost = unsaved
     ? ` Not saved: ${unsaved.join(', ')}. To save them, share again with an action that says what differs.`
     : ''
-  return `${done} ${id}.${who}${duplicate ? lost : out}${offer}`
+  return `${done} ${id}.${who}${duplicate ? lost : out}${note ? ` Note: ${note}` : ''}${offer}`
 }
 
 export function reportedText({ item, result, trust }: Reported): string {

@@ -2,7 +2,7 @@ export {
   type Claim,
   claimOf,
   derivedIn,
-  sinceIn,
+  solutionIn,
   type Draft,
   following,
   isNewer,
@@ -25,7 +25,17 @@ export {
   Pull,
   type ReplicaEffect,
 } from './messages.ts'
-export { folded, Item, ITEM_KINDS, itemJsonSchema, kindJsonSchemas, newItemId, proseOf, slugOf } from './item.ts'
+export {
+  folded,
+  Item,
+  ITEM_KINDS,
+  itemJsonSchema,
+  kindJsonSchemas,
+  newItemId,
+  proseOf,
+  slugOf,
+  SOLUTION_ID_CHARS,
+} from './item.ts'
 export {
   type Decision,
   MetRecord,

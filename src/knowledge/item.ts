@@ -93,6 +93,8 @@ const Applies = z.looseObject({
   arch: texts(MAX.systemMax, MAX.systemEntriesMax),
 })
 
+export const SOLUTION_ID_CHARS = 8
+
 const Provenance = z.looseObject({
   /** Name of the node that wrote it, for display; programs use the signature. */
   node: short(MAX.nodeNameMax),
@@ -105,8 +107,8 @@ const Provenance = z.looseObject({
     .optional(),
   /** Milliseconds since 1970 on the writer's clock. */
   at: z.int().nonnegative(),
-  /** Time at which the solution was replaced by another one. Earlier outcomes do not count. */
-  solution_at: z.int().nonnegative().optional(),
+  /** Set once the first solution was replaced by another one. Only outcomes with this id count. */
+  solution_id: short(SOLUTION_ID_CHARS).optional(),
 })
 
 /** Fields of every kind. */

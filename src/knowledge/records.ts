@@ -58,6 +58,8 @@ const OutcomeRecord = z.looseObject({
   revision: z
     .looseObject({ origin: z.string().refine((text): text is OriginId => isOriginId(text)), seq: z.int().min(1) })
     .optional(),
+  /** The id of the solution that was tried; none for the item's first one. */
+  solution: line(100).optional(),
   result: z.enum(RESULTS),
   /** True when the writer saw the command succeed, or fail again. */
   verified: z.boolean(),

@@ -1,4 +1,3 @@
-import { millisOf } from './clock.ts'
 import { z } from 'zod'
 import {
   isItemId,
@@ -14,6 +13,7 @@ import {
   utf8Length,
   versionIdOf,
 } from '../common/index.ts'
+import { SOLUTION_ID_CHARS } from './item.ts'
 
 /** Limit of `follows`. Truncation can report a false conflict, but never hides a real one. */
 export const FOLLOWS_MAX = 16
@@ -86,25 +86,24 @@ export interface Claim {
   /** The name that the writing node gave itself; empty when the body has none. */
   readonly name: string
   readonly derived: readonly ItemId[]
-  /** Time from which outcomes count, if the solution was replaced. Milliseconds since 1970. */
-  readonly since?: number
+  /** Id of the solution, unless it is the item's first one. */
+  readonly solution?: string
 }
 
 type WithProvenance =
-  | { readonly provenance?: Readonly<Partial<Record<'derived_from' | 'node' | 'solution_at', unknown>>> }
+  | { readonly provenance?: Readonly<Partial<Record<'derived_from' | 'node' | 'solution_id', unknown>>> }
   | undefined
 
 /** Returns undefined for a record. */
 export function claimOf({ body, deleted, hlc, item, origin, priority, seq }: Revision): Claim | undefined {
   if (!isItemId(item)) return undefined
-  const { derived_from, node, solution_at } = (readJson(body) as WithProvenance)?.provenance ?? {}
-  const written = { name: nameIn(node), derived: derivedIn(derived_from), ...sinceIn(solution_at, hlc) }
+  const { derived_from, node, solution_id } = (readJson(body) as WithProvenance)?.provenance ?? {}
+  const written = { name: nameIn(node), derived: derivedIn(derived_from), ...solutionIn(solution_id) }
   return { item, origin, seq, hlc, priority, deleted, ...written }
 }
 
-/** Limits the time to that of the revision, so that an author cannot exclude future outcomes. */
-export const sinceIn = (at: unknown, hlc: number): Pick<Claim, 'since'> =>
-  typeof at === 'number' ? { since: Math.min(at, millisOf(hlc)) } : {}
+export const solutionIn = (id: unknown): Pick<Claim, 'solution'> =>
+  typeof id === 'string' && id.length <= SOLUTION_ID_CHARS ? { solution: id } : {}
 
 /** Returns the value as a node name, or an empty string: bodies are not validated on arrival. */
 export const nameIn = (node: unknown): string =>

@@ -92,7 +92,7 @@ export function saveSleepTime(file: string, at: number): void {
 
 /** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
 export function shownIn(line: string): AnswerRecord | undefined {
-  const { agent, at, items, met, receipt, via } = (readJson(line) ?? {}) as Partial<
+  const { agent, at, items, met, receipt, solutions, via } = (readJson(line) ?? {}) as Partial<
     Record<keyof AnswerRecord, unknown>
   >
   if (typeof receipt !== 'string' || !isReceipt(receipt) || typeof at !== 'number' || typeof via !== 'string')
@@ -105,6 +105,7 @@ export function shownIn(line: string): AnswerRecord | undefined {
     via,
     items,
     ...(typeof agent === 'string' ? { agent } : {}),
+    ...(Array.isArray(solutions) ? { solutions: solutions.map(String) } : {}),
     ...(error ? { met: error } : {}),
   }
 }

@@ -12,7 +12,7 @@ import {
   type Claim,
   type CommitReport,
   derivedIn,
-  sinceIn,
+  solutionIn,
   type KnowledgeStore,
   nameIn,
   type Revision,
@@ -119,7 +119,7 @@ export const revisionOf = ({ revision }: StoredRevision): Revision => revision
  */
 export function claimReader(): (row: ClaimRow) => Claim {
   const intern = interning()
-  return ({ deleted, derived, hlc, item, name, origin, priority, seq, since }) => ({
+  return ({ deleted, derived, hlc, item, name, origin, priority, seq, solution }) => ({
     item: item as ItemId,
     origin: intern(origin as OriginId),
     seq,
@@ -128,7 +128,7 @@ export function claimReader(): (row: ClaimRow) => Claim {
     deleted: deleted === 1,
     name: intern(nameIn(name)),
     derived: derivedIn(typeof derived === 'string' ? readJson(derived) : undefined),
-    ...sinceIn(since, hlc),
+    ...solutionIn(solution),
   })
 }
 

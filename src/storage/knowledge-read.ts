@@ -59,7 +59,7 @@ export function knowledgeReads(db: Database) {
   const claims = db.prepare<[number, number, number], ClaimRow>(
     `SELECT row, item, origin, seq, hlc, priority, deleted,
             ${provenance('node')} AS name, ${provenance('derived_from')} AS derived,
-            ${provenance('solution_at')} AS since
+            ${provenance('solution_id')} AS solution
      FROM revisions WHERE row > ? AND row <= ? AND +item GLOB 'k_*' ORDER BY row LIMIT ?`,
   )
   const records = db.prepare<[number, number, number], RevisionRow>(

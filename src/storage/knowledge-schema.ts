@@ -84,7 +84,7 @@ export interface ClaimRow extends Omit<RevisionRow, 'body' | 'crc' | 'more' | 's
   readonly name: unknown
   /** JSON text, when it is an array. */
   readonly derived: unknown
-  readonly since: unknown
+  readonly solution: unknown
 }
 
 /** State read on opening. Claims and records, of which there may be millions, are read in pages. */

@@ -49,13 +49,13 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     /^~ no known fix, possible matches(?![^]*1\/5)[^]*show its steps/,
     'a complaint gets fixes first, and a guide is only named',
   )
-  const page = '# Staging\nAsk the platform team for a dump.\n## Adding a carrier\n1. Copy dhl.ts.\n2. Register it.\n'
+  const page = '# Sandbox\nAsk the platform team for a dump.\n## Adding a carrier\n1. Copy dhl.ts.\n2. Register it.\n'
   writeFileSync(join(home.dir, 'handbook.md'), page)
   await home.cli(['import', 'handbook.md'])
   await until('the page is indexed', async () => (await home.cli(['guide', 'add a carrier'])).code === 0)
   assert.match((await home.cli(['ask', 'add a carrier'])).stdout, /^✓ known guide[^]*2\/2 {2}Register it/)
   assert.match(
-    (await home.cli(['ask', 'how do I get a dump of staging'])).stdout,
+    (await home.cli(['ask', 'how do I get a dump of the sandbox'])).stdout,
     /^~ no known fix[^]*platform team[^]*similar goal/,
     "the team's note stands above a built-in guide to another goal",
   )

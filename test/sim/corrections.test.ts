@@ -74,6 +74,57 @@ test('a fix without commands loses its outcomes when most of its action changes'
   assert.deepEqual(['Rebuild the ledger from its journal', 'Restart the importer'].map(triedAfter), [1, 0])
 })
 
+test('an outcome counts for the commands that its answer showed, and again when they are restored', () => {
+  const world = simulate({ seed: 7, nodes: 1 }).run(20)
+  const { id } = world.share('a', { ...FIX, commands: [{ run: 'make ledger' }] })
+  const { version } = world.wait('a', 'get', id)
+  const { receipt } = settle(world).resolve('a', ERROR)
+  edit(world, id, { commands: [{ run: 'make all' }] })
+  const { trust } = world.wait('a', 'outcome', { of: receipt ?? '', result: 'failed', verified: true })
+  assert.equal(trust.evidence.tried, 0)
+  world.wait('a', 'restore-version', { id, version, source: 'cli' })
+  assert.equal(world.wait('a', 'get', id).trust.evidence.tried, 1)
+})
+
+test('a deleted fix that is shared again keeps its outcomes only with the same commands', () => {
+  const world = simulate({ seed: 8, nodes: 1 }).run(20)
+  const { id } = world.share('a', { ...FIX, commands: [{ run: 'make ledger' }] })
+  world.wait('a', 'outcome', { of: id, result: 'worked', verified: true })
+  const triedWith = (run: string): number => {
+    world.wait('a', 'delete', { id, source: 'cli' })
+    world.share('a', { ...FIX, commands: [{ run }] })
+    return world.wait('a', 'get', id).trust.evidence.tried
+  }
+  assert.deepEqual(['make ledger', 'make all'].map(triedWith), [1, 0])
+})
+
+test('a replaced answer loses its outcomes, and a corrected fix keeps the errors that it helped against', () => {
+  const world = simulate({ seed: 9, nodes: 1 }).run(20)
+  const answer = (response: string): ItemId => world.share('a', { qa: { question: 'Which port?', response } }).id
+  world.wait('a', 'outcome', { of: answer('7700'), result: 'worked', verified: true })
+  assert.equal(world.wait('a', 'get', answer('7701')).trust.evidence.tried, 0)
+  const other = 'Error: EDQUOT: disk quota exceeded, write\n    at writeSync (/srv/shop/a.js:12:3)'
+  const { id } = world.share('a', { ...FIX, commands: [{ run: 'make ledgr' }] })
+  world.wait('a', 'outcome', { of: id, result: 'worked', verified: true, error: other })
+  edit(world, id, { commands: [{ run: 'make ledger' }] })
+  assert.equal(settle(world).resolve('a', other).fixes[0]?.id, id)
+})
+
+test('a purge lists the items that stay because others edited them', () => {
+  const world = simulate({ seed: 10, nodes: 2 }).run(20)
+  const { id } = world.share('b', FIX)
+  edit(settle(world), id, { cause: 'a stale shard' })
+  const { edited, written } = settle(world).wait('a', 'purge', { author: 'b', dryRun: true })
+  assert.deepEqual([written, edited.map((one) => one.id)], [[], [id]])
+})
+
+test('an edit that was meant for a private fix does not go to the shared fix with its id', () => {
+  const world = simulate({ seed: 11, nodes: 2 }).run(20)
+  const { id } = world.share('a', { ...FIX, visibility: 'private', commands: [{ run: 'make mine' }] })
+  settle(world).share('b', { ...FIX, commands: [{ run: 'make ledger' }] })
+  assert.throws(() => edit(settle(world), id, { cause: 'my own host' }), /your private version/)
+})
+
 test('a note that instructs agents is not shown', () => {
   const world = simulate({ seed: 6, nodes: 1 }).run(20)
   const { id } = world.share('a', FIX)

@@ -13,7 +13,16 @@ import {
   requireProject,
   stateOf,
 } from '../client.ts'
-import { countLines, itemsIn, linesIn, progress, SILENCE_MS, whileWaiting, writeLines } from '../line-files.ts'
+import {
+  countLines,
+  itemsIn,
+  markdownFiles,
+  linesIn,
+  progress,
+  SILENCE_MS,
+  whileWaiting,
+  writeLines,
+} from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
 
 type ImportResult = Reply<'POST /v1/knowledge'>
@@ -50,7 +59,12 @@ export async function importItems(
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
   const taken = await sendLines('POST /v1/knowledge', query, itemsIn(file), flags)
-  return showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
+  const code = showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
+  if (taken.added > 0 && taken.known > 0 && !flags.json && file !== undefined && markdownFiles(file))
+    say(
+      '  the earlier text of a changed section is still offered: find it with `mcp-swarm knowledge search`, and delete it',
+    )
+  return code
 }
 
 const memories = (count: number): string => counted(count, 'memory', 'memories')

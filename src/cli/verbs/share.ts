@@ -39,12 +39,13 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
   const shared = await call(flags, 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
-  const { duplicate, id, near = [], shortened = [], unsaved, updated } = shared
+  const { duplicate, id, near = [], note, shortened = [], unsaved, updated } = shared
   const done = duplicate ? 'known already:' : updated ? 'updated' : 'kept'
   sayMessage(flags, shared)
   return show(flags, shared, () => `${done} ${id}${VISIBILITY_NOTES[shared.visibility]}`, [
     unsaved &&
       `  not saved: ${unsaved.join(', ')}; change that fix with \`mcp-swarm knowledge edit ${id}\`, or share another --action`,
+    note && `  ${plain(note)}`,
     ...redactedText(shared),
     ...shortened.map(
       ({ field, kept, of }) => `  shortened ${field}: kept ${kept} of ${of} characters, around the error`,

@@ -66,7 +66,7 @@ export async function purge(flags: PurgeFlags): Promise<number> {
 
 /** Renders a purge. `inactive` is the label for one that is not in effect. */
 function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not apply here'): string {
-  const { author, by, counts, derived, id, more, reason, shown, written } = purged
+  const { author, by, counts, derived, edited = [], id, more, reason, shown, written } = purged
   const what = counts
     ? `withdrawn: everything by ${called(author)}`
     : id === null
@@ -89,6 +89,8 @@ function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not app
     `  ${counted(items.length + more.items, 'item')}`,
     ...items.map(({ how, id: item, title }) => `    ${item}  ${how}  ${plain(title ?? '').slice(0, 80)}`),
     more.items > 0 && `    and ${more.items} more`,
+    edited.length > 0 && "  these stay, because others changed them later; check them for the author's advice:",
+    ...edited.map(({ id: item, title }) => `    ${item}  ${plain(title ?? '').slice(0, 80)}`),
     `  shown by this node ${counted(shown.length + more.shown, 'time')}${shown.length > 0 ? ':' : ''}`,
     who.length > 0 && table(who).replaceAll(/^/gm, '    '),
     more.shown > 0 && `    and ${more.shown} more`,

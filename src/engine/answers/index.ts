@@ -215,6 +215,7 @@ export const Shared = z.object({
   id: itemId,
   duplicate: z.boolean().describe('The item was known; nothing was written.'),
   updated: z.boolean().optional().describe('The item existed, and this is its new version.'),
+  note: z.string().optional().describe("Says that a guest's version is only a proposal."),
   unsaved: texts.optional().describe('Fields of the solution that differ from the known fix, and were not saved.'),
   visibility: z.enum(VISIBILITIES),
   redacted,

@@ -39,6 +39,9 @@ const Purge = replyShape({
   ...withdrawal,
   written: purged,
   derived: purged,
+  edited: purged
+    .optional()
+    .describe("Items that stay because others changed them later. Check them for the author's advice."),
   shown: list({
     receipt: z.string(),
     at: time,

@@ -44,7 +44,7 @@ export class Claims {
       !only ||
       writings.length > 1 ||
       only.derived.length > 0 ||
-      only.since !== undefined ||
+      only.solution !== undefined ||
       typeof held !== 'number'
     ) {
       this.#items.set(item, writings)

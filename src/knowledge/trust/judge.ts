@@ -136,7 +136,7 @@ export class Judge {
   verdict(item: ItemId, now: number): Verdict {
     const claim = this.standingClaim(item, now)
     const author = claim && this.authors.of(claim)
-    const counted = tally(this.authors, item, author, now, { os: this.#os, since: claim?.since })
+    const counted = tally(this.authors, item, author, now, { os: this.#os, solution: claim?.solution })
     const none = { belief: 0, confirmed: false, author: author ?? null, tally: counted }
     if (!claim || claim.deleted)
       return { ...none, state: 'gone', why: 'it was deleted, or is not on this node', standing: 'new' }
@@ -219,7 +219,7 @@ export class Judge {
     if (confirmed) return lineage('review', `a guest gives another answer than the confirmed item ${confirmed}`)
     if (isWriteBurst(this.ledger, claim)) return lineage('review', 'a guest wrote more than 60 items in one hour')
     // A burst of reports does not hide an item that is confirmed without them.
-    const { known, own } = tally(this.authors, claim.item, node, now, { os: this.#os, since: claim.since })
+    const { known, own } = tally(this.authors, claim.item, node, now, { os: this.#os, solution: claim.solution })
     if (believed(TRUST.new, { known, all: known, own }) >= CONFIRMED_MIN) return { standing, held: undefined }
     if (isReportBurst(this.ledger, this.authors, claim.item, now))
       return lineage('review', 'guests report on it much more often than members')

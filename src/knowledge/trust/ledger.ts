@@ -25,6 +25,8 @@ export interface Report {
   /** The system on which it was tried. */
   readonly os?: string
   readonly note?: string
+  /** The id of the solution that was tried; none for the item's first one. */
+  readonly solution?: string
 }
 
 /** Reports that count per owner, item and hour; more are mere repetition. */
@@ -223,7 +225,7 @@ export class Ledger {
     id: RecordId,
     node: NodeId,
     hlc: number,
-    { env, item, met, note, principal, result, verified }: Outcome,
+    { env, item, met, note, principal, result, solution, verified }: Outcome,
   ): void {
     const anonymous = principal === 'anonymous'
     const os = env?.['os']
@@ -238,6 +240,7 @@ export class Ledger {
       ...(met ? { met } : {}),
       ...(os ? { os } : {}),
       ...(note ? { note } : {}),
+      ...(solution ? { solution } : {}),
     })
   }
 

@@ -27,10 +27,11 @@ export interface TriedErrors {
  * Returns the errors that an item was tried against. Reports of guests and of excluded authors do not count, or anybody
  * could attach an item to any error. The last report of each owner on an error counts, and the majority of owners decides.
  */
-export function errorsTried(authors: Authors, item: ItemId, now: number, since?: number): TriedErrors {
+export function errorsTried(authors: Authors, item: ItemId, now: number, solution?: string): TriedErrors {
   const errors = new Map<string, { readonly met: TriedError; readonly votes: Map<string, Vote> }>()
-  for (const { met, ...vote } of votesOn(authors, item, now, since)) {
-    if (!met) continue
+  for (const { met, ...vote } of votesOn(authors, item, now)) {
+    // A corrected fix is still meant for the errors that it helped against.
+    if (!met || (!vote.helped && vote.solution !== solution)) continue
     const key = JSON.stringify([met.tool, met.code, met.template, met.names])
     const one = errors.get(key) ?? { met, votes: new Map() }
     errors.set(key, one)
@@ -53,8 +54,9 @@ export function errorsTried(authors: Authors, item: ItemId, now: number, since?:
 const NOTES_MAX = 5
 
 /** Returns the newest outcomes with a note, newest first. Those of guests and of excluded authors are left out. */
-export const notesOn = (authors: Authors, item: ItemId, now: number, since?: number) =>
-  votesOn(authors, item, now, since)
+export const notesOn = (authors: Authors, item: ItemId, now: number, solution?: string) =>
+  votesOn(authors, item, now)
+    .filter((vote) => vote.solution === solution)
     .flatMap(({ at, node, note, result }) => (note ? [{ at, node, note, result }] : []))
     .toSorted((a, b) => b.at - a.at)
     .slice(0, NOTES_MAX)
@@ -70,14 +72,14 @@ const votesOn = (
   authors: Authors,
   item: ItemId,
   now: number,
-  since?: number,
-): readonly (Vote & Pick<Report, 'met' | 'node' | 'note' | 'result'>)[] =>
+): readonly (Vote & Pick<Report, 'met' | 'node' | 'note' | 'result' | 'solution'>)[] =>
   authors
-    .reportsOn(item, now, since)
+    .reportsOn(item, now)
     .filter(({ anonymous, node }) => !anonymous && (authors.isOwn(node, now) || !authors.isGuest(node, now)))
-    .map(({ at, met, node, note, result }) => ({
+    .map(({ at, met, node, note, result, solution }) => ({
       node,
       result,
+      ...(solution ? { solution } : {}),
       ...(note ? { note } : {}),
       owner: authors.fact(node, now).owner,
       at,

@@ -1,7 +1,7 @@
 import type { ItemId } from '../../common/index.ts'
-import type { Claim } from '../index.ts'
+import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
-import type { Judge } from './judge.ts'
+import { type Judge, newestOf } from './judge.ts'
 import type { Ledger } from './ledger.ts'
 
 export interface Reach {
@@ -9,6 +9,8 @@ export interface Reach {
   readonly written: readonly ItemId[]
   /** Items derived from those, directly or indirectly. */
   readonly derived: readonly ItemId[]
+  /** Items that stay because others changed them after the author. They may still hold the author's advice. */
+  readonly edited: readonly ItemId[]
 }
 
 /** Returns the items that withdrawing an author would remove. The author is a node, or an owner with all nodes. */
@@ -18,6 +20,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
     return node === author || authors.fact(node, now).owner === author
   }
   const written = new Set<ItemId>()
+  const edited: ItemId[] = []
   const children = new Map<ItemId, ItemId[]>()
   for (const item of ledger.items) {
     const claims = ledger.claims(item)
@@ -26,6 +29,8 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
       if (claims.some((claim) => isTheirs(claim) && !claim.deleted)) written.add(item)
       continue
     }
+    const [theirs, newest] = [newestOf(claims.filter(isTheirs)), newestOf(others)]
+    if (theirs?.deleted === false && newest?.deleted === false && isNewer(newest, theirs)) edited.push(item)
     for (const source of others.flatMap(({ derived }) => derived))
       children.set(source, [...(children.get(source) ?? []), item])
   }
@@ -37,7 +42,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
         derived.add(child)
         queue.push(child)
       }
-  return { written: [...written].sort(), derived: [...derived].sort() }
+  return { written: [...written].sort(), derived: [...derived].sort(), edited: edited.sort() }
 }
 
 /** Returns items held for review, at most `max`, ordered by id. */

@@ -64,8 +64,8 @@ export const UNTRIED: Tally = {
 interface Counting {
   /** System of this node; outcomes on another one weigh less. */
   readonly os?: string | undefined
-  /** Time of the item's present solution; earlier outcomes are about another one. */
-  readonly since?: number | undefined
+  /** Id of the item's present solution; outcomes for another one do not count. */
+  readonly solution?: string | undefined
 }
 
 type VoterClass = 'own' | 'member' | 'guest'
@@ -84,9 +84,9 @@ export function tally(
   item: ItemId,
   author: NodeId | undefined,
   now: number,
-  { os, since }: Counting = {},
+  { os, solution }: Counting = {},
 ): Tally {
-  const all = authors.reportsOn(item, now, since)
+  const all = authors.reportsOn(item, now).filter((report) => report.solution === solution)
   if (all.length === 0) return UNTRIED
   const weigh = (tries: readonly Report[]): Weight => sum(tries.map((one) => weightOf(one, now, os)))
   const principals = principalsOf(authors, all, author, now).map(({ reports, voter }) => {
