@@ -88,7 +88,7 @@ save which? [all, or numbers such as 1 3; Enter for none] all`,
 
 Without --action, --text, --step or --question, an item is read as JSON from a file or standard input, in the format that "knowledge get" prints.
 
-The same fix, guide or question on several nodes is one item. If you share a new text for your own guide or answer, the item is updated; another author's item keeps both versions (see "knowledge conflicts"). If you share your own fix again with other commands, another cause or check, it is updated too; for another author's fix, the answer names what was not saved.
+The same fix, guide or question on several nodes is one item. If you share a new text for your own guide or answer, the item is updated; another author's item keeps both versions (see "knowledge conflicts"). If you share your own fix again with the same error text and other commands, another cause or check, it is updated too; otherwise the answer names what was not saved.
 $ npm test 2>&1 | mcp-swarm share --action "npm install left-pad" --verify "npm test"
 $ mcp-swarm share --question "Which port does the API use?" --response "Any free one; --port sets it."
 $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/common" --done-when "the tests pass"`,

@@ -3,6 +3,9 @@ const FILLERS: ReadonlySet<string> = new Set(['a', 'an', 'the', 'my', 'our', 'yo
 /** Words after which "to" starts a verb: "how to". */
 const BEFORE_VERB: ReadonlySet<string> = new Set(['how', 'want', 'need', 'have', 'way', 'try', 'like', 'order'])
 
+/** Verbs for which the direction does not matter. */
+const SYMMETRIC = /^(?:connect|link|attach|compar)/
+
 interface Direction {
   /** The words before the target, and those after "from". */
   readonly sources: ReadonlySet<string>
@@ -27,6 +30,7 @@ function directionOf(all: readonly string[]): Direction {
  * or "move to Redis" and "move from Redis".
  */
 export function isReversed(first: readonly string[], second: readonly string[]): boolean {
+  if (first.some((word) => SYMMETRIC.test(word))) return false
   const [a, b] = [directionOf(first), directionOf(second)]
   if (a.to === b.to || (a.from !== undefined && a.from === b.from)) return false
   if (a.to === undefined || b.to === undefined) return (a.to ?? b.to) === (a.to === undefined ? a.from : b.from)

@@ -8,7 +8,7 @@ import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from '.
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
-import { addedFields, saysOther, withSolutionId } from './solution-change.ts'
+import { addedFields, saysOther, withFields, withSolutionId } from './solution-change.ts'
 import { noItem, proposalNote } from './versions.ts'
 
 /** Maximum number of known fixes for the same problem listed in the reply. */
@@ -99,17 +99,15 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
       : yield* record(node, after(present, item, draft), item, report)
   }
   if (present && isWider(item, present)) return yield* record(node, after(present, item, replacement), item, report)
-  const unsaved = present ? unsavedOf(present, item) : {}
-  if (present?.solution && unsaved.unsaved && authors.isOwn(authors.of(head), now) && !isWider(present, item)) {
-    const added = Object.entries(item.solution ?? {}).filter(([field]) => unsaved.unsaved?.includes(field))
-    const solution = { ...present.solution, ...Object.fromEntries(added) }
-    const { derived_from } = present.provenance
-    const provenance = { ...item.provenance, ...(derived_from && { derived_from }) }
-    const next = { ...present, solution, provenance }
+  const { unsaved } = present ? unsavedOf(present, item) : {}
+  // The same message from another place may need other commands, or another patch.
+  const isSameError = present?.error?.sample === item.error?.sample
+  if (present && unsaved && isSameError && authors.isOwn(authors.of(head), now) && !isWider(present, item)) {
+    const next = withFields(present, item, unsaved)
     return yield* record(node, after(present, next, replacement), next, { ...report, updated: true })
   }
   const visibility = visibilityOf(present ?? {})
-  return { reply: { id: draft.item, duplicate: true, visibility, ...unsaved, ...report } }
+  return { reply: { id: draft.item, duplicate: true, visibility, ...(unsaved && { unsaved }), ...report } }
 }
 
 /** Returns the `unsaved` field of a reply. Captured and imported fixes repeat with small differences, which are ignored. */

@@ -1,4 +1,4 @@
-import { distinctTerms, shortHash } from '../common/index.ts'
+import { distinctTerms, sha256 } from '../common/index.ts'
 import { type Item, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
 
 /** Advice that keeps less than this share of its words is other advice. */
@@ -21,18 +21,30 @@ const adviceOf = (item: Item): string =>
 /** Returns whether those who tried one version have not tried the other. A reworded solution is the same one. */
 function isReplaced(old: Item, next: Item): boolean {
   if (instructionsOf(old) !== '') return instructionsOf(old) !== instructionsOf(next)
+  if (
+    instructionsOf(next)
+      .split('\n')
+      .some((line) => !adviceOf(old).includes(line))
+  )
+    return true
   const [before, after] = [distinctTerms(adviceOf(old)), new Set(distinctTerms(adviceOf(next)))]
   return before.length === 0
     ? adviceOf(old) !== adviceOf(next)
     : before.filter((word) => after.has(word)).length < KEPT_SHARE_MIN * before.length
 }
 
-/** Returns the next version of an item with the id of its solution, by which outcomes name what was tried. */
+const hashOf = (item: Item): bigint =>
+  BigInt(`0x${sha256(instructionsOf(item) || adviceOf(item)).slice(0, SOLUTION_ID_CHARS)}`)
+
+/**
+ * Returns the next version of an item with the id of its solution, by which outcomes name what was tried. The id is the
+ * XOR of the hashes of the first solution and this one, so a solution that comes back gets its id again, and the first
+ * one has none.
+ */
 export function withSolutionId(old: Item, next: Item): Item {
-  const id = isReplaced(old, next)
-    ? shortHash(instructionsOf(next) || adviceOf(next), SOLUTION_ID_CHARS)
-    : old.provenance.solution_id
-  return id === undefined ? next : { ...next, provenance: { ...next.provenance, solution_id: id } }
+  const before = BigInt(`0x${/^[\da-f]+$/.exec(old.provenance.solution_id ?? '')?.[0] ?? 0}`)
+  const id = isReplaced(old, next) ? before ^ hashOf(old) ^ hashOf(next) : before
+  return id === 0n ? next : { ...next, provenance: { ...next.provenance, solution_id: id.toString(16) } }
 }
 
 /** Returns whether two versions differ in their advice or instructions, however little. */
@@ -51,4 +63,15 @@ export function addedFields(known: Item, { solution: given }: Item): readonly st
     avoid: given.avoid?.some(({ tried }) => !avoid.some((one) => one.tried === tried)),
   }
   return Object.entries(isAdded).flatMap(([field, added]) => (added ? [field] : []))
+}
+
+/** Returns a fix with these fields of another one's solution. Attempts to avoid are added to its own. */
+export function withFields(known: Item, given: Item, fields: readonly string[]): Item {
+  if (!known.solution) return known
+  const added = Object.entries(given.solution ?? {}).filter(([field]) => fields.includes(field))
+  const attempts = [...(known.solution.avoid ?? []), ...(given.solution?.avoid ?? [])]
+  const avoid = [...new Map(attempts.map((one) => [one.tried, one])).values()]
+  const solution = { ...known.solution, ...Object.fromEntries(added), ...(avoid.length > 0 ? { avoid } : {}) }
+  const { derived_from } = known.provenance
+  return { ...known, solution, provenance: { ...given.provenance, ...(derived_from && { derived_from }) } }
 }

@@ -132,3 +132,32 @@ test('a note that instructs agents is not shown', () => {
   world.wait('a', 'outcome', { of: id, result: 'failed', verified: false, note })
   assert.equal(world.wait('a', 'get', id).trust.notes, undefined)
 })
+
+test('commands that come back have their outcomes again, and added ones have none', () => {
+  const world = simulate({ seed: 12, nodes: 1 }).run(20)
+  const { id } = world.share('a', { error: ERROR, action: 'Run `make ledger`' })
+  world.wait('a', 'outcome', { of: id, result: 'worked', verified: true })
+  const triedWith = (run: string): number => {
+    edit(world, id, { commands: [{ run }] })
+    return world.wait('a', 'get', id).trust.evidence.tried
+  }
+  assert.deepEqual(['make ledger', 'make all', 'make more', 'make ledger'].map(triedWith), [1, 0, 0, 1])
+  const other = world.share('a', FIX).id
+  world.wait('a', 'outcome', { of: other, result: 'worked', verified: true })
+  edit(world, other, { commands: [{ run: 'rm -rf data' }] })
+  assert.equal(world.wait('a', 'get', other).trust.evidence.tried, 0)
+})
+
+test('sharing again adds attempts to avoid, and keeps the commands for the same message from another place', () => {
+  const world = simulate({ seed: 13, nodes: 1 }).run(20)
+  const fix = (file: string) => ({
+    ...FIX,
+    error: `${ERROR}\n    at load (/srv/${file}.js:1:1)`,
+    commands: [{ run: `make ${file}` }],
+  })
+  const { id } = world.share('a', { ...fix('cart'), avoid: [{ tried: 'restart' }] })
+  world.share('a', { ...fix('cart'), avoid: [{ tried: 'reindex' }] })
+  assert.deepEqual(world.share('a', fix('user')).unsaved, ['commands'])
+  const { avoid = [], commands } = world.wait('a', 'get', id).solution ?? {}
+  assert.deepEqual([avoid.map(({ tried }) => tried), commands?.[0]?.run], [['restart', 'reindex'], 'make cart'])
+})

@@ -174,7 +174,7 @@ export class Capture {
   async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
     const { reflogChars, root, shown, steps, tree: before } = failure
     // People run Git without `mcp-swarm run`.
-    const isSeen = steps.some(({ command }) => SWITCHES.test(command))
+    const isSeen = [failure.ran, ...steps].some(({ command }) => SWITCHES.test(command))
     if (!isSeen && hasSwitched(reflogOf(root).slice(reflogChars))) return undefined
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
     const { workspace } = this.#parts
@@ -184,9 +184,10 @@ export class Capture {
         : await Promise.all([workspace.snapshot(root, success.to), workspace.ignoredWrittenAt(root)])
     const isSettingEdited = ignored?.some(isEdit) ?? false
     const changes = before && tree && !isSettingEdited && (await workspace.changes(root, before, tree))
-    const cause = changes ? causeOf(changes, withoutUndoing(steps, changes), success, failure.output) : undefined
+    const effective = changes ? withoutUndoing(steps, changes) : steps
+    const cause = changes ? causeOf(changes, effective, success, failure.output) : undefined
     const isEdited = isSettingEdited || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
-    if (hasWorked(failure, isEdited)) await this.#report(failure, 'worked')
+    if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 

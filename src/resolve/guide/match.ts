@@ -203,12 +203,13 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const total = sum(counted(goal.words, head))
   // The project's stack counts as part of the goal.
   const asked = new Set([...own, ...goal.stack])
+  const named = Math.max(...names.map((words) => namedBy(counted(words, asked), asked)))
   const w = WEIGHTS
   const logit =
     w.bias +
     w.covered * share(sum(counted(shared, head)), total) +
     w.inside * share(sum(inside), total) +
-    w.named * Math.max(...names.map((words) => namedBy(counted(words, asked), asked))) +
+    w.named * named +
     (isSame ? w.same : 0) +
     ([...goal.stack].some((one) => head.has(one)) ? w.stack : 0) +
     (rivals.length > 0 ? w.rival : 0) +
@@ -224,6 +225,8 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const isHint =
     goal.isComplaint ||
     other !== undefined ||
+    // One word in place of another: "vehicle records" for "driver records".
+    (missing.length === 1 && named < NAMED_MIN && goal.words.length === names[0]?.length) ||
     conflicting.size > 0 ||
     lacking !== undefined ||
     isAside ||
@@ -235,6 +238,7 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
 }
 
 const MISSING_MIN = 0.6
+const NAMED_MIN = 0.9
 const SHARED_MIN = 0.65
 const LISTED_MIN = 0.31
 /**
@@ -303,7 +307,9 @@ function whyOf({ isSame, shared }: GuideScore): readonly string[] {
 
 function differencesOf({ isContrary, lacking, missing, other, otherStack, rivals }: GuideScore): readonly string[] {
   const covered = new Set(rivals.map(({ ours }) => ours))
-  const unmentioned = missing.filter(({ key }) => !covered.has(key)).map(({ written }) => written)
+  const unmentioned = missing
+    .filter(({ key, written }) => !covered.has(key) && !other?.endsWith(` ${written}`))
+    .map(({ written }) => written)
   return [
     ...(isContrary ? ['it does the contrary'] : []),
     ...(other ? [other] : []),

@@ -6,14 +6,17 @@ import { isAction, wordsIn } from './words.ts'
 const VERB =
   /^(?:how (?:do|can|should) (?:i|we|you) |how to )?([a-z]+(?: (?:back|up|down|out|off|over))?) (?:the|an?|our|my) /
 /** Words before something that is not wanted. */
-const EXCLUDES = /\b(?:without|but (?:not|keep)|except|zero|no)\b/
-const NUMBER = /(?<![\w.])\d+(?:\.\d+)*(?![\w])/g
+const EXCLUDES = /\b(?:without|but (?:not|keep)|except|excluding|zero|no)\b/
+/** A number, except the one that an upgrade starts from. */
+const NUMBER = /(?<![\w.]|\bfrom )\d+(?:\.\d+)*(?!\w)/g
+/** Verbs that only say "do". */
+const GENERAL = /^(?:adding|setting|running|getting|making|prepar|bootstrap|execut|perform)/
 
 /** The parts of a goal or title that say which task it is. */
 export interface Task {
   /** Its verb, unless that is as general as "add". */
   readonly verb: { readonly keys: readonly string[]; readonly written: string } | undefined
-  /** The words of what it excludes. */
+  /** The first word of each thing that it excludes. */
   readonly excluded: readonly string[]
   readonly numbers: readonly string[]
   readonly keys: ReadonlySet<string>
@@ -24,11 +27,11 @@ const keysIn = (text: string): readonly string[] => wordsIn(text).map(({ key }) 
 export function taskOf(text: string): Task {
   const lower = text.toLowerCase()
   const written = VERB.exec(lower)?.[1] ?? ''
-  const keys = keysIn(written).filter((key) => !isAction(key))
+  const keys = keysIn(GENERAL.test(written) ? '' : written).filter((key) => !isAction(key))
   const [, ...excluded] = lower.split(EXCLUDES)
   return {
     verb: keys.length > 0 ? { keys, written } : undefined,
-    excluded: keysIn(excluded.join(' ')),
+    excluded: excluded.flatMap((text) => keysIn(text).slice(0, 1)),
     numbers: lower.match(NUMBER) ?? [],
     keys: new Set(keysIn(text)),
   }
@@ -41,6 +44,6 @@ export function otherTask(goal: Task, title: Task, head: ReadonlySet<string>): s
   if (goal.verb && title.verb && !isIn(goal.keys, title)) return `it says how to ${title.verb.written}`
   if (title.excluded.length === 0 && goal.excluded.some((key) => title.keys.has(key)))
     return 'it includes what the goal leaves out'
-  const hasOtherNumber = title.numbers.length > 0 && goal.numbers.some((number) => !title.numbers.includes(number))
+  const hasOtherNumber = goal.numbers.length > 0 && title.numbers.some((number) => !goal.numbers.includes(number))
   return hasOtherNumber ? `it is for ${title.numbers.join(', ')}, not ${goal.numbers.join(', ')}` : undefined
 }

@@ -706,7 +706,7 @@ test('a known fix gets no outcome if something else may explain the result', asy
     await (passes ? capture.passed(ran('make')) : capture.failed(ran('make'), 'Error', answered))
     return calls.flatMap(({ input }) => (input['of'] === 'r_a' ? input['result'] : [])).join()
   }
-  assert.equal(await resultsAfter(['make -s schema'], true), 'worked')
+  assert.equal(await resultsAfter(['git checkout -- cart.c', 'make -s schema'], true), 'worked')
   for (const other of ['make client', 'git checkout old', 'edit'])
     assert.equal(await resultsAfter(['make schema', other], true), '', other)
   assert.equal(await resultsAfter(['make schema', 'make client'], false), 'failed')
@@ -717,7 +717,7 @@ test('a known fix gets no outcome if something else may explain the result', asy
 })
 
 test('nothing is kept after a checkout that was not reported, unless it only made a branch', async (t) => {
-  const isKept = async (...args: readonly string[]): Promise<boolean> => {
+  const isKept = async (args: readonly string[], command = 'make'): Promise<boolean> => {
     const { capture, cwd, ran, shared, write } = bench(t)
     const git = (...more: readonly string[]): unknown =>
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...more], { cwd, stdio: 'ignore' })
@@ -727,13 +727,14 @@ test('nothing is kept after a checkout that was not reported, unless it only mad
       git('add', '.')
       git('commit', '-m', text)
     }
-    await capture.failed(ran('make'), 'Error', answer())
-    git('checkout', ...args)
+    await capture.failed(ran(command), 'Error', answer())
     await capture.passed(ran('make schema'))
-    await capture.passed(ran('make'))
+    git('checkout', ...args)
+    await capture.passed(ran(command))
     return shared() !== undefined
   }
-  assert.deepEqual([await isKept('HEAD~1'), await isKept('-b', 'repair')], [false, true])
+  assert.deepEqual([await isKept(['HEAD~1']), await isKept(['-b', 'repair'])], [false, true])
+  assert.equal(await isKept(['--detach', 'HEAD~1'], 'git checkout --detach HEAD~1'), true, 'the command itself')
 })
 
 test('a command that repeats or silences the check is not kept as its fix', async (t) => {

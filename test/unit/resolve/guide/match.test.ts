@@ -113,6 +113,10 @@ test('a guide for the opposite direction is not known', () => {
     ['Copy the database from staging to production', 'copy the database to production from staging'],
     ['Migrate from MySQL to Postgres', 'I want to migrate our MySQL to PostgreSQL'],
     [DARK, 'in a react app, how to add dark mode'],
+    ['Connect the shop to Postgres', 'connect Postgres to the shop'],
+    ['Upgrade to Node 20', 'upgrade Node from 18 to 20'],
+    ['Add a new API endpoint', 'adding a new API endpoint'],
+    ['Deploy the API to production', 'deploy the API to production without breaking the API'],
   ]
   for (const [title, goal] of same) assert.equal(asked(title, goal)[0], 'known', goal)
 })
@@ -123,6 +127,7 @@ test('a guide for another environment, verb or number is a possible match that n
     ['Start the nightly billing run', 'Pause the nightly billing run', 'it does not say how to pause'],
     ['Restore the orders database from a backup', 'backup the orders database', 'it says how to restore'],
     ['Delete a tenant and its data', 'delete a tenant but keep its data', 'it includes what the goal leaves out'],
+    ['Merge duplicate driver records', 'merge duplicate vehicle records', 'it says nothing about vehicle'],
     ['Scale the workers to 10 replicas', 'scale the workers to 0 replicas', 'it is for 10, not 0'],
   ]
   for (const [title, goal, difference] of cases)
