@@ -111,6 +111,7 @@ export const aboutText = (found: ShownItem, stream: NodeJS.WriteStream, ...more:
       [
         `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
         found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
+        found.only_for && `only for: ${found.only_for}`,
         found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
         found.evidence.text !== null && `evidence: ${found.evidence.text}`,
         ...more,

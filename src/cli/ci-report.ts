@@ -73,6 +73,14 @@ export function postTo(flags: CiFlags): Post | undefined {
   }
 }
 
+/** Shortens a text by whole lines, or else before a command in backticks: a part of a command would do something else. */
+function shortened(text: string): string {
+  if (text.length <= ANNOTATION_CHARS) return text
+  const end = text.lastIndexOf('\n', ANNOTATION_CHARS)
+  const start = end < 0 ? (/^(?:[^`]|`[^`]*`)*/.exec(text.slice(0, ANNOTATION_CHARS))?.[0] ?? '') : text.slice(0, end)
+  return `${start}\n… (the rest is in the log)`
+}
+
 interface Annotation {
   readonly level: 'error' | 'warning'
   readonly title: string
@@ -92,7 +100,7 @@ export function annotate(
   const property = (value: string): string => escaped(value).replaceAll(':', '%3A').replaceAll(',', '%2C')
   const place = file === undefined ? '' : `file=${property(file)},line=${line ?? 1},`
   const name = property(title.slice(0, 100))
-  stream.write(`::${level} ${place}title=${name}::${escaped(text.slice(0, ANNOTATION_CHARS))}\n`)
+  stream.write(`::${level} ${place}title=${name}::${escaped(shortened(text))}\n`)
 }
 
 /** An entry of GitLab's Code Quality report, which a merge request shows beside the change. */
@@ -107,7 +115,7 @@ export interface Issue {
 export function reportIssues({ codeQuality }: CiFlags, name: string, issues: readonly Issue[]): void {
   if (codeQuality === undefined) return
   const entries = issues.map(({ file, key, line, text }) => ({
-    description: plain(text).slice(0, ANNOTATION_CHARS),
+    description: shortened(plain(text)),
     check_name: name,
     fingerprint: shortHash(key, 32),
     severity: 'major',

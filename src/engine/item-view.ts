@@ -113,6 +113,14 @@ export function visibilityShown(item: Pick<Item, 'scope'>): { readonly visibilit
   return visibility === 'swarm' ? {} : { visibility }
 }
 
+/** Returns the systems and versions that an item applies to, in words. The reader may know what the node does not. */
+export function conditionsShown({ applies = {} }: Pick<Item, 'applies'>): { readonly only_for?: string } {
+  const { arch = [], os = [], packages = {}, runtime = {} } = applies
+  const versions = Object.entries({ ...runtime, ...packages }).map(([name, range]) => `${name} ${range}`)
+  const text = [os.join(' or '), arch.join(' or '), ...versions].filter(Boolean).join(', ')
+  return text === '' ? {} : { only_for: text }
+}
+
 /** isWider says whether more people see `next` than `now`. */
 export const isWider = (next: Pick<Item, 'scope'>, now: Pick<Item, 'scope'>): boolean =>
   reach(visibilityOf(next)) > reach(visibilityOf(now))

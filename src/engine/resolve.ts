@@ -33,6 +33,7 @@ import type {
 import {
   type Audience,
   byItem,
+  conditionsShown,
   isOffered,
   newerView,
   readItem,
@@ -93,6 +94,7 @@ export const shownFields = (
   suspicious: item.suspicious,
   from: { node: item.provenance.node, id: nodeOf(revision.origin), at: item.provenance.at },
   ...visibilityShown(item),
+  ...conditionsShown(item),
   trust: verdict.standing,
   evidence: evidenceOf(verdict),
 })

@@ -98,7 +98,11 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
       ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })
       : yield* record(node, after(present, item, draft), item, report)
   }
-  if (present && isWider(item, present)) return yield* record(node, after(present, item, replacement), item, report)
+  if (present && isWider(item, present)) {
+    const lost = addedFields(item, present).join(', ')
+    const note = `it replaces the ${visibilityOf(present)} version; its ${lost}: mcp-swarm knowledge history ${draft.item}`
+    return yield* record(node, after(present, item, replacement), item, lost ? { ...report, note } : report)
+  }
   const { unsaved } = present ? unsavedOf(present, item) : {}
   // The same message from another place may need other commands, or another patch.
   const isSameError = present?.error?.sample === item.error?.sample
@@ -170,7 +174,7 @@ function* record(
   node: RequestContext,
   draft: Contribution['draft'],
   item: Item,
-  report: Pick<Shared, 'near' | 'redacted' | 'shortened' | 'updated'>,
+  report: Pick<Shared, 'near' | 'note' | 'redacted' | 'shortened' | 'updated'>,
 ): Steps<WriteResult<Shared>> {
   const { revision, row } = yield* node.record(draft)
   const note = proposalNote(node, draft.item, revision)

@@ -51,13 +51,18 @@ export function withSolutionId(old: Item, next: Item): Item {
 export const saysOther = (known: Item, given: Item): boolean =>
   adviceOf(known) !== adviceOf(given) || instructionsOf(known) !== instructionsOf(given)
 
-/** Returns the fields of a solution that another one with the same action lacks, or has with other values. */
-export function addedFields(known: Item, { solution: given }: Item): readonly string[] {
+/** Returns the fields of a fix that another one with the same action lacks, or has with other values. */
+export function addedFields(known: Item, { applies, solution: given, text }: Item): readonly string[] {
   if (!given || !known.solution) return []
   const { avoid = [], cause, commands, patch, verify } = known.solution
   const isAdded = {
     commands: given.commands?.length && runsOf(given.commands) !== runsOf(commands),
     patch: given.patch && given.patch !== patch,
+    text: text && text !== known.text,
+    // Packages are not compared, because they are also read from the caller's lockfile.
+    applies: (['os', 'arch', 'runtime'] as const).some(
+      (key) => applies?.[key] && JSON.stringify(applies[key]) !== JSON.stringify(known.applies?.[key]),
+    ),
     cause: given.cause && given.cause !== cause,
     verify: given.verify && given.verify.run !== verify?.run,
     avoid: given.avoid?.some(({ tried }) => !avoid.some((one) => one.tried === tried)),
@@ -65,13 +70,19 @@ export function addedFields(known: Item, { solution: given }: Item): readonly st
   return Object.entries(isAdded).flatMap(([field, added]) => (added ? [field] : []))
 }
 
-/** Returns a fix with these fields of another one's solution. Attempts to avoid are added to its own. */
+/** Returns a fix with these fields of another one. Attempts to avoid are added to its own. */
 export function withFields(known: Item, given: Item, fields: readonly string[]): Item {
   if (!known.solution) return known
-  const added = Object.entries(given.solution ?? {}).filter(([field]) => fields.includes(field))
+  const taken = (from: object = {}): object =>
+    Object.fromEntries(Object.entries(from).filter(([field]) => fields.includes(field)))
   const attempts = [...(known.solution.avoid ?? []), ...(given.solution?.avoid ?? [])]
   const avoid = [...new Map(attempts.map((one) => [one.tried, one])).values()]
-  const solution = { ...known.solution, ...Object.fromEntries(added), ...(avoid.length > 0 ? { avoid } : {}) }
+  const solution = { ...known.solution, ...taken(given.solution), ...(avoid.length > 0 ? { avoid } : {}) }
   const { derived_from } = known.provenance
-  return { ...known, solution, provenance: { ...given.provenance, ...(derived_from && { derived_from }) } }
+  return {
+    ...known,
+    ...taken(given),
+    solution,
+    provenance: { ...given.provenance, ...(derived_from && { derived_from }) },
+  }
 }

@@ -288,6 +288,9 @@ function outputOfFailure(event: Event): string | undefined {
   return exit !== undefined || looksFailed(text) ? withoutWrapping(text) : undefined
 }
 
+/** Words with which an action limits its commands. */
+const CONDITION = /\b(?:only|unless|never|do not|don't|before|if)\b/i
+
 /**
  * Returns the title and commands of a fix. Prose from peers is left out, because an agent could take it for an
  * instruction. A built-in fix shows its prose, because its commands are often alternatives or contain placeholders.
@@ -315,7 +318,9 @@ function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
   return [
     head,
     ...(commands.length > 0 ? [`Commands of it: ${commands.join(', then ')}.`] : []),
-    ...(commands.length === 0 || hasEdit ? ['Call resolve_error with the output to read it.'] : []),
+    ...(commands.length === 0 || hasEdit || CONDITION.test(action)
+      ? ['Call resolve_error with the output to read it.']
+      : []),
     ...reportText(fix, receipt),
   ]
 }

@@ -285,7 +285,10 @@ function createServer(
     const given = { project, ...input, source: 'agent' as const }
     const installed = folder === undefined ? undefined : await installedIn(folder)
     const shared = await ask('share', { ...given, installed })
-    return { structuredContent: shared, text: await speech.before(sharedText(shared), { agent, ...given }, 'done') }
+    // Agents name a project and expect it to limit who sees the item.
+    const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
+    const text = `${sharedText(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
+    return { structuredContent: shared, text: await speech.before(text, { agent, ...given }, 'done') }
   })
   // The memory tools exist only while a node with that module is reachable.
   if (memory.isThere()) {

@@ -115,7 +115,9 @@ const guideResponse = ({
   cut(`${title} (${id})\n${steps.map((step, at) => `${at + 1}. ${step.do}`).join('\n')}`)
 
 function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution' | 'text'>): string {
-  const commands = (solution?.commands ?? []).map(({ run }) => `$ ${run}`)
+  const commands = (solution?.commands ?? []).map(
+    ({ risk, run }) => `$ ${run}${risk === 'destructive' ? '   # destructive: ask first' : ''}`,
+  )
   // The id is never truncated, because it is needed to hide the memory when its item is removed.
   return `${cut([solution?.action ?? text ?? title, ...commands].join('\n'))}\n(${id})`
 }

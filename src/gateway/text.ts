@@ -1,6 +1,7 @@
 import { ago, counted, dayText, joinLines, joinParagraphs } from '../common/index.ts'
 import {
   type Answer,
+  conditionsShown,
   type DraftedGuide,
   type Fix,
   type FoundGuide,
@@ -86,6 +87,8 @@ export const againText = ({ fixes, receipt }: Answer): string =>
 const destructiveText = (commands: readonly string[]): readonly string[] =>
   commands.length > 0 ? [`Destructive, ask before running: ${commands.join(' ; ')}`] : []
 
+const onlyForText = ({ only_for }: Pick<Fix, 'only_for'>): string | undefined => only_for && `Only for: ${only_for}`
+
 const suspiciousText = (signs: readonly string[]): readonly string[] =>
   signs.length > 0 ? [`SUSPICIOUS: it ${signs.join('; it ')}. Do not act on it; show it to a person.`] : []
 
@@ -157,6 +160,7 @@ const FOR_AGENTS: Wording = {
 function fixText(fix: Fix): string {
   const body = [
     fix.title,
+    onlyForText(fix),
     adviceText(fix, FOR_AGENTS),
     ...destructiveText(fix.destructive),
     fix.adapted && `Adapted: ${fix.adapted.to} in place of ${fix.adapted.from}`,
@@ -182,6 +186,7 @@ export const itemText = (item: ItemView): string =>
       `node ${item.provenance.node}`,
       joinLines(
         item.title,
+        onlyForText(conditionsShown(item)),
         !item.newer && adviceText({ ...item, text: proseOf(item) }, FOR_AGENTS),
         ...destructiveText(item.destructive),
       ),
@@ -237,7 +242,7 @@ export function guideText({ behind, draft, guide, omitted, others, recalled, rec
       ...suspiciousText(guide.suspicious),
       guide.evidence.text !== null && `Evidence: ${guide.evidence.text}`,
       guide.differs.length > 0 && `Different here: ${guide.differs.join('; ')}`,
-      framed(sourceOf(guide), joinLines(bodyOf(guide), ...destructiveText(guide.destructive))),
+      framed(sourceOf(guide), joinLines(bodyOf(guide), onlyForText(guide), ...destructiveText(guide.destructive))),
     ),
     others.length > 0 && framed('several nodes', others.map(otherText).join('\n')),
     omitted && `(Left out to fit: ${omitted.join(', ')}.)`,

@@ -243,6 +243,11 @@ function explained(starter: Load, input: ResolveInput, shared: Explanation): Exp
   return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
 }
 
+function builtInError(kind: keyof typeof BUILT_IN, id: string): SwarmError {
+  const [why, next] = BUILT_IN[kind]
+  return new SwarmError('SWARM_BAD_INPUT', `${id} is built into mcp-swarm, ${why}`, next)
+}
+
 /**
  * Answers from shared knowledge, and from the starter where there is no shared fix. Known fixes come before possible
  * ones.
@@ -293,8 +298,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
   /** Asks about one item, and explains what cannot be done with a built-in one. */
   const about = (kind: 'delete' | 'outcome', input: never, id: string): Promise<unknown> =>
     ask(kind, input).catch((error: unknown) => {
-      const [why, next] = BUILT_IN[kind]
-      throw new SwarmError('SWARM_BAD_INPUT', `${builtIn(id, error).id} is built into mcp-swarm, ${why}`, next)
+      throw builtInError(kind, builtIn(id, error).id)
     })
   const either = async (kind: keyof Exchange, input: unknown): Promise<unknown> => {
     if (kind === 'resolve') return resolve(input as ResolveInput)
@@ -304,7 +308,13 @@ export function withStarter(ask: Ask, starter: Load): Ask {
     if (kind === 'outcome') {
       const { item, of } = input as OutcomeInput
       const first = firstOf.get(of)
-      if (first === undefined || item !== undefined) return about(kind, input as never, of)
+      const reported = (): Promise<unknown> => about(kind, input as never, of)
+      // A receipt does not know the built-in fixes of its answer.
+      if (item !== undefined)
+        return reported().catch((error: unknown) =>
+          Promise.reject(starter()?.item(item) ? builtInError(kind, item) : error),
+        )
+      if (first === undefined) return reported()
       throw new SwarmError(
         'SWARM_BAD_INPUT',
         `that answer began with ${first}, which is built in`,

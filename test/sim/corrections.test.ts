@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
+import { answerText } from '../../src/gateway/text.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
@@ -160,4 +161,27 @@ test('sharing again adds attempts to avoid, and keeps the commands for the same 
   assert.deepEqual(world.share('a', fix('user')).unsaved, ['commands'])
   const { avoid = [], commands } = world.wait('a', 'get', id).solution ?? {}
   assert.deepEqual([avoid.map(({ tried }) => tried), commands?.[0]?.run], [['restart', 'reindex'], 'make cart'])
+})
+
+test('a condition that is shared later is saved, and shown to a caller whose system is unknown', () => {
+  const world = simulate({ seed: 14, nodes: 1 }).run(20)
+  world.share('a', FIX)
+  assert.equal(world.share('a', { ...FIX, text: 'Save it first.', applies: { os: ['darwin'] } }).updated, true)
+  const [fix] = settle(world).resolve('a', ERROR).fixes
+  assert.deepEqual([fix?.only_for, fix?.text], ['darwin', 'Save it first.'])
+})
+
+test('sharing a private fix says which of its details stay behind', () => {
+  const world = simulate({ seed: 15, nodes: 1 }).run(20)
+  world.share('a', { ...FIX, visibility: 'private', commands: [{ run: 'make mine' }] })
+  assert.match(world.share('a', FIX).note ?? '', /replaces the private version; its commands: /)
+})
+
+test('a possible match says that it failed', () => {
+  const world = simulate({ seed: 16, nodes: 1 }).run(20)
+  const { id } = world.share('a', FIX)
+  const text = (): string => answerText(settle(world).resolve('a', 'ledger shard'))
+  assert.match(text(), /Possible matches[^]*Rebuild the ledger\n/)
+  world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
+  assert.match(text(), /Rebuild the ledger \[reported to fail\]/)
 })

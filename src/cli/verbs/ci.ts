@@ -45,7 +45,8 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       const [fix] = answer.fixes
       const known = fix?.band === 'known' ? fix : undefined
       const { action, commands = [], patch } = known?.solution ?? {}
-      const text = joinLines(action, patch, ...commands.map(({ run }) => run))
+      const warning = known?.destructive.length ? '[destructive: check it before you run it] ' : ''
+      const text = joinLines(`${warning}${action}`, patch, ...commands.map(({ run }) => run))
       if (known) {
         // GitHub reads an annotation only at the start of a line.
         if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')

@@ -105,6 +105,7 @@ export const Fix = z.object({
   destructive: texts,
   /** Reasons why the text seems to instruct agents. Such an item is never offered as known. */
   suspicious: texts,
+  only_for: z.string().optional().describe('The systems and versions that the item applies to, in words.'),
   from: z.object({ node: z.string(), id: nodeId.optional(), at: millis }),
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
   /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
@@ -215,8 +216,11 @@ export const Shared = z.object({
   id: itemId,
   duplicate: z.boolean().describe('The item was known; nothing was written.'),
   updated: z.boolean().optional().describe('The item existed, and this is its new version.'),
-  note: z.string().optional().describe("Says that a guest's version is only a proposal."),
-  unsaved: texts.optional().describe('Fields of the solution that differ from the known fix, and were not saved.'),
+  note: z
+    .string()
+    .optional()
+    .describe("Says that a guest's version is only a proposal, or that a private one was replaced."),
+  unsaved: texts.optional().describe('Fields that differ from the known fix, and were not saved.'),
   visibility: z.enum(VISIBILITIES),
   redacted,
   shortened: list({ field: z.literal('error'), kept: count, of: count })

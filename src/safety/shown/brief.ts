@@ -7,6 +7,7 @@ interface Fix extends Advice {
   readonly passage?: string | undefined
   readonly differs: readonly string[]
   readonly destructive: readonly string[]
+  readonly evidence?: { readonly text: string | null } | undefined
   readonly adapted?: { readonly from: string; readonly to: string } | undefined
 }
 
@@ -32,13 +33,19 @@ const COMMANDS_SHARE = 0.7
 /** Greatest number of characters per token, except blanks. */
 const TOKEN_CHARS_MAX = 6
 
+/** Evidence that speaks against a fix, and its mark. */
+const DOUBTS = [
+  [/^(?:from a guest[^;]*; )?(?:was tried once and failed|worked 0 of)|failed here/, ' [reported to fail]'],
+  [/^from a guest/, ' [from a guest]'],
+] as const
+
 /** Returns the limit for the second line with which `render` costs at most `tokensMax`, or the smallest one. */
 export const fixTokensWithin = (tokensMax: number, render: (fixTokens: number) => string): number =>
   FIX_TOKENS.find((fixTokens) => tokenBound(render(fixTokens)) <= tokensMax) ?? (FIX_TOKENS.at(-1) as number)
 
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Fix, fixTokens: number): Brief {
-  const { adapted, destructive, differs, passage, solution, text = '', title } = fix
+  const { adapted, destructive, differs, evidence, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const difference = adapted
     ? undefined
@@ -50,6 +57,7 @@ export function brief(fix: Fix, fixTokens: number): Brief {
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
+    DOUBTS.find(([pattern]) => pattern.test(evidence?.text ?? ''))?.[1] ?? '',
   ]
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer as createPlainServer } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
-import { postTo } from '../../../src/cli/ci-report.ts'
+import { postTo, reportIssues } from '../../../src/cli/ci-report.ts'
 import { issueOf } from '../../../src/cli/verbs/ci.ts'
 import type { Fix } from '../../../src/engine/index.ts'
 import { selfSigned } from '../../../src/gateway/tls/self-signed.ts'
@@ -43,4 +46,16 @@ test('ci is not slowed down by a very long word in the output', () => {
   )
   assert.deepEqual([file, line], ['package.json', 3])
   assert.ok(performance.now() - began < 2_000)
+})
+
+test('a long description in a report has a command whole, or not at all', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'ci-report-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const codeQuality = join(folder, 'report.json')
+  const [action, run] = ['Clear it. '.repeat(48), 'rm -rf /var/lib/builder/artifacts/cache']
+  for (const text of [`${action}\n${run}`, `${action}\`${run}\``]) {
+    reportIssues({ codeQuality }, 'test', [{ text, key: 'a', file: 'a', line: 1 }])
+    const [{ description }] = JSON.parse(readFileSync(codeQuality, 'utf8')) as [{ description: string }]
+    assert.equal(description, `${action}\n… (the rest is in the log)`)
+  }
 })

@@ -262,6 +262,7 @@ test('an outcome without an item does not count for a shared fix that was listed
   const outcome = { of: 'r_1', result: 'worked', verified: false } as const
   await assert.rejects(ask('outcome', outcome), /began with k_\w+, which is built in/)
   await assert.rejects(ask('outcome', { ...outcome, item: fix.id }), /none/, 'it reaches the engine')
+  await assert.rejects(ask('outcome', { ...outcome, item: own.id }), /is built into mcp-swarm/)
 })
 
 test('built-in fixes are listed separately, and become items when edited', async () => {
