@@ -118,8 +118,11 @@ export function conditionsShown({ applies = {} }: Pick<Item, 'applies'>): { read
   const { arch = [], os = [], packages = {}, runtime = {} } = applies
   const versions = Object.entries({ ...runtime, ...packages }).map(([name, range]) => `${name} ${range}`)
   const text = [os.join(' or '), arch.join(' or '), ...versions].filter(Boolean).join(', ')
-  return text === '' ? {} : { only_for: text }
+  return text === ''
+    ? {}
+    : { only_for: text.length > CONDITIONS_CHARS_MAX ? `${text.slice(0, CONDITIONS_CHARS_MAX)}…` : text }
 }
+const CONDITIONS_CHARS_MAX = 200
 
 /** isWider says whether more people see `next` than `now`. */
 export const isWider = (next: Pick<Item, 'scope'>, now: Pick<Item, 'scope'>): boolean =>
@@ -261,7 +264,14 @@ function screenNow(foreign: Item) {
   ]
   const { agent = '', node } = foreign.provenance
   const runs = commandsIn(foreign).map(({ run }) => run)
-  const texts = [...textsIn(foreign), ...runs, ...(foreign.tags ?? []), node, agent]
+  const texts = [
+    ...textsIn(foreign),
+    ...runs,
+    ...(foreign.tags ?? []),
+    conditionsShown(foreign).only_for ?? '',
+    node,
+    agent,
+  ]
   return {
     /** Without secrets, control characters and invisible text. */
     item,

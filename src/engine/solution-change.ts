@@ -21,12 +21,8 @@ const adviceOf = (item: Item): string =>
 /** Returns whether those who tried one version have not tried the other. A reworded solution is the same one. */
 function isReplaced(old: Item, next: Item): boolean {
   if (instructionsOf(old) !== '') return instructionsOf(old) !== instructionsOf(next)
-  if (
-    instructionsOf(next)
-      .split('\n')
-      .some((line) => !adviceOf(old).includes(line))
-  )
-    return true
+  const added = instructionsOf(next).split('\n')
+  if (added.some((line) => !adviceOf(old).includes(line))) return true
   const [before, after] = [distinctTerms(adviceOf(old)), new Set(distinctTerms(adviceOf(next)))]
   return before.length === 0
     ? adviceOf(old) !== adviceOf(next)
