@@ -200,9 +200,13 @@ async function variablesIn(files: readonly string[]): Promise<readonly string[]>
       .map(configurationIn),
   )
   return texts.flatMap((text = '') =>
-    [...text.matchAll(/^\s*(?:export\s+)?([A-Za-z]\w*)\s*=/gm)].map(([, name = '']) => name),
+    [...text.matchAll(ASSIGNMENT)].flatMap(([line, name = '']) => (BASE64_END.test(line) ? [] : [name])),
   )
 }
+/** An assignment with its value, which may have several lines in quotes. */
+const ASSIGNMENT = /^[ \t]*(?:export[ \t]+)?([A-Za-z]\w*)[ \t]*=[ \t]*(?:"(?:[^"\\]|\\[^])*"?|'[^']*'?|`[^`]*`?|.*)/gm
+/** The last line of a key that is not in quotes. Its padding looks like an assignment. */
+const BASE64_END = /^\s*(?=\w*[a-z])\w+={1,2}\s*$/
 
 const isPackage = ([name]: readonly [string, string]): boolean => name.startsWith('package ')
 export const packagesIn = (facts: Facts): Facts => Object.fromEntries(Object.entries(facts).filter(isPackage))

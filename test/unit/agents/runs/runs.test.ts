@@ -87,3 +87,13 @@ test('a .env that is a named pipe, as password managers create, is not opened', 
   const facts = await factsOf({ command: 'zork', cwd: folder, path: '', variables: ['CI'] })
   assert.equal(facts['variable CI'], 'set')
 })
+
+test('a line of a key in .env is not taken for the name of a variable', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'facts-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const lines = ['QUOTED="first', 'SECRET=x', 'last"', 'BARE=first', 'c2VjcmV0bGluZQ==', 'EMPTY=', 'export LAST=1']
+  writeFileSync(join(folder, '.env'), lines.join('\n'))
+  const facts = await factsOf({ command: 'zork', cwd: folder, path: '', variables: [] })
+  const names = Object.keys(facts).flatMap((fact) => /^variable (.*)/.exec(fact)?.[1] ?? [])
+  assert.deepEqual(names.toSorted(), ['BARE', 'EMPTY', 'LAST', 'QUOTED'])
+})
