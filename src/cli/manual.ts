@@ -76,7 +76,7 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine with changed files, the fix is reported as working.
+  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine, on the same branch and with changed files, the known fix is reported as working.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
   learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
 $ mcp-swarm learn
@@ -109,9 +109,9 @@ Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
   'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
-  'knowledge fold': `The first item is deleted. Both must be visible to the whole swarm.
+  'knowledge fold': `The first item is deleted. Only its own error is added, not those that were folded into it or reported for it. Both must be visible to the whole swarm.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
-  'knowledge split': `The original item stops being offered for that error.
+  'knowledge split': `The original item stops being offered for that error, unless it is the item's own.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
   'knowledge alike': `Changes nothing.
 $ mcp-swarm knowledge alike --tool npm`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
@@ -166,4 +166,26 @@ test('ci reads an error behind an unfinished line, and reports it where GitHub a
   assert.match((await home.cli(['ci', '--', ...mixed])).stderr, /nothing known about: the index is stale/)
   const { stderr } = await home.cli(['ci', '--node', 'localhost:7700', '--', 'true'])
   assert.match(stderr, /"localhost:7700" is not a valid address/)
+})
+
+test('ci reports that a known fix worked only on the branch that failed', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const cwd = join(home.dir, 'shop')
+  mkdirSync(cwd)
+  const git = (...args: string[]): unknown =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd, stdio: 'ignore' })
+  git('init')
+  git('commit', '--allow-empty', '-m', 'begin')
+  const error = 'Error: the ledger of the shop is sealed'
+  await home.cli(['share', '--error', error, '--action', 'Open it'])
+  const build = async (ref: string): Promise<string> => {
+    const env = { RUNNER_TEMP: home.dir, GITHUB_REF: ref }
+    return (await home.cli(['ci', '--', 'sh', '-c', `test -f open || { echo "${error}"; exit 1; }`], { cwd, env }))
+      .stderr
+  }
+  assert.match(await build('a'), /known fix/)
+  writeFileSync(join(cwd, 'open'), '')
+  assert.doesNotMatch(await build('b'), /reported/)
+  assert.match(await build('a'), /reported that k_\w+ worked/)
 })

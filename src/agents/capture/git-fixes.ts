@@ -17,7 +17,7 @@ const [END, FIELD] = ['\u0001', '\u0002']
 const FIXES = /\b(?:fix(?:e[sd])?|repair(?:s|ed)?|resolve[sd]?|solve[sd]?|unbreak)\b/i
 /** A line as a program prints it, not a sentence about errors. */
 const ERROR_LINE =
-  /^[\s>`'"*-]*(?:(?:\w+\.)*[A-Z]\w*(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: )/m
+  /^[\s>`'"*-]*(?:(?:\w+\.)*(?:[A-Z]\w*)?(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: )/m
 /** Files in which a wrong setting or version is fixed. */
 const SETTINGS =
   /(?:^|\/)(?:[\w.-]*lock[\w.-]*|[\w.-]+\.(?:json|ya?ml|toml|ini|cfg|mod|sum|properties|gradle|xml)|\.\w+rc|Makefile|Dockerfile|Gemfile|requirements[\w.-]*\.txt)$/
@@ -46,10 +46,17 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   } catch {
     return []
   }
+  const reverted = new Set(log.match(/(?<=This reverts commit )\w+/g))
+  const errors = new Set<string>()
   const named = log.split(END).flatMap((one) => {
     const [hash = '', at = '', subject = '', text = ''] = one.trimStart().split(FIELD)
     const output = errorIn(text)
-    return output !== undefined && FIXES.test(subject) ? [{ hash, at: Number(at) * 1_000, output }] : []
+    if (output === undefined || !FIXES.test(subject) || reverted.has(hash)) return []
+    // The newest commit comes first. An earlier one for the same error did not fix it for good.
+    const [line = ''] = output.split('\n', 1)
+    if (errors.has(line)) return []
+    errors.add(line)
+    return [{ hash, at: Number(at) * 1_000, output }]
   })
   const found: PastFix[] = []
   for (const { at, hash, output } of named.slice(0, FIXES_MAX)) {

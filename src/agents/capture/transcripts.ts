@@ -2,7 +2,7 @@ import { globSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { agentHomes, readText } from '../../common/files/index.ts'
-import { type Fields, isObject, readJson, shellWord } from '../../common/index.ts'
+import { type Fields, HOUR_MS, isObject, readJson, shellWord } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Failure, Failures, withLaterSteps } from './failures.ts'
@@ -23,7 +23,9 @@ export interface PastCommand extends Command {
   /** Milliseconds since 1970. */
   readonly at: number
 }
-export type Event = PastCommand | FileChange
+/** Files may have changed in a way that the session does not show. */
+const UNSEEN = { isUnseen: true } as const
+export type Event = PastCommand | FileChange | typeof UNSEEN
 
 type Reader = (lines: readonly Fields[], folder: string) => readonly Event[]
 
@@ -79,7 +81,14 @@ const patched = (patch: unknown, at: unknown): readonly Event[] =>
     .map((part) => part.split('\n'))
     .flatMap(([file, ...lines]) => diffed(file, lines, at))
 
+/** Returns whether a call may edit files without showing how: a subagent that is not only reading, or an MCP tool. */
+const mayEdit = ({ input, name }: Fields): boolean =>
+  /^(?:Task|Agent)$/.test(textOf(name))
+    ? !/^(?:Explore|Plan)$/.test(textOf(fields(input)['subagent_type']))
+    : /^NotebookEdit$|^mcp__.*__(?:edit|write|replace|move)/.test(textOf(name))
+
 const claude: Reader = (lines) => {
+  let branch: unknown
   const calls = new Map<unknown, { readonly call: Fields; readonly line: Fields }>()
   return lines.flatMap((line) =>
     list(fields(line['message'])['content']).flatMap((part) => {
@@ -88,8 +97,16 @@ const claude: Reader = (lines) => {
       if (!known) return []
       const input = fields(known.call['input'])
       const hasFailed = part['is_error'] === true
-      if (known.call['name'] === 'Bash')
-        return pastCommand(known.line['cwd'], input['command'], textOf(part['content']), hasFailed, line['timestamp'])
+      if (mayEdit(known.call)) return [UNSEEN]
+      if (known.call['name'] === 'Bash') {
+        const { cwd, gitBranch } = known.line
+        const switched = branch !== undefined && gitBranch !== branch ? [UNSEEN] : []
+        branch = gitBranch
+        return [
+          ...switched,
+          ...pastCommand(cwd, input['command'], textOf(part['content']), hasFailed, line['timestamp']),
+        ]
+      }
       if (hasFailed || !/^(?:Edit|MultiEdit|Write)$/.test(textOf(known.call['name']))) return []
       const edits = input['edits'] === undefined ? [input] : list(input['edits'])
       return edits.flatMap((one) =>
@@ -289,11 +306,19 @@ const inProject = (edits: readonly FileChange[], { root }: Failure): readonly Fi
       return { ...one, file, patch: one.patch.replace(one.file, () => file) }
     })
 
+const ENV_FILE = /(?:^|[/\\])\.env[^/\\]*$/
+const OPEN_MS_MAX = 8 * HOUR_MS
+
 /** Finds fixes in the events of one session, by the rules of `capture.ts`. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
   const failures = new Failures<PastFailure>()
   const edits: FileChange[] = []
   return events.flatMap((given): readonly PastFix[] => {
+    // Settings in `.env` are secret, and after a long pause a person may have worked.
+    const isUnclear = (one: PastFailure): boolean =>
+      'isUnseen' in given || ('command' in given ? given.at - one.ran.at > OPEN_MS_MAX : ENV_FILE.test(given.file))
+    for (const one of failures.all().filter(isUnclear)) failures.close(one.ran)
+    if ('isUnseen' in given) return []
     if (!('command' in given)) {
       // A session records edits and commands separately, so time stamps do not matter.
       edits.push({ ...given, at: -Infinity })

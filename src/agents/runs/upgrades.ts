@@ -132,5 +132,7 @@ export function forecastOf(changes: Changes, upgrades: readonly Upgrade[]): read
  */
 function isLike(past: Change | undefined, [from, to]: Change, hasPassed: boolean): boolean {
   if (!past || byVersion(past[0], to) >= 0 || byVersion(from, past[1]) >= 0) return false
-  return !hasPassed || byVersion(past[1], to) >= 0 || (levelOf([from, to]) === 0 && levelOf([past[1], to]) > 0)
+  // A major upgrade that failed says nothing about a patch on its way.
+  if (!hasPassed) return levelOf([from, to]) <= levelOf(past) || byVersion(to, past[1]) >= 0
+  return byVersion(past[1], to) >= 0 || (levelOf([from, to]) === 0 && levelOf([past[1], to]) > 0)
 }

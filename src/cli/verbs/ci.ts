@@ -16,11 +16,12 @@ import { HEAD_BYTES, runBare, TAIL_BYTES } from './run.ts'
 
 const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
 
-/** The fix shown for a failure, kept until the command succeeds with changed files. */
+/** The known fix shown for a failure, kept until the command succeeds on the same branch with changed files. */
 interface ShownFix {
   readonly receipt: string
   readonly item: string
   readonly files: string
+  readonly branch: string
 }
 
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
@@ -53,10 +54,15 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
         annotate({ level: 'error', title: `Known fix: ${known.title}`, text })
         issues.push(issueOf(known, text, output))
       }
-      if (fix && answer.receipt !== null)
+      if (known && answer.receipt !== null)
         writeFileSync(
           note,
-          JSON.stringify({ receipt: answer.receipt, item: fix.id, files: workingTreeHash() } satisfies ShownFix),
+          JSON.stringify({
+            receipt: answer.receipt,
+            item: known.id,
+            files: workingTreeHash(),
+            branch: branchHere(),
+          } satisfies ShownFix),
           { mode: 0o600 },
         )
     }
@@ -117,23 +123,30 @@ export function issueOf({ id, title }: Fix, text: string, output: string): Issue
 /** The lookbehind keeps the search linear: a word is tried from its start only. */
 const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
 
-/** Reports that the fix worked, if the files changed since the failure. */
+/** Reports that the fix worked, if the files of its branch changed since the failure. */
 async function reportSuccess(note: string, post: Post | undefined): Promise<void> {
   if (!post || !existsSync(note)) return
-  const { files, item, receipt } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
+  const { branch, files, item, receipt } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
+  if (branch !== branchHere()) return
   rmSync(note)
   if (files === workingTreeHash()) return
   await post('/v1/outcomes', { receipt, item, result: 'worked', verified: true, agent: 'mcp-swarm ci' })
   say(`mcp-swarm ci: reported that ${item} worked`)
 }
 
-/** Returns a hash of the working tree, or an empty text without Git. */
-function workingTreeHash(): string {
-  const git = (...args: string[]): string =>
-    execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+/** Returns the output of a Git command, or an empty text if it fails. */
+function git(...args: readonly string[]): string {
   try {
-    return shortHash(git('rev-parse', 'HEAD') + git('diff', 'HEAD') + git('status', '--porcelain'), 16)
+    return execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
   } catch {
     return ''
   }
 }
+
+const workingTreeHash = (): string =>
+  shortHash(git('rev-parse', 'HEAD') + git('diff', 'HEAD') + git('status', '--porcelain'), 16)
+
+/** Build servers check out a commit, and name its branch in a variable. */
+const branchHere = (): string =>
+  ['GITHUB_REF', 'CI_COMMIT_REF_NAME', 'BRANCH_NAME'].map((name) => process.env[name]).join() +
+  git('branch', '--show-current')

@@ -282,9 +282,10 @@ export async function knowledgeSplit(
     body: { source: 'cli', error, action, title, derived_from: [id], visibility, project: await projectHere() },
   })
   await call(flags, 'POST /v1/outcomes', { body: { item: id, result: 'inapplicable', error } })
-  return show(
-    flags,
-    { schema: 1, id: shared.id, from: id },
-    () => `saved ${shared.id}; ${id} is not offered for that error any more`,
-  )
+  const messageOf = (one: typeof item): string | undefined => ('error' in one ? one.error?.message : undefined)
+  const isOwn = messageOf(item) !== undefined && messageOf(item) === messageOf(await getItem(shared.id, flags))
+  const result = isOwn
+    ? 'is still offered, because that is its own error: edit or delete it'
+    : 'is not offered for that error any more'
+  return show(flags, { schema: 1, id: shared.id, from: id }, () => `saved ${shared.id}; ${id} ${result}`)
 }

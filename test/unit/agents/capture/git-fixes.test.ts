@@ -40,4 +40,12 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   assert.match((await gitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
   git('config', 'diff.noprefix', 'true')
   assert.equal((await gitFixes(folder)).length, 2, "whatever the user's settings for diffs")
+  const pin = (version: string): void =>
+    commit('Fix CI\n\nError: the cart is empty', { 'requirements.txt': `cart==${version}\n` })
+  const newest = async (): Promise<readonly string[]> =>
+    (await gitFixes(folder)).slice(0, -2).map(({ cause }) => cause.patch.match(/\+cart==\d/)?.[0] ?? '')
+  for (const version of ['1', '2']) pin(version)
+  assert.deepEqual(await newest(), ['+cart==2'], 'not an earlier attempt')
+  git('revert', '--no-edit', 'HEAD')
+  assert.deepEqual(await newest(), ['+cart==1'], 'not a commit that was reverted')
 })

@@ -339,7 +339,7 @@ function eventsOfCodex(t: TestContext, lines: readonly object[]): readonly unkno
   write('.codex/sessions/a.jsonl', lines)
   return [...transcripts(home)]
     .flatMap(({ events }) => events)
-    .map((one) => ('command' in one ? [one.command, one.hasFailed, one.output] : one.file))
+    .map((one) => ('command' in one ? [one.command, one.hasFailed, one.output] : 'file' in one && one.file))
 }
 
 test('a long command of Codex ends in the call that waits for it', (t) => {
@@ -378,4 +378,32 @@ test('commands and patches in the scripts of Codex are read', (t) => {
     ...called(2, 'exec', 'await tools.exec_command({ cmd: "a" }); await tools.exec_command({ cmd: "b" })', ended),
   ])
   assert.deepEqual(events, [['make "all"', true, 'no type'], 'a.c'])
+})
+
+test('nothing is found in a session if files may have changed unseen', (t) => {
+  const foundWith = (between: readonly object[], last: object = {}): number => {
+    const { home, write } = sessions(t)
+    const bash = (id: number, command: string, error?: string, more = {}): readonly object[] =>
+      claude(id, 'Bash', { command }, error ?? '', error !== undefined).map((line) => ({
+        ...line,
+        gitBranch: 'a',
+        ...more,
+      }))
+    write('.claude/projects/-shop/a.jsonl', [
+      ...bash(1, 'make', 'Exit code 2\nError: the schema is missing'),
+      ...bash(2, 'make schema'),
+      ...between,
+      ...bash(4, 'make', undefined, last),
+    ])
+    return [...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length
+  }
+  assert.equal(foundWith(claude(3, 'Task', { subagent_type: 'Explore' }, 'ok')), 1)
+  const unseen = [
+    foundWith(claude(3, 'Task', {}, 'ok')),
+    foundWith(claude(3, 'mcp__filesystem__edit_file', {}, 'ok')),
+    foundWith(claude(3, 'Edit', { file_path: '/shop/.env', old_string: 'A=1', new_string: 'A=2' }, 'ok')),
+    foundWith([], { gitBranch: 'b' }),
+    foundWith([], { timestamp: '2026-12-23T11:00:00.000Z' }),
+  ]
+  assert.deepEqual(unseen, [0, 0, 0, 0, 0])
 })

@@ -33,5 +33,6 @@ test('a forecast counts projects that made a similar upgrade', () => {
   const [forecast] = forecastOf({ react: ['18.3.1', '19.0.0'] }, known)
   assert.deepEqual(forecast, { name: 'react', from: '18.3.1', to: '19.0.0', broke: 2, of: 3, items: ['k_fix'] })
   assert.deepEqual(forecastOf({ react: ['19.1.0', '19.2.0'] }, known), [])
+  assert.deepEqual(forecastOf({ react: ['18.3.1', '18.3.2'] }, known), [], 'a patch of the old major version')
   assert.ok(!JSON.stringify(known).includes('vite'), 'only the packages in question are returned')
 })
