@@ -152,6 +152,14 @@ const SINGLE_WORD = /^\W*[\w.-]*\W*$/
 /** titleOf returns the first non-empty line of the input. */
 function titleOf({ action, error, guide, qa, text }: DraftInput, message: string | undefined): string {
   const lines = [guide?.goal, qa?.question, message, error, action, text].flatMap((part) => part?.split('\n') ?? [])
+  return asTitle(lines)
+}
+
+/** Returns the title that a fix gets from its error if it is given none. */
+export const titleFrom = (error: NonNullable<Item['error']>): string =>
+  asTitle([headline(error), error.sample ?? ''].flatMap((part) => part.split('\n')))
+
+function asTitle(lines: readonly string[]): string {
   const line = (lines.find((one) => one.trim() !== '') ?? '').trim()
   return line.length > ITEM_LIMITS.titleMax ? `${line.slice(0, ITEM_LIMITS.titleMax - 1)}…` : line
 }

@@ -10,7 +10,7 @@ import {
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId } from '../knowledge/index.ts'
 import { beforeRedaction } from '../resolve/index.ts'
-import { checkedItem, readError, withCheck, withStepIds } from './draft-item.ts'
+import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed } from './answers/index.ts'
 import type { Shared } from './exchange.ts'
 import { isWider, withRisks, readBody, readItem, visibilityOf } from './item-view.ts'
@@ -54,7 +54,10 @@ function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
     ...(old.provenance.derived_from ? { derived_from: old.provenance.derived_from } : {}),
     at: by.at,
   }
-  const { item } = checkedItem(normalised({ ...value, provenance }))
+  const given = checkedItem(normalised({ ...value, provenance })).item
+  // A title that only repeats the old error would keep what the user removed from it.
+  const isDerived = old.error !== undefined && given.title === titleFrom(old.error)
+  const item = isDerived && given.error ? { ...given, title: titleFrom(given.error) || given.title } : given
   return {
     ...checkedItem(withRisks(withSolutionId(old, item))),
     redacted: summed([...clean.found, ...read.found, ...found]),

@@ -187,3 +187,16 @@ test('a possible match says that it failed', () => {
   world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
   assert.match(text(), /Rebuild the ledger \[reported to fail\]/)
 })
+
+test('a title that repeats the error follows it, and a title of its own stays', () => {
+  const world = simulate({ seed: 17, nodes: 1 }).run(20)
+  const titleAfter = (more: object): string => {
+    const { id } = world.share('a', { error: 'Error: the import for Acme broke', action: 'Run it again', ...more })
+    world.wait('a', 'edit', { id, source: 'cli', patch: { error: 'Error: the import for a customer broke' } })
+    return world.wait('a', 'get', id).title
+  }
+  assert.deepEqual(
+    [titleAfter({}), titleAfter({ title: 'Import', action: 'Wait' })],
+    ['the import for a customer broke', 'Import'],
+  )
+})
