@@ -76,8 +76,24 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'url-credentials',
     hints: ['://'],
+    // A password with a slash that was not encoded. `/@` starts the scope of a package, and `@1` its version.
     pattern:
-      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200})(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
+      /(?<=\b(?:https?|smtps?|ftps?|socks5h?):\/\/)[\w.@-]{1,100}:(?!\d+\/|[$%{])[^\s/@'"<>]{1,200}\/[^\s@'"<>]{0,200}(?<!\/)(?=@[A-Za-z][\w-]{0,60}[.:]|@\d{1,3}(?:\.\d{1,3}){3})/g,
+    replace: put('<credentials>'),
+  },
+  {
+    kind: 'url-credentials',
+    hints: ['://<credentials>@'],
+    // Release 0.1.0 left the password after an e-mail address.
+    pattern: /(?<=:\/\/)<credentials>@[\w.-]{1,200}:[^\s/'"<>]{1,2000}(?=@)/g,
+    replace: put('<credentials>'),
+  },
+  {
+    kind: 'url-credentials',
+    hints: ['://'],
+    // The user may be an e-mail address.
+    pattern:
+      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200}(?:@[\w.-]{1,200}(?=:[^\s/'"<>]{1,2000}@))?)(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
     replace: (hit, { scheme = '', user = '', pass }) => (isPublicLogin(user, pass) ? hit : `${scheme}<credentials>@`),
   },
   {
@@ -87,6 +103,14 @@ export const SECRETS: readonly Secret[] = [
     pattern:
       /(?<=\b(?:postgres(?:ql)?|mysql|mongodb|redis|amqp)(?:s|\+\w{1,20})?:\/\/)[\w.-]{0,100}:(?!\d+\/|\$)[^\s/@'"<>]{0,200}\/[^\s@'"<>]{0,200}(?=@)|\b\w{1,100}:(?![$%])[^\s'"<>]{1,200}(?=@tcp\()/g,
     replace: put('<credentials>'),
+  },
+  {
+    kind: 'token',
+    hints: ['.cloudsmith.io/', '.fury.io/', 'anaconda.org/t/'],
+    // Registries that take a token as the first part of the path.
+    pattern:
+      /(?<=\.(?:cloudsmith|fury)\.io\/)(?=[\w-]{0,80}[A-Z])[\w-]{12,80}(?=\/)|(?<=anaconda\.org\/t\/)[\w-]{12,80}/g,
+    replace: put('<token>'),
   },
   {
     kind: 'jwt',
@@ -203,6 +227,13 @@ export const SECRETS: readonly Secret[] = [
       if (NO_ADDRESS.test(hit.slice(0, hit.length - path.length))) return hit
       return path !== '' || BEFORE_LOGIN.test(before) ? `<user>@<host>${path}` : '<email>'
     },
+  },
+  {
+    kind: 'email',
+    hints: ['%40'],
+    // In a URL. The scope of a package, `/%40acme`, has no name before it.
+    pattern: /(?<![\w.+%-])(?:[\w.+-]|%2B){1,64}%40(?!\d)(?:[A-Za-z0-9-]{1,63}\.){1,6}[A-Za-z]{2,24}(?![\w-])/g,
+    replace: put('<email>'),
   },
   // Drive letters first: a later rule would leave `C:` before its replacement.
   {

@@ -90,9 +90,16 @@ const PUBLISHES =
 /** Commands that record or send the work. They hold private text, and do not check a fix. */
 const RECORDS = /\bgit (?:-C \S+ )?(?:commit|push)\b|\bgh \w+ (?:create|comment|edit|merge)\b/
 
+/** An argument with both cases and several digits, which may be a password. */
+const GENERATED_WORD = / (?=\w*[a-z])(?=\w*[A-Z])(?=(?:[A-Za-z]*\d){2})[A-Za-z\d]{8,}(?!\S)/
+
 /** Returns whether a colleague can run a command to check a fix. */
 export const isCheck = (command: string): boolean =>
-  !command.includes('\n') && !PUBLISHES.test(command) && !RECORDS.test(command) && !mayHoldSecret(command)
+  !command.includes('\n') &&
+  !PUBLISHES.test(command) &&
+  !RECORDS.test(command) &&
+  !mayHoldSecret(command) &&
+  !GENERATED_WORD.test(command)
 
 /** Folders that tools regenerate, or anything inside them. */
 export const GENERATED =

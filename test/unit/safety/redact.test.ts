@@ -32,6 +32,17 @@ for (const [name, secret] of Object.entries(planted)) {
 
 const pairs: readonly (readonly [string, string])[] = [
   ['postgres://shop:hunter22@db.example:5432/shop', 'postgres://<credentials>@db.example:5432/shop'],
+  ['smtp://ana@shop.example:hunter22@mail.example:587', 'smtp://<credentials>@mail.example:587'],
+  ['smtp://<credentials>@shop.example:hunter22@mail.example', 'smtp://<credentials>@mail.example'],
+  ['https://ana@shop.example:hun/ter22@pypi.example/a', 'https://<credentials>@pypi.example/a'],
+  ['http://ana:hun+ter/22@proxy.example:8080', 'http://<credentials>@proxy.example:8080'],
+  ['GET https://npm.fury.io/a1B2a1B2a1B2a1B2/shop/ui', 'GET https://npm.fury.io/<token>/shop/ui'],
+  ['https://dl.cloudsmith.io/public/shop/ui', 'https://dl.cloudsmith.io/public/shop/ui'],
+  ['http://localhost:PORT/node_modules/@shop/ui@1.2.3', 'http://localhost:PORT/node_modules/@shop/ui@1.2.3'],
+  ['GET /users?email=ana%2Bx%40shop.example&a=1', 'GET /users?email=<email>&a=1'],
+  ['GET /%40shop/ui.js', 'GET /%40shop/ui.js'],
+  ['dotnet nuget add source x -u ana -p hunter22', 'dotnet nuget add source x -u ana -p <secret>'],
+  ['vault operator unseal hunter22', 'vault operator unseal <secret>'],
   ['Authorization: Bearer abcDEF123456', 'Authorization: Bearer <secret>'],
   ['DB_PASSWORD=hunter22 node a.js', 'DB_PASSWORD=<secret> node a.js'],
   ['{"apiKey": "abc123def", "port": 5432}', '{"apiKey": "<secret>", "port": 5432}'],

@@ -755,3 +755,16 @@ test('nothing is kept if another session edited a file meanwhile', async (t) => 
   for (const command of ['make schema', 'make']) await capture.passed({ ...ran(command), session: 'a' })
   assert.equal(shared(), undefined)
 })
+
+test('a failing command with an argument like a password does not become the check of its fix', async (t) => {
+  const checkOf = async (command: string): Promise<unknown> => {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran(command), 'Error', answer())
+    for (const one of ['make schema', command]) await capture.passed(ran(one))
+    return shared()?.['verify']
+  }
+  assert.deepEqual(
+    [await checkOf('./check.sh admin'), await checkOf('./check.sh a1B2a1B2')],
+    ['./check.sh admin', undefined],
+  )
+})
