@@ -16,8 +16,8 @@ import {
 import {
   countLines,
   itemsIn,
-  markdownFiles,
   linesIn,
+  markdownFiles,
   progress,
   SILENCE_MS,
   whileWaiting,

@@ -99,7 +99,7 @@ interface GuideScore {
   readonly otherStack: readonly Rival[]
   /** A framework in the title of the guide that neither goal nor project names. */
   readonly lacking: string | undefined
-  /** How the goal asks for another task. */
+  /** The difference between the goal and the guide's task, in words. */
   readonly other: string | undefined
   readonly isContrary: boolean
   readonly isSame: boolean

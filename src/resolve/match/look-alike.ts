@@ -3,7 +3,7 @@ import type { Param } from '../occurrence.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 import { fileName, hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
-import { directionOf, highestVersion, UNREACHED, unreachedService } from './numbers.ts'
+import { comparisonOf, highestVersion, UNREACHED, unreachedService } from './numbers.ts'
 import { decidingParams, stageOf } from './own-names.ts'
 import {
   hashesOf,
@@ -121,7 +121,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   // The entries of a list look like progress, which the vocabulary leaves out.
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const mark = markOf(template)
-  const [direction, stage] = [directionOf({ params, template }), stageOf(params)]
+  const [comparison, stage] = [comparisonOf({ params, template }), stageOf(params)]
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
   const needsContext = thrower === undefined && isGeneric({ message, tool, type })
@@ -161,7 +161,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
-      (isSame && differ(direction, directionOf(variant))) ||
+      (isSame && differ(comparison, comparisonOf(variant))) ||
       (!isConfirmed && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&

@@ -35,7 +35,7 @@ export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/
 const COMPARES = /\b(?:expect|want|need|requir|instead|should)/i
 
 /** Returns whether the first of a message's two numbers is above or below the second: too many, or too few. */
-export function directionOf({
+export function comparisonOf({
   params,
   template,
 }: Pick<Variant, 'params' | 'template'>): 'above' | 'below' | undefined {

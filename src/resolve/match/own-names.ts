@@ -29,8 +29,9 @@ const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] 
 /** Messages in which all names are of these kinds, without a label before them. */
 const UNLABELLED =
   /<q> -> <q>|^cannot lock ref|^Signing for|^Permission to <q>|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
+const PRODUCTION = /(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
 /** Names that a team shares. A fix for a personal branch or database, such as a forced push, may be wrong for them. */
-const SHARED = /^(?:main|master|trunk|develop)$|(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
+const SHARED = new RegExp(`^(?:main|master|trunk|develop)$|${PRODUCTION.source}`, 'i')
 const LABEL_CHARS_MAX = 32
 
 export const isSharedName = (value: string): boolean => SHARED.test(value)
@@ -38,7 +39,7 @@ export const isSharedName = (value: string): boolean => SHARED.test(value)
 /** Returns `production` or `staging` if the names, hosts or paths of an error show one of them. */
 export function stageOf(params: readonly Param[]): string | undefined {
   const values = params.map(({ value }) => value).join(' ')
-  const [isProduction, isStaging] = [/(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i.test(values), /staging/i.test(values)]
+  const [isProduction, isStaging] = [PRODUCTION.test(values), /staging/i.test(values)]
   return isProduction === isStaging ? undefined : isProduction ? 'production' : 'staging'
 }
 
