@@ -116,7 +116,7 @@ await bench(async (scope) => {
       return found[0]?.item === itemIdAt(n)
     }),
   )
-  for (const words of [8, 24]) {
+  for (const words of [2, 8, 24]) {
     progress(`${words} words`)
     const asked = Array.from({ length: queries + 5 }, () => {
       const n = any()

@@ -9,10 +9,12 @@ import type { SearchVectors } from './search-vectors.ts'
 const TERMS_MAX = 64
 const FINGERPRINTS_MAX = 64
 const LIMIT_MAX = 100
-/** Postings that one query may read, those of the rarest terms first. It limits the latency for any input. */
-const POSTINGS_MAX = 20_000
+/** Postings that one query may score, those of the rarest terms first. It limits the latency for any input. */
+const POSTINGS_MAX = 12_000
 /** This many of the rarest terms are always used, or a query of common words would find nothing. */
 const TERMS_MIN = 3
+/** Documents that are scored for common terms alone, the newest. */
+const RECENT_MAX = 2_000
 /** Limits when a fingerprint identifies the problem, and words only order additional results. */
 const WITH_FINGERPRINT = { postings: 500, terms: 1, limit: 12 }
 const WORDS_ONLY = { postings: POSTINGS_MAX, terms: TERMS_MIN, limit: LIMIT_MAX }
@@ -48,10 +50,17 @@ export function searchFinder(
     .prepare<[string, number], number>('SELECT doc FROM fp WHERE hash = ? ORDER BY doc DESC LIMIT ? + 0')
     .pluck()
   // One pass over the postings scores the given documents (a JSON list) and the best others.
-  const bestOf = db.prepare<[string, string, number], { id: number; score: number }>(
-    `SELECT rowid AS id, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ?
-     ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
-  )
+  const bestOf = db
+    .prepare<[string, number, string, number], [id: number, score: number]>(
+      `SELECT rowid, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ? AND rowid > CAST(? AS INTEGER)
+       ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
+    )
+    .raw()
+  const nthNewest = db
+    .prepare<[string, number], number>(
+      'SELECT rowid FROM fts WHERE fts MATCH ? ORDER BY rowid DESC LIMIT 1 OFFSET ? + 0',
+    )
+    .pluck()
   const docsOf = db
     .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
     .raw()
@@ -64,35 +73,47 @@ export function searchFinder(
     facets: Groups,
     bounds: typeof WORDS_ONLY,
   ): ReadonlyMap<number, number> {
-    const rarest = rarestOf(terms, facets, bounds)
-    if (rarest.length === 0) return new Map()
-    const groups = [rarest, ...facets.map((group) => group.map(facetToken))]
-    const match = groups.map((group) => `(${group.map((term) => `"${term}"`).join(' OR ')})`).join(' AND ')
-    const best = bestOf.all(match, JSON.stringify(named), named.length + limit)
+    const { common, rare } = rarestOf(terms, facets, bounds)
+    const scores = new Map<number, number>()
+    const matchOf = (groups: Groups): string => allOf([...groups, ...facets.map((group) => group.map(facetToken))])
+    const score = (groups: Groups, from = 0): void => {
+      for (const [id, value] of bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit))
+        scores.set(id, Math.max(value, scores.get(id) ?? 0))
+    }
+    if (rare.length > 0) score([rare])
+    // Common terms raise the documents that have a rare one too. On their own, they find only recent documents.
+    if (rare.length > 0 && common.length > 0) score([rare, common])
+    if (common.length > 0 && scores.size < limit) score([common], nthNewest.get(matchOf([common]), RECENT_MAX))
     // Each of these terms was counted in some document. SQLite reads some damaged postings as empty.
-    if (best.length === 0 && facets.length === 0)
-      throw new ChecksumError(`no document has ${rarest[0]}, which was counted`)
-    return new Map(best.map(({ id, score }) => [id, score]))
+    const [counted] = [...rare, ...common]
+    if (counted !== undefined && scores.size === 0 && facets.length === 0)
+      throw new ChecksumError(`no document has ${counted}, which was counted`)
+    return scores
   }
 
-  function rarestOf(terms: readonly string[], facets: Groups, bounds: typeof WORDS_ONLY): readonly string[] {
+  /** Returns the terms to search for: the `rare` ones fit the limit of postings; the `common` ones do not, but are needed. */
+  function rarestOf(
+    terms: readonly string[],
+    facets: Groups,
+    bounds: typeof WORDS_ONLY,
+  ): { readonly rare: readonly string[]; readonly common: readonly string[] } {
     // If few documents have the facets, few postings of any word are read.
     const sizes = facets.map((group) => group.reduce((sum, one) => sum + writer.countOf(one), 0))
     const read = POSTINGS_PER_MATCH * Math.min(Infinity, ...sizes)
-    if (read === 0) return []
+    if (read === 0) return { rare: [], common: [] }
     const tokens = [...new Set(terms.slice(0, TERMS_MAX).flatMap(tokensOf))]
     const counted = tokens
       .map((term) => ({ term, n: writer.frequencyOf(term) }))
       .filter(({ n }) => n > 0)
       .sort((a, b) => a.n - b.n)
-    const taken: string[] = []
+    const rare: string[] = []
     let postings = 0
     for (const { term, n } of counted) {
       postings += Math.min(n, read)
-      if (postings > bounds.postings && taken.length >= bounds.terms) break
-      taken.push(term)
+      if (postings > (rare.length < bounds.terms ? POSTINGS_MAX : bounds.postings)) break
+      rare.push(term)
     }
-    return taken
+    return { rare, common: counted.slice(rare.length, bounds.terms).map(({ term }) => term) }
   }
 
   return (query) => {
@@ -129,6 +150,10 @@ export function searchFinder(
       .flatMap(({ id, rarity: _rarity, ...match }) => shownOf.all(id).map((shown) => Object.assign(match, shown)))
   }
 }
+
+/** Returns the query for documents that have a token of each group. */
+const allOf = (groups: Groups): string =>
+  groups.map((group) => `(${group.map((token) => `"${token}"`).join(' OR ')})`).join(' AND ')
 
 function hasFacets([, , , facets]: Doc, wanted: Groups): boolean {
   const own = JSON.parse(facets) as string[]

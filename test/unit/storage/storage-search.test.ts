@@ -42,6 +42,24 @@ suite('search: ranking', () => {
     assert.ok((candidates[2]?.score ?? 0) > 0)
   })
 
+  test('a word of very many documents adds to a rare word, and alone finds the best recent document', async (t) => {
+    const { search } = await opened(t)
+    const many = (name: string, length: number, problem: string): ReturnType<typeof document>[] =>
+      Array.from({ length }, (_, n) => document(`${name}${n}`, { problem }))
+    await indexed(search, [
+      document('both', { problem: 'needle failed' }),
+      document('old', { problem: 'failed failed' }),
+      ...many('rare', 5, 'needle other'),
+      ...many('early', 13_000, 'failed other'),
+      document('recent', { problem: 'failed failed' }),
+      ...many('late', 100, 'failed other'),
+    ])
+    const first = async (...terms: string[]): Promise<readonly string[]> =>
+      itemsOf(await found(search, { terms, limit: 7 }))
+    assert.deepEqual(await first('failed', 'needle'), ['both', 'rare4', 'rare3', 'rare2', 'rare1', 'rare0', 'recent'])
+    assert.deepEqual((await first('failed')).slice(0, 2), ['recent', 'late99'])
+  })
+
   test('more fingerprints come before fewer, rare before common, and all before text', async (t) => {
     const { search } = await opened(t)
     await indexed(search, [
