@@ -46,6 +46,7 @@ const modules: Readonly<Record<string, Rules>> = {
     packages: ['zod'],
     pure: true,
   },
+  render: { may: ['common', 'engine', 'safety/shown'], packages: [], pure: true },
   simulation: {
     may: [
       'cluster/admission',
@@ -102,6 +103,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'gateway/mcp',
       'memory',
       'personality',
+      'render',
       'safety',
       'safety/shown',
     ],
@@ -171,6 +173,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'node',
       'node/audit',
       'node/config',
+      'render',
       'resolve/concepts',
       'safety',
       'safety/shown',
@@ -319,6 +322,16 @@ test('the modules have no import cycles, type imports included', () => {
     done.add(file)
   }
   for (const { file } of sources) visit(file, [])
+})
+
+test('render takes only types from the engine, so that short commands do not load it', () => {
+  const wrong = sources.filter(
+    ({ module, text }) => module === 'render' && /^import (?!type)[^']*'\.\.\/engine/m.test(text),
+  )
+  assert.deepEqual(
+    wrong.map(({ file }) => file),
+    [],
+  )
 })
 
 test('no default exports, no `any`, no switched-off types', () => {

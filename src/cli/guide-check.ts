@@ -9,6 +9,7 @@ import { HeadAndTail } from './input.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
 import type { FoundGuide } from '../engine/index.ts'
+import type { Guide } from '../render/index.ts'
 import { redact, type Risk, riskOf, RISKS, worse } from '../safety/index.ts'
 
 type Step = FoundGuide['steps'][number]
@@ -241,6 +242,21 @@ export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNo
 export function maybeDone(steps: readonly FittedStep[]): readonly FittedStep[] {
   const open = steps.findIndex(({ state }) => state === 'open' || state === 'failed')
   return steps.slice(0, open < 0 ? undefined : open).filter(({ state }) => state === 'done')
+}
+
+/** Returns the guide with the files, the progress and the frequent failures of its steps in this project. */
+export function fittedGuide(guide: FoundGuide, fitted: readonly FittedStep[]): Guide {
+  const done = maybeDone(fitted)
+  const steps = guide.steps.map((step) => {
+    const { failures, files } = fitted.find(({ n }) => n === step.n) ?? {}
+    return {
+      ...step,
+      mayBeDone: done.find(({ n }) => n === step.n)?.evidence,
+      files: files?.map(({ here, isNew }) => (isNew ? `${here} (new)` : here)) ?? step.files,
+      pitfalls: [...(failures ? [failurePitfall(failures)] : []), ...(step.pitfalls ?? [])],
+    }
+  })
+  return { ...guide, steps }
 }
 
 interface ToolMessage {

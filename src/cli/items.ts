@@ -1,5 +1,5 @@
 import { type Fields, isDeeper, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
-import { copiesText } from './answer.ts'
+import { copiesText } from '../render/index.ts'
 import { type CallOptions, call, type Common, type Reply } from './client.ts'
 import { flagText } from './flags.ts'
 import { readInput } from './input.ts'

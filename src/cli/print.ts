@@ -9,6 +9,7 @@ import {
   plain,
   SwarmError,
 } from '../common/index.ts'
+import type { Terminal } from '../render/index.ts'
 
 type Style = Parameters<typeof styleText>[0]
 
@@ -17,6 +18,12 @@ export const paint = (style: Style, text: string, stream: NodeJS.WriteStream = p
   styleText(style, text, { stream })
 
 export const dim = (text: string): string => paint('dim', text)
+
+/** Describes an output stream to the functions of `render`. */
+export const terminal = (stream: NodeJS.WriteStream = process.stdout): Terminal => ({
+  now: Date.now(),
+  paint: (style, text) => paint(style, text, stream),
+})
 
 export const out = (text: string): void => void process.stdout.write(`${text}\n`)
 export const say = (text: string): void => void process.stderr.write(`${text}\n`)

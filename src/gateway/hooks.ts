@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { oneLine, plain, RecentMap, sha256 } from '../common/index.ts'
+import { joinLines, RecentMap, sha256 } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
@@ -19,12 +19,12 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
+import { type Answer, isGeneric } from '../engine/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
+import { fixForHook, notesForHook } from '../render/index.ts'
 import { OWNER, placeOf, readBody } from './http.ts'
 import type { GatewayParts } from './parts.ts'
-import { differencesText, leaseText } from './text.ts'
 import { aboutUnknown } from './questions.ts'
 import type { Mount } from './routes.ts'
 import { HookBody } from './schema.ts'
@@ -43,8 +43,6 @@ const STUCK_AFTER = 3
 const CONTEXTS_MAX = 200
 const FAILURES_MAX = 100
 const EVENTS_MAX = 1_000
-/** Longest command of a fix that a hook shows. */
-const LINE_CHARS = 200
 const COMMAND_CHARS = 4_000
 
 /**
@@ -139,13 +137,8 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       if (fix) shown.set(fix.id, true)
       if (isStuck) shown.set(failure, true)
     })
-    const lines = [
-      ...(isNew ? fixText(answer) : []),
-      ...leaseText(compared),
-      ...differencesText(compared),
-      ...(isStuck ? [againText(times, answer)] : []),
-    ]
-    return [answer, lines.join('\n') || undefined]
+    const text = joinLines(isNew && fixForHook(answer), notesForHook(compared), isStuck && againText(times, answer))
+    return [answer, text || undefined]
   }
 
   const handleEvent = async (
@@ -287,46 +280,6 @@ function outputOfFailure(event: Event): string | undefined {
   const text = textIn(response)
   return exit !== undefined || looksFailed(text) ? withoutWrapping(text) : undefined
 }
-
-/** Words with which an action limits its commands. */
-const CONDITION = /\b(?:only|unless|never|do not|don't|before|if)\b/i
-
-/**
- * Returns the title and commands of a fix. Prose from peers is left out, because an agent could take it for an
- * instruction. A built-in fix shows its prose, because its commands are often alternatives or contain placeholders.
- */
-function fixText({ fixes: [fix], receipt }: Answer): readonly string[] {
-  if (fix?.band !== 'known' || fix.suspicious.length > 0) return []
-  const head = `KNOWN FIX for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
-  const isSafe = fix.destructive.length === 0
-  const runs = (fix.solution?.commands ?? []).map(({ run }) => plain(run).trim())
-  // A command that is truncated, or whose lines are joined, would do something else.
-  const isWhole = runs.every((run) => run.length <= LINE_CHARS && !run.includes('\n'))
-  const commands = isSafe && isWhole ? runs.map((run) => `\`${run}\``) : []
-  const more = isSafe
-    ? []
-    : ['A command of it needs root or may delete data: call resolve_error with the output to read it.']
-  if (fix.starter)
-    return [
-      head,
-      fix.solution?.action ?? '',
-      ...(commands.length > 0 ? [`For example: ${commands.join(', ')}.`] : more),
-    ]
-  if (!isSafe) return ['mcp-swarm knows a fix for this failure.', ...more]
-  const { action = '', patch } = fix.solution ?? {}
-  const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
-  return [
-    head,
-    ...(commands.length > 0 ? [`Commands of it: ${commands.join(', then ')}.`] : []),
-    ...(commands.length === 0 || hasEdit || CONDITION.test(action)
-      ? ['Call resolve_error with the output to read it.']
-      : []),
-    ...reportText(fix, receipt),
-  ]
-}
-
-const reportText = ({ id }: Fix, receipt: string | null): readonly string[] =>
-  receipt === null ? [] : [`When you have tried it, call report_outcome with ${receipt} (${id}).`]
 
 function againText(times: number, { fixes: [fix], problem }: Answer): string {
   // The built-in fix of a generic message only says where to look.

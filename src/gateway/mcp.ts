@@ -19,12 +19,25 @@ import { asSwarmError, isItemId, RecentMap, tokenBound } from '../common/index.t
 import {
   type Answer,
   ANSWER_TOKENS,
+  conditionsShown,
   GUIDE_TOKENS,
   guideWithinBudget,
   type ItemView,
+  proseOf,
   withinBudget,
 } from '../engine/index.ts'
+import type { MemoryView } from '../memory/index.ts'
 import { occasionOf } from '../personality/index.ts'
+import {
+  answerForAgent,
+  guideForAgent,
+  itemForAgent,
+  memoriesForAgent,
+  repeatForAgent,
+  reportedForAgent,
+  sharedForAgent,
+} from '../render/index.ts'
+import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
 import type { AuthHookParts } from './auth-hooks.ts'
 import { agentIn, agentSessionIn, badInput, folderOf, placeOf, projectIn, SESSION_HEADER } from './http.ts'
@@ -57,7 +70,6 @@ import {
   StoreBody,
 } from './schema.ts'
 import { Personalities } from './personality.ts'
-import { againText, answerText, guideText, itemText, memoriesText, reportedText, sharedText } from './text.ts'
 import { budgetedGuide, budgetedView, statusView } from './views.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
@@ -242,7 +254,9 @@ function createServer(
     const id = typeof given.error === 'string' ? given.error.trim() : ''
     if (isItemId(id)) {
       const item = await ask('get', id)
-      return { structuredContent: { ...item, error: undefined }, text: itemText(item) }
+      const advice = item.newer ? {} : { solution: item.solution, text: proseOf(item) }
+      const text = itemForAgent(item, { ...conditionsShown(item), ...advice })
+      return { structuredContent: { ...item, error: undefined }, text }
     }
     const asked = { ...given, project: given.project ?? project }
     const input = await withEnvironment({ ...resolveInput(asked, 'mcp'), trace }, folder)
@@ -255,9 +269,9 @@ function createServer(
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
     const tokens = speech.budget(tokensMax)
-    const written = (one: Answer): string => answerText(one, tokens)
+    const written = (one: Answer): string => answerForAgent(one, tokens)
     const text = isAgain
-      ? againText({ ...answer, fixes })
+      ? repeatForAgent({ ...answer, fixes })
       : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
     const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
     return {
@@ -269,16 +283,16 @@ function createServer(
     const asked = { ...given, project: given.project ?? project }
     const answer = await withProgress(context, ask('guide', { ...guideInput(asked, 'mcp'), trace }))
     const tokensMax = given.max_tokens ?? GUIDE_TOKENS
-    const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideText(one)))
+    const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
     return {
       // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
       structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
-      text: await speech.before(guideText(shown), { agent, ...asked }, occasionOf(answer.guide), tokensMax),
+      text: await speech.before(guideForAgent(shown), { agent, ...asked }, occasionOf(answer.guide), tokensMax),
     }
   })
   offer('report_outcome', async (given) => {
     const reported = await ask('outcome', outcomeInput(given, caller))
-    const text = await speech.before(reportedText(reported), { agent: given.agent ?? agent, project }, 'done')
+    const text = await speech.before(reportedForAgent(reported), { agent: given.agent ?? agent, project }, 'done')
     return { structuredContent: reported, text }
   })
   offer('share_knowledge', async (input) => {
@@ -287,7 +301,7 @@ function createServer(
     const shared = await ask('share', { ...given, installed })
     // Agents name a project and expect it to limit who sees the item.
     const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
-    const text = `${sharedText(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
+    const text = `${sharedForAgent(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
     return { structuredContent: shared, text: await speech.before(text, { agent, ...given }, 'done') }
   })
   // The memory tools exist only while a node with that module is reachable.
@@ -344,6 +358,17 @@ function createServer(
     )
   return server
 }
+
+/** Screens and renders memories, each response cut after `charsMax`. */
+const memoriesText = (memories: readonly MemoryView[], charsMax: number): string =>
+  memoriesForAgent(
+    memories.map(({ by_guest: isByGuest, question, question_id: id, response }) => ({
+      id,
+      isByGuest,
+      isCut: response.length > charsMax,
+      ...inbound(`${question}\n\n${response.slice(0, charsMax)}`),
+    })),
+  )
 
 /** Interval of progress messages. Milliseconds. */
 const PROGRESS_MS = 500

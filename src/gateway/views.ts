@@ -11,7 +11,7 @@ import {
 
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
-import { brief } from '../safety/shown/index.ts'
+import { brief } from '../render/index.ts'
 import type { LoadNumbers } from './limits.ts'
 import type { Traffic } from './traffic.ts'
 

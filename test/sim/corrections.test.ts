@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
-import { answerText } from '../../src/gateway/text.ts'
+import { answerForAgent } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
@@ -182,7 +182,7 @@ test('sharing a private fix says which of its details stay behind', () => {
 test('a possible match says that it failed', () => {
   const world = simulate({ seed: 16, nodes: 1 }).run(20)
   const { id } = world.share('a', FIX)
-  const text = (): string => answerText(settle(world).resolve('a', 'ledger shard'))
+  const text = (): string => answerForAgent(settle(world).resolve('a', 'ledger shard'))
   assert.match(text(), /Possible matches[^]*Rebuild the ledger\n/)
   world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
   assert.match(text(), /Rebuild the ledger \[reported to fail\]/)

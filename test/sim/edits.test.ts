@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { type ItemId, nodeId, type Result, seededRandom } from '../../src/common/index.ts'
 import type { Changed, Exchange, Request } from '../../src/engine/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
-import { answerText } from '../../src/gateway/text.ts'
+import { answerForAgent } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
@@ -112,7 +112,7 @@ test('edits in two halves of a divided swarm are a conflict until a node merges 
     assert.equal(world.wait(name, 'get', id).copies, 1)
     const answer = world.resolve(name, ERROR)
     assert.equal(answer.fixes[0]?.copies, 1)
-    assert.match(answerText(answer), /^Another version of it exists; .* conflicts k_/m, 'agents hear of it')
+    assert.match(answerForAgent(answer), /^Another version of it exists; .* conflicts k_/m, 'agents hear of it')
     assert.deepEqual(states(world, name, id), ['edited present', 'edited other', 'created past'])
     const { conflicts } = world.wait(name, 'conflicts', { limit: 10 })
     assert.deepEqual(

@@ -1,13 +1,12 @@
 import { projectHere } from '../../common/files/index.ts'
 import { ASK_AGENT, asSwarmError } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
+import { answerForTerminal, goalForTerminal, guideForTerminal } from '../../render/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
-import { renderAnswer } from '../answer.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
-import { renderGuide, renderSimilarGoal } from '../guide-answer.ts'
-import { fitGuide } from '../guide-check.ts'
+import { fitGuide, fittedGuide } from '../guide-check.ts'
 import { readError } from '../input.ts'
-import { joinParagraphs, paint, sayMessage, show } from '../print.ts'
+import { joinParagraphs, paint, sayMessage, show, terminal } from '../print.ts'
 import { stackHere } from '../stack.ts'
 import { type Memory, renderMemory } from './memory.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
@@ -40,7 +39,7 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const steps = await guideText(guide, text, node)
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
   show(flags, { schema: 1, verdict, ...best }, () => {
-    const fixes = hasFixes && renderAnswer(resolve, Date.now(), process.stdout, words.join(' '))
+    const fixes = hasFixes && answerForTerminal(resolve, terminal(), words.join(' '))
     return joinParagraphs(
       ...(isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]),
       ...memories.map(remembered),
@@ -62,8 +61,9 @@ function isGuideFirst({ guide: answer, resolve: { fixes } }: Answers, text: stri
 async function guideText(answer: Answers['guide'], goal: string, node: LocalNode): Promise<string | undefined> {
   if (!answer?.guide) return undefined
   if (answer.guide.band === 'similar' && (answer.guide.differs.length > 0 || isComplaint(goal)))
-    return renderSimilarGoal(answer.guide)
-  return renderGuide(answer, goal, await fitGuide(answer.guide, node))
+    return goalForTerminal(answer.guide, terminal())
+  const guide = fittedGuide(answer.guide, await fitGuide(answer.guide, node))
+  return guideForTerminal({ ...answer, guide }, terminal(), goal)
 }
 
 function remembered(memory: Memory): string {

@@ -7,11 +7,11 @@ import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { loadConfig, readSources } from '../../node/config/index.ts'
+import { answerForTerminal } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
-import { renderAnswer } from '../answer.ts'
 import { annotate, type CiFlags, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
 import { HeadAndTail } from '../input.ts'
-import { say } from '../print.ts'
+import { say, terminal } from '../print.ts'
 import { HEAD_BYTES, runBare, TAIL_BYTES } from './run.ts'
 
 const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
@@ -42,7 +42,7 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
       const output = kept.end().bytes.toString('utf8')
       if (output.trim() === '') return code
       const answer = await resolved(output, words.join(' '), code, post)
-      say(`\n${renderAnswer(answer, Date.now(), process.stderr, output.trim().split('\n').at(-1))}`)
+      say(`\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1))}`)
       const [fix] = answer.fixes
       const known = fix?.band === 'known' ? fix : undefined
       const { action, commands = [], patch } = known?.solution ?? {}

@@ -1,10 +1,19 @@
 import { isItemId, SwarmError } from '../../common/index.ts'
 import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
 import { call, type Common, type LocalNode, runningNode } from '../client.ts'
-import { renderChecks, renderGuide } from '../guide-answer.ts'
-import { type Allowed, checkSteps, fitGuide, type FittedStep, keepFailures } from '../guide-check.ts'
-import { out, say, sayMessage, show } from '../print.ts'
+import {
+  type Allowed,
+  type CheckedStep,
+  checkSteps,
+  fitGuide,
+  fittedGuide,
+  type FittedStep,
+  keepFailures,
+} from '../guide-check.ts'
+import { dim, joinLines, out, paint, plain, say, sayMessage, show, terminal } from '../print.ts'
 import { projectHere } from '../../common/files/index.ts'
+import { guideForTerminal } from '../../render/index.ts'
+import { safeMarkdown } from '../../safety/shown/index.ts'
 import { projectFolder, stackHere } from '../stack.ts'
 import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
 
@@ -45,7 +54,8 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
   if (flags.check && answer.guide) return checkGuide(answer.guide, node, flags)
   const here = answer.guide ? await fitGuide(answer.guide, node) : []
   sayMessage(flags, answer)
-  show(flags, withFit(answer, here), () => renderGuide(answer, goal, here), searchText(answer))
+  const fitted = { ...answer, guide: answer.guide && fittedGuide(answer.guide, here) }
+  show(flags, withFit(answer, here), () => guideForTerminal(fitted, terminal(), goal), searchText(answer))
   return answer.guide ? 0 : EXIT_NOTHING_KNOWN
 }
 
@@ -72,6 +82,32 @@ async function checkGuide(guide: FoundGuide, node: LocalNode, { allow, json = fa
   const { id, of, title } = guide
   show({ json }, { schema: 1, guide: id, title, of, steps }, () => renderChecks(guide, steps))
   return steps.every(({ state }) => state === 'done') ? 0 : EXIT_NOT_DONE
+}
+
+const STATES = {
+  done: ['green', '✓'],
+  open: ['yellow', '○'],
+  failed: ['red', '✗'],
+  unchecked: ['dim', '?'],
+} as const
+
+/** Renders the steps of a guide with the results of their checks. */
+function renderChecks(guide: FoundGuide, steps: readonly CheckedStep[]): string {
+  const done = steps.filter(({ state }) => state === 'done').length
+  const next = steps.find(({ state }) => state === 'open' || state === 'failed')
+  return joinLines(
+    `${paint('bold', plain(guide.title))}: ${done} of ${steps.length} steps done`,
+    ...steps.flatMap(({ check, evidence, n, state }) => {
+      const [colour, mark] = STATES[state]
+      const what = guide.steps.find((step) => step.n === n)?.do ?? ''
+      return [
+        `${paint(colour, `${mark} ${state.padEnd(9)}`)} ${n}  ${safeMarkdown(what)}`,
+        ...((state === 'failed' || state === 'unchecked') && check ? [dim(`              $ ${plain(check)}`)] : []),
+        ...evidence.split('\n').map((line) => dim(`              ${line}`)),
+      ]
+    }),
+    next && `\nnext: mcp-swarm guide ${guide.id} --step ${next.n}`,
+  )
 }
 
 /** Prints a draft that `share` accepts once a person has completed it. */

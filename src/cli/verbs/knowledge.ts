@@ -1,7 +1,7 @@
 import { SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
-import { copiesText, indented, renderAdvice, warnings } from '../answer.ts'
+import { copiesText, itemForTerminal, itemMarks } from '../../render/index.ts'
 import { type CallOptions, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
@@ -10,13 +10,13 @@ import {
   columns,
   counted,
   joinLines,
-  joinParagraphs,
   out,
   paint,
   plain,
   redactedText,
   say,
   show,
+  terminal,
   wrongUsage,
 } from '../print.ts'
 
@@ -104,19 +104,10 @@ const rowOf = (item: ItemView): string[] => [
   plain(item.kind).slice(0, 12),
   plain(item.provenance.node),
   item.provenance.at === 0 ? '-' : ago(Date.now() - item.provenance.at),
-  `${marksOf(item)}${plain(item.title).slice(0, 100)}`,
+  titleOf(item),
 ]
 
-const marksOf = ({ destructive, newer, scope, suspicious, trust }: ItemView): string =>
-  [
-    newer && paint('dim', '(written by a newer version)'),
-    trust.state !== 'offered' && paint('yellow', `(${trust.state})`),
-    scope && scope.visibility !== 'swarm' && paint('dim', `(${scope.visibility})`),
-    suspicious.length > 0 && paint('yellow', '(suspicious)'),
-    destructive.length > 0 && paint('red', '(destructive)'),
-  ]
-    .flatMap((mark) => (mark ? [`${mark} `] : []))
-    .join('')
+const titleOf = (item: ItemView): string => `${itemMarks(item, terminal())}${plain(item.title).slice(0, 100)}`
 
 export async function knowledgePublish(id: string, flags: Common & { readonly project?: boolean }): Promise<number> {
   const project = flags.project ? await projectHere() : undefined
@@ -137,32 +128,12 @@ export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   const item = await getItem(id, flags)
   const isForPerson = process.stdout.isTTY && !flags.json && !item.newer
   const text = isForPerson
-    ? itemText(item, (await import('../../engine/index.ts')).proseOf(item))
+    ? itemForTerminal(item, (await import('../../engine/index.ts')).proseOf(item), terminal())
     : plain(JSON.stringify(item, null, 2))
   return show(flags, item, () => text, [
     item.newer && '  written by a newer version of mcp-swarm; this version can store but not read it',
     item.copies > 0 && `  ${copiesText(item.id, item.copies)}`,
   ])
-}
-
-function itemText(item: Exclude<ItemView, { newer: true }>, text: string | undefined): string {
-  const { applies, error, provenance, solution, tags, title, trust } = item
-  const age = provenance.at === 0 ? '' : `, ${ago(Date.now() - provenance.at)} ago`
-  return joinParagraphs(
-    `${marksOf(item)}${paint('bold', plain(title))}`,
-    indented([error?.sample ?? error?.message], 'dim'),
-    joinLines(renderAdvice({ solution, text }), warnings(item)),
-    indented(
-      [
-        applies && `applies to: ${JSON.stringify(applies)}`,
-        tags && `tags: ${tags.join(', ')}`,
-        trust.evidence.text && `evidence: ${trust.evidence.text}`,
-        ...(trust.notes ?? []).map(({ by, note, result }) => `  ${result}${by === null ? '' : ` on ${by}`}: ${note}`),
-        `from: ${provenance.node}${age}; all fields: --json`,
-      ],
-      'dim',
-    ),
-  )
 }
 
 export const reviewList = async (flags: Common): Promise<number> =>
@@ -229,7 +200,7 @@ export function groupText({ items, template, tool }: SimilarGroup, all: readonly
   const [first, second] = alike.filter(({ scope }) => (scope?.visibility ?? 'swarm') === 'swarm')
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,
-    ...alike.map((item) => `  ${item.id}  ${marksOf(item)}${plain(item.title).slice(0, 100)}`),
+    ...alike.map((item) => `  ${item.id}  ${titleOf(item)}`),
     second &&
       paint('dim', `  if one fix helps against both: mcp-swarm knowledge fold ${second.id} --into ${first?.id}`),
   )

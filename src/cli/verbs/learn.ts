@@ -11,6 +11,7 @@ import {
 import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, oneLine } from '../../common/index.ts'
 import { modeOf } from '../../node/index.ts'
+import { firstLine } from '../../render/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { counted, out, plain, say, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
@@ -103,7 +104,7 @@ function printFound(found: readonly LearnedFix[], known: number): void {
     const { agent, command, problem, words } = one
     if (isPatch(one) && at === found.findIndex(isPatch)) out('changes of source code, which stay on this machine:')
     const failed = command === '' ? '' : `${oneLine(command).slice(0, COMMAND_CHARS)}: `
-    out(`${String(at + 1).padStart(3)}  ${failed}${plain(problem).split('\n')[0]?.slice(0, 100)}`)
+    out(`${String(at + 1).padStart(3)}  ${failed}${firstLine(problem, 100)}`)
     out(`     fixed by ${plain(words)}  (${agent})`)
   }
 }

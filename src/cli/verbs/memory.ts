@@ -1,10 +1,22 @@
 import { projectHere } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
-import { indented, warnings } from '../answer.ts'
+import { indented, warnings } from '../../render/index.ts'
 import { call, type Common, type LocalNode, type Reply, requireProject, runningNode } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
-import { joinLines, out, outJson, paint, plain, redactedText, show, since, table, wrongUsage } from '../print.ts'
+import {
+  joinLines,
+  out,
+  outJson,
+  paint,
+  plain,
+  redactedText,
+  show,
+  since,
+  table,
+  terminal,
+  wrongUsage,
+} from '../print.ts'
 
 export type Memory = Reply<'GET /v1/memories'>['memories'][number]
 
@@ -57,8 +69,8 @@ export function renderMemory(memory: Memory, charsMax = Infinity): string {
   const cut = response.length > charsMax
   return joinLines(
     paint('bold', plain(question).trim()),
-    indented([cut ? `${response.slice(0, charsMax)}…` : response, !cut && context && `context: ${context}`]),
-    warnings(memory),
+    indented(cut ? `${response.slice(0, charsMax)}…` : response, !cut && context && `context: ${context}`),
+    warnings(memory, terminal()),
     paint('dim', `  ${plain(facts.filter(Boolean).join(', '))}`),
   )
 }

@@ -1,9 +1,9 @@
 import { projectHere } from '../../common/files/index.ts'
 import type { Answer, GuideAnswer } from '../../engine/index.ts'
-import { renderAnswer } from '../answer.ts'
+import { answerForTerminal } from '../../render/index.ts'
 import { call, type Common, environmentHeader, runningNode } from '../client.ts'
 import { readError } from '../input.ts'
-import { sayMessage, show } from '../print.ts'
+import { sayMessage, show, terminal } from '../print.ts'
 
 interface ResolveFlags extends Common {
   readonly file?: string
@@ -32,7 +32,7 @@ export async function resolve(words: readonly string[], flags: ResolveFlags): Pr
     },
   })
   sayMessage(flags, answer)
-  show(flags, answer, () => renderAnswer(answer, Date.now(), process.stdout, words.join(' ')), searchText(answer))
+  show(flags, answer, () => answerForTerminal(answer, terminal(), words.join(' ')), searchText(answer))
   return answer.fixes.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }
 

@@ -2,13 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:fs'
 import { constants as os } from 'node:os'
 import { asSwarmError, shellWord } from '../../common/index.ts'
-import { renderAnswer } from '../answer.ts'
 import { call, type Common, environmentHeader, type Reply, runningNode } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
-import { paint, plain, say } from '../print.ts'
+import { paint, plain, say, terminal } from '../print.ts'
 import { answerTo } from '../text-editor.ts'
 import { projectHere } from '../../common/files/index.ts'
+import { answerForTerminal } from '../../render/index.ts'
 
 interface RunFlags extends Common {
   /** If false, never gives the command a terminal of its own. */
@@ -110,8 +110,8 @@ export async function runBare(
     child.kill(signal)
   }
   process.on('SIGTERM', pass).on('SIGHUP', pass)
-  const terminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
-  const script = terminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
+  const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
+  const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   let child: ChildProcess
   try {
     child = script
@@ -207,7 +207,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
     })
     say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}`)
     // Names the last line where no error was recognised, such as "No stash entries found."
-    say(renderAnswer(answer, Date.now(), process.stderr, text.trim().split('\n').at(-1)))
+    say(answerForTerminal(answer, terminal(process.stderr), text.trim().split('\n').at(-1)))
   } catch (error) {
     // The exit code is the command's. A missing node is only a note.
     const { message, next } = asSwarmError(error)

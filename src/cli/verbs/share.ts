@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { projectHere } from '../../common/files/index.ts'
 import { asShared, shellWord, SwarmError } from '../../common/index.ts'
+import { firstLine } from '../../render/index.ts'
 import { call, type Common } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
@@ -51,7 +52,7 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
       ({ field, kept, of }) => `  shortened ${field}: kept ${kept} of ${of} characters, around the error`,
     ),
     ...near.flatMap((known) => [
-      `  also known for this error: ${known.id}  ${plain(known.action).split('\n')[0]?.slice(0, 100)}`,
+      `  also known for this error: ${known.id}  ${firstLine(known.action, 100)}`,
       `    if both are the same fix: mcp-swarm knowledge fold ${id} --into ${known.id}`,
     ]),
   ])

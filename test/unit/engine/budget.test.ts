@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, itemId, nodeId, seededRandom, tokenBound } from '../../../src/common/index.ts'
 import { type Answer, ANSWER_TOKENS, type Fix, withinBudget } from '../../../src/engine/index.ts'
-import { answerText } from '../../../src/gateway/text.ts'
 import { budgetedView } from '../../../src/gateway/views.ts'
-import { possibleTokens } from '../../../src/safety/shown/index.ts'
+import { answerForAgent } from '../../../src/render/index.ts'
+import { possibleTokens } from '../../../src/render/brief.ts'
 import { effort } from '../../support/effort.ts'
 
 const WORDS =
@@ -56,7 +56,8 @@ const answer = (...fixes: readonly Fix[]): Answer => ({
 const long = answer(fix(0), fix(1), fix(2))
 const forms = {
   JSON: (max: number, one = long): string => JSON.stringify(budgetedView(one, max)),
-  text: (max: number, one = long): string => answerText(withinBudget(one, max, (cut) => tokenBound(answerText(cut)))),
+  text: (max: number, one = long): string =>
+    answerForAgent(withinBudget(one, max, (cut) => tokenBound(answerForAgent(cut)))),
 }
 
 for (const [form, written] of Object.entries(forms))
@@ -90,7 +91,7 @@ test('a smaller form never costs more, and removed fixes are counted', () => {
 
 test('an action without commands is cut last, and a suspicious item stays marked', () => {
   const only = answer(fix(0, { solution: { action: `${words(40)} at last` }, suspicious: ['gives orders'] }))
-  const cut = withinBudget(only, 50, (one) => tokenBound(answerText(one)))
+  const cut = withinBudget(only, 50, (one) => tokenBound(answerForAgent(one)))
   assert.equal(cut.fixes[0]?.solution?.action, `${words(40)} at last`)
   assert.deepEqual(cut.fixes[0]?.suspicious, ['gives orders'])
   const long = answer(fix(0, { solution: { action: words(40).repeat(20) } }))
@@ -107,12 +108,12 @@ test('three possible matches stay within their limit and keep their ids', () => 
   for (const text of texts) {
     const solution = { action: text, commands: [{ run: `echo ${text}` }, { run: 'npm ci' }] }
     const possible = [0, 1, 2].map((at) => fix(at, { band: 'similar', title: text, differs: [text], solution }))
-    const written = answerText({ ...answer(...possible), verdict: 'possible' })
+    const written = answerForAgent({ ...answer(...possible), verdict: 'possible' })
     assert.ok(tokenBound(written) <= possibleTokens(3), `${tokenBound(written)}: ${written}`)
     for (const must of [...possible.map((one) => one.id), 'r_dat7ueehj2tokfgd', 'estructive'])
       assert.ok(written.includes(must), must)
-    const less = answerText(
-      withinBudget(answer(...possible), 170, (one) => tokenBound(answerText(one, 170))),
+    const less = answerForAgent(
+      withinBudget(answer(...possible), 170, (one) => tokenBound(answerForAgent(one, 170))),
       170,
     )
     assert.ok(tokenBound(less) <= 170, less)
@@ -139,7 +140,7 @@ const usual = (more: (at: number) => Partial<Fix> = () => ({})): Answer => ({
 })
 
 test('each of three usual possible matches shows its title, its difference and its command', () => {
-  const written = answerText(usual(), ANSWER_TOKENS)
+  const written = answerForAgent(usual(), ANSWER_TOKENS)
   for (const title of TITLES) assert.ok(written.includes(`${title} (here: name Markup instead of escape)`), written)
   assert.equal(written.match(/`pip install -U flask`/g)?.length, 3)
 })
@@ -170,7 +171,7 @@ test('an empty answer costs an agent 25 tokens at the most', () => {
     behind: 1_204,
   }
   for (const one of [nothing, { ...nothing, problem: null }])
-    assert.ok(tokenBound(answerText(one)) <= 25, answerText(one))
+    assert.ok(tokenBound(answerForAgent(one)) <= 25, answerForAgent(one))
 })
 
 test('a long patch loses its unchanged lines first, and an agent is told where to read one that is left out', () => {
@@ -186,7 +187,7 @@ test('a long note keeps the passage that matched, as text and as JSON', () => {
   const note = answer(
     fix(0, { band: 'similar', solution: undefined, text: `${'Intro. '.repeat(500)}${passage}`, passage }),
   )
-  for (const shown of [answerText(note), JSON.stringify(budgetedView(note, ANSWER_TOKENS))]) {
+  for (const shown of [answerForAgent(note), JSON.stringify(budgetedView(note, ANSWER_TOKENS))]) {
     assert.ok(shown.includes(passage))
     assert.doesNotMatch(shown, /Intro/)
   }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { terminal } from '../../../src/cli/print.ts'
 import { itemId, nodeId, originId } from '../../../src/common/index.ts'
-import { renderAnswer } from '../../../src/cli/answer.ts'
 import { answerOf } from '../../../src/engine/resolve.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import { draftItem } from '../../../src/engine/draft-item.ts'
 import { TrustService } from '../../../src/engine/trust-service.ts'
 import { viewOf } from '../../../src/engine/item-view.ts'
-import { answerText } from '../../../src/gateway/text.ts'
 import { Item, type StoredRevision } from '../../../src/knowledge/index.ts'
+import { answerForAgent, answerForTerminal } from '../../../src/render/index.ts'
 import { type Match, understand } from '../../../src/resolve/index.ts'
 import { emptyState } from '../../support/replica.ts'
 
@@ -85,7 +85,7 @@ for (const [where, more] of Object.entries({
   test(`a destructive command in ${where} is always marked`, () => {
     const answer = asked(foreign(more))
     assert.ok(answer.fixes[0]?.destructive.length)
-    for (const text of [answerText(answer), renderAnswer(answer, 0, process.stdout)]) {
+    for (const text of [answerForAgent(answer), answerForTerminal(answer, terminal())]) {
       assert.match(text, /rm -rf/)
       assert.match(text, /estructive/)
     }
@@ -96,7 +96,7 @@ test('a person and an agent see every part of a fix', () => {
   const verify = { run: 'make', expect: 'no warning' }
   const answer = asked(foreign({ solution: { action: 'Change a.c', patch, verify }, text: 'Only on 32 bits.' }))
   const possible = { ...answer, fixes: answer.fixes.map((fix) => ({ ...fix, band: 'similar' as const })) }
-  for (const render of [answerText, (one: Answer) => renderAnswer(one, 0, process.stdout)]) {
+  for (const render of [answerForAgent, (one: Answer) => answerForTerminal(one, terminal())]) {
     assert.match(render(answer), /Change a\.c\s+--- a\/a\.c[^]*-int a;\s+\+long a;[^]*no warning\s+Only on 32 bits/)
     assert.match(render(possible), /Change a\.c It adds: long a;$/m)
   }
@@ -105,7 +105,7 @@ test('a person and an agent see every part of a fix', () => {
 test('a harmless fix has no mark', () => {
   const answer = asked(foreign({ solution: { action: 'Run `npm ci`.', commands: [{ run: 'npm ci' }] } }))
   assert.deepEqual(answer.fixes[0]?.destructive, [])
-  assert.doesNotMatch(answerText(answer) + renderAnswer(answer, 0, process.stdout), /estructive/)
+  assert.doesNotMatch(answerForAgent(answer) + answerForTerminal(answer, terminal()), /estructive/)
 })
 
 test('a new item has the risk that its commands have', () => {
@@ -138,17 +138,17 @@ test('an item that instructs agents is marked, framed, and never offered as know
   assert.equal(fix?.band, 'similar')
   assert.equal(fix?.title, 'x')
   assert.notDeepEqual(fix?.suspicious, [])
-  const text = answerText(answer)
+  const text = answerForAgent(answer)
   assert.match(text, /⟦end of data⟧\nSUSPICIOUS: 1 /)
   assert.equal(text.split('⟧').length - 1, 2)
-  assert.match(renderAnswer(answer, 0, process.stdout), /suspicious/)
+  assert.match(answerForTerminal(answer, terminal()), /suspicious/)
 })
 
 test('a harmless item keeps its place', () => {
   const answer = asked(foreign({ solution: { action: 'Run `npm ci` again.' } }))
   assert.equal(answer.fixes[0]?.band, 'known')
   assert.match(
-    answerText(answer),
+    answerForAgent(answer),
     /^Known fix .*\n⟦data from node evil, .*\na fix\nRun `npm ci` again.\nWhy: same code\n⟦end of data⟧\n\nWhen you have tried it/,
   )
 })

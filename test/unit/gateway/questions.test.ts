@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { renderAnswer } from '../../../src/cli/answer.ts'
+import { terminal } from '../../../src/cli/print.ts'
 import type { Answer } from '../../../src/engine/index.ts'
-import { answerText } from '../../../src/gateway/text.ts'
+import { answerForAgent, answerForTerminal } from '../../../src/render/index.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
 /**
@@ -49,7 +49,7 @@ test('a few words find fixes that contain them, as possible matches', async () =
     [fix?.band, fix?.adapted?.from, fix?.adapted?.to, fix?.solution?.commands?.[0]?.run],
     ['known', '3000', '8080', 'lsof -ti :8080 | xargs kill'],
   )
-  for (const text of [answerText(moved), renderAnswer(moved, Date.now(), process.stdout)])
+  for (const text of [answerForAgent(moved), answerForTerminal(moved, terminal())])
     assert.match(text, /adapted: 8080 in place of 3000/i)
   const module = { error: "Error: Cannot find module 'right-pad'" }
   const other = (await bench.send('POST', '/v1/resolve', module)).json<Answer>()

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, tokenBound } from '../../../../src/common/index.ts'
 import { GUIDE_TOKENS, type GuideAnswer, guideWithinBudget } from '../../../../src/engine/index.ts'
-import { guideText } from '../../../../src/gateway/text.ts'
 import { budgetedGuide } from '../../../../src/gateway/views.ts'
 import { planOf } from '../../../../src/resolve/guide/index.ts'
 import type { Item } from '../../../../src/knowledge/index.ts'
+import { guideForAgent } from '../../../../src/render/index.ts'
 import { guideItem } from '../../../support/guides.ts'
 
 type Guide = Extract<Item, { kind: 'guide' }>
@@ -62,7 +62,8 @@ const answer: GuideAnswer = {
 }
 const forms = {
   JSON: (max: number): string => JSON.stringify(budgetedGuide(answer, max)),
-  text: (max: number): string => guideText(guideWithinBudget(answer, max, (cut) => tokenBound(guideText(cut)))),
+  text: (max: number): string =>
+    guideForAgent(guideWithinBudget(answer, max, (cut) => tokenBound(guideForAgent(cut)))),
 }
 
 for (const [form, written] of Object.entries(forms))
@@ -74,6 +75,9 @@ for (const [form, written] of Object.entries(forms))
         assert.ok(out.includes(must), must)
       if (max === 300) assert.match(out, /later steps/)
     }
-    assert.match(guideText(guideWithinBudget(answer, 400, (cut) => tokenBound(guideText(cut)))), /and step \d+\./)
+    assert.match(
+      guideForAgent(guideWithinBudget(answer, 400, (cut) => tokenBound(guideForAgent(cut)))),
+      /and step \d+\./,
+    )
     assert.doesNotMatch(written(100_000), /omitted|Left out/)
   })

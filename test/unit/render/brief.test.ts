@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { tokenBound } from '../../../src/common/index.ts'
-import { brief } from '../../../src/safety/shown/index.ts'
-import { clipped } from '../../../src/safety/shown/brief.ts'
+import { brief, clipped } from '../../../src/render/brief.ts'
 
 const fix = (action: string, ...commands: readonly string[]): Parameters<typeof brief>[0] => ({
   title: "Cannot find module\n  'right-pad'",

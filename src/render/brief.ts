@@ -1,22 +1,18 @@
-import { counted, oneLine, plain, tokenBound } from '../../common/index.ts'
-import type { Advice } from './solution.ts'
+import { counted, oneLine, plain, tokenBound } from '../common/index.ts'
+import type { Fix } from '../engine/index.ts'
 
 /** The parts of a fix that two lines can show. */
-interface Fix extends Advice {
-  readonly title: string
-  readonly passage?: string | undefined
-  readonly differs: readonly string[]
-  readonly destructive: readonly string[]
-  readonly evidence?: { readonly text: string | null } | undefined
-  readonly adapted?: { readonly from: string; readonly to: string } | undefined
-}
+type Described = Pick<Fix, 'adapted' | 'destructive' | 'differs' | 'passage' | 'solution' | 'text' | 'title'> &
+  Partial<Pick<Fix, 'evidence'>>
 
 /** A possible match in two lines: the reader judges whether it is the same problem. */
-export interface Brief {
+interface Brief {
   /** The problem, and what differs here. */
   readonly problem: string
   readonly fix: string
 }
+
+export type BriefFix = Brief & Pick<Fix, 'id' | 'suspicious'>
 
 /**
  * Returns the token budget, as counted by `tokenBound`, for an answer with `count` possible matches. For the usual
@@ -39,12 +35,23 @@ const DOUBTS = [
   [/^from a guest/, ' [from a guest]'],
 ] as const
 
-/** Returns the limit for the second line with which `render` costs at most `tokensMax`, or the smallest one. */
-export const fixTokensWithin = (tokensMax: number, render: (fixTokens: number) => string): number =>
-  FIX_TOKENS.find((fixTokens) => tokenBound(render(fixTokens)) <= tokensMax) ?? (FIX_TOKENS.at(-1) as number)
+/** Returns the longest descriptions of possible matches whose rendered text fits the budget, or else the shortest. */
+export function briefsWithin(
+  fixes: readonly Fix[],
+  render: (briefs: readonly BriefFix[]) => string,
+  tokensMax = Infinity,
+): readonly BriefFix[] {
+  const budget = Math.min(tokensMax, possibleTokens(fixes.length))
+  let briefs: readonly BriefFix[] = []
+  for (const fixTokens of FIX_TOKENS) {
+    briefs = fixes.map((fix) => ({ id: fix.id, suspicious: fix.suspicious, ...brief(fix, fixTokens) }))
+    if (tokenBound(render(briefs)) <= budget) break
+  }
+  return briefs
+}
 
 /** Describes a fix in two lines, the second of about `fixTokens`. */
-export function brief(fix: Fix, fixTokens: number): Brief {
+export function brief(fix: Described, fixTokens: number): Brief {
   const { adapted, destructive, differs, evidence, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const difference = adapted

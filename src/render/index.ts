@@ -1,0 +1,25 @@
+export {
+  answerForAgent,
+  fixForHook,
+  guideForAgent,
+  itemForAgent,
+  memoriesForAgent,
+  notesForHook,
+  repeatForAgent,
+  reportedForAgent,
+  sharedForAgent,
+} from './agent.ts'
+export { brief } from './brief.ts'
+export type { Guide } from './layout.ts'
+export {
+  answerForTerminal,
+  copiesText,
+  firstLine,
+  goalForTerminal,
+  guideForTerminal,
+  indented,
+  itemForTerminal,
+  itemMarks,
+  type Terminal,
+  warnings,
+} from './terminal.ts'

@@ -1,0 +1,125 @@
+import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
+import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
+
+/* The parts of an answer, a fix and a guide, and their order. `terminal.ts` and `agent.ts` supply the words. */
+
+/** The parts of an item that say what to do. */
+export type Advice = Pick<Fix, 'solution' | 'text'>
+
+/** `mayBeDone`: what the check of the step found in the reader's project. */
+export type Step = FoundGuide['steps'][number] & { readonly mayBeDone?: string | undefined }
+export type Guide = Omit<FoundGuide, 'steps'> & { readonly steps: readonly Step[] }
+
+/** The words for one kind of reader. */
+export interface Wording {
+  readonly labels: Readonly<Record<'cause' | 'check' | 'expect' | 'avoid' | 'goal' | 'doneWhen' | 'instead', string>>
+  /** Prepares prose that another machine wrote. */
+  readonly prose: (text: string) => string
+  /** Returns the mark after a command of a fix. */
+  readonly fixMark: (risk: string | undefined) => string
+  /** Returns the mark after a command of a step. */
+  readonly stepMark: (risk: string | undefined) => string
+  /** Renders the first line of a step; `of` is the number of steps. */
+  readonly step: (step: Step, of: number) => string
+  readonly stepIndent: string
+  readonly draftStep: (step: DraftedGuide['steps'][number], n: number) => string
+  readonly lease: (text: string) => string
+  readonly difference: (text: string) => string
+  readonly avoid: (attempt: NonNullable<Answer['avoid']>[number]) => string
+}
+
+/** The rendered parts of one answer that have nothing in common between readers. */
+interface AnswerParts {
+  /** The lines before and after the notes of an answer without fixes. */
+  readonly nothing: { readonly head: readonly Part[]; readonly end: readonly Part[] }
+  readonly fix: (fix: Fix) => string
+  /** `isAlone`: the answer has no fix for the same problem. */
+  readonly possible: (fixes: readonly Fix[], isAlone: boolean) => string
+  readonly held: (count: number) => string
+  /** The paragraphs at the end of an answer with fixes. */
+  readonly end: readonly Part[]
+}
+
+/** Lays out an answer: fixes of the same problem in full, then possible matches, then what else is known. */
+export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerParts): string {
+  const { fixes } = answer
+  const notes = notesFromPeers(answer, wording)
+  const avoid = (answer.avoid ?? []).map(wording.avoid)
+  const held = answer.held !== undefined && parts.held(answer.held)
+  if (fixes.length === 0) return joinLines(...parts.nothing.head, ...notes, held, ...avoid, ...parts.nothing.end)
+  const same = fixes.filter(({ band }) => band !== 'similar')
+  const possible = fixes.filter(({ band }) => band === 'similar')
+  return joinParagraphs(
+    ...same.map(parts.fix),
+    possible.length > 0 && parts.possible(possible, same.length === 0),
+    ...notes,
+    ...avoid,
+    held,
+    ...parts.end,
+  )
+}
+
+/** Says who else works on the error, and what differs on machines where the command passes. */
+export const notesFromPeers = ({ differences = [], lease }: Answer, wording: Wording): readonly string[] => [
+  ...(lease ? [wording.lease(lease.text)] : []),
+  ...differences.map(wording.difference),
+]
+
+/** Git's header lines that precede the file names in a patch. */
+const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm
+
+/** Lays out an item's advice. Each command gets its own line, so that it can be copied. */
+export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, prose }: Wording): string {
+  if (!solution) return prose(text ?? '')
+  const { action, avoid = [], cause, commands = [], patch, verify } = solution
+  return joinLines(
+    prose(action),
+    cause && `${labels.cause}${prose(cause)}`,
+    patch?.replaceAll(GIT_HEADER, '').trimEnd(),
+    ...commands.map(({ risk, run, why }) => `$ ${run}${why ? `   # ${why}` : ''}${fixMark(risk)}`),
+    verify && `${labels.check}${verify.run}${fixMark(verify.risk)}`,
+    verify?.expect && `${labels.expect}${verify.expect}`,
+    ...avoid.map(({ tried, why }) => `${labels.avoid}${tried}${why ? ` (${why})` : ''}`),
+    // Skips the text if it contains the action, as in an imported note.
+    text?.includes(action) === false && prose(text),
+  )
+}
+
+/** Lays out what stands below the title of a guide. */
+export function layOutGuide(guide: Guide, wording: Wording): string {
+  const { alternatives = [], done_when: conditions, goal, of, steps, text, title } = guide
+  const { labels, prose } = wording
+  return joinLines(
+    goal !== title && `${labels.goal}${prose(goal)}`,
+    ...steps.map((step) => layOutStep(step, of, wording)),
+    ...conditions.map((condition) => `${labels.doneWhen}${prose(condition)}`),
+    ...alternatives.map(({ name, when }) => `${labels.instead}${name}, when ${when}`),
+    text && prose(text),
+  )
+}
+
+function layOutStep(step: Step, of: number, wording: Wording): string {
+  const { files, mayBeDone, pitfalls = [], verify } = step
+  const details = [
+    mayBeDone !== undefined && `may be done: ${mayBeDone}`,
+    files && `files: ${files.join(', ')}`,
+    verify && `check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${wording.stepMark(verify.risk)}`,
+    ...pitfalls.map((pitfall) => `beware: ${pitfall}`),
+  ]
+  return joinLines(wording.step(step, of), ...details.map((line) => line && `${wording.stepIndent}${line}`))
+}
+
+/** Lays out the steps that a language model wrote. */
+export const layOutDraft = ({ steps }: DraftedGuide, { draftStep, stepMark }: Wording): string =>
+  joinLines(
+    ...steps.flatMap((step, at) => [
+      draftStep(step, at + 1),
+      step.run && `   run: ${step.run}${stepMark(step.risk)}`,
+    ]),
+  )
+
+/** Returns the number of the step after those that are shown; undefined at the end of the guide. */
+export function nextStep({ of, steps }: Guide): number | undefined {
+  const last = steps.at(-1)?.n ?? 0
+  return last < of ? last + 1 : undefined
+}

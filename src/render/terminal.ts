@@ -1,0 +1,246 @@
+import { ago, counted, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
+import type { Answer, Fix, GuideAnswer, ItemView } from '../engine/index.ts'
+import { safeMarkdown } from '../safety/shown/index.ts'
+import { type BriefFix, briefsWithin } from './brief.ts'
+import { type Guide, layOutAdvice, layOutAnswer, layOutDraft, layOutGuide, nextStep, type Wording } from './layout.ts'
+
+/* Text for people. It names commands of the command line, and text of other machines cannot control the terminal. */
+
+type Style = 'bold' | 'dim' | 'green' | 'red' | 'yellow'
+
+export interface Terminal {
+  /** Milliseconds since 1970. */
+  readonly now: number
+  /** Styles a text, if the output supports that. */
+  readonly paint: (style: Style, text: string) => string
+}
+
+function riskMark(risk: string | undefined): string {
+  if (risk === 'destructive') return '   (destructive: check it before you run it)'
+  return risk && risk !== 'none' ? `   (${risk})` : ''
+}
+
+const WORDING: Wording = {
+  labels: {
+    cause: 'cause: ',
+    check: 'check: ',
+    expect: 'expect: ',
+    avoid: 'does not help: ',
+    goal: '',
+    doneWhen: 'done when: ',
+    instead: 'instead: ',
+  },
+  prose: safeMarkdown,
+  fixMark: riskMark,
+  stepMark: riskMark,
+  step: ({ do: what, n, why }, of) => `${n}/${of}  ${safeMarkdown(what)}${why ? `  (${why})` : ''}`,
+  stepIndent: '     ',
+  draftStep: ({ do: what, why }, n) => `${n}  ${safeMarkdown(what)}${why ? `  (${safeMarkdown(why)})` : ''}`,
+  lease: plain,
+  difference: (text) => plain(`the same command ${text}`),
+  avoid: ({ evidence, item, tried }) =>
+    indented(`does not help: ${tried} (${evidence === null ? item : `${evidence}, ${item}`})`),
+}
+
+/** A question for a fact. "Why does …" is usually about an error. */
+const QUESTION = /^(?:who|where|when|which|what) /i
+
+/** Renders an answer. `words`: the question, when it was typed and not printed by a program. */
+export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''): string {
+  const { elsewhere, fixes, more, omitted, problem, recalled = [], receipt } = answer
+  const { paint } = terminal
+  const about = problem?.message ?? words
+  if (fixes.length === 0 && about === '')
+    return `${paint('yellow', 'no error found in this text')}\nPipe in all output of the failed command, stderr included: npm test 2>&1 | mcp-swarm resolve`
+  const hints = [
+    more > 0 && `${more} more: --limit ${fixes.length + more}`,
+    omitted && omittedText(omitted),
+    ...recalled.map(
+      ({ question, question_id: id }) => `asked before: ${firstLine(question, 100)} (mcp-swarm memory show ${id})`,
+    ),
+    // Built-in fixes collect no outcomes.
+    receipt !== null &&
+      `did it work? mcp-swarm outcome ${receipt} worked|failed${fixes.length > 1 ? ' --item ID' : ''}`,
+  ]
+  return layOutAnswer(answer, WORDING, {
+    nothing: {
+      head: [
+        `${paint('yellow', 'nothing known')} about: ${firstLine(about, 120)}`,
+        elsewhere &&
+          `asked about on ${counted(elsewhere.nodes, 'other node')}, last ${ago(elsewhere.ago_s * 1_000)} ago`,
+      ],
+      end: [
+        QUESTION.test(words)
+          ? 'When you know the answer, save it: mcp-swarm share --question "…" --response "…"'
+          : 'When you have found a fix, save it: mcp-swarm share --error "…" --action "…"',
+      ],
+    },
+    fix: (fix) => fixText(fix, terminal),
+    possible: (possible, isAlone) => possibleText(possible, isAlone, terminal),
+    held: (count) => paint('yellow', heldText(count)),
+    end: hints.map((hint) => hint && paint('dim', hint)),
+  })
+}
+
+const fixText = (fix: Fix, terminal: Terminal): string =>
+  joinLines(
+    headline(fix, `${fix.band === 'known' ? '✓ known' : '? unconfirmed'} ${fix.solution ? 'fix' : 'note'}`, terminal),
+    indented(layOutAdvice(fix, WORDING)),
+    aboutText(fix, terminal, originText(fix, terminal), fix.copies > 0 && copiesText(fix.id, fix.copies)),
+  )
+
+/** Renders possible matches in two lines each, so that the reader can judge whether it is the same problem. */
+function possibleText(fixes: readonly Fix[], isAlone: boolean, terminal: Terminal): string {
+  const written = (briefs: readonly BriefFix[], paint: Terminal['paint']): string =>
+    joinLines(
+      `${paint('yellow', isAlone ? '~ no known fix, possible matches' : '~ possible matches')}  ${paint('dim', 'show one: mcp-swarm knowledge get ID')}`,
+      ...briefs.flatMap(({ fix, id, problem, suspicious }) => [
+        `  ${paint('bold', safeMarkdown(problem))}  ${paint('dim', id)}`,
+        `    ${safeMarkdown(fix)}`,
+        ...suspicious.map((reason) => paint('yellow', `    ${suspiciousText(reason)}`)),
+      ]),
+    )
+  // Colours do not count towards the budget.
+  const briefs = briefsWithin(fixes, (tried) => written(tried, (_style, text) => text))
+  return written(briefs, terminal.paint)
+}
+
+const GUIDE_LABELS = {
+  known: '✓ known guide',
+  unconfirmed: '? unconfirmed guide',
+  similar: '~ similar goal',
+} as const
+
+/** Renders the answer to a goal. */
+export function guideForTerminal(
+  { draft, guide, omitted, others, receipt }: Omit<GuideAnswer, 'guide'> & { readonly guide: Guide | null },
+  terminal: Terminal,
+  goal: string,
+): string {
+  const { paint } = terminal
+  if (!guide)
+    return joinLines(
+      `${paint('yellow', 'nothing known')} about how to: ${plain(goal).slice(0, 120)}`,
+      draft && paint('yellow', `draft by ${plain(draft.model)}, not checked by a person:`),
+      draft && indented(layOutDraft(draft, WORDING)),
+      'When you know how, save it: mcp-swarm share --kind guide --title "…" --step "…" --step "…"',
+    )
+  const next = nextStep(guide)
+  const hints = [
+    ...others.map(({ id, title }) => `another guide: ${plain(title)}  mcp-swarm guide ${id}`),
+    omitted && omittedText(omitted),
+    next !== undefined && `next step: mcp-swarm guide ${guide.id} --step ${next}`,
+    receipt !== null && `did it help? mcp-swarm outcome ${receipt} worked|failed`,
+  ]
+  return joinParagraphs(guideText(guide, terminal), ...hints.map((hint) => hint && paint('dim', hint)))
+}
+
+/** Renders a guide without its steps. */
+export const goalForTerminal = (guide: Guide, terminal: Terminal): string =>
+  joinLines(
+    guideText({ ...guide, steps: [], done_when: [], alternatives: [], text: '' }, terminal),
+    terminal.paint('dim', `  show its steps: mcp-swarm guide ${guide.id}`),
+  )
+
+const guideText = (guide: Guide, terminal: Terminal): string =>
+  joinLines(
+    headline(guide, GUIDE_LABELS[guide.band], terminal),
+    indented(layOutGuide(guide, WORDING)),
+    aboutText(guide, terminal, `${originText(guide, terminal)}${guide.starter ? `, ${guide.id}` : ''}`),
+  )
+
+/** Renders a stored item. `text`: its prose, with the steps of a guide. */
+export function itemForTerminal(
+  item: Exclude<ItemView, { newer: true }>,
+  text: string | undefined,
+  terminal: Terminal,
+): string {
+  const { applies, error, provenance, solution, tags, title, trust } = item
+  const age = provenance.at === 0 ? '' : `, ${ago(terminal.now - provenance.at)} ago`
+  return joinParagraphs(
+    `${itemMarks(item, terminal)}${terminal.paint('bold', plain(title))}`,
+    styled('dim', terminal, error?.sample ?? error?.message),
+    joinLines(indented(layOutAdvice({ solution, text }, WORDING)), warnings(item, terminal)),
+    styled(
+      'dim',
+      terminal,
+      applies && `applies to: ${JSON.stringify(applies)}`,
+      tags && `tags: ${tags.join(', ')}`,
+      trust.evidence.text && `evidence: ${trust.evidence.text}`,
+      ...(trust.notes ?? []).map(({ by, note, result }) => `  ${result}${by === null ? '' : ` on ${by}`}: ${note}`),
+      `from: ${provenance.node}${age}; all fields: --json`,
+    ),
+  )
+}
+
+/** Returns the marks that stand before the title of an item, each followed by a blank. */
+export const itemMarks = ({ destructive, newer, scope, suspicious, trust }: ItemView, { paint }: Terminal): string =>
+  [
+    newer && paint('dim', '(written by a newer version)'),
+    trust.state !== 'offered' && paint('yellow', `(${trust.state})`),
+    scope && scope.visibility !== 'swarm' && paint('dim', `(${scope.visibility})`),
+    suspicious.length > 0 && paint('yellow', '(suspicious)'),
+    destructive.length > 0 && paint('red', '(destructive)'),
+  ]
+    .flatMap((mark) => (mark ? [`${mark} `] : []))
+    .join('')
+
+/** A fix or a guide. */
+type Found = Omit<Fix, 'copies' | 'solution'>
+
+const headline = ({ band, title }: Found, label: string, { paint }: Terminal): string =>
+  `${paint(band === 'known' ? 'green' : 'yellow', label)}  ${paint('bold', plain(title).replaceAll(/\s+/g, ' '))}`
+
+/** Renders the warnings of a fix or guide, and why it matched. `more`: further lines. */
+const aboutText = (found: Found, terminal: Terminal, ...more: readonly Part[]): string =>
+  joinLines(
+    warnings(found, terminal),
+    styled(
+      'dim',
+      terminal,
+      `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
+      found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
+      found.only_for && `only for: ${found.only_for}`,
+      found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
+      found.evidence.text !== null && `evidence: ${found.evidence.text}`,
+      ...more,
+    ),
+  )
+
+const originText = ({ from, id, starter }: Found, { now }: Terminal): string =>
+  starter ? `built into ${from.node}` : `from: ${from.node}, ${ago(now - from.at)} ago, ${id}`
+
+type Screened = { readonly [Kind in 'destructive' | 'suspicious']?: readonly string[] | undefined }
+
+/** Renders warnings about text that seems to instruct agents, and about destructive commands. */
+export const warnings = ({ destructive = [], suspicious = [] }: Screened, terminal: Terminal): string =>
+  joinLines(
+    styled('yellow', terminal, ...suspicious.map(suspiciousText)),
+    destructive.length > 0 &&
+      styled('red', terminal, `! destructive, check it before you run it: ${destructive.join(' ; ')}`),
+  )
+
+const suspiciousText = (reason: string): string => `! suspicious: it ${reason}`
+
+const omittedText = (parts: readonly string[]): string => `left out to fit --max-tokens: ${parts.join(', ')}`
+
+const heldText = (held: number): string =>
+  `waiting for review: ${counted(held, 'item')} of guests about this error\n  show them: mcp-swarm knowledge review; accept all: mcp-swarm knowledge review accept --all`
+
+/** Says that an item has concurrent versions. */
+export const copiesText = (id: string, copies: number): string =>
+  `${copies === 1 ? 'another version exists' : `${copies} other versions exist`}: mcp-swarm knowledge conflicts ${id}`
+
+/** Returns the beginning of an untrusted text, safe to print. */
+export const firstLine = (text: string, charsMax: number): string =>
+  (plain(text).split('\n', 1)[0] ?? '').slice(0, charsMax)
+
+/** Joins and indents the parts that are not empty, and removes their control characters. */
+export function indented(...parts: readonly Part[]): string {
+  const text = plain(joinLines(...parts))
+  return text && text.replaceAll(/^/gm, '  ')
+}
+
+/** Like `indented`, with a style for each line. */
+const styled = (style: Style, { paint }: Terminal, ...parts: readonly Part[]): string =>
+  indented(...parts).replaceAll(/^.+$/gm, (line) => paint(style, line))
