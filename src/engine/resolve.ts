@@ -96,8 +96,14 @@ export const shownFields = (
   ...visibilityShown(item),
   ...conditionsShown(item),
   trust: verdict.standing,
+  ...doubtShown(verdict),
   evidence: evidenceOf(verdict),
 })
+
+function doubtShown({ confirmed, standing, tally: { count, own } }: WeightedMatch['verdict']): Pick<Fix, 'doubt'> {
+  if (own === 'failed' || (count.worked === 0 && count.tried > count.partly)) return { doubt: 'failed' }
+  return standing === 'new' && !confirmed ? { doubt: 'guest' } : {}
+}
 
 export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
   fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible'

@@ -2,8 +2,10 @@ import { counted, oneLine, plain, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 
 /** The parts of a fix that two lines can show. */
-type Described = Pick<Fix, 'adapted' | 'destructive' | 'differs' | 'passage' | 'solution' | 'text' | 'title'> &
-  Partial<Pick<Fix, 'evidence'>>
+type Described = Pick<
+  Fix,
+  'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
+>
 
 /** A possible match in two lines: the reader judges whether it is the same problem. */
 interface Brief {
@@ -29,11 +31,7 @@ const COMMANDS_SHARE = 0.7
 /** Greatest number of characters per token, except blanks. */
 const TOKEN_CHARS_MAX = 6
 
-/** Evidence that speaks against a fix, and its mark. */
-const DOUBTS = [
-  [/^(?:from a guest[^;]*; )?(?:was tried once and failed|worked 0 of)|failed here/, ' [reported to fail]'],
-  [/^from a guest/, ' [from a guest]'],
-] as const
+const DOUBT_MARKS = { failed: ' [reported to fail]', guest: ' [from a guest]' } as const
 
 /** Returns the longest descriptions of possible matches whose rendered text fits the budget, or else the shortest. */
 export function briefsWithin(
@@ -52,7 +50,7 @@ export function briefsWithin(
 
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
-  const { adapted, destructive, differs, evidence, passage, solution, text = '', title } = fix
+  const { adapted, destructive, differs, doubt, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const difference = adapted
     ? undefined
@@ -64,7 +62,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
-    DOUBTS.find(([pattern]) => pattern.test(evidence?.text ?? ''))?.[1] ?? '',
+    doubt === undefined ? '' : DOUBT_MARKS[doubt],
   ]
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,

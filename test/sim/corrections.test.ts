@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
+import { withinBudget } from '../../src/engine/index.ts'
 import { answerForAgent } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 
@@ -186,6 +187,15 @@ test('a possible match says that it failed', () => {
   assert.match(text(), /Possible matches[^]*Rebuild the ledger\n/)
   world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
   assert.match(text(), /Rebuild the ledger \[reported to fail\]/)
+})
+
+test('the mark of a possible match does not depend on the text of its evidence', () => {
+  const world = simulate({ seed: 16, nodes: 1 }).run(20)
+  const { id } = world.share('a', FIX)
+  world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
+  const shortest = withinBudget(settle(world).resolve('a', 'ledger shard'), 0, () => 1)
+  assert.equal(shortest.fixes[0]?.evidence.text, null)
+  assert.match(answerForAgent(shortest), /\[reported to fail\]/)
 })
 
 test('a title that repeats the error follows it, and a title of its own stays', () => {

@@ -110,6 +110,12 @@ export const Fix = z.object({
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
   /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
   trust: standing,
+  doubt: z
+    .enum(['failed', 'guest'])
+    .optional()
+    .describe(
+      '`failed`: it failed for this owner, or failed for members and never worked. `guest`: a guest wrote it, and it is not confirmed.',
+    ),
   /** Number of conflicting versions: see `conflicts`. */
   copies: count,
   /** Shortened to fit a token limit: only the text is always present. */

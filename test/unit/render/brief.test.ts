@@ -25,6 +25,11 @@ test('a command is shown whole or not at all', () => {
   assert.match(brief({ ...fix('clean up', 'rm -rf /srv'), destructive: ['rm -rf /srv'] }, 40).fix, /destructive/)
 })
 
+test('a doubt is marked', () => {
+  assert.equal(brief({ ...fix('clean up'), doubt: 'guest' }, 40).fix, 'clean up [from a guest]')
+  assert.equal(brief({ ...fix('clean up'), doubt: 'failed' }, 40).fix, 'clean up [reported to fail]')
+})
+
 test('text of any script is cut behind a word, and costs no more than it may', () => {
   assert.equal(
     clipped('The quick brown fox jumps over the lazy dog, and over many others.', 10),
