@@ -47,6 +47,7 @@ export function guideAnswer(
     band: item.suspicious.length > 0 ? 'similar' : band,
     differs: match.differs,
     ...plan,
+    ...(item.solution && step === undefined ? { solution: item.solution } : {}),
   }
   return ok({
     match: guide.match,

@@ -87,10 +87,11 @@ export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, pros
 
 /** Lays out what stands below the title of a guide. */
 export function layOutGuide(guide: Guide, wording: Wording): string {
-  const { alternatives = [], done_when: conditions, goal, of, steps, text, title } = guide
+  const { alternatives = [], done_when: conditions, goal, of, solution, steps, text, title } = guide
   const { labels, prose } = wording
   return joinLines(
     goal !== title && `${labels.goal}${prose(goal)}`,
+    layOutAdvice({ solution }, wording),
     ...steps.map((step) => layOutStep(step, of, wording)),
     ...conditions.map((condition) => `${labels.doneWhen}${prose(condition)}`),
     ...alternatives.map(({ name, when }) => `${labels.instead}${name}, when ${when}`),

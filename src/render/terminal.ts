@@ -138,7 +138,7 @@ export function guideForTerminal(
 /** Renders a guide without its steps. */
 export const goalForTerminal = (guide: Guide, terminal: Terminal): string =>
   joinLines(
-    guideText({ ...guide, steps: [], done_when: [], alternatives: [], text: '' }, terminal),
+    guideText({ ...guide, solution: undefined, steps: [], done_when: [], alternatives: [], text: '' }, terminal),
     terminal.paint('dim', `  show its steps: mcp-swarm guide ${guide.id}`),
   )
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
-import { withinBudget } from '../../src/engine/index.ts'
-import { answerForAgent } from '../../src/render/index.ts'
+import { guideWithinBudget, withinBudget } from '../../src/engine/index.ts'
+import { answerForAgent, guideForAgent, guideForTerminal } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
@@ -196,6 +196,22 @@ test('the mark of a possible match does not depend on the text of its evidence',
   const shortest = withinBudget(settle(world).resolve('a', 'ledger shard'), 0, () => 1)
   assert.equal(shortest.fixes[0]?.evidence.text, null)
   assert.match(answerForAgent(shortest), /\[reported to fail\]/)
+})
+
+test('a guide shows the action and the commands that were shared with it', () => {
+  const world = simulate({ seed: 18, nodes: 1 }).run(20)
+  const { id } = world.share('a', {
+    title: 'Release the shop',
+    guide: { steps: [{ do: 'Tag it' }, { do: 'Push the tag' }] },
+    action: 'Ask the team first',
+    commands: [{ run: 'make release' }],
+    text: 'Ask the team first, in the chat',
+  })
+  const whole = world.wait('a', 'guide', { id })
+  for (const text of [guideForAgent(whole), guideForTerminal(whole, { now: 0, paint: (_, words) => words }, '')])
+    assert.match(text, /Ask the team first\n *\$ make release[^]*Tag it[^]*in the chat/)
+  assert.equal(world.wait('a', 'guide', { id, step: 2 }).guide?.solution, undefined)
+  assert.equal(guideWithinBudget(whole, 0, () => 1).guide?.solution, undefined)
 })
 
 test('a title that repeats the error follows it, and a title of its own stays', () => {

@@ -181,7 +181,7 @@ export const Answer = z.object({
 })
 export type Answer = DeepReadonly<z.output<typeof Answer>>
 
-const FoundGuide = Fix.omit({ solution: true, adapted: true, passage: true, copies: true }).extend({
+const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true }).extend({
   goal: z.string(),
   done_when: texts,
   steps: list({
