@@ -2,14 +2,12 @@ import { randomUUID } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import websocket from '@fastify/websocket'
 import fastify, { type FastifyInstance, type FastifyRequest, type FastifyServerFactory } from 'fastify'
-import { SwarmError } from '../common/index.ts'
-import { BODY_MS, HEAD_MS, limitArrival, TIMEOUT_CHECK_MS, refuseGarbage } from './arrival.ts'
-import { type ListenerKind, type AuthHookParts, guard } from './auth-hooks.ts'
-import { faultText, fromFastify, sendProblem, trackRequests } from './problem.ts'
+import { sha256, SwarmError } from '../common/index.ts'
+import { guard, type ListenerKind } from './auth-hooks.ts'
+import { faultText, fromFastify, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
 import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
-import type { GatewayParts } from './parts.ts'
-import { bodySumOf, guardRepeats } from './repeats.ts'
+import type { ListenerParts } from './parts.ts'
 import { mountActivity } from './activity.ts'
 import { mountBulk } from './bulk.ts'
 import { mountEvidence, mountItems } from './items.ts'
@@ -20,10 +18,19 @@ import { mountPages } from './pages.ts'
 import { mountPersonality, Personalities } from './personality.ts'
 import { mountQuestions } from './questions.ts'
 import { mountRequests } from './requests.ts'
-import { mounting, routeOf, takesLines } from './routes.ts'
+import { mounting, routeOf } from './routes.ts'
 import { mountSwarm } from './swarm.ts'
 
 const BODY_BYTES_MAX = 1024 * 1024
+
+/** Options of every HTTP server. Times in milliseconds. */
+export const HTTP_SERVER = {
+  // Headers normally arrive in one packet.
+  headersTimeout: 10_000,
+  connectionsCheckingInterval: 2_000,
+  // A request that offers h2c must be answered normally.
+  shouldUpgradeCallback: ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === 'websocket',
+} as const
 
 export interface App {
   readonly app: FastifyInstance
@@ -33,11 +40,7 @@ export interface App {
 }
 
 /** Creates the HTTP application with all routes. `serve` creates the server when it is not a plain one. */
-export function createApp(
-  kind: ListenerKind,
-  parts: GatewayParts & AuthHookParts,
-  serve?: FastifyServerFactory,
-): App {
+export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: FastifyServerFactory): App {
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
@@ -52,20 +55,19 @@ export function createApp(
       sendProblem(request, reply, fromFastify(error))
     },
     genReqId: (raw) => requestIdIn(raw.headers) ?? randomUUID(),
-    ...(serve
-      ? { serverFactory: serve }
-      : { http: { shouldUpgradeCallback, headersTimeout: HEAD_MS, connectionsCheckingInterval: TIMEOUT_CHECK_MS } }),
+    ...(serve ? { serverFactory: serve } : { http: HTTP_SERVER }),
   })
   const routes = collectRoutes(app)
   // A foreign web page can send text/plain without a preflight request, but not JSON.
   app.removeContentTypeParser('text/plain')
+  app.decorateRequest('bodySum', '')
   const parseJson = app.getDefaultJsonParser('error', 'error')
   // A DELETE may name a content type and send no body; handlers that need a body check for it.
   app.addContentTypeParser<string>(
     ['application/json', MERGE_PATCH],
     { parseAs: 'string' },
     (request, body, done) => {
-      request.bodySum = bodySumOf(request, body)
+      if (request.headers['idempotency-key'] !== undefined) request.bodySum = sha256(body)
       return body === '' ? done(null) : parseJson(request, body, done)
     },
   )
@@ -94,8 +96,6 @@ export function createApp(
   app.after(() => {
     trackRequests(app, parts)
     guard(app, kind, parts)
-    limitArrival(app, parts.bodyMs ?? BODY_MS, takesLines)
-    guardRepeats(app, parts.repeats)
     app.addHook('preValidation', (request, _reply, done) => done(strayParameter(request)))
     mountLive(app, parts)
   })
@@ -108,12 +108,12 @@ export function createApp(
 }
 
 /** Mounts the REST interface, version 1. `docs/api.md` describes paths and bodies. */
-function mountAll(app: FastifyInstance, parts: GatewayParts & AuthHookParts): void {
+function mountAll(app: FastifyInstance, parts: ListenerParts): void {
   const mount = mounting(app, parts)
   const speech = new Personalities(parts)
   mountPages(app, parts)
   mountNode(app, mount, parts)
-  mountAccess(mount, parts, parts.limits)
+  mountAccess(mount, parts)
   mountActivity(mount, parts)
   mountSwarm(mount, parts)
   mountQuestions(mount, parts, speech)
@@ -126,12 +126,8 @@ function mountAll(app: FastifyInstance, parts: GatewayParts & AuthHookParts): vo
   mountRequests(mount, parts)
 }
 
-/** Upgrades only to WebSocket: a request that offers h2c must be answered normally. */
-export const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
-  headers.upgrade?.toLowerCase() === 'websocket'
-
 /** MCP takes 20 MiB and 80 ms to load, so it is loaded with the first MCP request. */
-function mountMcpLazily(app: FastifyInstance, parts: GatewayParts & AuthHookParts): () => Promise<void> {
+function mountMcpLazily(app: FastifyInstance, parts: ListenerParts): () => Promise<void> {
   let mounted: Promise<{ handle(request: FastifyRequest): Promise<Response>; close(): Promise<void> }> | undefined
   void app.register((scope, _options, done) => {
     // The handler parses the body itself, so that its errors are JSON-RPC, as clients expect.

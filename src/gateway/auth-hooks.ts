@@ -1,64 +1,35 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { covers, type Keyring, type Sessions } from './access/index.ts'
+import { covers, type Keyring } from './access/index.ts'
 import { sha256, SwarmError } from '../common/index.ts'
-import {
-  type Caller,
-  cookieIn,
-  decorateCaller,
-  hasBody,
-  isJson,
-  isMergePatch,
-  isLocalHost,
-  isLocalOrigin,
-  isOwnOrigin,
-  keyIn,
-  liveTicketIn,
-  nameOf,
-  NDJSON,
-  OWNER,
-  sessionTokenIn,
-} from './http.ts'
-import type { Limits, Load } from './limits.ts'
-import type { Repeats } from './repeats.ts'
-import { isNdjson } from './ndjson.ts'
-import type { AuditPort } from './parts.ts'
+import { BODY_MS, type Caller, cookieIn, headerIn, MERGE_PATCH, NDJSON, OWNER, SESSION_HEADER } from './http.ts'
+import type { ListenerParts } from './parts.ts'
 import { costOf, routeOf, takesLines } from './routes.ts'
 
 /** `socket`: the owner's Unix socket. `loopback`: 127.0.0.1, plain HTTP. `lan`: other machines, over TLS. */
 export type ListenerKind = 'socket' | 'loopback' | 'lan'
 
-export interface AuthHookParts {
-  readonly keys: Keyring
-  readonly sessions: Sessions
-  readonly limits: Limits
-  readonly repeats: Repeats
-  /** Time for a body to arrive; a minute by default. */
-  readonly bodyMs?: number
-  readonly load: Load
-  readonly audit: AuditPort
-  /** Host names under which other machines reach this node, besides its IP addresses. */
-  readonly hosts: readonly string[]
-}
+/** The caller before authentication, and on routes that need no key. */
+const ANONYMOUS: Caller = { actor: 'anonymous', scopes: [], keyId: null, allowance: null }
 
 /** A check returns the refusal of a request, if there is one. */
 type Refusal = SwarmError | undefined
 
 /** Adds the checks of every request, before its body is read. */
-export function guard(app: FastifyInstance, kind: ListenerKind, parts: AuthHookParts): void {
-  decorateCaller(app)
+export function guard(app: FastifyInstance, kind: ListenerKind, parts: ListenerParts): void {
+  app.decorateRequest('caller')
   app.addHook('onRequest', (request, reply, done) => {
+    request.caller = kind === 'socket' ? OWNER : ANONYMOUS
     reply.header('x-request-id', request.id)
     done(refusalOf(request, reply, kind, parts))
   })
-  // Once the body has arrived, the request waits for its turn in the fair queue.
+  limitArrival(app, parts.bodyMs ?? BODY_MS)
   app.addHook('preHandler', (request, reply, done) => {
-    if (!takesTurn(request)) return done()
-    reply.raw.once('close', parts.load.turn(fairShareName(request), done))
-  })
-  // Live connections check their own keys, so that they can tell the client why they end.
-  app.addHook('preHandler', (request, reply, done) => {
+    // Live connections check their own keys, so that they can tell the client why they end.
     if (isLongLived(request) && urlOf(request) !== LIVE) closeWhenKeyEnds(request.caller, reply, parts.keys)
-    done()
+    // Once the body has arrived, the request waits for its turn in the fair queue.
+    if (takesTurn(request)) reply.raw.once('close', parts.load.turn(fairShareName(request), done))
+    else done()
   })
   // A stopping node closes keep-alive connections, so that clients reconnect elsewhere instead of being cut off.
   app.addHook('onSend', (_request, reply, payload, done) => {
@@ -71,11 +42,8 @@ export function guard(app: FastifyInstance, kind: ListenerKind, parts: AuthHookP
  * The order matters: first the checks that need no caller, so that a foreign web page is refused before its cookie or key is
  * examined; then key, scope, rate limit, and free capacity.
  */
-function refusalOf(request: FastifyRequest, reply: FastifyReply, kind: ListenerKind, parts: AuthHookParts): Refusal {
-  if (kind === 'socket') {
-    request.caller = OWNER
-    return wrongType(request) ?? overload(request, reply, parts)
-  }
+function refusalOf(request: FastifyRequest, reply: FastifyReply, kind: ListenerKind, parts: ListenerParts): Refusal {
+  if (kind === 'socket') return wrongType(request) ?? overload(request, reply, parts)
   return (
     wrongHost(request, kind, parts) ??
     wrongOrigin(request, kind) ??
@@ -94,8 +62,25 @@ const LIVE = '/v1/live'
 const urlOf = ({ routeOptions }: FastifyRequest): string => routeOptions.url ?? ''
 const declared = (request: FastifyRequest): ReturnType<typeof routeOf> => routeOf(request.method, urlOf(request))
 
+const LOCAL_NAMES: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]'])
+
+/** Returns the host without its port, in lower case. */
+const nameOf = (host: string): string => host.replace(/:\d{1,5}$/, '').toLowerCase()
+
+const isLocalHost = (host: string | undefined): boolean => host !== undefined && LOCAL_NAMES.has(nameOf(host))
+
+/** True for a page on this machine, on any port. */
+function isLocalOrigin(origin: string): boolean {
+  const match = /^https?:\/\/([^/]+)$/i.exec(origin)
+  return match?.[1] !== undefined && isLocalHost(match[1])
+}
+
+/** True when the page was loaded from this address. */
+const isOwnOrigin = (origin: string | undefined, scheme: string, host: string | undefined): boolean =>
+  origin !== undefined && host !== undefined && origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`
+
 /** Protects against DNS rebinding: the Host header contains the attacker's name, whatever address it resolves to. */
-function wrongHost({ headers, socket }: FastifyRequest, kind: ListenerKind, { hosts }: AuthHookParts): Refusal {
+function wrongHost({ headers, socket }: FastifyRequest, kind: ListenerKind, { hosts }: ListenerParts): Refusal {
   const given = headers.host
   const isLan = kind === 'lan'
   if (isLan ? given !== undefined && isLanHost(given, hosts, socket.localAddress) : isLocalHost(given))
@@ -123,16 +108,21 @@ function wrongOrigin({ headers, protocol, url }: FastifyRequest, kind: ListenerK
   return new SwarmError('SWARM_FORBIDDEN', 'requests from web pages of other sites are refused')
 }
 
-/** Accepts only JSON and NDJSON, which a cross-site page cannot send without a preflight request. */
+const hasBody = (headers: IncomingHttpHeaders): boolean =>
+  headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
+
+/** Accepts only JSON and NDJSON in UTF-8, which a cross-site page cannot send without a preflight request. */
 function wrongType(request: FastifyRequest): Refusal {
   const { headers, method } = request
-  const type = headers['content-type']
-  const wanted = takesLines(method, urlOf(request)) ? NDJSON : 'application/json'
   if (!hasBody(headers)) return undefined
   if ((headers['content-encoding'] ?? 'identity') !== 'identity')
     return new SwarmError('SWARM_MEDIA_TYPE', 'the body is compressed', 'Send it without `content-encoding`.')
-  if (wanted === NDJSON ? isNdjson(type) : isJson(type)) return undefined
-  if (method === 'PATCH' && urlOf(request) === '/v1/items/:id' && isMergePatch(type)) return undefined
+  const type = /^([^\s;]+)\s*(?:;\s*charset\s*=\s*"?utf-8"?\s*)?$/i
+    .exec(headers['content-type'] ?? '')?.[1]
+    ?.toLowerCase()
+  const wanted = takesLines(method, urlOf(request)) ? NDJSON : 'application/json'
+  if (type === wanted || (wanted === NDJSON && type === 'application/ndjson')) return undefined
+  if (type === MERGE_PATCH && method === 'PATCH' && urlOf(request) === '/v1/items/:id') return undefined
   return new SwarmError(
     'SWARM_MEDIA_TYPE',
     `the content type is not ${wanted} in UTF-8`,
@@ -140,7 +130,7 @@ function wrongType(request: FastifyRequest): Refusal {
   )
 }
 
-function wrongKey(request: FastifyRequest, reply: FastifyReply, kind: ListenerKind, parts: AuthHookParts): Refusal {
+function wrongKey(request: FastifyRequest, reply: FastifyReply, kind: ListenerKind, parts: ListenerParts): Refusal {
   if (declared(request).scope === 'open') return undefined
   const found = callerOf(request, kind, parts)
   if (found instanceof SwarmError) return found
@@ -162,7 +152,14 @@ function wrongKey(request: FastifyRequest, reply: FastifyReply, kind: ListenerKi
   )
 }
 
-function callerOf(request: FastifyRequest, kind: ListenerKind, parts: AuthHookParts): Caller | Refusal {
+/** Returns the key of either header; undefined for an empty one. */
+function keyIn(headers: IncomingHttpHeaders): string | undefined {
+  const match = /^Bearer ([\w-]{1,200})$/i.exec(headers.authorization ?? '')
+  const key = headers['x-api-key']
+  return match?.[1] ?? (typeof key === 'string' && key !== '' ? key.slice(0, 200) : undefined)
+}
+
+function callerOf(request: FastifyRequest, kind: ListenerKind, parts: ListenerParts): Caller | Refusal {
   const key = keyIn(request.headers)
   if (key === undefined) {
     const caller = sessionOf(request, parts) ?? ticketOf(request, parts)
@@ -179,8 +176,8 @@ function callerOf(request: FastifyRequest, kind: ListenerKind, parts: AuthHookPa
 }
 
 /** Authenticates a browser session. A cookie alone is never enough, and a write must come from a same-origin page. */
-function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: AuthHookParts): Caller | Refusal {
-  const [cookie, token] = [cookieIn(headers), sessionTokenIn(headers)]
+function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: ListenerParts): Caller | Refusal {
+  const [cookie, token] = [cookieIn(headers), headerIn(headers, SESSION_HEADER, /^[\w-]{43}$/)]
   const principal = cookie !== undefined && token !== undefined && sessions.check(cookie, token)
   if (!principal) return undefined
   const isChange = method !== 'GET' && method !== 'HEAD'
@@ -190,10 +187,11 @@ function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: 
   return { ...principal, allowance: principal.actor }
 }
 
-/** Authenticates a page that opens a WebSocket with a ticket. */
-function ticketOf(request: FastifyRequest, { sessions }: AuthHookParts): Caller | Refusal {
+/** Authenticates a page that opens a WebSocket. It sends its ticket as a protocol name, because it can set no other header. */
+function ticketOf(request: FastifyRequest, { sessions }: ListenerParts): Caller | Refusal {
   const { headers, protocol } = request
-  const ticket = urlOf(request) === LIVE ? liveTicketIn(headers) : undefined
+  const offered = urlOf(request) === LIVE ? headers['sec-websocket-protocol'] : undefined
+  const ticket = /(?:^|,)\s*ticket\.([\w-]{43})\s*(?:,|$)/.exec(offered ?? '')?.[1]
   const principal = ticket === undefined ? undefined : sessions.redeem(ticket, 'live')
   if (!principal) return undefined
   if (headers.origin !== undefined && !isOwnOrigin(headers.origin, protocol, headers.host))
@@ -214,7 +212,7 @@ function wrongScope(request: FastifyRequest, reply: FastifyReply): Refusal {
   )
 }
 
-function overRate(request: FastifyRequest, reply: FastifyReply, { limits }: AuthHookParts): Refusal {
+function overRate(request: FastifyRequest, reply: FastifyReply, { limits }: ListenerParts): Refusal {
   const { allowance } = request.caller
   if (allowance === null) return undefined
   const limited = limits.call(allowance, costOf(request.method, urlOf(request)), reply)
@@ -256,8 +254,47 @@ function closeWhenKeyEnds({ keyHash, keyId }: Caller, { raw }: FastifyReply, key
 const takesTurn = (request: FastifyRequest): boolean =>
   costOf(request.method, urlOf(request)) === 'read' && !declared(request).always && !isLongLived(request)
 
-function overload(request: FastifyRequest, reply: FastifyReply, { load }: AuthHookParts): Refusal {
+function overload(request: FastifyRequest, reply: FastifyReply, { load }: ListenerParts): Refusal {
   if (declared(request).always) return undefined
   const entered = load.enter(fairShareName(request), isLongLived(request))
   return entered instanceof SwarmError ? entered : void reply.raw.once('close', entered)
 }
+
+/** Refuses a body that does not arrive in time, so that no client can hold a connection forever. */
+function limitArrival(app: FastifyInstance, bodyMs: number): void {
+  app.addHook('preParsing', (request, reply, payload, done) => {
+    const { headers, method, raw } = request
+    if (!isComplete(raw) && hasBody(headers) && !takesLines(method, urlOf(request))) {
+      // Emits only if there is a listener: an unhandled stream error would end the process.
+      const late = setTimeout(() => {
+        if (payload.listenerCount('error') > 0) payload.emit('error', slow(bodyMs))
+      }, bodyMs).unref()
+      const stop = (): void => clearTimeout(late)
+      payload.once('end', stop)
+      payload.once('close', stop)
+      reply.raw.once('close', stop)
+      reply.raw.once('finish', stop)
+    }
+    done(null, payload)
+  })
+  // A client that was answered early, usually refused, may finish sending; the rest is discarded.
+  app.addHook('onResponse', ({ headers, raw }, _reply, done) => {
+    if (!isComplete(raw) && !raw.destroyed && hasBody(headers)) {
+      const { socket } = raw
+      const late = setTimeout(() => !raw.complete && socket.destroy(), bodyMs).unref()
+      // The usual case: the body arrives completely, and the connection can be reused.
+      raw.once('close', () => clearTimeout(late))
+    }
+    done()
+  })
+}
+
+/** Returns true if the request has arrived completely. Injected requests, which have no connection, always have. */
+const isComplete = (raw: IncomingMessage): boolean => !('complete' in raw) || raw.complete
+
+const slow = (ms: number): SwarmError =>
+  new SwarmError(
+    'SWARM_SLOW_SENDER',
+    `the body was incomplete after ${ms / 1000} s`,
+    'Send less, or use a faster connection.',
+  )

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { FIELDS_HINT, isDeeper, isItemId, issueText, type ItemId, shortHash, SwarmError } from '../common/index.ts'
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { covers, type Principal, SCOPES } from './access/index.ts'
@@ -9,6 +9,8 @@ import type { Subscriber } from './live/index.ts'
 /** Content type of JSON lines. */
 export const NDJSON = 'application/x-ndjson'
 
+/** Time for a body to arrive: 20 MiB at 3 Mbit/s. Milliseconds. */
+export const BODY_MS = 60_000
 /** Nesting limit of JSON: chains of causes have a few levels; thousands would exhaust the stack. */
 const DEPTH_MAX = 32
 /** Invalid fields named in one refusal. */
@@ -174,55 +176,10 @@ export const subscriberOf = ({ keyId, scopes }: Principal): Subscriber => ({
   key: keyId ?? 'owner',
   isAdmin: covers(scopes, 'admin'),
 })
-/** The caller before authentication, and on routes that need no key. */
-const ANONYMOUS: Caller = { actor: 'anonymous', scopes: [], keyId: null, allowance: null }
-
-export function decorateCaller(app: FastifyInstance): void {
-  app.decorateRequest('caller')
-  app.addHook('onRequest', (request, _reply, done) => {
-    request.caller = ANONYMOUS
-    done()
-  })
-}
-
 /* Reads request headers. Pure. */
-
-const LOCAL_NAMES: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]'])
-
-/** Returns the host without its port, in lower case. */
-export const nameOf = (host: string): string => host.replace(/:\d{1,5}$/, '').toLowerCase()
-
-export const isLocalHost = (host: string | undefined): boolean => host !== undefined && LOCAL_NAMES.has(nameOf(host))
-
-/** True for a page on this machine, on any port. */
-export function isLocalOrigin(origin: string): boolean {
-  const match = /^https?:\/\/([^/]+)$/i.exec(origin)
-  return match?.[1] !== undefined && isLocalHost(match[1])
-}
-
-/** True when the page was loaded from this address. */
-export const isOwnOrigin = (origin: string | undefined, scheme: string, host: string | undefined): boolean =>
-  origin !== undefined && host !== undefined && origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`
-
-export const hasBody = (headers: IncomingHttpHeaders): boolean =>
-  headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
-
-/** A cross-site form can send text, form data and files without a preflight request, but not JSON. */
-export const isJson = (type: string | undefined): boolean =>
-  type !== undefined && /^application\/json\s*(?:;\s*charset\s*=\s*"?utf-8"?\s*)?$/i.test(type)
 
 /** Content type of a JSON merge patch (RFC 7396). */
 export const MERGE_PATCH = 'application/merge-patch+json'
-
-export const isMergePatch = (type: string | undefined): boolean =>
-  isJson(type?.toLowerCase().replace(MERGE_PATCH, 'application/json'))
-
-/** Returns the key of either header; undefined for an empty one. */
-export function keyIn(headers: IncomingHttpHeaders): string | undefined {
-  const match = /^Bearer ([\w-]{1,200})$/i.exec(headers.authorization ?? '')
-  const key = headers['x-api-key']
-  return match?.[1] ?? (typeof key === 'string' && key !== '' ? key.slice(0, 200) : undefined)
-}
 
 const COOKIE = 'mcp_swarm_session'
 export const SESSION_HEADER = 'x-mcp-swarm-session'
@@ -245,21 +202,10 @@ export function cookieIn(headers: IncomingHttpHeaders): string | undefined {
   return found !== undefined && /^[\w-]{43}$/.test(found) ? found : undefined
 }
 
-export const sessionTokenIn = (headers: IncomingHttpHeaders): string | undefined =>
-  headerIn(headers, SESSION_HEADER, /^[\w-]{43}$/)
-
 /** Returns a header if it matches the pattern. */
-function headerIn(headers: IncomingHttpHeaders, name: string, form: RegExp): string | undefined {
+export function headerIn(headers: IncomingHttpHeaders, name: string, form: RegExp): string | undefined {
   const value = headers[name]
   return typeof value === 'string' && form.test(value) ? value : undefined
-}
-
-/**
- * Returns the ticket of a page that opens a WebSocket, sent as a protocol name because the page can set no other
- * header.
- */
-export function liveTicketIn({ 'sec-websocket-protocol': offered }: IncomingHttpHeaders): string | undefined {
-  return /(?:^|,)\s*ticket\.([\w-]{43})\s*(?:,|$)/.exec(offered ?? '')?.[1]
 }
 
 const IDEMPOTENCY_KEY = /^"?([\w.:-]{1,60})"?$/

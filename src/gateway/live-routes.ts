@@ -5,10 +5,9 @@ import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
 import { covers } from './access/index.ts'
 import { badInput, type Caller, readBody, readQuery, subscriberOf } from './http.ts'
-import type { Limits } from './limits.ts'
 import type { Line, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
-import type { GatewayParts } from './parts.ts'
+import type { ListenerParts } from './parts.ts'
 import { DETAILS_LOGGED } from './problem.ts'
 import { LiveMessage, LiveQuery } from './schema.ts'
 
@@ -44,10 +43,8 @@ export const liveSocketOptions = {
   handleProtocols: (offered: ReadonlySet<string>) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
 }
 
-type LiveRouteParts = Pick<GatewayParts, 'keys' | 'live' | 'log' | 'sessions'> & { readonly limits: Limits }
-
 /** Mounts `/v1/live`: events as a WebSocket or as an event stream, with the same frames. */
-export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessions }: LiveRouteParts): void {
+export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessions }: ListenerParts): void {
   // Checked before the upgrade, so that a refusal is an HTTP answer.
   const checkCapacity = (): void => {
     if (live.isStopped) throw new SwarmError('SWARM_STOPPING', 'the node is shutting down', 'Use another node.')

@@ -39,7 +39,6 @@ import {
 } from '../render/index.ts'
 import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
-import type { AuthHookParts } from './auth-hooks.ts'
 import { agentIn, agentSessionIn, badInput, folderOf, placeOf, projectIn, SESSION_HEADER } from './http.ts'
 import { outcomeInput } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
@@ -55,7 +54,7 @@ import {
   TOOLS,
 } from './mcp/index.ts'
 import { givenOf, shown } from './memories.ts'
-import type { GatewayParts } from './parts.ts'
+import type { GatewayParts, ListenerParts } from './parts.ts'
 import { DETAILS_LOGGED, faultText } from './problem.ts'
 import { aboutUnknown, guideInput, isSuggested, resolveInput, withEnvironment } from './questions.ts'
 import { type ToolName, toolScopes } from './routes.ts'
@@ -117,7 +116,7 @@ interface SharedState {
 }
 
 /** Serves MCP over Streamable HTTP, for clients of 2026-07-28 and of the older versions with a handshake. */
-export function createMcp(parts: GatewayParts & Pick<AuthHookParts, 'limits'>): {
+export function createMcp(parts: ListenerParts): {
   handle(request: FastifyRequest): Promise<Response>
   close(): Promise<void>
 } {

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream'
 import { TextDecoder } from 'node:util'
 import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
-import { BODY_MS } from './arrival.ts'
 import type { ReplyOf } from './contract/all.ts'
+import { BODY_MS } from './http.ts'
 
 /* Reads and imports JSON lines one at a time, so that memory use does not depend on their number. */
 
@@ -11,9 +11,6 @@ const LINE_BYTES_MAX = 1024 * 1024
 /** Greatest announced length of an import; a chunked one has no limit. */
 export const LINE_BODIES_BYTES_MAX = 4 * 1024 * 1024 * 1024
 const NEWLINE = 0x0a
-
-export const isNdjson = (type: string | undefined): boolean =>
-  type !== undefined && /^application\/(?:x-)?ndjson\s*(?:;\s*charset\s*=\s*"?utf-8"?\s*)?$/i.test(type)
 
 /** Line numbers start at 1. `value`: the parsed JSON; `wrong`: why the line is invalid. */
 export type Line =

@@ -2,11 +2,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { iso, momentOf, SwarmError } from '../common/index.ts'
 import { keyAuditEvent, type KeyView, readKeyId, type TicketUse } from './access/index.ts'
 import { cookieIn, cookieName, nextOf, openCursor, OWNER, subscriberOf } from './http.ts'
-import type { Limits } from './limits.ts'
 import { LIVE_PROTOCOL } from './live-routes.ts'
 import type { Feed } from './live/index.ts'
 import { metricsText } from './metrics.ts'
-import type { GatewayParts } from './parts.ts'
+import type { GatewayParts, ListenerParts } from './parts.ts'
 import type { Call, Mount } from './routes.ts'
 import { jobsView, nodesView, statusView } from './views.ts'
 
@@ -114,8 +113,8 @@ function eventAt(place: string, feed: Feed): number {
  * owner's machines share. For a session, a caller with the socket or an admin key gets a ticket, valid once and for a minute;
  * the page exchanges it for a cookie and a token. A browser never has a key.
  */
-export function mountAccess(mount: Mount, parts: GatewayParts, limits: Limits): void {
-  const { audit, clock, folders, keys, sessions } = parts
+export function mountAccess(mount: Mount, parts: ListenerParts): void {
+  const { audit, clock, folders, keys, limits, sessions } = parts
   const record = (action: 'key-made' | 'key-rotated' | 'key-revoked', view: KeyView, actor: string): Promise<void> =>
     audit.record({ action, actor, ...keyAuditEvent(view) })
   mount('GET /v1/keys', () => ({ keys: keys.list() }))

@@ -8,7 +8,8 @@ import type { MemoryOp, MemoryReplies, MemoryStatus, SimilarMemoryView } from '.
 import type { Comparison } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { Live } from './live.ts'
-import type { Load } from './limits.ts'
+import type { Limits, Load } from './limits.ts'
+import type { Repeats } from './repeats.ts'
 import type { Reports } from './reports.ts'
 import type { SettingsFileBody, TokenBody } from './schema.ts'
 import type { Ask, Traffic } from './traffic.ts'
@@ -113,4 +114,14 @@ export interface GatewayParts {
   /** Replaces the MCP server, for the conformance suite. */
   readonly mcpServer?: (bus: ServerEventBus) => McpServer
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
+}
+
+/** The node's parts, with the state and settings that all listeners share. */
+export interface ListenerParts extends GatewayParts {
+  readonly limits: Limits
+  readonly repeats: Repeats
+  /** Host names under which other machines reach this node, besides its IP addresses. */
+  readonly hosts: readonly string[]
+  /** Time for a body to arrive; a minute by default. Milliseconds. */
+  readonly bodyMs?: number
 }

@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import type { Duplex } from 'node:stream'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { asSwarmError, type ErrorCode, SwarmError } from '../common/index.ts'
 import { type GatewayParts, UnknownQuestion } from './parts.ts'
 import { badInput, WrongFields } from './http.ts'
 
-/** Queues are short, so a retry soon succeeds or fails again. Seconds. */
-const OVERLOADED_RETRY_S = 2
+/** Seconds until a retry. Queues are short, so it soon succeeds or fails again. */
+const RETRY_S: Readonly<Partial<Record<ErrorCode, number>>> = { SWARM_OVERLOADED: 2, SWARM_IN_PROGRESS: 1 }
 
 /** Replaces the details of an internal error, which go to the log and not to the caller. */
 export const DETAILS_LOGGED = 'The node logged the details.'
@@ -27,7 +28,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, error:
   if (error.code === 'SWARM_SLOW_SENDER') void reply.header('connection', 'close')
   // Fastify would close while the client still sends, and the client would see a broken pipe instead of this answer.
   if (error.code === 'SWARM_TOO_LARGE') void reply.removeHeader('connection')
-  if (error.code === 'SWARM_OVERLOADED') void reply.header('retry-after', OVERLOADED_RETRY_S)
+  if (error.code in RETRY_S) void reply.header('retry-after', RETRY_S[error.code])
   return reply
     .code(error.http)
     .type('application/problem+json')
@@ -57,6 +58,37 @@ export function fromFastify(error: FastifyError): SwarmError {
   if (known) return new SwarmError(...known)
   const { statusCode = 500 } = error
   return statusCode >= 400 && statusCode < 500 ? badInput(error.message) : asSwarmError(error)
+}
+
+/**
+ * Answers invalid HTTP with a problem document and closes the connection. Writes to the socket, because there is no
+ * request object.
+ */
+export function refuseGarbage(error: NodeJS.ErrnoException, socket: Duplex): void {
+  if (error.code === 'ECONNRESET' || !socket.writable) {
+    socket.destroy()
+    return
+  }
+  const refusal = garbage(error.code)
+  const body = JSON.stringify({ ...problemOf(refusal), instance: 'urn:mcp-swarm:request:none' })
+  const head = [
+    `HTTP/1.1 ${refusal.http} ${refusal.title}`,
+    'content-type: application/problem+json',
+    `content-length: ${Buffer.byteLength(body)}`,
+    'connection: close',
+  ]
+  socket.end(`${head.join('\r\n')}\r\n\r\n${body}`)
+}
+
+function garbage(code: string | undefined): SwarmError {
+  switch (code) {
+    case 'ERR_HTTP_REQUEST_TIMEOUT':
+      return new SwarmError('SWARM_SLOW_SENDER', 'the request was incomplete for too long', 'Send it in one piece.')
+    case 'HPE_HEADER_OVERFLOW':
+      return new SwarmError('SWARM_LONG_HEADERS', 'the headers are larger than 16 KiB', 'Send fewer headers.')
+    default:
+      return badInput('this is not HTTP', 'Send an HTTP/1.1 request.')
+  }
 }
 
 interface ActiveRequest {

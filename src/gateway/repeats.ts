@@ -1,7 +1,6 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { type Clock, DAY_MS, sha256, SwarmError } from '../common/index.ts'
 import { idempotencyKeyIn } from './http.ts'
-import { isRepeatable } from './routes.ts'
 
 /** Lifetime of a stored response; a later retry is a new request. Milliseconds. */
 const KEPT_MS = DAY_MS
@@ -96,8 +95,6 @@ export class Repeats {
   }
 }
 
-/** Retry interval for a request in progress. Seconds. */
-const RETRY_S = 1
 /** Stored headers of an answer. */
 const HEADERS = ['content-type', 'location', 'etag', 'link', 'retry-after'] as const
 
@@ -105,42 +102,27 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** SHA-256 of the body of a request with an `Idempotency-Key`. */
     bodySum: string
-    /** Holder and key under which the answer is stored; null for most requests. */
-    repeat: { readonly holder: string; readonly key: string } | null
   }
 }
 
-/** Makes a write with an `Idempotency-Key` take effect once, however often it is sent. */
-export function guardRepeats(app: FastifyInstance, repeats: Repeats): void {
-  app.decorateRequest('bodySum', '')
-  app.decorateRequest('repeat', null)
-  app.addHook('preHandler', (request, reply, done) => {
-    if (request.headers['idempotency-key'] === undefined) return done()
-    try {
-      if (!isRepeated(repeats, request, reply)) done()
-    } catch (error) {
-      done(error as SwarmError)
-    }
-  })
-  app.addHook('onSend', (request, reply, payload, done) => {
-    if (request.repeat) keep(repeats, request.repeat, reply, payload)
-    done()
-  })
-}
-
-/** Repeats the stored answer if there is one. Throws SWARM_IN_PROGRESS, SWARM_KEY_REUSED, SWARM_CONFLICT. */
-function isRepeated(repeats: Repeats, request: FastifyRequest, reply: FastifyReply): boolean {
-  const { caller, headers, method, routeOptions } = request
-  const key = isRepeatable(method, routeOptions.url ?? '') ? idempotencyKeyIn(headers) : undefined
-  if (key === undefined) return false
-  try {
-    const kept = repeats.begin(caller.actor, key, fingerprintOf(request))
-    if (kept) replay(reply, kept)
-    else request.repeat = { holder: caller.actor, key }
-    return kept !== undefined
-  } catch (error) {
-    if (error === RUNNING) void reply.header('retry-after', RETRY_S)
-    throw error
+/** Returns the hooks of a route that make a write with an `Idempotency-Key` take effect once, however often it is sent. */
+export function repeatHooks(repeats: Repeats): Pick<RouteOptions, 'onSend' | 'preHandler'> {
+  /** Keys of the requests whose answer will be stored. */
+  const firsts = new WeakMap<FastifyRequest, string>()
+  return {
+    preHandler(request, reply, done) {
+      const key = idempotencyKeyIn(request.headers)
+      if (key === undefined) return done()
+      const kept = repeats.begin(request.caller.actor, key, fingerprintOf(request))
+      if (kept) return void replay(reply, kept)
+      firsts.set(request, key)
+      done()
+    },
+    onSend(request, reply, payload, done) {
+      const key = firsts.get(request)
+      if (key !== undefined) keep(repeats, request.caller.actor, key, reply, payload)
+      done()
+    },
   }
 }
 
@@ -159,9 +141,6 @@ const OTHER = new SwarmError(
 const fingerprintOf = ({ bodySum, headers, method, url }: FastifyRequest): string =>
   sha256([method, url, headers['if-match'] ?? '', bodySum].join('\n'))
 
-export const bodySumOf = (request: FastifyRequest, body: string): string =>
-  request.headers['idempotency-key'] === undefined ? '' : sha256(body)
-
 function replay(reply: FastifyReply, { body, headers, status }: StoredReply): FastifyReply {
   if (body === null)
     throw new SwarmError(
@@ -173,12 +152,7 @@ function replay(reply: FastifyReply, { body, headers, status }: StoredReply): Fa
 }
 
 /** Refusals are not stored: nothing was done, and a repetition may succeed. */
-function keep(
-  repeats: Repeats,
-  { holder, key }: { readonly holder: string; readonly key: string },
-  reply: FastifyReply,
-  payload: unknown,
-): void {
+function keep(repeats: Repeats, holder: string, key: string, reply: FastifyReply, payload: unknown): void {
   const { statusCode: status } = reply
   if (status < 200 || status >= 300) return repeats.drop(holder, key)
   const headers: Record<string, string> = {}

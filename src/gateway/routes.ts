@@ -4,8 +4,9 @@ import type { Scope } from './access/index.ts'
 import { asSwarmError, type AuditEvent, ITEM_DEPTH_MAX } from '../common/index.ts'
 import { Personality } from '../personality/index.ts'
 import { LINE_BODIES_BYTES_MAX, type Line, linesOf } from './ndjson.ts'
-import type { GatewayParts } from './parts.ts'
+import type { ListenerParts } from './parts.ts'
 import { readBody, readQuery } from './http.ts'
+import { repeatHooks } from './repeats.ts'
 import * as input from './schema.ts'
 import { SCHEMA } from './views.ts'
 
@@ -249,7 +250,7 @@ export type Mount = <Route extends RouteName>(
 ) => void
 
 export const mounting =
-  (app: FastifyInstance, parts: Pick<GatewayParts, 'audit'> & { readonly bodyMs?: number }): Mount =>
+  (app: FastifyInstance, parts: ListenerParts): Mount =>
   (route, answer) => {
     const { body: bodySchema, bytesMax, depthMax, lines: hasLines, optional, query } = routes[route] as RouteInput
     const [method = '', url = ''] = route.split(' ')
@@ -259,6 +260,7 @@ export const mounting =
         url,
         exposeHeadRoute: !hasLines,
         ...(takesLines(method, url) ? { bodyLimit: LINE_BODIES_BYTES_MAX } : bytesMax ? { bodyLimit: bytesMax } : {}),
+        ...(isRepeatable(method, url) ? repeatHooks(parts.repeats) : {}),
         handler: async (request, reply) => {
           const call = {
             request,
@@ -288,7 +290,7 @@ export const mounting =
   }
 
 const audited =
-  ({ audit }: Pick<GatewayParts, 'audit'>, { caller }: FastifyRequest): Call<RouteName>['audited'] =>
+  ({ audit }: ListenerParts, { caller }: FastifyRequest): Call<RouteName>['audited'] =>
   async (auditEvent, work, detailOf = () => auditEvent.detail) => {
     const record = (detail: string | undefined): Promise<void> =>
       audit.record({ ...auditEvent, detail, actor: caller.actor })

@@ -3,18 +3,16 @@ import { isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyServerFactory } from 'fastify'
 import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
-import { type App, createApp, shouldUpgradeCallback } from './app.ts'
-import { HEAD_MS, TIMEOUT_CHECK_MS } from './arrival.ts'
+import { type App, createApp, HTTP_SERVER } from './app.ts'
 import { type LimitOptions, Limits } from './limits.ts'
 import { Repeats } from './repeats.ts'
-import type { GatewayParts } from './parts.ts'
+import type { GatewayParts, ListenerParts } from './parts.ts'
 
 /** TLS server options, with timeouts against slow unauthenticated clients. Milliseconds. */
 const LAN_SERVER = {
+  ...HTTP_SERVER,
   minVersion: 'TLSv1.2',
   handshakeTimeout: 10_000,
-  headersTimeout: HEAD_MS,
-  connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   // A hook limits the body's time, because some routes may take longer.
   requestTimeout: 0,
 } as const
@@ -96,12 +94,12 @@ interface LanApp {
   readonly port: number
 }
 
-async function lanApps(parts: Parameters<typeof createApp>[1], lan: LanOptions | null): Promise<readonly LanApp[]> {
+async function lanApps(parts: ListenerParts, lan: LanOptions | null): Promise<readonly LanApp[]> {
   if (lan === null) return []
   const { createServer } = await import('node:https')
   const { addresses, cert, key } = lan
   const serve: FastifyServerFactory = (handler) => {
-    const server = createServer({ ...LAN_SERVER, shouldUpgradeCallback, cert, key }, handler)
+    const server = createServer({ ...LAN_SERVER, cert, key }, handler)
     server.maxConnections = LAN_CONNECTIONS_MAX
     return server
   }

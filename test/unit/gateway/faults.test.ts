@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
-import { BODY_MS } from '../../../src/gateway/arrival.ts'
+import { BODY_MS } from '../../../src/gateway/http.ts'
 import { answerFault } from '../../../src/gateway/problem.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
