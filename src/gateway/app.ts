@@ -4,7 +4,7 @@ import websocket from '@fastify/websocket'
 import fastify, { type FastifyInstance, type FastifyRequest, type FastifyServerFactory } from 'fastify'
 import { sha256, SwarmError } from '../common/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
-import { faultText, fromFastify, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
+import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
 import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
 import type { ListenerParts } from './parts.ts'
@@ -73,10 +73,8 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
   )
   app.setErrorHandler((error, request, reply) => {
     const coded = error instanceof SwarmError ? error : fromFastify(error as Parameters<typeof fromFastify>[0])
-    if (coded.code === 'SWARM_INTERNAL') {
-      parts.load.fault()
-      parts.log('error', faultText(request, coded.cause ?? coded.why))
-    } else parts.log('debug', refusalText(request, coded))
+    if (coded.code === 'SWARM_INTERNAL') logFault(parts, request, coded.cause ?? coded.why)
+    else parts.log('debug', refusalText(request, coded))
     return sendProblem(request, reply, coded)
   })
   app.setNotFoundHandler((request, reply) => {

@@ -6,6 +6,9 @@ import type { CommandPlace } from '../agents/runs/index.ts'
 import { covers, type Principal, SCOPES } from './access/index.ts'
 import type { Subscriber } from './live/index.ts'
 
+/** Incremented when a field of an answer changes its meaning or is removed; new fields may come at any time. */
+export const SCHEMA = 1
+
 /** Content type of JSON lines. */
 export const NDJSON = 'application/x-ndjson'
 
@@ -244,14 +247,6 @@ const TRACEPARENT = /^[\da-f]{2}-(?!0{32})([\da-f]{32})-[\da-f]{16}-[\da-f]{2}/
 /** Returns the request id that the caller chose, or its trace id. It appears in the log and in the response. */
 export const requestIdIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, 'x-request-id', /^[\w-]{8,64}$/) ?? TRACEPARENT.exec(String(headers['traceparent']))?.[1]
-
-/** Returns the agent's session, as the bridge of `mcp-swarm mcp` names it; other clients have none. */
-export const agentSessionIn = (headers: IncomingHttpHeaders): string | undefined =>
-  headerIn(headers, 'mcp-swarm-session', /^[\w-]{8,64}$/)
-
-/** Returns the name that an MCP client gave itself, as the bridge passes it on. */
-export const agentIn = (headers: IncomingHttpHeaders): string | undefined =>
-  headerIn(headers, 'mcp-swarm-agent', /^[ -~]{1,100}$/)
 
 /** Returns the caller's working directory. Accepted only from the node's owner, who can read it anyway. */
 export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'headers'>): string | undefined {

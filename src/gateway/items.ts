@@ -1,7 +1,8 @@
+import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
 import { authored, fieldDiffs, type Fields, iso, isRecordId, momentOf, type RecordId } from '../common/index.ts'
-import type { OutcomeInput, PurgeView, VersionHead } from '../engine/index.ts'
+import type { NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
 import {
   badInput,
   type Caller,
@@ -25,11 +26,10 @@ const ITEMS = '/v1/items'
 const CONFLICTS = '/v1/conflicts'
 
 /** Mounts the routes for items: share, search, change, and their versions. */
-export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: Personalities): void {
+export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalities): void {
+  const { ask, clock } = parts
   mount('POST /v1/items', async ({ body, reply, request }) => {
-    const folder = folderOf(request)
-    const installed = folder === undefined ? undefined : await installedIn(folder)
-    const shared = await ask('share', { ...body, installed })
+    const shared = await shareItem(parts, request, body)
     void reply.code(shared.duplicate ? 200 : 201).header('location', `/v1/items/${shared.id}`)
     return speech.beside(shared, body, 'done')
   })
@@ -120,6 +120,12 @@ export function mountItems(mount: Mount, { ask, clock }: GatewayParts, speech: P
     }))
     return { conflicts: shown, next: nextOf(call, CONFLICTS, next) }
   })
+}
+
+/** Saves an item, for REST and MCP. The packages in the caller's folder say which versions it applies to. */
+export async function shareItem({ ask }: GatewayParts, request: FastifyRequest, item: NewItem): Promise<Shared> {
+  const folder = folderOf(request)
+  return ask('share', { ...item, installed: folder === undefined ? undefined : await installedIn(folder) })
 }
 
 const headView = <Head extends VersionHead>(head: Head): Omit<Head, 'at'> & { readonly at: string } => ({

@@ -1,6 +1,5 @@
 import { Readable } from 'node:stream'
 import {
-  type AuthInfo,
   completable,
   createMcpHandler,
   InMemoryServerEventBus,
@@ -14,8 +13,7 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { installedIn } from '../agents/capture/index.ts'
-import { asSwarmError, isItemId, RecentMap, tokenBound } from '../common/index.ts'
+import { asSwarmError, isItemId, joinLines, RecentMap, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   ANSWER_TOKENS,
@@ -39,8 +37,8 @@ import {
 } from '../render/index.ts'
 import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
-import { agentIn, agentSessionIn, badInput, folderOf, placeOf, projectIn, SESSION_HEADER } from './http.ts'
-import { outcomeInput } from './items.ts'
+import { badInput, folderOf, headerIn, projectIn, SESSION_HEADER } from './http.ts'
+import { outcomeInput, shareItem } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
 import {
   INSTRUCTIONS,
@@ -55,8 +53,8 @@ import {
 } from './mcp/index.ts'
 import { givenOf, shown } from './memories.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
-import { DETAILS_LOGGED, faultText } from './problem.ts'
-import { aboutUnknown, guideInput, isSuggested, resolveInput, withEnvironment } from './questions.ts'
+import { DETAILS_LOGGED, logFault } from './problem.ts'
+import { budgetedGuide, budgetedView, guideInput, isSuggested, resolveError, resolveInput } from './questions.ts'
 import { type ToolName, toolScopes } from './routes.ts'
 import {
   ForgetInput,
@@ -69,7 +67,7 @@ import {
   StoreBody,
 } from './schema.ts'
 import { Personalities } from './personality.ts'
-import { budgetedGuide, budgetedView, statusView } from './views.ts'
+import { statusView } from './views.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
 /** Token budget for an answer that the session has seen; commands and receipt are never trimmed. */
@@ -108,22 +106,17 @@ const SCHEMAS = Object.fromEntries(
 ) as unknown as Readonly<Record<ToolName, StandardSchemaWithJSON>>
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })
 
-/** Parts that all requests share. */
-interface SharedState {
-  readonly speech: Personalities
-  /** Fixes that are already in the context of a session. */
-  readonly seen: RecentMap<string, true>
-}
-
 /** Serves MCP over Streamable HTTP, for clients of 2026-07-28 and of the older versions with a handshake. */
 export function createMcp(parts: ListenerParts): {
   handle(request: FastifyRequest): Promise<Response>
   close(): Promise<void>
 } {
-  const shared = { speech: new Personalities(parts), seen: new RecentMap<string, true>(SHOWN_MAX) }
+  const speech = new Personalities(parts)
+  const seen = new RecentMap<string, true>(SHOWN_MAX)
   const bus = new ToolChanges(parts.memory.isThere)
   const handler = createMcpHandler(
-    ({ authInfo }) => parts.mcpServer?.(bus) ?? createServer(parts, shared, authInfo?.extra as unknown as Call),
+    ({ authInfo }) =>
+      parts.mcpServer?.(bus) ?? createServer(parts, authInfo?.extra?.['request'] as FastifyRequest, speech, seen),
     {
       bus,
       maxRequestBodySize: MCP_BODY_BYTES_MAX,
@@ -131,7 +124,11 @@ export function createMcp(parts: ListenerParts): {
     },
   )
   return {
-    handle: (request) => handler.fetch(webRequest(request), { authInfo: authOf(request, parts.limits) }),
+    handle(request) {
+      const { actor, scopes } = request.caller
+      const authInfo = { token: '', clientId: actor, scopes: [...scopes], extra: { request } }
+      return handler.fetch(webRequest(request), { authInfo })
+    },
     close: () => handler.close(),
   }
 }
@@ -169,27 +166,6 @@ class ToolChanges extends InMemoryServerEventBus {
   }
 }
 
-/** Data of the HTTP request that a tool needs. */
-type Call = ReturnType<typeof callOf>
-const callOf = (request: FastifyRequest, limits: Limits) => ({
-  caller: request.caller,
-  take: meterOf(limits, request.caller.allowance),
-  /** The project in which the bridge was started; a tool's own `project` argument takes precedence. */
-  project: projectIn(request.headers),
-  session: agentSessionIn(request.headers),
-  /** Chooses the personality; models do not send the argument `agent`, which is not declared. */
-  agent: agentIn(request.headers),
-  folder: folderOf(request),
-  /** Returns the folder and environment of a command of the agent. */
-  place: (command: string | undefined) => placeOf(request, command),
-  trace: request.id,
-})
-
-function authOf(request: FastifyRequest, limits: Limits): AuthInfo {
-  const { actor, scopes } = request.caller
-  return { token: '', clientId: actor, scopes: [...scopes], extra: callOf(request, limits) }
-}
-
 /**
  * Counts a tool like the same call over REST; the auth hooks have already counted one read. The returned function throws
  * SWARM_RATE_LIMITED.
@@ -209,12 +185,21 @@ interface ToolReply {
   readonly text: string
 }
 
+/** Creates the server for one request. `seen`: fixes that are already in the context of a session. */
 function createServer(
-  parts: GatewayParts,
-  { seen, speech }: SharedState,
-  { agent, caller, folder, place, project, session, take, trace }: Call,
+  parts: ListenerParts,
+  request: FastifyRequest,
+  speech: Personalities,
+  seen: RecentMap<string, true>,
 ): McpServer {
-  const { ask, audit, memory, version } = parts
+  const { ask, audit, limits, memory, version } = parts
+  const { caller, headers } = request
+  const take = meterOf(limits, caller.allowance)
+  // The bridge names its project, session and client. A tool's own `project` argument takes precedence.
+  const project = projectIn(headers)
+  const session = headerIn(headers, 'mcp-swarm-session', /^[\w-]{8,64}$/)
+  // Chooses the personality; models do not send the argument `agent`, which is not declared.
+  const agent = headerIn(headers, 'mcp-swarm-agent', /^[ -~]{1,100}$/)
   const server = new McpServer(
     { name: SERVER_NAME, version },
     // Another key may have other tools.
@@ -236,13 +221,8 @@ function createServer(
       } catch (thrown) {
         const error = asSwarmError(thrown)
         const isInternal = error.code === 'SWARM_INTERNAL'
-        if (isInternal) {
-          parts.load.fault()
-          parts.log('error', faultText({ method: 'tool', url: name }, error.cause ?? error.why))
-        }
-        const text = [`${error.code}: ${isInternal ? DETAILS_LOGGED : error.message}`, error.next]
-          .filter(Boolean)
-          .join('\n')
+        if (isInternal) logFault(parts, { method: 'tool', url: name }, error.cause ?? error.why)
+        const text = joinLines(`${error.code}: ${isInternal ? DETAILS_LOGGED : error.message}`, error.next)
         return { content: [{ type: 'text' as const, text }], isError: true }
       }
     })
@@ -258,9 +238,7 @@ function createServer(
       return { structuredContent: { ...item, error: undefined }, text }
     }
     const asked = { ...given, project: given.project ?? project }
-    const input = await withEnvironment({ ...resolveInput(asked, 'mcp'), trace }, folder)
-    const found = await withProgress(context, ask('resolve', input))
-    const answer = await aboutUnknown(parts, found, place(given.command))
+    const answer = await withProgress(context, resolveError(parts, request, resolveInput(asked, 'mcp')))
     // Only known fixes are shortened: the short form has no place for a doubt or a warning.
     const fixes = answer.fixes.filter(({ band }) => band === 'known')
     const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
@@ -280,7 +258,7 @@ function createServer(
   })
   offer('guide_feature', async (given, context) => {
     const asked = { ...given, project: given.project ?? project }
-    const answer = await withProgress(context, ask('guide', { ...guideInput(asked, 'mcp'), trace }))
+    const answer = await withProgress(context, ask('guide', { ...guideInput(asked, 'mcp'), trace: request.id }))
     const tokensMax = given.max_tokens ?? GUIDE_TOKENS
     const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
     return {
@@ -296,8 +274,7 @@ function createServer(
   })
   offer('share_knowledge', async (input) => {
     const given = { project, ...input, source: 'agent' as const }
-    const installed = folder === undefined ? undefined : await installedIn(folder)
-    const shared = await ask('share', { ...given, installed })
+    const shared = await shareItem(parts, request, given)
     // Agents name a project and expect it to limit who sees the item.
     const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
     const text = `${sharedForAgent(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
@@ -313,8 +290,7 @@ function createServer(
         return { structuredContent: { memories: memories.map(shown) }, text: memoriesText(memories, Infinity) }
       }
       if (query === undefined) throw badInput('neither a query nor a question_id is given', 'Give one of them.')
-      const filter = { projects, limit, ...(tag === undefined ? {} : { tag }) }
-      const { hits } = await memory.ask({ op: 'search', text: query, mode: 'hybrid', ...filter })
+      const { hits } = await memory.ask({ op: 'search', text: query, mode: 'hybrid', projects, limit, tag })
       const memories = hits.map(({ response, score, ...one }) => ({
         ...shown({ ...one, response: response.slice(0, SHORT_CHARS) }),
         score,
@@ -337,7 +313,7 @@ function createServer(
       return { structuredContent: { question_id: questionId, forgotten: done }, text }
     })
   }
-  offerContext(server, parts, { folder, project }, () => take('read'))
+  offerContext(server, parts, request, () => take('read'))
   if (speech.isOn)
     server.registerPrompt(
       'speak_as',
@@ -373,7 +349,7 @@ const memoriesText = (memories: readonly MemoryView[], charsMax: number): string
 const PROGRESS_MS = 500
 
 /** Reports progress to a client that asked for it, while other nodes are asked. */
-export async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promise<Reply>): Promise<Reply> {
+async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promise<Reply>): Promise<Reply> {
   const progressToken = mcpReq._meta?.progressToken
   if (progressToken === undefined) return work
   let progress = 0
@@ -386,18 +362,16 @@ export async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promi
   return work.finally(() => clearInterval(timer))
 }
 
-/**
- * Adds resources, prompts and their completions. `folder`: the agent's working folder, undefined for remote callers.
- */
+/** Adds resources, prompts and their completions. */
 function offerContext(
   server: McpServer,
   { ask, capture, facts, memory }: GatewayParts,
-  { folder, project }: Pick<Call, 'folder' | 'project'>,
+  request: FastifyRequest,
   take: () => void,
 ): void {
   const suggested = async (kind?: 'guide'): Promise<readonly ItemView[]> => {
     const { items } = await ask('list', { kind, limit: COMPLETIONS_MAX })
-    const projects = memory.projects(project)
+    const projects = memory.projects(projectIn(request.headers))
     return items.filter((item) => isSuggested(item, projects))
   }
   const guides = async (start: string): Promise<string[]> =>
@@ -413,6 +387,7 @@ function offerContext(
   })
   server.registerResource('briefing', RESOURCES.briefing.uri, described(RESOURCES.briefing), async (uri) => {
     take()
+    const folder = folderOf(request)
     const text =
       folder === undefined
         ? "The briefing needs the project's folder, which only `mcp-swarm mcp` sends."

@@ -118,13 +118,18 @@ export function answerFault(error: unknown): boolean {
   const found = current.getStore()
   if (!found) return false
   const { parts, reply, request } = found
-  const coded = asSwarmError(error)
-  parts.load.fault()
-  parts.log('error', faultText(request, error))
-  if (!reply.sent) sendProblem(request, reply, coded)
+  logFault(parts, request, error)
+  if (!reply.sent) sendProblem(request, reply, asSwarmError(error))
   else if (!reply.raw.writableEnded) reply.raw.destroy()
   return true
 }
 
-export const faultText = ({ method, url }: Pick<FastifyRequest, 'method' | 'url'>, error: unknown): string =>
-  `${method} ${url}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`
+/** Counts a request that failed because of a program error, and logs the details. */
+export function logFault(
+  { load, log }: ActiveRequest['parts'],
+  { method, url }: Pick<FastifyRequest, 'method' | 'url'>,
+  error: unknown,
+): void {
+  load.fault()
+  log('error', `${method} ${url}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+}

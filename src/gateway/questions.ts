@@ -1,24 +1,28 @@
+import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
-import { isItemId, SwarmError } from '../common/index.ts'
+import { isItemId, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
+  type GuideAnswer,
   type GuideInput,
+  guideWithinBudget,
   isOffered,
   type ItemView,
   type ListInput,
   type ResolveInput,
+  withinBudget,
 } from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
-import { badInput, folderOf, OWNER, placeOf, projectIn } from './http.ts'
+import { brief } from '../render/index.ts'
+import { badInput, folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Mount } from './routes.ts'
 import type { GuideBody, ResolveBody } from './schema.ts'
 import type { Personalities } from './personality.ts'
-import { budgetedGuide, budgetedView } from './views.ts'
 
 /**
  * Share of control characters above which input counts as binary. Text has hardly any; images and archives have many.
@@ -32,14 +36,12 @@ const NON_TEXT = /[\u0000-\u0006\u000e-\u001a\u001c-\u001f\ufffd]/g
 export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Personalities): void {
   const { ask, comparison } = parts
   mount('POST /v1/resolve', async ({ body, request }) => {
-    const input = await withEnvironment({ ...resolveInput(body, 'api'), trace: request.id }, folderOf(request))
-    const answer = await ask('resolve', input)
-    const informed = await aboutUnknown(parts, answer, placeOf(request, body.command))
-    const view = budgetedView(informed, speech.budget(body.max_tokens))
+    const answer = await resolveError(parts, request, resolveInput(body, 'api'))
+    const view = budgetedView(answer, speech.budget(body.max_tokens))
     return speech.beside(view, body, occasionOf(answer.fixes[0]), body.max_tokens)
   })
   mount('POST /v1/explain', async ({ body, request }) =>
-    ask('explain', await withEnvironment(resolveInput(body, 'api'), folderOf(request))),
+    ask('explain', await withEnvironment(resolveInput(body, 'api'), request)),
   )
   mount('POST /v1/guide', async ({ body, request }) => {
     const answer = await ask('guide', { ...guideInput(body, 'api'), trace: request.id })
@@ -64,6 +66,16 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Person
     const changes = Object.entries(packages).map(([name, { from, to }]) => [name, [from, to]] as const)
     return forecast(parts, Object.fromEntries(changes), parts.memory.projects(projectIn(request.headers)))
   })
+}
+
+/** Answers a question about an error, for REST and MCP. */
+export async function resolveError(
+  parts: GatewayParts,
+  request: FastifyRequest,
+  input: ResolveInput,
+): Promise<Answer> {
+  const answer = await parts.ask('resolve', await withEnvironment({ ...input, trace: request.id }, request))
+  return aboutUnknown(parts, answer, placeOf(request, input.command))
 }
 
 /** Adds what other nodes know about an error that has no known fix. Both lookups run in parallel. */
@@ -99,7 +111,8 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
 })
 
 /** Adds the packages installed in the caller's directory, unless the question lists them. */
-export async function withEnvironment(input: ResolveInput, folder: string | undefined): Promise<ResolveInput> {
+async function withEnvironment(input: ResolveInput, request: FastifyRequest): Promise<ResolveInput> {
+  const folder = folderOf(request)
   if (folder === undefined || input.env?.packages !== undefined) return input
   return { ...input, env: { ...(await environmentOf(folder, input.text ?? '')), ...input.env } }
 }
@@ -126,6 +139,40 @@ export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp')
   via,
   agent: body.agent,
 })
+
+const within = <Reply extends object>(
+  answer: Reply,
+  tokensMax: number,
+  cut: (answer: Reply, tokensMax: number, count: (one: Reply) => number) => Reply,
+): Reply & { readonly schema: number } => {
+  const view = (one: Reply): Reply & { readonly schema: number } => ({ schema: SCHEMA, ...one })
+  return view(
+    tokensMax === Infinity ? answer : cut(answer, tokensMax, (one) => tokenBound(JSON.stringify(view(one)))),
+  )
+}
+
+/** Token limit of each line of a possible match in short form. */
+const OTHER_TOKENS = 24
+
+/**
+ * Returns the answer within the token budget. Some agents read only this JSON, so it keeps all possible matches if it
+ * can.
+ */
+export function budgetedView(answer: Answer, tokensMax = Infinity): object {
+  const whole = within(answer, tokensMax, withinBudget)
+  if (answer.verdict !== 'possible' || whole.fixes.length === answer.fixes.length) return whole
+  // The short form has no place for a warning.
+  const others = answer.fixes
+    .slice(1)
+    .filter(({ suspicious }) => suspicious.length === 0)
+    .map((fix) => ({ id: fix.id, ...brief(fix, OTHER_TOKENS) }))
+  const more = answer.more + answer.fixes.length - 1
+  const short = within({ ...answer, fixes: answer.fixes.slice(0, 1), more, others }, tokensMax, withinBudget)
+  const isActionWhole = short.fixes[0]?.solution?.action === answer.fixes[0]?.solution?.action
+  return isActionWhole && tokenBound(JSON.stringify(short)) <= tokensMax ? short : whole
+}
+export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object =>
+  within(answer, tokensMax, guideWithinBudget)
 
 /** Returns true if an item may be suggested, unprompted, to a caller in these projects. */
 export const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>

@@ -2,13 +2,12 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { covers } from './access/index.ts'
 import { asSwarmError, type ErrorCode, iso, SwarmError } from '../common/index.ts'
 import type { Answer, Exchange, Explanation, GuideAnswer, TaskCaller, TaskRequestView } from '../engine/index.ts'
-import { idempotencyKeyIn, nextOf, openCursor, readBody, readId } from './http.ts'
+import { idempotencyKeyIn, nextOf, openCursor, readBody, readId, SCHEMA } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import { problemOf } from './problem.ts'
-import { guideInput, resolveInput } from './questions.ts'
+import { budgetedGuide, budgetedView, guideInput, resolveInput } from './questions.ts'
 import type { Mount } from './routes.ts'
 import { GuideBody, ResolveBody } from './schema.ts'
-import { budgetedGuide, budgetedView, SCHEMA } from './views.ts'
 
 /** Retry interval: most answers are ready sooner. Seconds. */
 const RETRY_S = 1

@@ -5,10 +5,9 @@ import { asSwarmError, type AuditEvent, ITEM_DEPTH_MAX } from '../common/index.t
 import { Personality } from '../personality/index.ts'
 import { LINE_BODIES_BYTES_MAX, type Line, linesOf } from './ndjson.ts'
 import type { ListenerParts } from './parts.ts'
-import { readBody, readQuery } from './http.ts'
+import { readBody, readQuery, SCHEMA } from './http.ts'
 import { repeatHooks } from './repeats.ts'
 import * as input from './schema.ts'
-import { SCHEMA } from './views.ts'
 
 /** `open`: no key is needed. */
 export type RequiredScope = Scope | 'open'

@@ -1,22 +1,10 @@
-import { counted, iso, tokenBound } from '../common/index.ts'
-import {
-  type Answer,
-  type GuideAnswer,
-  guideWithinBudget,
-  type JobsReport,
-  type NodeStatus,
-  type TransportReport,
-  withinBudget,
-} from '../engine/index.ts'
-
+import { counted, iso } from '../common/index.ts'
+import type { JobsReport, NodeStatus, TransportReport } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
-import { brief } from '../render/index.ts'
+import { SCHEMA } from './http.ts'
 import type { LoadNumbers } from './limits.ts'
 import type { Traffic } from './traffic.ts'
-
-/** Incremented when a field of an answer changes its meaning or is removed; new fields may come at any time. */
-export const SCHEMA = 1
 
 type Status = ReplyOf<'GET /v1/status'>
 type Certificate = Status['swarm']['certificate']
@@ -59,40 +47,6 @@ export interface StatusFacts extends NodeStatus {
   readonly stateDir: string
   readonly transport: TransportReport
 }
-
-const within = <Reply extends object>(
-  answer: Reply,
-  tokensMax: number,
-  cut: (answer: Reply, tokensMax: number, count: (one: Reply) => number) => Reply,
-): Reply & { readonly schema: number } => {
-  const view = (one: Reply): Reply & { readonly schema: number } => ({ schema: SCHEMA, ...one })
-  return view(
-    tokensMax === Infinity ? answer : cut(answer, tokensMax, (one) => tokenBound(JSON.stringify(view(one)))),
-  )
-}
-
-/** Token limit of each line of a possible match in short form. */
-const OTHER_TOKENS = 24
-
-/**
- * Returns the answer within the token budget. Some agents read only this JSON, so it keeps all possible matches if it
- * can.
- */
-export function budgetedView(answer: Answer, tokensMax = Infinity): object {
-  const whole = within(answer, tokensMax, withinBudget)
-  if (answer.verdict !== 'possible' || whole.fixes.length === answer.fixes.length) return whole
-  // The short form has no place for a warning.
-  const others = answer.fixes
-    .slice(1)
-    .filter(({ suspicious }) => suspicious.length === 0)
-    .map((fix) => ({ id: fix.id, ...brief(fix, OTHER_TOKENS) }))
-  const more = answer.more + answer.fixes.length - 1
-  const short = within({ ...answer, fixes: answer.fixes.slice(0, 1), more, others }, tokensMax, withinBudget)
-  const isActionWhole = short.fixes[0]?.solution?.action === answer.fixes[0]?.solution?.action
-  return isActionWhole && tokenBound(JSON.stringify(short)) <= tokensMax ? short : whole
-}
-export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object =>
-  within(answer, tokensMax, guideWithinBudget)
 
 /** Returns why the node is degraded; it still answers requests. */
 export const degradedBy = ({
