@@ -1,12 +1,12 @@
-import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, momentOf, SwarmError } from '../common/index.ts'
+import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
 import type { ListInput } from '../engine/index.ts'
 import { covers } from './access/index.ts'
-import { type Line, type ImportCounts, takeLines } from './ndjson.ts'
+import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
-import { NDJSON, readBody, WrongFields } from './http.ts'
+import { readBody, WrongFields } from './http.ts'
+import { withMoments } from './items.ts'
 import type { Mount } from './routes.ts'
 import { exportedOf, type ImportQuery, ShareBody } from './schema.ts'
 
@@ -22,17 +22,14 @@ const NEXT =
 
 /** Mounts export and import: all items of a node as lines of JSON, for other swarms and programs. */
 export function mountBulk(mount: Mount, parts: GatewayParts): void {
-  mount('GET /v1/knowledge', ({ query: { private: withPrivate, since, until, ...query }, reply, request }) => {
+  mount('GET /v1/knowledge', ({ query: { private: withPrivate, ...query }, reply, request }) => {
     if (withPrivate && !covers(request.caller.scopes, 'admin'))
       throw new SwarmError(
         'SWARM_FORBIDDEN',
         'private items need the scope admin',
         'Omit `private`, or use another key.',
       )
-    const now = parts.clock.now()
-    const times = { since: momentOf(since, now), until: momentOf(until, now) }
-    const lines = Readable.from(exported(parts, { ...query, ...times }, withPrivate), { objectMode: false })
-    return reply.type(`${NDJSON}; charset=utf-8`).send(lines)
+    return sendLines(reply, exported(parts, withMoments(query, parts.clock), withPrivate))
   })
   mount('POST /v1/knowledge', ({ audited, lines, query }) =>
     audited(
@@ -45,14 +42,16 @@ export function mountBulk(mount: Mount, parts: GatewayParts): void {
 
 type Query = Omit<ListInput, 'limit' | 'cursor'>
 
-async function* exported({ ask }: GatewayParts, query: Query, withPrivate: boolean): AsyncGenerator<Buffer> {
+async function* exported(
+  { ask }: GatewayParts,
+  query: Query,
+  withPrivate: boolean,
+): AsyncGenerator<readonly object[]> {
   let cursor: string | undefined
   do {
     const page = await ask('list', { ...query, limit: PAGE, cursor })
     // Items of a newer version cannot be exported.
-    const shown = page.items.filter((item) => !item.newer && (withPrivate || item.scope?.visibility !== 'private'))
-    // Yields a page as one chunk; the next page is read when it was sent.
-    if (shown.length > 0) yield Buffer.from(shown.map((item) => `${JSON.stringify(item)}\n`).join(''))
+    yield page.items.filter((item) => !item.newer && (withPrivate || item.scope?.visibility !== 'private'))
     cursor = page.next ?? undefined
   } while (cursor !== undefined)
 }

@@ -1,7 +1,16 @@
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
-import { authored, fieldDiffs, type Fields, iso, isRecordId, momentOf, type RecordId } from '../common/index.ts'
+import {
+  authored,
+  type Clock,
+  fieldDiffs,
+  type Fields,
+  iso,
+  isRecordId,
+  momentOf,
+  type RecordId,
+} from '../common/index.ts'
 import type { NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
 import {
   badInput,
@@ -34,10 +43,8 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
     return speech.beside(shared, body, 'done')
   })
   mount('GET /v1/items', async (call) => {
-    const { cursor, since, until, ...query } = call.query
-    const now = clock.now()
-    const times = { since: momentOf(since, now), until: momentOf(until, now) }
-    const { items, next } = await ask('list', { ...query, ...times, cursor: openCursor(ITEMS, cursor) })
+    const { cursor, ...query } = withMoments(call.query, clock)
+    const { items, next } = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
     return { items, next: nextOf(call, ITEMS, next) }
   })
   mount('GET /v1/items/:id', async (call) => {
@@ -121,6 +128,12 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
     return { conflicts: shown, next: nextOf(call, CONFLICTS, next) }
   })
 }
+
+/** Converts the times of a query, such as `7d`, to milliseconds since 1970. */
+export const withMoments = <Query extends Partial<Record<'since' | 'until', string | undefined>>>(
+  { since, until, ...query }: Query,
+  clock: Clock,
+) => ({ ...query, since: momentOf(since, clock.now()), until: momentOf(until, clock.now()) })
 
 /** Saves an item, for REST and MCP. The packages in the caller's folder say which versions it applies to. */
 export async function shareItem({ ask }: GatewayParts, request: FastifyRequest, item: NewItem): Promise<Shared> {

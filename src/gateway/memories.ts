@@ -1,11 +1,10 @@
-import { Readable } from 'node:stream'
 import type { z } from 'zod'
 import { iso, isObject, reach, SwarmError } from '../common/index.ts'
 import { contentOf, type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
-import { type Line, type ImportCounts, takeLines } from './ndjson.ts'
+import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import { type GatewayParts, type MemoryPort, UnknownQuestion } from './parts.ts'
-import { badInput, NDJSON, nextOf, openCursor, readBody } from './http.ts'
+import { badInput, nextOf, openCursor, readBody } from './http.ts'
 import type { Call, Mount } from './routes.ts'
 import { isQuestionId, type MemoryImportQuery, MemoryLine, type StoreBody } from './schema.ts'
 
@@ -26,34 +25,32 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
   mount('POST /store_response', store)
   mount('POST /v1/memories', store)
 
+  const historyOf = async (questionId: string, project: string | undefined): Promise<readonly object[]> => {
+    const projects = memory.projects(project)
+    return (await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })).memories.map(shown)
+  }
   mount('GET /get_knowledge/:question_id', async ({ params, query: { history, project, rev } }) => {
     const questionId = idIn(params)
     const known = await knowledge(memory, questionId, project, rev)
-    if (!history) return known
-    const projects = memory.projects(project)
-    const { memories } = await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })
-    return { ...known, history: memories.map(shown) }
+    return history ? { ...known, history: await historyOf(questionId, project) } : known
   })
   mount('GET /v1/memories/:question_id', ({ params, query }) => knowledge(memory, idIn(params), query.project))
   mount('GET /v1/memories/:question_id/history', async ({ params, query }) => {
-    const projects = memory.projects(query.project)
     const questionId = idIn(params)
-    const { memories } = await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })
-    if (memories.length === 0) throw notFound([], questionId)
-    return { memories: memories.map(shown) }
+    const memories = await historyOf(questionId, query.project)
+    if (memories.length === 0) throw notFound(questionId)
+    return { memories }
   })
 
   mount('GET /v1/memories', async (call) => {
     const { cursor, here, limit, mode, project, q, tag } = call.query
     const projects = memory.projects(project)
-    const only = here ? { only: projects[0] ?? '-' } : {}
-    const filter = { projects, limit, ...only, ...(tag === undefined ? {} : { tag }) }
+    const filter = { projects, limit, tag, only: here ? (projects[0] ?? '-') : undefined }
     if (q !== undefined) {
       const { hits } = await memory.ask({ op: 'search', text: q, mode, ...filter })
       return { memories: hits.map(({ score, ...one }) => ({ ...shown(one), score })), next: null }
     }
-    const after = cursor === undefined ? {} : { after: openCursor(LIST, cursor) }
-    const page = await memory.ask({ op: 'list', ...filter, ...after })
+    const page = await memory.ask({ op: 'list', ...filter, after: openCursor(LIST, cursor) })
     return { memories: page.memories.map(shown), next: nextOf(call, LIST, page.next) }
   })
 
@@ -61,7 +58,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     const projects = memory.projects(project)
     const questionId = idIn(params)
     const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
-    if (!known || known.forgotten) throw notFound([], questionId, known?.forgotten)
+    if (!known || known.forgotten) throw notFound(questionId, known?.forgotten)
     const { agent, context, model, question, response, tags, tokens, visibility } = known
     if (
       reach(changes.visibility ?? visibility) < reach(visibility) &&
@@ -87,14 +84,14 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
   mount('PUT /v1/memories/:question_id/pin', async ({ body: { pinned }, params, query }) => {
     const questionId = idIn(params)
     const { done } = await memory.ask({ op: 'pin', questionId, projects: memory.projects(query.project), pinned })
-    if (!done) throw notFound([], questionId)
+    if (!done) throw notFound(questionId)
     return { question_id: questionId, pinned }
   })
   mount('DELETE /v1/memories/:question_id', async ({ audited, params, query }) => {
     const questionId = idIn(params)
     const projects = memory.projects(query.project)
     await audited({ action: 'memory-forgotten', subject: questionId }, async () => {
-      if (!(await memory.ask({ op: 'forget', questionId, projects })).done) throw notFound([], questionId)
+      if (!(await memory.ask({ op: 'forget', questionId, projects })).done) throw notFound(questionId)
     })
     return { question_id: questionId, forgotten: true }
   })
@@ -103,10 +100,8 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
   mount('GET /v1/memory/export', async ({ query, reply }) => {
     // Also records the name of this project.
     const projects = memory.projects(query.project)
-    const lines = query.all
-      ? exportedWhole(memory, (await facts()).swarm.fingerprint)
-      : exported(memory, { projects }, body)
-    return reply.type(`${NDJSON}; charset=utf-8`).send(Readable.from(lines, { objectMode: false }))
+    if (query.all) return sendLines(reply, exportedWhole(memory, (await facts()).swarm.fingerprint))
+    return sendLines(reply, exported(memory, { projects }, body))
   })
   mount('POST /v1/memory/import', ({ audited, lines, query }) =>
     audited(
@@ -160,19 +155,14 @@ async function visibilityNow(
 
 async function knowledge(memory: MemoryPort, questionId: string, url?: string, rev?: number): Promise<object> {
   const projects = memory.projects(url)
-  const asked = { op: 'get', questionId, projects, ...(rev === undefined ? {} : { rev }) } as const
-  const { memory: known, similar } = await memory.ask(asked)
+  const { memory: known, similar } = await memory.ask({ op: 'get', questionId, projects, rev })
   if (!known || known.forgotten)
-    throw notFound(similar, rev === undefined ? questionId : `version ${rev} of ${questionId}`, known?.forgotten)
+    throw notFound(rev === undefined ? questionId : `version ${rev} of ${questionId}`, known?.forgotten, similar)
   return shown(known)
 }
 
-const notFound = (
-  similar: MemoryReplies['get']['similar'],
-  questionId: string,
-  wasForgotten = false,
-): UnknownQuestion =>
-  new UnknownQuestion(wasForgotten ? `${questionId} was forgotten` : `there is no ${questionId}`, similar)
+const notFound = (what: string, wasForgotten = false, similar: UnknownQuestion['similar'] = []): UnknownQuestion =>
+  new UnknownQuestion(wasForgotten ? `${what} was forgotten` : `there is no ${what}`, similar)
 
 /** Converts a memory for readers: cleaned, with warnings. */
 export function shown(memory: MemoryView): object {
@@ -186,7 +176,7 @@ export function shown(memory: MemoryView): object {
 }
 
 /** Formats times as in all answers. */
-export const body = ({ created, updated, ...memory }: MemoryView): object => ({
+const body = ({ created, updated, ...memory }: MemoryView): object => ({
   ...memory,
   created: iso(created),
   updated: iso(updated),
@@ -201,7 +191,7 @@ const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullabl
 type Listed = MemoryReplies['list']['memories'][number]
 
 /** Exports all projects, oldest first, so that an import gives the versions of a question the same order. */
-function exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<Buffer> {
+function exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<readonly object[]> {
   const names = new Map(memory.projectNames().flatMap((name) => memory.projects(name).map((key) => [key, name])))
   return exported(memory, { projects: [...names.keys()], forExport: true }, ({ project: key, ...one }) => {
     const name = key && names.get(key)
@@ -213,19 +203,13 @@ async function* exported(
   memory: MemoryPort,
   filter: { readonly projects: string[]; readonly forExport?: boolean },
   lineOf: (one: Listed) => object,
-): AsyncGenerator<Buffer> {
-  let after: string | null | undefined
+): AsyncGenerator<readonly object[]> {
+  let after: string | undefined
   do {
-    const page: MemoryReplies['list'] = await memory.ask({
-      op: 'list',
-      ...filter,
-      limit: EXPORT_PAGE,
-      ...(after ? { after } : {}),
-    })
-    if (page.memories.length > 0)
-      yield Buffer.from(page.memories.map((one) => `${JSON.stringify(lineOf(one))}\n`).join(''))
-    after = page.next
-  } while (after !== null)
+    const page: MemoryReplies['list'] = await memory.ask({ op: 'list', ...filter, limit: EXPORT_PAGE, after })
+    yield page.memories.map(lineOf)
+    after = page.next ?? undefined
+  } while (after !== undefined)
 }
 
 /** Stores several lines concurrently, so that they share a sync. Lines for the same question keep their order. */

@@ -1,10 +1,11 @@
 import { Readable } from 'node:stream'
 import { TextDecoder } from 'node:util'
+import type { FastifyReply } from 'fastify'
 import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
 import type { ReplyOf } from './contract/all.ts'
-import { BODY_MS } from './http.ts'
+import { BODY_MS, NDJSON } from './http.ts'
 
-/* Reads and imports JSON lines one at a time, so that memory use does not depend on their number. */
+/* Reads, imports and sends JSON lines one after the other, so that memory use does not depend on their number. */
 
 /** Longest line: a stored item has at most 64 KiB, with unredacted terminal text somewhat more. */
 const LINE_BYTES_MAX = 1024 * 1024
@@ -155,3 +156,12 @@ const stopped = ({ code, next, why }: SwarmError, line: number): SwarmError =>
     `${why} (line ${line})`,
     `${next === undefined ? '' : `${next} `}Earlier lines were saved: send everything again.`,
   )
+
+/** Sends pages as JSON lines. Each page is one chunk; the next is read when it was sent. */
+export function sendLines(reply: FastifyReply, pages: AsyncIterable<readonly object[]>): FastifyReply {
+  async function* chunks(): AsyncGenerator<Buffer> {
+    for await (const page of pages)
+      if (page.length > 0) yield Buffer.from(page.map((one) => `${JSON.stringify(one)}\n`).join(''))
+  }
+  return reply.type(`${NDJSON}; charset=utf-8`).send(Readable.from(chunks(), { objectMode: false }))
+}

@@ -47,7 +47,7 @@ const facts = z.record(
   z.string().regex(/^[\w.+<> -]{0,60}$/),
 )
 const Kinds = z.partialRecord(z.enum(KINDS), Tally)
-const LEVELS = ['debug', 'info', 'warn', 'error'] as const
+export const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 
 /** Input and reply of each report, by name. */
 const REPORTS = {

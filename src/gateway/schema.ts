@@ -13,13 +13,13 @@ import {
 import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, TASK_KINDS } from '../engine/index.ts'
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
-import { CHANGES_MAX } from './reports.ts'
+import { CHANGES_MAX, LEVELS } from './reports.ts'
 import { MEMORY_MODES } from '../memory/index.ts'
 import { LANGUAGE, PERSONALITY_NAME } from '../personality/index.ts'
 
 /*
  * Input schemas: the source of REST validation and of the MCP tools' schemas. Field names are snake_case everywhere.
- * `views.ts` builds the answers.
+ * `contract/` declares the answers.
  */
 
 const line = (max: number): z.ZodString => z.string().trim().min(1).max(max)
@@ -268,7 +268,7 @@ export const ReportQuery = z.strictObject({
 })
 export const LogQuery = z.strictObject({
   lines: whole(1, 2_000).default(50).describe('Maximum number of lines, of all nodes together.'),
-  level: z.enum(['debug', 'info', 'warn', 'error']).default('info').describe('Lowest level.'),
+  level: z.enum(LEVELS).default('info').describe('Lowest level.'),
 })
 
 export const EventsQuery = z.strictObject({
@@ -470,17 +470,7 @@ export const MemoryImportQuery = z.strictObject({
 
 /** Fields read from an exported line; the others are computed again. */
 export const MemoryLine = z.object({
-  ...StoreBody.pick({
-    question_id: true,
-    question: true,
-    response: true,
-    context: true,
-    tags: true,
-    visibility: true,
-    model: true,
-    tokens: true,
-    agent: true,
-  }).shape,
+  ...StoreBody.omit({ project: true }).shape,
   project_name: project,
   /** For a project whose name is unknown. The key is valid in this `swarm` only. */
   project_key: line(MEMORY_LIMITS.project).optional(),

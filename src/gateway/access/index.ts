@@ -1,11 +1,9 @@
 export {
-  type Bytes,
   covers,
   idOf,
   keyAuditEvent,
   Keyring,
   type KeyView,
-  type NewApiKey,
   mintId,
   mintKey,
   readKeyId,

@@ -1,5 +1,6 @@
-import { BoundedMap, type Clock, isObject, sha256 } from '../../common/index.ts'
-import { type Bytes, mintSecret, same, type Scope, SCOPES } from './keyring.ts'
+import { z } from 'zod'
+import { BoundedMap, type Clock, sha256 } from '../../common/index.ts'
+import { type Bytes, mintSecret, same, SCOPES } from './keyring.ts'
 
 /**
  * Lifetime of a ticket, milliseconds. A session ticket must last from the click on the link until the page exchanges
@@ -11,17 +12,18 @@ const SESSION_MS = 12 * 3_600_000
 /** Maximum number of sessions, and of tickets per use; the oldest is evicted. */
 const OPEN_MAX = 32
 
-export interface Principal {
+const Principal = z.object({
   /** Name in the audit log. */
-  readonly actor: string
-  readonly scopes: readonly Scope[]
+  actor: z.string(),
+  scopes: z.array(z.enum(SCOPES)).readonly(),
   /** The key that authenticated the caller; null for the owner's socket. */
-  readonly keyId: string | null
+  keyId: z.string().nullable(),
   /** Hash of that key's secret, so that a rotation ends the session. Missing in sessions from earlier releases. */
-  readonly keyHash?: string | undefined
+  keyHash: z.string().optional(),
   /** Hash of the cookie, if the caller is a browser session; its live connections end with it. */
-  readonly session?: string | undefined
-}
+  session: z.string().optional(),
+})
+export type Principal = Readonly<z.output<typeof Principal>>
 
 /** A ticket is valid for a session, or for one live connection. */
 export type TicketUse = keyof typeof TICKET_MS
@@ -31,28 +33,12 @@ interface Ticket {
   readonly ends: number
 }
 
-interface Session {
-  readonly tokenHash: string
-  readonly principal: Principal
-  readonly ends: number
-}
+const Session = z.object({ tokenHash: z.string(), principal: Principal, ends: z.number() })
+type Session = z.output<typeof Session>
 
-/** Sessions by the hash of their cookie. Contains no usable secret. */
-export type KeptSessions = readonly (readonly [cookieHash: string, session: Session])[]
-
-/** Returns true for a well-formed entry of `KeptSessions`. */
-function isStoredSession(entry: unknown): entry is KeptSessions[number] {
-  const [hash, session]: readonly unknown[] = Array.isArray(entry) ? entry : []
-  if (typeof hash !== 'string' || !isObject(session) || !isObject(session['principal'])) return false
-  const { actor, keyHash = '', keyId, scopes } = session['principal']
-  return (
-    [session['tokenHash'], actor, keyHash].every((text) => typeof text === 'string') &&
-    typeof session['ends'] === 'number' &&
-    (keyId === null || typeof keyId === 'string') &&
-    Array.isArray(scopes) &&
-    scopes.every((scope: Scope) => SCOPES.includes(scope))
-  )
-}
+/** A session with the hash of its cookie. Contains no usable secret. */
+const KeptSession = z.tuple([z.string(), Session])
+export type KeptSessions = readonly z.output<typeof KeptSession>[]
 
 /** Browser sessions: a ticket, valid once and for a minute, becomes a session. */
 export class Sessions {
@@ -78,8 +64,10 @@ export class Sessions {
     isValid: (keyId: string) => boolean,
     { keep = () => {}, kept = [] }: { readonly kept?: unknown; readonly keep?: (all: KeptSessions) => void } = {},
   ) {
-    for (const [hash, session] of Array.isArray(kept) ? kept.filter(isStoredSession) : [])
-      this.#sessions.set(hash, session)
+    for (const entry of Array.isArray(kept) ? kept : []) {
+      const { data } = KeptSession.safeParse(entry)
+      if (data) this.#sessions.set(...data)
+    }
     this.#keep = keep
     this.#clock = clock
     this.#bytes = bytes

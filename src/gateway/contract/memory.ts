@@ -40,19 +40,19 @@ export const memoryContracts = {
   'GET /get_knowledge/:question_id': returns(
     'Get the answer to a question; if it is unknown, similar questions.',
     { ...shape, history: z.array(Memory).optional() },
-    { ...one },
+    one,
   ),
   'POST /v1/memories': { ...store, summary: 'Same as `POST /store_response`.' },
   'GET /v1/memories': returns(
     'List memories, newest first; with `q`, search them.',
     { memories: z.array(Memory), next: text.nullable() },
-    { gives: ['Link'], errors: [...UNAVAILABLE] },
+    { gives: ['Link'], errors: UNAVAILABLE },
   ),
   'GET /v1/memories/:question_id': returns('Get one memory.', shape, one),
   'GET /v1/memories/:question_id/history': returns(
     'List its versions, newest first.',
     { memories: z.array(Memory) },
-    { ...one },
+    one,
   ),
   'PATCH /v1/memories/:question_id': returns('Store a new version.', Stored, {
     ...one,
@@ -62,12 +62,12 @@ export const memoryContracts = {
   'PUT /v1/memories/:question_id/pin': returns(
     'Exempt a memory from expiry, or let it expire again.',
     { question_id: text, pinned: z.boolean() },
-    { ...one },
+    one,
   ),
   'DELETE /v1/memories/:question_id': returns(
     'Delete a memory for good; only the fact that it existed is kept.',
     { question_id: text, forgotten: z.boolean() },
-    { ...one },
+    one,
   ),
   'GET /v1/memory': returns("Show the state of this node's memory; null without the module.", {
     memory: MemoryStatus.nullable(),
@@ -75,10 +75,10 @@ export const memoryContracts = {
   'GET /v1/memory/export': {
     summary: 'Export memories as JSON lines; those of a project only with `project` or `all`.',
     content: { type: NDJSON, what: 'One memory per line.' },
-    errors: [...UNAVAILABLE],
+    errors: UNAVAILABLE,
   },
   'POST /v1/memory/import': returns('Import memories from JSON lines; repeating it changes nothing.', imported, {
     body: { type: NDJSON, what: 'One memory per line, with question and response at least.' },
-    errors: [...UNAVAILABLE],
+    errors: UNAVAILABLE,
   }),
 } as const satisfies Contracts

@@ -94,7 +94,6 @@ export const swarmContracts = {
     { leader: Named.nullable(), topics: z.record(z.string(), z.array(Named)) },
   ),
   'POST /v1/leader/step-down': returns('Transfer leadership.', Leader, {
-    ...decided,
     errors: [...LEADER_ERRORS, 'SWARM_NOT_FOUND'],
   }),
   'GET /v1/settings': returns('List the settings of the swarm that were changed.', { settings: z.array(Setting) }),
