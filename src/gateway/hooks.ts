@@ -79,8 +79,23 @@ interface Context {
 const newContext = (): Context => ({ failures: new RecentMap(FAILURES_MAX), shown: new RecentMap(FAILURES_MAX) })
 const contextKey = (event: Event): string => sha256(JSON.stringify([event.session_id, event['agent_id']]))
 
-/** Runs a function once the answer was delivered; never if the agent has stopped waiting. */
-type OnDelivered = (run: () => void) => void
+/** One request of a hook. */
+interface HookCall {
+  readonly event: Event
+  readonly isOwner: boolean
+  readonly place: CommandPlace | undefined
+  /** Runs a function once the answer was delivered; never if the agent has stopped waiting. */
+  readonly onDelivered: (run: () => void) => void
+}
+
+/** A command of the node's owner, whose fix may be captured. */
+type Watched = Parameters<HookParts['capture']['passed']>[0]
+
+/** `isSure`: an exit code or the agent says that the command failed, not only its output. */
+interface Failure {
+  readonly output: string
+  readonly isSure: boolean
+}
 
 export function mountHooks(mount: Mount, parts: HookParts): void {
   const { ask, askAgain, capture, clock, comparison, log } = parts
@@ -107,12 +122,10 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     return before !== undefined && clock.now() - before < REPEATED_MS_MAX
   }
 
+  /** Returns the answer to a failure, and the part of it that the agent has not seen. */
   const lookUpFailure = async (
-    event: Event,
-    { isSure, output }: { readonly output: string; readonly isSure: boolean },
-    folder: string | undefined,
-    place: CommandPlace | undefined,
-    onDelivered: OnDelivered,
+    { event, isOwner, onDelivered, place }: HookCall,
+    { isSure, output }: Failure,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
     // With an exit code, any output counts as an error. Output of trivial commands such as `git` is just a result, and
@@ -120,7 +133,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const hasFailed = isSure && !isTrivial(command ?? '')
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
-    const env = folder === undefined ? undefined : await environmentOf(folder, output)
+    const env = isOwner && event.cwd !== undefined ? await environmentOf(event.cwd, output) : undefined
     // `run` has asked about its failure already, for its user.
     const asking = event.hook_event_name === RUN ? askAgain : ask
     const answer = await asking('resolve', { ...question, env, project: event.project })
@@ -141,12 +154,41 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     return [answer, text || undefined]
   }
 
-  const handleEvent = async (
-    event: Event,
-    isOwner: boolean,
-    place: CommandPlace | undefined,
-    onDelivered: OnDelivered,
-  ): Promise<HookOutput> => {
+  const handleFailure = async (call: HookCall, failure: Failure, ran: Watched | false): Promise<HookOutput> => {
+    if (!ran) return { text: (await lookUpFailure({ ...call, place: undefined }, failure))[1] }
+    const { event, place } = call
+    const { output } = failure
+    // Only `run` names the project; agents send their folder.
+    const project = event.project ?? (await projectHere(ran.cwd))
+    const [answer, text] = await lookUpFailure({ ...call, event: { ...event, project } }, failure)
+    const item = answer.fixes.find(({ band }) => band === 'known')?.id
+    const recorded = record(place, { failure: { problem: answer.problem, output }, item })
+    const looked = capture.failed({ ...ran, project }, output, answer).catch(logError)
+    if (event.hook_event_name === RUN) await Promise.all([looked, recorded])
+    return { text }
+  }
+
+  /** Closes the errors of a command that passes, and captures what fixed them. */
+  const handleSuccess = async ({ event, place }: HookCall, ran: Watched): Promise<HookOutput> => {
+    const { failures } = contextOf(event)
+    for (const [failure, last] of failures) {
+      if (last.command !== commandOf(event)) continue
+      failures.delete(failure)
+      comparison.solved(last.problem)
+    }
+    const captured = capture.passed(ran).catch(logError)
+    const recorded = record(place, { item: captured.then((kept) => kept?.item) })
+    if (event.hook_event_name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
+    const noted = captured.then((kept) => {
+      if (!kept?.item) return kept && { ...kept, text: `${kept.text} ${ASK_USER}` }
+      pendingNotices.set(event.session_id, [...(pendingNotices.get(event.session_id) ?? []), kept.text])
+      return undefined
+    })
+    return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
+  }
+
+  const handleEvent = async (call: HookCall): Promise<HookOutput> => {
+    const { event, isOwner, onDelivered, place } = call
     const { cwd, hook_event_name: name } = event
     const command = commandOf(event)
     const isWatched = isOwner && cwd !== undefined && command !== undefined && !WRAPPED_BY_RUN.test(command)
@@ -184,53 +226,18 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const printed = textIn(event.tool_response)
     const end = bare?.tail ? endByOutput(bare, printed) : undefined
     const output = end === 'failed' ? withoutWrapping(printed) : outputOfFailure(event)
-    if (!output) {
-      if (ran && (output === '' || event.exit_code)) {
-        // A failure without output: there is nothing to learn, but it must not count as a success.
-        await record(place, { failure: { problem: null, output: '' } })
-        return NOTHING
-      }
-      if (!ran) return NOTHING
-      if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed))) {
-        capture.stepped(ran)
-        return NOTHING
-      }
-      const { failures } = contextOf(event)
-      for (const [failure, last] of failures) {
-        if (last.command !== command) continue
-        failures.delete(failure)
-        comparison.solved(last.problem)
-      }
-      const captured = capture.passed(ran).catch(logError)
-      const recorded = record(place, { item: captured.then((kept) => kept?.item) })
-      if (name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
-      const noted = captured.then((kept) => {
-        if (!kept?.item) return kept && { ...kept, text: `${kept.text} ${ASK_USER}` }
-        pendingNotices.set(event.session_id, [...(pendingNotices.get(event.session_id) ?? []), kept.text])
-        return undefined
-      })
-      return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
+    if (output) {
+      const isSure = end === 'failed' || Boolean(event.exit_code || event.error || exitCodeIn(printed))
+      return handleFailure(call, { output, isSure }, ran)
     }
-    const failure = {
-      output,
-      isSure: end === 'failed' || Boolean(event.exit_code || event.error || exitCodeIn(printed)),
-    }
-    // Only `run` names the project; agents send their folder.
-    const project = event.project ?? (ran ? await projectHere(ran.cwd) : undefined)
-    const [answer, text] = await lookUpFailure(
-      { ...event, project },
-      failure,
-      isOwner ? cwd : undefined,
-      ran ? place : undefined,
-      onDelivered,
-    )
-    if (!ran) return { text }
-    const item = answer.fixes.find(({ band }) => band === 'known')?.id
-    const recorded = record(place, { failure: { problem: answer.problem, output }, item })
-    const looked = capture.failed({ ...ran, project }, output, answer).catch(logError)
-    if (name === RUN) await Promise.all([looked, recorded])
-    return { text }
+    if (!ran) return NOTHING
+    // A failure without output: there is nothing to learn, but it must not count as a success.
+    if (output === '' || event.exit_code) await record(place, { failure: { problem: null, output: '' } })
+    else if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed))) capture.stepped(ran)
+    else return handleSuccess(call, ran)
+    return NOTHING
   }
+
   /** Resolves when the next command may change the project's files. */
   const record = async (
     place: CommandPlace | undefined,
@@ -250,10 +257,10 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
     const isOwner = request.caller === OWNER
-    const onDelivered: OnDelivered = (run) => void reply.raw.once('finish', run)
+    const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)
     if (isOwner && AFTER.test(name)) Object.assign(event, endInSession(event))
     const place = placeOf(request, commandOf(event), event.cwd)
-    const { draft, text } = await handleEvent(event, isOwner, place, onDelivered)
+    const { draft, text } = await handleEvent({ event, isOwner, place, onDelivered })
     const notices = (isOwner && AFTER.test(name) && pendingNotices.get(session)) || []
     if (notices.length > 0)
       onDelivered(() => pendingNotices.set(session, pendingNotices.get(session)?.slice(notices.length) ?? []))
