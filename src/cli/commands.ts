@@ -78,7 +78,6 @@ const logs = verbsIn(() => import('./verbs/logs.ts'))
 const mcp = verbsIn(() => import('./verbs/mcp.ts'))
 const memory = verbsIn(() => import('./verbs/memory.ts'))
 const migration = verbsIn(() => import('./verbs/memory-migrate.ts'))
-const newIdentity = verbsIn(() => import('./verbs/new-identity.ts'))
 const nodes = verbsIn(() => import('./verbs/nodes.ts'))
 const personality = verbsIn(() => import('./verbs/personality.ts'))
 const resolve = verbsIn(() => import('./verbs/resolve.ts'))
@@ -234,7 +233,7 @@ export const COMMANDS: readonly CommandRow[] = [
   sub(
     'nodes new-identity',
     'give a stopped node a new identity, after it was copied, renamed or revoked',
-    newIdentity('newIdentity'),
+    nodes('newIdentity'),
   ),
   sub('nodes drain', 'take a node out of service, or return it with --off', nodes('nodesDrain'), {
     '<node>': 'name or id of the node',

@@ -1,7 +1,6 @@
 import { type Argument, Command, type CommanderError, Help, Option } from 'commander'
 import { COMMANDS, type CommandRow } from './commands.ts'
-import { inFlagTerms } from './flag-errors.ts'
-import { COMMON_OPTIONS } from './flags.ts'
+import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
 import { VERSION } from './version.ts'
 import { nearest, SwarmError } from '../common/index.ts'

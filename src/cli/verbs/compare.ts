@@ -1,7 +1,7 @@
 import { shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader } from '../client.ts'
 import { counted, paint, plain, show } from '../print.ts'
-import { unansweredText } from '../unanswered.ts'
+import { unansweredText } from './nodes.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 export async function compare(words: readonly string[], flags: Common): Promise<number> {

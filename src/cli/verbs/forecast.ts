@@ -8,7 +8,7 @@ import { SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import { counted, joinLines, paint, plain, show, wrongUsage } from '../print.ts'
-import { unansweredText } from '../unanswered.ts'
+import { unansweredText } from './nodes.ts'
 
 type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
 type Upgrade = Forecast['packages'][number]

@@ -5,7 +5,7 @@ import { readText, Tail } from '../../common/files/index.ts'
 import { call, type Common, pickNode, type Reply } from '../client.ts'
 import { timeOf } from '../input.ts'
 import { out, paint, plain, say, wrongUsage } from '../print.ts'
-import { unansweredText } from '../unanswered.ts'
+import { unansweredText } from './nodes.ts'
 
 interface LogFlags extends Common {
   readonly follow?: boolean

@@ -1,5 +1,7 @@
-import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
-import { columns, counted, joinLines, paint, plain, shortId, show, since, wrongUsage } from '../print.ts'
+import { lockNode, nodeFlags } from '../../common/files/index.ts'
+import { SwarmError } from '../../common/index.ts'
+import { call, type Common, type LocalNode, pickNode, type Reply, runningNode, stateOf } from '../client.ts'
+import { columns, counted, joinLines, missingText, paint, plain, shortId, show, since, wrongUsage } from '../print.ts'
 
 type Nodes = Reply<'GET /v1/nodes'>
 
@@ -84,6 +86,15 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
     shortId(node.id),
   ])
   return `${columns(names, rows)}\n${paint('dim', `as seen by ${plain(view.name)}${slow}`)}`
+}
+
+/** Names the nodes that did not answer a request that is refused to guests. Says so if this node is a guest. */
+export async function unansweredText(flags: Common, missing: readonly string[]): Promise<readonly string[]> {
+  if (missing.length === 0) return []
+  const own = (await call(flags, 'GET /v1/nodes')).nodes.find(({ self }) => self)
+  return own?.standing === 'guest'
+    ? [`other machines do not answer a guest; ask a member to run: mcp-swarm nodes trust ${plain(own.name)}`]
+    : missingText(missing)
 }
 
 export async function nodesTrust(nodes: readonly string[], flags: Common): Promise<number> {
@@ -210,6 +221,27 @@ export async function rekey(flags: Common & { readonly grace?: number }): Promis
   return show(flags, reply, () => `the swarm has a new key; the old one is valid until ${until}`, [
     'Members that connect before then get new certificates automatically. Others must ask to join again.',
   ])
+}
+
+export async function newIdentity(flags: Common): Promise<number> {
+  const { holder, name, paths } = pickNode(flags)
+  if (holder)
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      `"${name}" is running`,
+      `Stop it first: mcp-swarm stop ${nodeFlags({ name, paths })}`,
+    )
+  const { renewIdentity } = await import('../../node/index.ts')
+  const release = await lockNode(paths, name)
+  try {
+    const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now })
+    return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [
+      `Start it: mcp-swarm start ${nodeFlags({ name, paths })}`,
+      `${isMember ? 'If it was revoked,' : 'Then'} approve it on a member: mcp-swarm nodes pending`,
+    ])
+  } finally {
+    release()
+  }
 }
 
 /** Creates a token with which a machine joins without approval. It is shown once. */
