@@ -1,4 +1,4 @@
-import type { Agent, IncomingMessage } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -53,10 +53,10 @@ export interface Client {
 }
 
 export class Bridge {
-  readonly #flags: Common
   readonly #client: Client
   readonly #folder = new OpenFolder()
-  readonly #connection: Promise<Connection>
+  readonly #node: Promise<LocalNode>
+  readonly #agent = keepAlive()
   /** Resolves when no node runs and one is being started. */
   readonly #starting: Promise<void>
   readonly #open = new Map<string | number | symbol, Call>()
@@ -67,13 +67,12 @@ export class Bridge {
   #exit = 0
 
   constructor(flags: Common, client: Client) {
-    this.#flags = flags
     this.#client = client
     const starting = Promise.withResolvers<void>()
     this.#starting = starting.promise
-    this.#connection = connect(flags, starting.resolve)
+    this.#node = nodeFor(flags, starting.resolve)
     // Printed at once for the log; each message is answered with the error too.
-    this.#connection.catch((error: unknown) => (this.#exit = printError(error, this.#flags.verbose ?? false)))
+    this.#node.catch((error: unknown) => (this.#exit = printError(error, flags.verbose ?? false)))
   }
 
   /** Forwards a message. `fallback` is printed instead of the answer if the node takes too long. */
@@ -106,8 +105,8 @@ export class Bridge {
     await this.#watching
     for (const { cancel, isSubscription } of this.#open.values()) if (isSubscription) cancel.abort()
     await Promise.all([...this.#open.values()].map(({ done }) => done))
-    const connection = await this.#connection.catch(() => undefined)
-    connection?.agent.destroy()
+    await this.#node.catch(() => undefined)
+    this.#agent.destroy()
     return this.#exit
   }
 
@@ -119,13 +118,13 @@ export class Bridge {
   /** Adds the state of a guide's steps in the agent's folder, which the node cannot read. */
   readonly #withProject = async (answer: string): Promise<string> => {
     const { withProject } = await import('./guide-check.ts')
-    const { node } = await this.#connection
+    const node = await this.#node
     // The answer is still useful without that state.
     return withProject(answer, node).catch(() => answer)
   }
 
   readonly #post: Post = async (body, headers, signal) => {
-    const { agent, node } = await this.#connection
+    const node = await this.#node
     const project = await this.#folder.enter()
     const { name } = (this.#client.info ?? {}) as { readonly name?: unknown }
     const sent = httpCall({
@@ -142,22 +141,13 @@ export class Bridge {
       },
       body,
       silenceMsMax: CALL_MS_MAX,
-      agent,
+      agent: this.#agent,
       signal,
     })
     return sent.catch((error: unknown) => {
       throw unreachable(error, node)
     })
   }
-}
-
-interface Connection {
-  readonly node: LocalNode
-  readonly agent: Agent
-}
-
-async function connect(flags: Common, onStart: () => void): Promise<Connection> {
-  return { node: await nodeFor(flags, onStart), agent: keepAlive() }
 }
 
 /**
@@ -204,17 +194,17 @@ const LISTEN = {
   },
 } as const
 const TOOLS_CHANGED = 'notifications/tools/list_changed'
+const notifyToolsChanged = (): void => printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
 
 /** Forwards changes of the tool list until `signal`. A node that restarted may have other tools. */
 async function watchTools(post: Post, signal: AbortSignal): Promise<void> {
-  const notify = (): void => printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     try {
       const response = await post(JSON.stringify(LISTEN), headersOf(LISTEN), signal)
       // An answer that is not a stream is a refusal, and a retry would get the same.
       if (!isStream(response)) return void response.destroy()
-      if (!isFirst) notify()
-      for await (const line of linesOf(response)) if (line.includes(`"${TOOLS_CHANGED}"`)) notify()
+      if (!isFirst) notifyToolsChanged()
+      for await (const line of linesOf(response)) if (line.includes(`"${TOOLS_CHANGED}"`)) notifyToolsChanged()
     } catch {
       // The node or the client is gone.
     }
@@ -235,19 +225,14 @@ async function forwardList(
   post: Post,
   starting: Promise<void>,
 ): Promise<void> {
-  const ask = async (): Promise<readonly string[]> => {
-    const messages: string[] = []
-    for await (const one of messagesIn(await post(line, headersOf(message), new AbortController().signal)))
-      messages.push(one)
-    return messages
-  }
-  const asked = ask()
+  const asked = post(line, headersOf(message), new AbortController().signal).then((response) =>
+    Array.fromAsync(messagesIn(response)),
+  )
   const inTime = await Promise.race([asked.catch(() => []), starting.then(() => []), sleep(LIST_MS_MAX, [])])
   if (inTime.length > 0) return inTime.forEach(printMessage)
   printMessage(fallback)
   const late = await asked.catch(() => [])
-  if (late.some((one) => namesIn(one) !== namesIn(fallback)))
-    printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
+  if (late.some((one) => namesIn(one) !== namesIn(fallback))) notifyToolsChanged()
 }
 
 /** Returns the names of the tools in a list, for comparison. */

@@ -19,7 +19,7 @@ import {
 } from '../common/files/index.ts'
 import { wrongUsage } from './print.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
-import type { ReplyOf } from '../gateway/index.ts'
+import type { ProblemDocument, ReplyOf } from '../gateway/index.ts'
 
 /** Flags of every command. */
 export interface Common {
@@ -88,6 +88,12 @@ export function pickNode(common: Common): LocalNode {
 /** Returns the flags that make `start` run this node instead of creating another one. */
 export const nameFlag = ({ name }: LocalNode): readonly string[] => (name === defaultName() ? [] : ['--name', name])
 
+/** Returns `--name` as it was given, for another command. */
+export const nameArgs = ({ name }: Common): readonly string[] => (name === undefined ? [] : ['--name', name])
+
+/** The next step when a command needs a file that a node has not created yet. */
+export const START_OR_NAME = 'Start it with `mcp-swarm start`, or name another with --name.'
+
 export const startCommand = (node: LocalNode): string =>
   `${['mcp-swarm start', ...nameFlag(node)].join(' ')}${stateDirFlag(node.paths)}`
 
@@ -147,13 +153,10 @@ const TIMEOUT_MS = 30_000
 const STARTING_MS_MAX = 5_000
 const STARTING_EVERY_MS = 50
 
-export interface Problem {
-  readonly code?: string
-  readonly detail?: string
-  readonly next?: string
+/** A refusal. A proxy in front of a node may send other JSON, so no field is certain. */
+export type Problem = Partial<ProblemDocument> & {
   /** Questions similar to an unknown one. */
   readonly similar?: readonly { readonly question_id: string; readonly question: string }[]
-  readonly errors?: readonly { readonly line?: number; readonly detail: string }[]
 }
 
 /** Not a single line of a file could be imported; contains the reason for each line. */
@@ -209,7 +212,7 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
   const [method = '', pattern = ''] = route.split(' ')
   const response = await httpCall({
     socketPath: node.paths.socket,
-    method: method as Method,
+    method,
     path: pathOf(pattern, asked),
     silenceMsMax: timeoutMs,
     ...(lines ? { body: lines } : body === undefined ? {} : { body: JSON.stringify(body) }),
@@ -291,12 +294,10 @@ export function unreachable(error: unknown, { name, paths }: LocalNode): unknown
 // Loaded at first use, since it takes as long as the rest of a short command.
 const http = (): typeof import('node:http') => process.getBuiltinModule('node:http')
 
-type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
-
 interface HttpCall {
   /** Socket of a node on this machine, or the URL of another. */
   readonly socketPath: string | URL
-  readonly method: Method
+  readonly method: string
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
   /** A stream is sent as it arrives. */

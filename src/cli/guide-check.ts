@@ -28,8 +28,7 @@ export interface CheckedStep {
 }
 
 /** Risks that checks may have; installing and deleting are never allowed. */
-export const ALLOWED = ['none', 'writes', 'network'] as const
-export type Allowed = (typeof ALLOWED)[number]
+export type Allowed = Exclude<Risk, 'destructive'>
 
 /** Enough to search a large repository. Milliseconds. */
 const READ_MS_MAX = 10_000
@@ -47,7 +46,7 @@ const NO_TIME = 'no time left'
  */
 export async function checkSteps(
   steps: readonly Step[],
-  { msMax = Infinity, ...place }: FilePosition & { readonly msMax?: number },
+  { msMax = Infinity, ...place }: CheckPlace & { readonly msMax?: number },
 ): Promise<readonly CheckedStep[]> {
   const until = performance.now() + msMax
   const checked: CheckedStep[] = []
@@ -55,7 +54,7 @@ export async function checkSteps(
   return checked
 }
 
-interface FilePosition {
+interface CheckPlace {
   readonly allowed: Allowed
   /** Folder of the project. */
   readonly folder: string
@@ -65,7 +64,7 @@ interface FilePosition {
 const SETS_VARIABLE =
   /(?:^|[\s;&|(])(?:[A-Z_]|npm_config_)\w*\+?=|(?:^|[;&|(\n]|-c ['"])\s*(?:env|export|declare|read(?:only)?|cross-env)\s+[^\s|]/
 
-async function check({ n, verify }: Step, { allowed, folder }: FilePosition, msLeft: number): Promise<CheckedStep> {
+async function check({ n, verify }: Step, { allowed, folder }: CheckPlace, msLeft: number): Promise<CheckedStep> {
   if (!verify) return { n, state: 'unchecked', evidence: 'it has no check' }
   // Judged here, because the given risk came from another machine.
   const least = SETS_VARIABLE.test(verify.run) ? 'writes' : 'none'
@@ -168,7 +167,7 @@ const GUIDES_MAX = 200
 const OFTEN = 2
 
 /** Number of failed checks of a step on this machine, and the latest message. */
-export interface StepFailures {
+interface StepFailures {
   readonly count: number
   readonly evidence: string
 }
@@ -239,7 +238,7 @@ export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNo
  * Returns the steps that may be done already: those before the first one whose check finds nothing. A check is mostly a
  * search for a word, and in a project that has not begun the feature, that word usually belongs to something else.
  */
-export function maybeDone(steps: readonly FittedStep[]): readonly FittedStep[] {
+function maybeDone(steps: readonly FittedStep[]): readonly FittedStep[] {
   const open = steps.findIndex(({ state }) => state === 'open' || state === 'failed')
   return steps.slice(0, open < 0 ? undefined : open).filter(({ state }) => state === 'done')
 }

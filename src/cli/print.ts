@@ -52,6 +52,13 @@ export function table(rows: readonly (readonly string[])[]): string {
 export const columns = (names: readonly string[], rows: readonly (readonly string[])[]): string =>
   table([names.map((name) => paint('dim', name)), ...rows])
 
+/** A name and its value; left out without a value. */
+export type Detail = readonly [name: string, text: Part]
+
+/** An indented table of names and values. */
+export const details = (rows: readonly Detail[]): string =>
+  table(rows.flatMap(([name, text]) => (text ? [[`  ${name}`, text]] : [])))
+
 /** Prints an answer: its text and then `hints` to stderr, or all of it with `--json`. Returns the exit code. */
 export function show<Answer>(
   { json }: { readonly json?: boolean },
@@ -79,6 +86,9 @@ export function sayMessage(
 /** Returns the time elapsed since a timestamp of a reply: `2 min`. */
 export const since = (time: string): string => ago(Date.now() - Date.parse(time))
 
+/** Returns the age of a timestamp for a table: `2 min ago`, or `-` without one. */
+export const ageText = (time: string | null): string => (time === null ? '-' : `${since(time)} ago`)
+
 /** Names the secrets that the node removed. */
 export const redactedText = ({
   redacted,
@@ -92,6 +102,14 @@ export const missingText = (missing: readonly string[]): readonly string[] =>
 
 /** Returns the error for a command line that cannot be run: why, and what to type instead. */
 export const wrongUsage = (why: string, next?: string): SwarmError => new SwarmError('SWARM_USAGE', why, next)
+
+/** Returns the error for two flags that exclude each other. */
+export const cannotCombine = (first: string, second: string, next = 'Use one of them.'): SwarmError =>
+  wrongUsage(`${first} and ${second} cannot be combined`, next)
+
+/** Appends the next step to the text of an error that does not end the command. */
+export const withNext = (text: string, next: string | undefined): string =>
+  joinLines(text, next !== undefined && `  next: ${next}`)
 
 /** Hint for unexpected errors. */
 const LOOK_CLOSER = 'Run it again with --verbose for the stack, or see `mcp-swarm logs`.'

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -62,13 +63,12 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
 }
 
 /** Runs the editor in a shell, as Git does, because the command may have arguments. */
-function exitOf(command: string, file: string): Promise<number> {
-  const { promise, reject, resolve } = Promise.withResolvers<number>()
+async function exitOf(command: string, file: string): Promise<number> {
   const child =
     process.platform === 'win32'
       ? spawn(`${command} "${file}"`, { shell: true, stdio: 'inherit' })
       : spawn('sh', ['-c', `${command} "$@"`, command, file], { stdio: 'inherit' })
-  child.once('error', reject)
-  child.once('close', (code, signal) => resolve(code ?? (signal ? 128 : 1)))
-  return promise
+  await once(child, 'close')
+  // Without an exit code it was ended by a signal.
+  return child.exitCode ?? 128
 }

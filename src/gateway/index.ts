@@ -1,5 +1,5 @@
 export { Comparison } from './comparison.ts'
-export type { ReplyOf } from './contract/all.ts'
+export type { ProblemDocument, ReplyOf } from './contract/all.ts'
 export { AwaitedFixes, countingErrors, ERROR_LINES_MAX, ErrorCounts } from './open-errors.ts'
 export { Load } from './limits.ts'
 export { Live, tablesOf } from './live.ts'

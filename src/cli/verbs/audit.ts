@@ -9,7 +9,7 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import { readAudit } from '../../node/audit/index.ts'
-import { call, type Common, pickNode } from '../client.ts'
+import { call, type Common, pickNode, START_OR_NAME } from '../client.ts'
 import { timeOf } from '../input.ts'
 import { columns, counted, paint, plain, say, show, wrongUsage } from '../print.ts'
 
@@ -28,11 +28,7 @@ export async function audit(flags: AuditFlags): Promise<number> {
   const filter = filterOf(flags)
   const node = pickNode(flags)
   if (!node.holder && !existsSync(node.paths.audit))
-    throw new SwarmError(
-      'SWARM_NOT_FOUND',
-      `"${node.name}" has no audit log (${node.paths.audit})`,
-      'Start it with `mcp-swarm start`, or name another with --name.',
-    )
+    throw new SwarmError('SWARM_NOT_FOUND', `"${node.name}" has no audit log (${node.paths.audit})`, START_OR_NAME)
   const { chain, entries } = (
     node.holder
       ? await call(node, 'GET /v1/audit', { query: { ...filter } })

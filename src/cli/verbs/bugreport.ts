@@ -6,7 +6,7 @@ import { resolve } from 'node:path'
 import { codeOf, SwarmError } from '../../common/index.ts'
 import { outputError } from '../../common/files/index.ts'
 import { redact } from '../../safety/index.ts'
-import type { Common } from '../client.ts'
+import { type Common, nameArgs } from '../client.ts'
 import { ownCommand } from '../launcher.ts'
 import { show } from '../print.ts'
 
@@ -44,10 +44,7 @@ export function anonymous(text: string, home: string = homedir(), user: string =
 
 export function bugreport(file: string | undefined, flags: Common): number {
   const [program = '', ...before] = ownCommand()
-  const place = [
-    ...(flags.name === undefined ? [] : ['--name', flags.name]),
-    ...(flags.stateDir === undefined ? [] : ['--state-dir', flags.stateDir]),
-  ]
+  const place = [...nameArgs(flags), ...(flags.stateDir === undefined ? [] : ['--state-dir', flags.stateDir])]
   const parts = PARTS.map((part) => {
     const args = [...before, ...part.split(' '), ...(part === 'version' ? [] : place)]
     const { status, stderr, stdout } = spawnSync(program, args, { encoding: 'utf8', timeout: PART_MS_MAX })

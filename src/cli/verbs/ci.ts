@@ -6,13 +6,12 @@ import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
-import { loadConfig, readSources } from '../../node/config/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { annotate, type CiFlags, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
-import { HeadAndTail } from '../input.ts'
-import { say, terminal } from '../print.ts'
-import { HEAD_BYTES, runBare, TAIL_BYTES } from './run.ts'
+import { say, terminal, withNext } from '../print.ts'
+import { configHere } from './config.ts'
+import { runBare } from './run.ts'
 
 const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
 
@@ -26,46 +25,28 @@ interface ShownFix {
 
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: CiFlags): Promise<number> {
-  const [command = '', ...rest] = words
-  const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
-  const { code, isStopped } = await runBare(command, rest, { pty: false }, kept)
+  const { code, isStopped, printed } = await runBare(words, { pty: false })
+  const command = words.join(' ')
   const note = join(
     process.env['RUNNER_TEMP'] || tmpdir(),
-    `mcp-swarm-ci-${shortHash(`${process.cwd()}\n${words.join(' ')}`, 16)}.json`,
+    `mcp-swarm-ci-${shortHash(`${process.cwd()}\n${command}`, 16)}.json`,
   )
   const issues: Issue[] = []
   try {
     if (isStopped) return code
     const post = postTo(flags)
-    if (code === 0) await reportSuccess(note, post)
-    else {
-      const output = kept.end().bytes.toString('utf8')
-      if (output.trim() === '') return code
-      const answer = await resolved(output, words.join(' '), code, post)
-      say(`\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1))}`)
-      const [fix] = answer.fixes
-      const known = fix?.band === 'known' ? fix : undefined
-      const { action, commands = [], patch } = known?.solution ?? {}
-      const warning = known?.destructive.length ? '[destructive: check it before you run it] ' : ''
-      const text = joinLines(`${warning}${action}`, patch, ...commands.map(({ run }) => run))
-      if (known) {
-        // GitHub reads an annotation only at the start of a line.
-        if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
-        annotate({ level: 'error', title: `Known fix: ${known.title}`, text })
-        issues.push(issueOf(known, text, output))
-      }
-      if (known && answer.receipt !== null)
-        writeFileSync(
-          note,
-          JSON.stringify({
-            receipt: answer.receipt,
-            item: known.id,
-            files: workingTreeHash(),
-            branch: branchHere(),
-          } satisfies ShownFix),
-          { mode: 0o600 },
-        )
+    if (code === 0) {
+      await reportSuccess(note, post)
+      return code
     }
+    const output = printed()
+    if (output.trim() === '') return code
+    const answer = await resolved(output, command, code, post)
+    say(`\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1))}`)
+    const [fix] = answer.fixes
+    if (fix?.band !== 'known') return code
+    issues.push(issueOf(fix, annotateFix(fix), output))
+    if (answer.receipt !== null) keepShown(note, answer.receipt, fix)
   } catch (error) {
     warn(error)
   } finally {
@@ -79,10 +60,21 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
   return code
 }
 
+/** Shows a known fix beside the change on GitHub. Returns its text. */
+function annotateFix({ destructive, solution, title }: Fix): string {
+  const { action, commands = [], patch } = solution ?? {}
+  const warning = destructive.length > 0 ? '[destructive: check it before you run it] ' : ''
+  const text = joinLines(`${warning}${action}`, patch, ...commands.map(({ run }) => run))
+  // GitHub reads an annotation only at the start of a line.
+  if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
+  annotate({ level: 'error', title: `Known fix: ${title}`, text })
+  return text
+}
+
 /** Prints an error without failing: the exit code must remain the command's. */
 function warn(error: unknown): void {
   const { message, next } = asSwarmError(error)
-  say(`mcp-swarm ci: ${message}${next === undefined ? '' : `\n  next: ${next}`}`)
+  say(withNext(`mcp-swarm ci: ${message}`, next))
 }
 
 async function resolved(text: string, command: string, exitCode: number, post: Post | undefined): Promise<Answer> {
@@ -104,8 +96,8 @@ async function resolved(text: string, command: string, exitCode: number, post: P
 
 /** Returns the setting `starter`. Invalid settings are reported by `start`, not by a build. */
 const usesStarter = (): Promise<boolean> =>
-  readSources({}, process.env, process.cwd())
-    .then((sources) => loadConfig(sources).config.starter)
+  configHere()
+    .then(({ config }) => config.starter)
     .catch(() => true)
 
 /** Returns the issue for GitLab, located at the first project file that the output names with a line number. */
@@ -122,6 +114,11 @@ export function issueOf({ id, title }: Fix, text: string, output: string): Issue
 }
 /** The lookbehind keeps the search linear: a word is tried from its start only. */
 const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
+
+function keepShown(note: string, receipt: string, { id }: Fix): void {
+  const shown: ShownFix = { receipt, item: id, files: workingTreeHash(), branch: branchHere() }
+  writeFileSync(note, JSON.stringify(shown), { mode: 0o600 })
+}
 
 /** Reports that the fix worked, if the files of its branch changed since the failure. */
 async function reportSuccess(note: string, post: Post | undefined): Promise<void> {

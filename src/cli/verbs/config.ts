@@ -15,10 +15,10 @@ import {
   userSettingsFile,
 } from '../../node/config/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, stateOf } from '../client.ts'
-import { columns, out, paint, plain, say, show, since, table, wrongUsage } from '../print.ts'
+import { ageText, columns, out, paint, plain, say, show, table, withNext, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
-export interface ConfigFlags extends Common {
+interface ConfigFlags extends Common {
   readonly swarm?: boolean
   readonly local?: boolean
   readonly ifVersion?: string
@@ -28,16 +28,14 @@ export interface ConfigFlags extends Common {
 export const configHere = async (given: Settings = {}): Promise<LoadedConfig> =>
   loadConfig(await readSources(given, process.env, process.cwd()))
 
+const valueText = (value: unknown): string => plain(JSON.stringify(value))
+
 export async function configList(flags: ConfigFlags): Promise<number> {
   if (!flags.swarm)
     return show(flags, { schema: 1, settings: await ownSettings(flags) }, ({ settings }) =>
       columns(
         ['KEY', 'VALUE', 'FROM'],
-        settings.map(({ from, key, value }) => [
-          key,
-          value === null ? '-' : plain(JSON.stringify(value)),
-          plain(from),
-        ]),
+        settings.map(({ from, key, value }) => [key, value === null ? '-' : valueText(value), plain(from)]),
       ),
     )
   return show(flags, await call(flags, 'GET /v1/settings'), ({ settings }) =>
@@ -45,12 +43,7 @@ export async function configList(flags: ConfigFlags): Promise<number> {
       ? 'no setting of the swarm was changed from its default (see docs/operating.md)'
       : columns(
           ['KEY', 'VALUE', 'VERSION', 'SET'],
-          settings.map(({ at, key, value, version }) => [
-            plain(key),
-            plain(JSON.stringify(value)),
-            version,
-            at === null ? '-' : `${since(at)} ago`,
-          ]),
+          settings.map(({ at, key, value, version }) => [plain(key), valueText(value), version, ageText(at)]),
         ),
   )
 }
@@ -76,22 +69,18 @@ export async function configGet(key: string, flags: ConfigFlags): Promise<number
   if (!flags.swarm) {
     const own = (await ownSettings(flags)).find((one) => one.key === key)
     if (!own) throw notANodeSetting(key)
-    return show(
-      flags,
-      { schema: 1, ...own },
-      ({ from, value }) => `${plain(JSON.stringify(value))}  (${plain(from)})`,
-    )
+    return show(flags, { schema: 1, ...own }, ({ from, value }) => `${valueText(value)}  (${plain(from)})`)
   }
   const setting = await call(flags, 'GET /v1/settings/:key', { params: { key }, query: { local: flags.local } })
   const isSet = setting.version !== '0'
-  show(flags, setting, ({ value }) => (isSet ? plain(JSON.stringify(value)) : `${key} is not set`))
+  show(flags, setting, ({ value }) => (isSet ? valueText(value) : `${key} is not set`))
   return isSet ? 0 : 4
 }
 
 const settingText = ({ key, value, version }: Reply<'PUT /v1/settings/:key'>): string =>
   version === '0'
     ? `${plain(key)} has its default again`
-    : `${plain(key)} = ${plain(JSON.stringify(value))}  (version ${version})`
+    : `${plain(key)} = ${valueText(value)}  (version ${version})`
 
 /** Sets a setting. With `--swarm` the value is parsed as JSON, or else taken as a string. */
 export async function configSet(key: string, text: string, flags: ConfigFlags): Promise<number> {
@@ -120,7 +109,7 @@ async function setOwn(key: string, text: string | undefined, flags: ConfigFlags)
   show(
     flags,
     { schema: 1, key, value, from, file: file.path },
-    () => `${key} = ${plain(JSON.stringify(value))}  (${plain(from)})`,
+    () => `${key} = ${valueText(value)}  (${plain(from)})`,
     isHidden ? [hidden] : [],
   )
   return remindOfRestart(flags)
@@ -145,7 +134,7 @@ export async function configValidate(file: string | undefined, flags: ConfigFlag
   const lacking = file === undefined ? await startObstacle(config, flags) : undefined
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
-    lacking && `A start would fail: ${lacking.why}${lacking.next === undefined ? '' : `\n  next: ${lacking.next}`}`,
+    lacking && withNext(`A start would fail: ${lacking.why}`, lacking.next),
     needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new',
   ])
 }
@@ -203,7 +192,7 @@ export function configHistory(flags: ConfigFlags): number {
   return show(flags, { schema: 1, file, versions }, () =>
     versions.length === 0
       ? `${file} has no earlier version`
-      : table(versions.map(({ at }, index) => [String(index + 1), `${since(at)} ago`, at])),
+      : table(versions.map(({ at }, index) => [String(index + 1), ageText(at), at])),
   )
 }
 

@@ -18,7 +18,7 @@ import {
   type SelfTestResult,
   tryServer,
 } from '../../agents/connect/index.ts'
-import { type Common, pickNode, stateOf } from '../client.ts'
+import { type Common, nameArgs, pickNode, stateOf } from '../client.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
 import { joinLines, out, outJson, paint, plain, printError, say, show, table } from '../print.ts'
@@ -38,7 +38,7 @@ function hookHere(launcher: string, flags: Common): HookCommand {
   // -q: without the user's .curlrc, which may add to the output.
   const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
   // Like the socket, these flags select the node whatever variables the agent has.
-  const node = ['--state-dir', stateOf(flags).root, ...(flags.name === undefined ? [] : ['--name', flags.name])]
+  const node = ['--state-dir', stateOf(flags).root, ...nameArgs(flags)]
   return (form) =>
     hasCurl
       ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`} || true`
@@ -54,22 +54,22 @@ function serverHere(flags: ConnectFlags): Server {
     ...(isDefaultStateDir ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
     ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
   }
-  const name = flags.name === undefined ? [] : ['--name', flags.name]
+  const args = ['mcp', ...nameArgs(flags)]
   return launcher !== undefined
     ? {
         command: launcher,
-        args: ['mcp', ...name],
+        args,
         env,
         hook: flags.hooks ? hookHere(launcher, flags) : undefined,
       }
-    : { command: process.execPath, args: [main, 'mcp', ...name], env, hook: undefined }
+    : { command: process.execPath, args: [main, ...args], env, hook: undefined }
 }
 
 export async function connect(names: readonly string[], flags: ConnectFlags): Promise<number> {
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
-  if (names.length === 0 && flags.all !== true) return listFound(found, flags)
-  const clients = flags.all === true ? found : clientsNamed(names)
+  if (names.length === 0 && !flags.all) return listFound(found, flags)
+  const clients = flags.all ? found : clientsNamed(names)
   if (clients.length === 0)
     throw new SwarmError('SWARM_NOT_FOUND', 'no agent was found on this machine', 'Name one: mcp-swarm connect codex')
   const server = serverHere(flags)
@@ -80,16 +80,16 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
     try {
       // A file that several clients read is changed once.
       for (const change of connecting(client, flags.scope, place, server)) {
-        if (flags.dryRun !== true) connections.apply(change)
+        if (!flags.dryRun) connections.apply(change)
         done.push(change)
       }
     } catch (error) {
       exit = printError(error, flags.verbose ?? false)
     }
   }
-  const tried = flags.dryRun === true || !flags.test || done.length === 0 ? undefined : await selfTest(server, place)
+  const tried = flags.dryRun || !flags.test || done.length === 0 ? undefined : await selfTest(server, place)
   if (tried instanceof Error) exit = asSwarmError(tried).exit
-  if (flags.json === true)
+  if (flags.json)
     outJson({
       schema: 1,
       changes: done.map(changeView),
@@ -129,7 +129,7 @@ function report(
   tried: SelfTestResult | Error | undefined,
   { dryRun, hooks }: ConnectFlags,
 ): void {
-  if (dryRun === true) {
+  if (dryRun) {
     // Several agents may read one file.
     for (const change of new Map(changes.filter(isChanged).map((one) => [one.file, one])).values())
       out(diffText(change))
@@ -181,7 +181,7 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
   if (exit !== 0 && done.length === 0) return exit
   show(flags, { schema: 1, changes: done.map(changeView) }, () => {
     if (done.length === 0) return 'no agent is connected'
-    if (flags.dryRun === true) return joinLines(...done.filter(isChanged).map(diffText))
+    if (flags.dryRun) return joinLines(...done.filter(isChanged).map(diffText))
     return table(done.map((one) => [one.client, isChanged(one) ? 'cleaned' : 'unchanged', one.file]))
   })
   return exit

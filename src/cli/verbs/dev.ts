@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { shellWord } from '../../common/index.ts'
@@ -6,7 +7,7 @@ import { type Common, stateOf } from '../client.ts'
 import { ownCommand } from '../launcher.ts'
 import { out, paint, wrongUsage } from '../print.ts'
 
-export interface DevFlags extends Common {
+interface DevFlags extends Common {
   readonly nodes: number
 }
 
@@ -56,9 +57,8 @@ export async function dev(flags: DevFlags): Promise<number> {
   return codes.find((code) => code !== 0) ?? 0
 }
 
-function ended(child: ChildProcess): Promise<number> {
-  const { promise, resolve } = Promise.withResolvers<number>()
+async function ended(child: ChildProcess): Promise<number> {
+  await once(child, 'close')
   // A node that is stopped while it starts is killed by the signal, as it has no handler yet.
-  child.once('close', (code, signal) => resolve(code ?? (signal === 'SIGINT' || signal === 'SIGTERM' ? 0 : 1)))
-  return promise
+  return child.exitCode ?? (child.signalCode === 'SIGINT' || child.signalCode === 'SIGTERM' ? 0 : 1)
 }

@@ -11,7 +11,7 @@ import {
   readObject,
   showChanged,
 } from '../items.ts'
-import { out, plain, show, wrongUsage } from '../print.ts'
+import { cannotCombine, out, plain, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
 
 interface EditFlags extends Common, ItemFlags {
@@ -24,8 +24,7 @@ const EXAMPLE = 'Use the format of `mcp-swarm knowledge get`, or the fields to c
 export async function knowledgeEdit(id: string, flags: EditFlags): Promise<number> {
   const given = firstGiven(flags)
   const { from } = flags
-  if (from !== undefined && given !== undefined)
-    throw wrongUsage(`--from and ${given} cannot be combined`, 'Use one of them.')
+  if (from !== undefined && given !== undefined) throw cannotCombine('--from', given)
   const send = async (body: Fields, expected = flags.expected): Promise<number> =>
     showChanged('updated', await change(flags, 'PATCH /v1/items/:id', id, { body, expected }), flags)
   if (given !== undefined) return send(await patchOf(flags))

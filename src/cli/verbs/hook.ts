@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers'
-import { type Common, environmentHeader, httpCall, pickNode, textOf } from '../client.ts'
+import { type Common, environmentHeader, httpCall, pickNode, type Problem, textOf } from '../client.ts'
 import { out, plain, say } from '../print.ts'
 
 /** Time limit, because the agent waits. Milliseconds. */
@@ -21,17 +21,13 @@ export async function hook({ client, ...flags }: Common & { readonly client?: st
     })
     const answer = await textOf(reply)
     if (reply.statusCode === 200 && answer !== '{}') out(answer)
-    if (reply.statusCode === 400) warnOfClient(JSON.parse(answer) as Refusal)
+    if (reply.statusCode === 400) warnOfClient(JSON.parse(answer) as Problem)
   } catch {}
   return 0
 }
 
-interface Refusal {
-  readonly errors?: readonly { readonly parameter?: string; readonly detail: string }[]
-}
-
 /** A wrong --client gets only a warning, because agents block the command when a hook exits with 2. */
-function warnOfClient({ errors }: Refusal): void {
+function warnOfClient({ errors }: Problem): void {
   const wrong = errors?.find(({ parameter }) => parameter === 'client')
   if (wrong) say(`wrong --client: ${plain(wrong.detail)}; omit it for other agents`)
 }

@@ -11,9 +11,18 @@ import {
   SCOPES,
 } from '../../gateway/access/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
-import { type CallOptions, call, type Common, knownNodes, type LocalNode, pickNode, stateOf } from '../client.ts'
+import {
+  call,
+  type CallOptions,
+  type Common,
+  knownNodes,
+  type LocalNode,
+  pickNode,
+  START_OR_NAME,
+  stateOf,
+} from '../client.ts'
 import { readInput } from '../input.ts'
-import { ago, columns, paint, plain, say, show, since, wrongUsage } from '../print.ts'
+import { ageText, ago, columns, paint, plain, say, show, wrongUsage } from '../print.ts'
 
 const COLOURS = { valid: 'green', expired: 'yellow', revoked: 'dim' } as const
 const timeUntil = (time: string): string => ago(Date.parse(time) - Date.now())
@@ -30,7 +39,7 @@ export async function keysList(flags: Common): Promise<number> {
       : key.state === 'valid'
         ? `in ${timeUntil(key.expires)}`
         : key.expires.slice(0, 10),
-    key.last_used === null ? 'never' : `${since(key.last_used)} ago`,
+    key.last_used === null ? 'never' : ageText(key.last_used),
   ])
   return show(flags, { schema: 1, keys }, () =>
     columns(['ID', 'LABEL', 'SCOPES', 'STATE', 'ENDS', 'LAST USED'], rows),
@@ -148,11 +157,7 @@ async function ask<Answer>(
   const node = pickNode(flags)
   if (node.holder) return call(node, route, asked)
   if (!existsSync(node.paths.dir))
-    throw new SwarmError(
-      'SWARM_NO_NODE',
-      `there is no node "${node.name}" here`,
-      'Start it with `mcp-swarm start`, or name another with --name.',
-    )
+    throw new SwarmError('SWARM_NO_NODE', `there is no node "${node.name}" here`, START_OR_NAME)
   return withFiles(node, offline)
 }
 

@@ -77,11 +77,10 @@ async function* pagesOf(flags: Common, query: Query, most = Infinity, from?: str
   } while (cursor !== undefined && left > 0)
 }
 
-async function allItems(flags: Common, query: Query): Promise<readonly ItemView[]> {
-  const items: ItemView[] = []
-  for await (const page of pagesOf(flags, query)) items.push(...page.items)
-  return items
-}
+const allItems = async (flags: Common, query: Query): Promise<readonly ItemView[]> =>
+  (await Array.fromAsync(pagesOf(flags, query))).flatMap(({ items }) => items)
+
+const visibilityOf = ({ scope }: ItemView): string => scope?.visibility ?? 'swarm'
 
 /** Prints pages as one list, item by item, so that any number fits in memory. */
 async function printPages(pages: AsyncGenerator<Page>): Promise<void> {
@@ -197,7 +196,7 @@ export async function knowledgeAlike(flags: Common & { readonly tool?: string })
 /** Renders a group of similar items. Merging is suggested only for items visible to the whole swarm. */
 export function groupText({ items, template, tool }: SimilarGroup, all: readonly ItemView[]): string {
   const alike = all.filter((item) => items.some(({ id }) => id === item.id))
-  const [first, second] = alike.filter(({ scope }) => (scope?.visibility ?? 'swarm') === 'swarm')
+  const [first, second] = alike.filter((item) => visibilityOf(item) === 'swarm')
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,
     ...alike.map((item) => `  ${item.id}  ${titleOf(item)}`),
@@ -218,13 +217,13 @@ export async function knowledgeFold(id: string, flags: Common & { readonly into:
       `${id} has no error output that could be added to another item`,
       'Copy its text with mcp-swarm knowledge edit, then delete it.',
     )
-  if ((item.scope?.visibility ?? 'swarm') !== 'swarm')
+  if (visibilityOf(item) !== 'swarm')
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       `${id} is not visible to the whole swarm, but the merged item would be`,
       'Publish it first: mcp-swarm knowledge publish',
     )
-  if ((into.scope?.visibility ?? 'swarm') !== 'swarm')
+  if (visibilityOf(into) !== 'swarm')
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       `${stays} is not visible to the whole swarm, so others would lose the fix of ${id}`,
@@ -248,7 +247,7 @@ export async function knowledgeSplit(
   const { action, errorFile, title } = flags
   const item = await getItem(id, flags)
   const { text: error } = await readInput(errorFile)
-  const visibility = item.scope?.visibility ?? 'swarm'
+  const visibility = visibilityOf(item)
   const shared = await call(flags, 'POST /v1/items', {
     body: { source: 'cli', error, action, title, derived_from: [id], visibility, project: await projectHere() },
   })

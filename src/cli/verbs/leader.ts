@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
-import { counted, joinLines, paint, plain, shortId, show, table } from '../print.ts'
+import { counted, type Detail, details, joinLines, paint, plain, shortId, show } from '../print.ts'
 
 type Leader = Reply<'GET /v1/status'>['coordination']
 type LeaderNode = NonNullable<Leader['leader']>
@@ -52,7 +52,7 @@ function leaderText(reply: Leader): string {
       .map((member) => (member.connected ? called(member) : paint('red', `${called(member)} (away)`)))
       .join(', ') || 'none'
   const away = reply.draining.length > 0 ? `, draining: ${reply.draining.map(called).join(', ')}` : ''
-  const rows = [
+  const rows: readonly Detail[] = [
     ['this node', groupText(reply)],
     ['term', `${reply.term}${reply.voted_for ? `, this node voted for ${called(reply.voted_for)}` : ''}`],
     ['voters', group(reply.voters)],
@@ -63,9 +63,9 @@ function leaderText(reply: Leader): string {
       `entry ${reply.commit} committed, ${reply.applied} applied, generation ${reply.generation}${reply.frozen ? ', frozen' : ''}`,
     ],
     ['elections', electionsText(reply)],
-    ...Object.entries(reply.topics).map(([topic, nodes]) => [plain(topic), nodes.map(called).join(', ')]),
-    ...(reply.jobs['horizon'] ? [['job horizon', called(reply.jobs['horizon'])]] : []),
-    ...reply.conflicts.map(({ key, kept, lost }) => [
+    ...Object.entries(reply.topics).map(([topic, nodes]): Detail => [plain(topic), nodes.map(called).join(', ')]),
+    ['job horizon', reply.jobs['horizon'] && called(reply.jobs['horizon'])],
+    ...reply.conflicts.map(({ key, kept, lost }): Detail => [
       plain(key),
       `set differently by two parts of the swarm: kept ${plain(kept ?? 'nothing')}, not ${plain(lost ?? 'nothing')}`,
     ]),
@@ -73,7 +73,7 @@ function leaderText(reply: Leader): string {
   return joinLines(
     `${paint(reply.leader ? 'green' : 'yellow', '●')} ${paint('bold', head)}${reply.reason ? `: ${plain(reply.reason)}` : ''}`,
     reply.recover_on && `  → ${recoverText(reply.recover_on)}`,
-    table(rows.map(([name = '', text = '']) => [`  ${name}`, text])),
+    details(rows),
   )
 }
 

@@ -66,8 +66,8 @@ export async function learn(flags: LearnFlags): Promise<number> {
   }
   // Most are patches, which stay on this machine. The few fixes that colleagues get come first.
   found.sort((a, b) => Number(isPatch(a)) - Number(isPatch(b)))
-  if (flags.json !== true) printFound(found, known)
-  const wanted = flags.yes === true ? found : isAtTerminal() && flags.json !== true ? await chosen(found) : []
+  if (!flags.json) printFound(found, known)
+  const wanted = flags.yes ? found : isAtTerminal() && !flags.json ? await chosen(found) : []
   const kept: string[] = []
   for (const { agent, cwd, fix, project } of wanted) {
     const body = { ...fix, source: 'import', agent, project }

@@ -2,9 +2,9 @@ import { existsSync, watch } from 'node:fs'
 import { dirname } from 'node:path'
 import { readJson, SwarmError } from '../../common/index.ts'
 import { readText, Tail } from '../../common/files/index.ts'
-import { call, type Common, pickNode, type Reply } from '../client.ts'
+import { call, type Common, pickNode, type Reply, START_OR_NAME } from '../client.ts'
 import { timeOf } from '../input.ts'
-import { out, paint, plain, say, wrongUsage } from '../print.ts'
+import { cannotCombine, out, paint, plain, say } from '../print.ts'
 import { unansweredText } from './nodes.ts'
 
 interface LogFlags extends Common {
@@ -27,7 +27,7 @@ const LEVELS = ['debug', 'info', 'warn', 'error']
 async function allLogs({ follow, level, since, ...flags }: LogFlags): Promise<number> {
   const from = timeOf(since) ?? 0
   const lines = flags.lines ?? (since === undefined ? LINES : ALL_LINES_MAX)
-  if (follow) throw wrongUsage('--all and --follow cannot be combined', 'Use one of them, or open the dashboard.')
+  if (follow) throw cannotCombine('--all', '--follow', 'Use one of them, or open the dashboard.')
   const { entries, missing } = await call(flags, 'GET /v1/logs', { query: { lines, level } })
   for (const entry of entries.filter(({ time }) => Date.parse(time) >= from))
     out(flags.json ? JSON.stringify(entry) : render(entry))
@@ -40,11 +40,7 @@ export async function logs(flags: LogFlags): Promise<number> {
   if (flags.all) return allLogs(flags)
   const { name, paths } = pickNode(flags)
   if (!existsSync(paths.log))
-    throw new SwarmError(
-      'SWARM_NOT_FOUND',
-      `"${name}" has not written a log (${paths.log})`,
-      'Start it with `mcp-swarm start`, or name another with --name.',
-    )
+    throw new SwarmError('SWARM_NOT_FOUND', `"${name}" has not written a log (${paths.log})`, START_OR_NAME)
   const least = LEVELS.indexOf(flags.level ?? 'debug')
   const from = timeOf(flags.since)
   const isShown = (entry: Entry | undefined): boolean =>

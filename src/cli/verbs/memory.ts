@@ -5,6 +5,8 @@ import { call, type Common, type LocalNode, type Reply, requireProject, runningN
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
 import {
+  ageText,
+  details,
   joinLines,
   out,
   outJson,
@@ -12,8 +14,6 @@ import {
   plain,
   redactedText,
   show,
-  since,
-  table,
   terminal,
   wrongUsage,
 } from '../print.ts'
@@ -57,7 +57,7 @@ export async function memoryShow(
 export function renderMemory(memory: Memory, charsMax = Infinity): string {
   const { agent, context, model, pinned, question, response, score } = memory
   const facts = [
-    `${memory.question_id}, version ${memory.rev}, ${since(memory.updated)} ago`,
+    `${memory.question_id}, version ${memory.rev}, ${ageText(memory.updated)}`,
     score !== undefined && `alike ${score.toFixed(2)}`,
     memory.visibility !== 'swarm' && memory.visibility,
     memory.by_guest && 'by a guest, unconfirmed',
@@ -173,23 +173,16 @@ const EXIT_DOWN = 10
 const COLOURS = { up: 'green', opening: 'yellow', down: 'red' } as const
 
 function statusText({ embeddings, facts, latency_ms: latency, lost, queued, reason, state }: MemoryStatus): string {
-  const rows = [
-    ...(reason === null ? [] : [['why', reason]]),
-    ...(facts === null
-      ? []
-      : [
-          ['store', `${facts.version}, ${facts.place}${facts.readOnly ? ', read-only' : ''}`],
-          ['memories', `${facts.memories}${facts.bytes === null ? '' : `, ${mebibytes(facts.bytes)}`}`],
-          ['vectors', vectorsOf(facts, embeddings)],
-          ['tables', `version ${facts.migration}`],
-        ]),
+  const rows = details([
+    ['why', reason],
+    ['store', facts && `${facts.version}, ${facts.place}${facts.readOnly ? ', read-only' : ''}`],
+    ['memories', facts && `${facts.memories}${facts.bytes === null ? '' : `, ${mebibytes(facts.bytes)}`}`],
+    ['vectors', facts && vectorsOf(facts, embeddings)],
+    ['tables', facts && `version ${facts.migration}`],
     ['latency', latencyOf(latency)],
     ['waiting', `${queued} on disk${lost === 0 ? '' : `, ${lost} lost`}`],
-  ]
-  return [
-    `${paint(COLOURS[state], '●')} memory ${state}`,
-    table(rows.map(([name = '', text = '']) => [`  ${name}`, plain(text)])),
-  ].join('\n')
+  ])
+  return `${paint(COLOURS[state], '●')} memory ${state}\n${plain(rows)}`
 }
 
 export const vectorsOf = (

@@ -1,7 +1,19 @@
 import { lockNode, nodeFlags } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, runningNode, stateOf } from '../client.ts'
-import { columns, counted, joinLines, missingText, paint, plain, shortId, show, since, wrongUsage } from '../print.ts'
+import {
+  ageText,
+  columns,
+  counted,
+  joinLines,
+  missingText,
+  paint,
+  plain,
+  shortId,
+  show,
+  since,
+  wrongUsage,
+} from '../print.ts'
 
 type Nodes = Reply<'GET /v1/nodes'>
 
@@ -78,7 +90,7 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
     isGone(node) || node.rtt_ms === null
       ? '-'
       : `${node.rtt_ms} ms${node.through ? ` through ${plain(node.through)}` : ''}`,
-    node.heard === null ? '-' : `${since(node.heard)} ago`,
+    ageText(node.heard),
     String(node.items),
     lagText(node),
     isGone(node) ? '-' : since(node.since),

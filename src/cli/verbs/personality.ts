@@ -3,7 +3,7 @@ import { projectHere } from '../../common/files/index.ts'
 import { type Fields, isObject, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
-import { columns, out, paint, plain, show, since, wrongUsage } from '../print.ts'
+import { ageText, cannotCombine, columns, out, paint, plain, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 type PersonalityReply = Reply<'GET /v1/personalities/:name'>
@@ -18,8 +18,6 @@ const WHY: Readonly<Record<string, string>> = {
   node: 'set on this node',
   default: 'none is chosen',
 }
-
-const ageText = (at: string | null): string => (at === null ? '-' : `${since(at)} ago`)
 
 export async function personalityList(flags: Common): Promise<number> {
   const node = runningNode(flags)
@@ -97,7 +95,7 @@ export async function personalityUse(
       'Name one of `mcp-swarm personality list`, or use --off alone.',
     )
   if (flags.project && agent !== undefined)
-    throw wrongUsage('--project and --agent cannot be combined', 'Run the command once for each.')
+    throw cannotCombine('--project', '--agent', 'Run the command once for each.')
   const project = flags.project ? await requireProject('choose one for the swarm') : undefined
   const node = runningNode(flags)
   const reply = await call(node, 'PUT /v1/voices', { body: { name: name ?? null, project, agent } })

@@ -5,7 +5,7 @@ import { asSwarmError, shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader, type Reply, runningNode } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
-import { paint, plain, say, terminal } from '../print.ts'
+import { paint, plain, say, terminal, withNext } from '../print.ts'
 import { answerTo } from '../text-editor.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
@@ -16,8 +16,8 @@ interface RunFlags extends Common {
 }
 
 /** Parts of the output that are sent with the question. Bytes. */
-export const HEAD_BYTES = 256 * 1024
-export const TAIL_BYTES = 1024 * 1024
+const HEAD_BYTES = 256 * 1024
+const TAIL_BYTES = 1024 * 1024
 const ASK_MS_MAX = 5_000
 const NEWLINE = 10
 const NOT_FOUND = 127
@@ -36,12 +36,10 @@ const CRASHES: Readonly<Record<number, string>> = {
 
 /** Runs a command unchanged, and prints the known fix below a failure. */
 export async function run(words: readonly string[], flags: RunFlags): Promise<number> {
-  const [command = '', ...rest] = words
-  const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const started = Date.now()
-  const { code, isStopped } = await runBare(command, rest, flags, kept)
+  const { code, isStopped, printed } = await runBare(words, flags)
   if (isStopped) return code
-  let output = code === 0 ? '' : kept.end().bytes.toString('utf8')
+  let output = code === 0 ? '' : printed()
   const crash = CRASHES[code]
   if (crash !== undefined && !output.includes(crash)) {
     say(crash)
@@ -97,11 +95,12 @@ async function isWanted(question: string): Promise<boolean> {
  * After the command has exited, a signal ends this process at once with the command's exit code.
  */
 export async function runBare(
-  command: string,
-  rest: readonly string[],
+  words: readonly string[],
   flags: Pick<RunFlags, 'pty'>,
-  kept: HeadAndTail,
-): Promise<{ readonly code: number; readonly isStopped: boolean }> {
+): Promise<{ readonly code: number; readonly isStopped: boolean; readonly printed: () => string }> {
+  const [command = '', ...rest] = words
+  const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
+  const printed = (): string => kept.end().bytes.toString('utf8')
   // The terminal sends Ctrl-C to the command too. This process waits for it to end.
   process.on('SIGINT', () => {})
   let isStopped = false
@@ -115,7 +114,7 @@ export async function runBare(
   let child: ChildProcess
   try {
     child = script
-      ? spawn(script, ['-qefc', [command, ...rest].map(quote).join(' '), '/dev/null'], {
+      ? spawn(script, ['-qefc', words.map(quote).join(' '), '/dev/null'], {
           stdio: ['inherit', 'pipe', 'inherit'],
         })
       : spawn(command, rest, {
@@ -124,7 +123,7 @@ export async function runBare(
         })
   } catch (error) {
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
-    return { code: reportNotStarted(command, error as Error, kept), isStopped }
+    return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
   }
   const { promise, resolve } = Promise.withResolvers<number>()
   let first = true
@@ -156,7 +155,7 @@ export async function runBare(
   })
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
-  return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT }
+  return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
 }
 
 /** Prints why a command could not be started. Returns the exit code that a shell would. */
@@ -211,7 +210,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
   } catch (error) {
     // The exit code is the command's. A missing node is only a note.
     const { message, next } = asSwarmError(error)
-    say(paint('dim', `\nmcp-swarm: ${message}${next === undefined ? '' : `\n  next: ${next}`}`, process.stderr))
+    say(paint('dim', withNext(`\nmcp-swarm: ${message}`, next), process.stderr))
   }
 }
 

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { type Common, defaultName, pickNode, stateOf, validName } from '../client.ts'
+import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
 import { launcherHere } from '../launcher.ts'
-import { out, paint, show, table, wrongUsage } from '../print.ts'
+import { type Detail, details, out, paint, show, wrongUsage } from '../print.ts'
 import { givenSettings, startArgs, type StartFlags, unitOf } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
 import { nodeFlags } from '../../common/files/index.ts'
@@ -282,11 +282,11 @@ export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print
     [
       `${paint('green', '✓')} wrote ${file}`,
       `${paint('green', '✓')} enabled and started ${unit.name}: it starts ${isUser ? 'when you log in' : 'at boot'}`,
-      table([
-        ...(isUser ? [['  start at boot', 'loginctl enable-linger']] : []),
-        ['  state', `${program} status${name}${isUser ? '' : ` --state-dir /var/lib/${unit.name}`}`],
-        ['  output', `journalctl ${isUser ? '--user ' : ''}-u ${unit.name}`],
-        ['  undo', `${program} service uninstall${isUser ? '' : ' --system'}${name}`],
+      details([
+        ['start at boot', isUser && 'loginctl enable-linger'],
+        ['state', `${program} status${name}${isUser ? '' : ` --state-dir /var/lib/${unit.name}`}`],
+        ['output', `journalctl ${isUser ? '--user ' : ''}-u ${unit.name}`],
+        ['undo', `${program} service uninstall${isUser ? '' : ' --system'}${name}`],
       ]),
     ].join('\n'),
   )
@@ -332,7 +332,7 @@ function serviceOf({ name, scope }: Unit, flags: StartFlags): Service {
     throw new SwarmError('SWARM_BAD_TOKEN', `${tokenFile} does not exist`, 'Check the path given by --token-file.')
   const args = [
     'start',
-    ...(flags.name === undefined ? [] : ['--name', flags.name]),
+    ...nameArgs(flags),
     // The user's other commands look there, whatever variables the service has.
     ...(scope === 'user' ? ['--state-dir', stateOf(flags).root] : []),
     ...startArgs(givenSettings(settings)),
@@ -423,12 +423,12 @@ export function serviceStatus(flags: ScopeFlags): number {
     pid: Number(value('MainPID')) || null,
   }
   const head = `${paint(isActive ? 'green' : 'red', '●')} ${paint('bold', unit.name)}`
-  const rows = [
-    ['  unit', unit.file],
-    ['  enabled', state.enabled ? `yes, starts ${unit.scope === 'user' ? 'at login' : 'at boot'}` : 'no'],
-    ['  process', state.pid === null ? 'none' : String(state.pid)],
-    ['  output', `journalctl ${unit.scope === 'user' ? '--user ' : ''}-u ${unit.name}`],
+  const rows: readonly Detail[] = [
+    ['unit', unit.file],
+    ['enabled', state.enabled ? `yes, starts ${unit.scope === 'user' ? 'at login' : 'at boot'}` : 'no'],
+    ['process', state.pid === null ? 'none' : String(state.pid)],
+    ['output', `journalctl ${unit.scope === 'user' ? '--user ' : ''}-u ${unit.name}`],
   ]
-  show(flags, state, ({ active }) => `${head}  ${active} (${value('SubState')})\n${table(rows)}`)
+  show(flags, state, ({ active }) => `${head}  ${active} (${value('SubState')})\n${details(rows)}`)
   return isActive ? 0 : STOPPED
 }

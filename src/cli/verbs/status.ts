@@ -3,15 +3,27 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { newKeyCommand } from '../../common/files/index.ts'
 import { lanKeyWarning } from '../../common/index.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
-import { ago, columns, counted, missingText, out, paint, plain, say, show, since, table } from '../print.ts'
+import {
+  ageText,
+  ago,
+  columns,
+  counted,
+  type Detail,
+  details,
+  missingText,
+  out,
+  paint,
+  plain,
+  say,
+  show,
+  since,
+} from '../print.ts'
 import { updates } from '../updates.ts'
 import { called, electionsText, groupText } from './leader.ts'
 import { nodesTable, pendingText } from './nodes.ts'
 import { allConflicts } from './versions.ts'
 
 export type Status = Reply<'GET /v1/status'>
-/** Rows without a text are left out. */
-type Rows = (readonly [name: string, text: string | false | undefined])[]
 
 function memberText({ certificate }: Status['swarm']): string {
   const until = certificate.expires.slice(0, 10)
@@ -43,7 +55,7 @@ export function knowledgeText({
 }
 
 /** Returns rows about replication, only for values that need attention. */
-function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): Rows {
+function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): readonly Detail[] {
   const late = lag.filter(({ ahead }) => ahead > 0)
   const [next] = parked.next
   const equivocators = [...new Set(contradictions.map(({ by }) => plain(by)))].join(', ')
@@ -84,7 +96,7 @@ export const clockText = (offsetMs: number): string =>
 function backupText({ every_ms: every, kept, last, trouble }: Status['backups']): string | false {
   if (every === null) return false
   if (trouble !== null) return paint('red', `not available: ${plain(trouble)}`)
-  return last === null ? 'none yet' : `${since(last)} ago, ${counted(kept, 'backup')} kept`
+  return last === null ? 'none yet' : `${ageText(last)}, ${counted(kept, 'backup')} kept`
 }
 
 /** Describes the vectors of an embedding endpoint; undefined without one. */
@@ -130,7 +142,7 @@ export async function status(flags: Common): Promise<number> {
   ]
   const keyWarning = await keyWarningOf(asked, reply)
   const aboutVectors = vectorsText(vectors)
-  const rows: Rows = [
+  const rows: readonly Detail[] = [
     ['role', node.role],
     ['up', `${since(node.since)}, version ${node.version}, process ${node.pid}`],
     [
@@ -182,7 +194,7 @@ export async function status(flags: Common): Promise<number> {
   ]
   const light = stage === 'serving' ? 'green' : stage === 'degraded' ? 'red' : 'yellow'
   out(`${paint(light, '●')} ${paint('bold', node.name)}  ${stage}${reply.reason ? `: ${plain(reply.reason)}` : ''}`)
-  out(table(rows.flatMap(([name, text]) => (text ? [[name && `  ${name}`, text]] : []))))
+  out(details(rows))
   return 0
 }
 
@@ -225,7 +237,7 @@ export async function top(flags: Common): Promise<number> {
     const [nodes, activity] = await Promise.all([call(node, 'GET /v1/nodes'), call(node, 'GET /v1/activity')])
     const recent = (activity.recent ?? []).slice(0, RECENT)
     const rows = recent.map((one) => [
-      `${since(one.at)} ago`,
+      ageText(one.at),
       one.kind,
       one.result,
       `${one.ms} ms`,

@@ -11,7 +11,7 @@ import {
 import { call, type Common, type Reply } from '../client.ts'
 import { change, objectIn, patchBetween, readObject, showChanged } from '../items.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
-import { columns, out, paint, plain, show, since, wrongUsage } from '../print.ts'
+import { ageText, cannotCombine, columns, out, paint, plain, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 type History = Reply<'GET /v1/items/:id/versions'>
@@ -46,7 +46,7 @@ const standingText = (standing: Version['by']['standing']): string =>
 
 /** Returns a text such as `edited by alpha (member), 2 min ago`. */
 const aboutText = ({ at, by, change: what }: Version): string =>
-  `${what} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${since(at)} ago`
+  `${what} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${ageText(at)}`
 
 const STATES = { present: 'current', other: 'conflicting', past: '' } as const
 
@@ -54,7 +54,7 @@ export const knowledgeHistory = async (id: string, flags: Common): Promise<numbe
   show(flags, await getHistory(id, flags), ({ present, versions, why }) => {
     const rows = versions.map(({ agent, by, source, ...one }) => [
       one.version,
-      `${since(one.at)} ago`,
+      ageText(one.at),
       plain(by.name ?? by.node).slice(0, 30),
       standingText(by.standing),
       `${one.change}${source === null ? '' : ` by ${plain(agent ?? source).slice(0, 20)}`}${one.private ? ' (private)' : ''}`,
@@ -222,8 +222,7 @@ export async function knowledgeMerge(
   flags: Common & { readonly take?: string; readonly from?: string },
 ): Promise<number> {
   const { from, take } = flags
-  if (take !== undefined && from !== undefined)
-    throw wrongUsage('--take and --from cannot be combined', 'Use one of them.')
+  if (take !== undefined && from !== undefined) throw cannotCombine('--take', '--from')
   const merge = async (body: Fields): Promise<number> =>
     showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body }), flags)
   if (take !== undefined) return merge({ take: versionCalled(await getHistory(id, flags), take) })

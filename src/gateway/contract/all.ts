@@ -7,6 +7,7 @@ import { memoryContracts } from './memory.ts'
 import { personalityContracts } from './personality.ts'
 import { requestContracts } from './requests.ts'
 import { serverContracts } from './server.ts'
+import type { Problem } from './shapes.ts'
 import { swarmContracts } from './swarm.ts'
 
 const groups = {
@@ -44,3 +45,5 @@ export type ReplyOf<Route extends string> =
         ? DeepReadonly<z.output<z.ZodObject<Answer>>>
         : never
     : never
+
+export type ProblemDocument = DeepReadonly<z.output<typeof Problem>>
