@@ -30,12 +30,12 @@ export interface SwarmKeys {
   rekey(options: { readonly graceMs: number; readonly actor: string }): Promise<{ readonly until: number }>
 }
 
-export type NewTokenInput = Omit<z.output<typeof TokenBody>, 'ttl_ms'> & {
+type NewTokenInput = Omit<z.output<typeof TokenBody>, 'ttl_ms'> & {
   readonly ttlMs: number
   readonly actor: string
 }
 
-export type MadeToken = Omit<ReplyOf<'POST /v1/tokens'>, 'expires' | 'schema'> & { readonly expires: number }
+type MadeToken = Omit<ReplyOf<'POST /v1/tokens'>, 'expires' | 'schema'> & { readonly expires: number }
 
 /** A backup that was made or found. */
 export type BackupView = Omit<ReplyOf<'POST /v1/backups'>, 'schema'>
@@ -54,7 +54,7 @@ export interface SettingsFilePort {
   write(change: z.output<typeof SettingsFileBody>): Promise<void>
 }
 
-export type SettingsFileView = Omit<ReplyOf<'GET /v1/config/file'>, 'schema' | 'text'> & { readonly text: string }
+type SettingsFileView = Omit<ReplyOf<'GET /v1/config/file'>, 'schema' | 'text'> & { readonly text: string }
 
 /** Access to memories: here, or on a node that has the module. */
 export interface MemoryPort {
