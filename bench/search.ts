@@ -177,16 +177,18 @@ await bench(async (scope) => {
   const browse = (
     facets: readonly (readonly string[])[],
     words: readonly string[] = [],
+    from: { readonly after?: string } = {},
   ): (() => Promise<boolean>) => {
     return async () => {
       const { hits } = await promised<{ hits: readonly unknown[] }>((done) =>
-        search.browse({ facets, words, limit: 20 }, done),
+        search.browse({ facets, words, limit: 20, ...from }, done),
       )
       return hits.length > 0
     }
   }
   add('list: the newest 20', await measure(browse([])), false)
   add('list: tool and kind, 20', await measure(browse([['tool:npm'], ['kind:fix']])), false)
+  add('list: a kind, the oldest 20', await measure(browse([['kind:note']], [], { after: '26' })), false)
   add('list: one day, 20', await measure(browse([['day:2025-11-13']])), false)
   add('list: a word and a kind, best first, 20', await measure(browse([['kind:note']], ['w700'])), false)
   printSection({

@@ -19,14 +19,15 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   const newest = db
     .prepare<[number, number], number>('SELECT id FROM doc WHERE id < ? ORDER BY id DESC LIMIT ?')
     .pluck()
+  // FTS5 starts at a bound only if it is an integer, and numbers are bound as floats. Each page would read all before it.
   const matching = db
     .prepare<[string, number, number], number>(
-      'SELECT rowid FROM fts WHERE fts MATCH ? AND rowid < ? ORDER BY rowid DESC LIMIT ?',
+      'SELECT rowid FROM fts WHERE fts MATCH ? AND rowid < CAST(? AS INTEGER) ORDER BY rowid DESC LIMIT ?',
     )
     .pluck()
   const ranked = db.prepare<[string, number, number], Ranked>(
     `SELECT rowid AS id, -bm25(fts, 6, 2, 1, 0) AS score FROM fts
-     WHERE fts MATCH ? AND rowid < ? ORDER BY rowid DESC LIMIT ?`,
+     WHERE fts MATCH ? AND rowid < CAST(? AS INTEGER) ORDER BY rowid DESC LIMIT ?`,
   )
   const itemOf = db.prepare<[number], ItemId>('SELECT item FROM doc WHERE id = ?').pluck()
   const counted = db
