@@ -125,6 +125,7 @@ export class Engine {
   #version = 0
   /** Revisions that connected nodes hold and this one lacks, as of the last tick. */
   #missing = 0
+  #storedRow: number
   #revived = 0
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
@@ -134,6 +135,7 @@ export class Engine {
   constructor(parts: EngineParts, state: StoreState) {
     const { clock, identity, name, origin, random, role, version } = parts
     this.#parts = parts
+    this.#storedRow = state.row
     this.#stage = new Stage(parts.onEvent)
     const self = { id: identity.self, name, role, version, since: clock.now() }
     this.#members = new Members({ clock, random, self })
@@ -554,6 +556,10 @@ export class Engine {
       admission,
       tasks: this.#tasks,
       behind: () => this.#missing,
+      rows: () => ({
+        stored: this.#storedRow,
+        indexed: this.#indexer.isComplete ? this.#storedRow : this.#indexer.row,
+      }),
       nameOf: (node) => this.#nameOf(node),
       members: () => this.#knownMembers,
       heads: (items) => this.#trust.heads(store, items),
@@ -598,6 +604,7 @@ export class Engine {
     const stored = result.ok ? result.value.stored.map(({ revision }) => revision) : []
     // Done before callers are answered, so that their answers reflect this commit.
     this.#version += 1
+    if (result.ok) for (const { row } of result.value.stored) this.#storedRow = Math.max(this.#storedRow, row)
     this.#trust.learn(stored)
     const before = this.#replica.conflicts
     this.#perform(this.#replica.committed(token, result))

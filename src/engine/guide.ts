@@ -7,7 +7,7 @@ import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.
 import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
-import { nodesOf, shownFields, TOPIC, withBehind } from './resolve.ts'
+import { nodesOf, shownFields, TOPIC, withLag } from './resolve.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Maximum number of other guides listed in an answer. */
@@ -77,12 +77,12 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     const { guides, heads } = yield* readGuides(node, [input.id], audience)
     const named = trust.weigh(guides.map(({ id }) => namedGuide(id)))
     if (named.length === 0) throw noGuide()
-    return withBehind(unwrap(guideAnswer(named, heads, input.step, receipt)), node.behind())
+    return withLag(unwrap(guideAnswer(named, heads, input.step, receipt)), node)
   }
 
   const goal = readGoal({ goal: input.goal ?? '', stack: input.stack ?? [] })
   const query = goalQuery(goal)
-  if (query.terms.length === 0) return withBehind(NO_GUIDE, node.behind())
+  if (query.terms.length === 0) return withLag(NO_GUIDE, node)
   const { stack, trace } = input
   const question = {
     about: 'guide',
@@ -100,7 +100,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   const offered = new Set(guides.map(({ id }) => id))
   const found = trust.weigh(matches.filter(({ item }) => offered.has(item)))
   const answer = unwrap(guideAnswer(found, heads, input.step, receipt))
-  return withBehind({ ...answer, ...nodesOf(by, node) }, node.behind())
+  return withLag({ ...answer, ...nodesOf(by, node) }, node)
 }
 
 /** Searches this node's guides on behalf of a peer, which builds its own answer. Private guides are left out. */

@@ -25,7 +25,7 @@ import {
   toDocument,
 } from '../resolve/index.ts'
 import { readBody, readItem, visibilityOf } from './item-view.ts'
-import { runSteps } from './request-context.ts'
+import { type RequestContext, runSteps } from './request-context.ts'
 import { outbound } from '../safety/index.ts'
 
 /** Revisions per batch. */
@@ -38,6 +38,15 @@ const RETRY_TICKS = 50
 const CHECK_TICKS = 50
 /** Longest wait of a caller until its item can be found, ticks. */
 const WAIT_TICKS_MAX = 30
+
+/** A smaller lag is indexed within a moment, and is not reported. Revisions. */
+const LAG_MIN = 100
+
+/** indexLagOf returns the `unindexed` field of an answer, as after an upgrade or a large import. */
+export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): { readonly unindexed?: number } {
+  const { indexed, stored } = rows()
+  return stored - indexed >= LAG_MIN ? { unindexed: stored - indexed } : {}
+}
 
 export interface IndexerParts {
   readonly store: Pick<KnowledgeStore, 'after'>
@@ -81,6 +90,10 @@ export class Indexer {
 
   get row(): number {
     return this.#row
+  }
+  /** True if nothing is left to index. `row` may still be below the store's, whose last rows can be removed. */
+  get isComplete(): boolean {
+    return !this.isBusy && !this.#again && this.#trouble === null
   }
   /** True while indexing is running or waiting for a check of the index. The check itself does not count. */
   get isBusy(): boolean {

@@ -1,4 +1,5 @@
 import {
+  counted,
   isNodeId,
   nearest,
   type NodeId,
@@ -11,6 +12,7 @@ import {
 import type { Item } from '../knowledge/index.ts'
 import { type BrowseQuery, facet, facetName, facetValue, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
+import { indexLagOf } from './indexer.ts'
 import { byItem, type ItemView, judgedView } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
@@ -43,6 +45,8 @@ export interface ListInput {
   readonly project?: string | undefined
   /** List built-in items instead. */
   readonly starter?: boolean | undefined
+  /** Wait until every stored item is indexed, or fail with SWARM_INDEXING. */
+  readonly complete?: boolean | undefined
   /** `next` of the previous page. */
   readonly cursor?: string | undefined
   /** 1 to 100. */
@@ -56,6 +60,7 @@ export interface ListInput {
 export interface ItemPage {
   readonly items: readonly ItemView[]
   readonly next: string | null
+  readonly unindexed?: number
 }
 
 /** Hits per index query when filters may discard most of them. */
@@ -65,6 +70,8 @@ const HITS = 100
 const READ_MAX = 100
 /** Maximum number of index queries per page. After that the page ends short, and its cursor continues from there. */
 const ROUNDS_MAX = 16
+/** Longest wait for the index; a request has 100. Ticks. */
+const INDEX_TICKS_MAX = 80
 /** Tells node ids from node names, which are shorter. */
 const NODE_ID_CHARS_MIN = 40
 const CURSOR = /^([a-z2-7]{8})\.([a-z2-7]{8})\.([\w.-]{1,80})$/
@@ -92,11 +99,14 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const limit = checksVersions || input.status !== undefined ? FILTERED_HITS : HITS
   const query: BrowseQuery = { facets: facetsOf(node, input, packages, runtimes), words, limit }
 
+  if (input.complete) yield* untilIndexed(node)
   const nodeTag = shortHash(node.self, 8)
+  const lag = indexLagOf(node)
   const items: ItemView[] = []
   const page = (place: string | undefined): ItemPage => ({
     items,
     next: place === undefined ? null : `${nodeTag}.${signatureOf(input)}.${place}`,
+    ...lag,
   })
   let after = readCursor(input, nodeTag)
   for (let round = 0; round < ROUNDS_MAX; round++) {
@@ -127,6 +137,18 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
     if (after === undefined) break
   }
   return page(after)
+}
+
+function* untilIndexed({ pause, rows }: RequestContext): Steps<void> {
+  const { stored } = rows()
+  for (let tick = 0; tick < INDEX_TICKS_MAX && rows().indexed < stored; tick++) yield* pause(1)
+  const left = stored - rows().indexed
+  if (left > 0)
+    throw new SwarmError(
+      'SWARM_INDEXING',
+      `${counted(left, 'change')} of ${stored} must be indexed first, or items would be missing`,
+      'Try again when `mcp-swarm status` shows "serving". `mcp-swarm backup` needs no index.',
+    )
 }
 
 function facetsOf(

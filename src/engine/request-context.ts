@@ -212,6 +212,8 @@ export interface RequestContext {
   readonly tasks: TaskService
   /** Revisions that connected nodes hold and this one lacks. */
   readonly behind: () => number
+  /** The last row in the store, and the last one in the search index. */
+  readonly rows: () => { readonly stored: number; readonly indexed: number }
   readonly nameOf: (node: NodeId) => string
   /** The other nodes, as users see them. */
   readonly members: () => readonly Member[]

@@ -45,6 +45,7 @@ import {
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
 import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
+import { indexLagOf } from './indexer.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 
@@ -212,7 +213,7 @@ export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answe
   const { answer, items, met, missing } = yield* node.answers.once(input, () => makeAnswer(node, input))
   const caller = { via: input.via ?? 'api', agent: input.agent }
   const receipt = items.length === 0 ? null : node.trust.show(items, caller, met)
-  return withBehind({ ...answer, receipt }, Math.max(node.behind(), missing))
+  return withLag({ ...answer, receipt }, node, missing)
 }
 
 function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswer> {
@@ -292,11 +293,15 @@ export function nodesOf(
   return { nodes: by.map(shown) }
 }
 
-/** withBehind adds the `behind` field: the number of revisions not fetched yet, which may include a better answer. */
-export const withBehind = <Shown extends object>(
+/** withLag adds the numbers of revisions that are not fetched or not indexed yet: they may include a better answer. */
+export function withLag<Shown extends object>(
   answer: Shown,
-  behind: number,
-): Shown & { readonly behind?: number } => (behind === 0 ? answer : { ...answer, behind })
+  node: RequestContext,
+  missing = 0,
+): Shown & Pick<Answer, 'behind' | 'unindexed'> {
+  const behind = Math.max(node.behind(), missing)
+  return { ...answer, ...(behind > 0 ? { behind } : {}), ...indexLagOf(node) }
+}
 
 /** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */
 export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Steps<readonly Finding[]> {

@@ -135,7 +135,7 @@ function* readItems(
 ): Steps<number> {
   let read = 0
   for (let cursor: string | null | undefined; cursor !== null && read < ITEMS_MAX;) {
-    const page = yield* listItems(node, { ...filter, limit: PAGE, ...(cursor === undefined ? {} : { cursor }) })
+    const page = yield* listItems(node, { ...filter, limit: PAGE, cursor, complete: cursor === undefined })
     for (const item of page.items) if (item.scope?.visibility !== 'private') take(item)
     cursor = page.next
     read += page.items.length

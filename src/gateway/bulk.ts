@@ -49,7 +49,7 @@ async function* exported(
 ): AsyncGenerator<readonly object[]> {
   let cursor: string | undefined
   do {
-    const page = await ask('list', { ...query, limit: PAGE, cursor })
+    const page = await ask('list', { ...query, limit: PAGE, cursor, complete: cursor === undefined })
     // Items of a newer version cannot be exported.
     yield page.items.filter((item) => !item.newer && (withPrivate || item.scope?.visibility !== 'private'))
     cursor = page.next ?? undefined

@@ -44,8 +44,8 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
   })
   mount('GET /v1/items', async (call) => {
     const { cursor, ...query } = withMoments(call.query, clock)
-    const { items, next } = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
-    return { items, next: nextOf(call, ITEMS, next) }
+    const page = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
+    return { ...page, next: nextOf(call, ITEMS, page.next) }
   })
   mount('GET /v1/items/:id', async (call) => {
     const item = await ask('get', readItemId(call.params.id))

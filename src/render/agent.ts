@@ -42,10 +42,12 @@ const WORDING: Wording = {
     `Does not help${evidence === null ? '' : ` (${evidence})`}, item ${item}:\n${framed('a node', tried)}`,
 }
 
+const LATE = '(More is on its way here: ask again soon.)'
+
 /** Renders an answer. Possible matches are shortened to fit `tokensMax`. */
 export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
-  const { behind, elsewhere, fixes, lease, more, nodes, omitted, problem, receipt } = answer
-  const late = behind !== undefined && '(More is on its way here: ask again soon.)'
+  const { behind, elsewhere, fixes, lease, more, nodes, omitted, problem, receipt, unindexed } = answer
+  const late = (behind ?? unindexed) !== undefined && LATE
   const recalled = recalledText(answer.recalled)
   const which = fixes.some(({ band }) => band === 'similar') ? 'one' : 'it'
   const hints = [
@@ -131,9 +133,12 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
 const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', similar: 'Similar goal' } as const
 
 /** Renders the answer to a goal. */
-export function guideForAgent({ behind, draft, guide, omitted, others, recalled, receipt }: GuideAnswer): string {
+export function guideForAgent(answer: GuideAnswer): string {
+  const { behind, draft, guide, omitted, others, recalled, receipt, unindexed } = answer
   const late =
-    behind !== undefined && `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
+    behind === undefined
+      ? unindexed !== undefined && LATE
+      : `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
   if (!guide)
     return joinLines(
       'Nothing known about how to do this.',

@@ -4,10 +4,11 @@ import type { Exchange } from '../../src/engine/index.ts'
 import { Load } from '../../src/gateway/limits.ts'
 import { Traffic } from '../../src/gateway/traffic.ts'
 import type { StatusFacts } from '../../src/gateway/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
 import { type Bench, type BenchOptions, gatewayBench } from './gateway.ts'
 
 type Request = Parameters<World['ask']>[1]
+type WorldOptions = Parameters<typeof simulate>[0]
 /** Simulated time; the node itself gives up long before. */
 const ANSWER_MS_MAX = 60_000
 
@@ -80,8 +81,12 @@ export interface RealBench extends Bench {
 }
 
 /** Creates the real gateway before a simulated swarm of this many nodes. Node `a` is asked. */
-export function realGateway({ nodes = 1, ...options }: BenchOptions & { readonly nodes?: number } = {}): RealBench {
-  const world = simulate({ seed: 20_261_123, nodes })
+export function realGateway({
+  nodes = 1,
+  faults = NO_FAULTS,
+  ...options
+}: BenchOptions & Partial<Pick<WorldOptions, 'faults' | 'nodes'>> = {}): RealBench {
+  const world = simulate({ seed: 20_261_123, nodes, faults })
   world.run(200)
   const bench = gatewayBench({
     readsPerMinute: 1_000_000,

@@ -9,7 +9,7 @@ import { readError } from '../input.ts'
 import { joinParagraphs, paint, sayMessage, show, terminal } from '../print.ts'
 import { stackHere } from '../stack.ts'
 import { type Memory, renderMemory } from './memory.ts'
-import { EXIT_NOTHING_KNOWN } from './resolve.ts'
+import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
 
 interface Answers {
   readonly resolve: Reply<'POST /v1/resolve'>
@@ -38,13 +38,18 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
   const steps = await guideText(guide, text, node)
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
-  show(flags, { schema: 1, verdict, ...best }, () => {
-    const fixes = hasFixes && answerForTerminal(resolve, terminal(), words.join(' '))
-    return joinParagraphs(
-      ...(isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]),
-      ...memories.map(remembered),
-    )
-  })
+  show(
+    flags,
+    { schema: 1, verdict, ...best },
+    () => {
+      const fixes = hasFixes && answerForTerminal(resolve, terminal(), words.join(' '))
+      return joinParagraphs(
+        ...(isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]),
+        ...memories.map(remembered),
+      )
+    },
+    searchText({ behind: resolve.behind, unindexed: resolve.unindexed }),
+  )
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
 

@@ -19,6 +19,7 @@ import {
   terminal,
   wrongUsage,
 } from '../print.ts'
+import { searchText } from './resolve.ts'
 
 /** Flags that are not listed here are filters, passed to the API under the same name. */
 interface KnowledgeFlags extends Common {
@@ -71,6 +72,8 @@ async function* pagesOf(flags: Common, query: Query, most = Infinity, from?: str
     const page: Page = await call(node, 'GET /v1/items', {
       query: { ...query, limit: Math.min(left, PAGE_MAX), cursor },
     })
+    // On standard error also with --json: a script must not take the list for complete without a word.
+    if (cursor === from) for (const note of searchText(page)) say(note)
     yield page
     left -= page.items.length
     cursor = page.next ?? undefined
@@ -188,14 +191,15 @@ export async function reviewAccept(
 export async function knowledgeAlike(flags: Common & { readonly tool?: string }): Promise<number> {
   const items = await allItems(flags, { kind: 'fix', tool: flags.tool })
   const { similarGroups } = await import('../../engine/index.ts')
+  const byId = new Map(items.map((item) => [item.id, item]))
   return show(flags, { schema: 1, groups: similarGroups(items) }, ({ groups }) =>
-    groups.length === 0 ? 'no similar errors' : groups.map((group) => groupText(group, items)).join('\n\n'),
+    groups.length === 0 ? 'no similar errors' : groups.map((group) => groupText(group, byId)).join('\n\n'),
   )
 }
 
 /** Renders a group of similar items. Merging is suggested only for items visible to the whole swarm. */
-export function groupText({ items, template, tool }: SimilarGroup, all: readonly ItemView[]): string {
-  const alike = all.filter((item) => items.some(({ id }) => id === item.id))
+export function groupText({ items, template, tool }: SimilarGroup, all: ReadonlyMap<string, ItemView>): string {
+  const alike = items.flatMap(({ id }) => all.get(id) ?? [])
   const [first, second] = alike.filter((item) => visibilityOf(item) === 'swarm')
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,

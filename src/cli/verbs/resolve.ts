@@ -1,5 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
-import type { Answer, GuideAnswer } from '../../engine/index.ts'
+import type { Answer } from '../../engine/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
 import { call, type Common, environmentHeader, runningNode } from '../client.ts'
 import { readError } from '../input.ts'
@@ -36,12 +36,19 @@ export async function resolve(words: readonly string[], flags: ResolveFlags): Pr
   return answer.fixes.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }
 
-/** Returns notes on which nodes answered, and how many changes have not been replicated yet. */
-export const searchText = ({ behind, nodes }: Pick<Answer | GuideAnswer, 'behind' | 'nodes'>): readonly string[] => [
+/** Returns notes on which nodes answered, and how many changes have not been replicated or indexed yet. */
+export const searchText = ({
+  behind,
+  nodes,
+  unindexed,
+}: Pick<Answer, 'behind' | 'nodes' | 'unindexed'>): readonly string[] => [
   ...(nodes ? [`answered with ${nodes.map(({ ms, name }) => `${name} (${ms} ms)`).join(', ')}`] : []),
   ...(behind === undefined
     ? []
     : [
         `${behind === 1 ? '1 change from another node is still on its way' : `${behind} changes from other nodes are still on their way`}: try again in a moment`,
       ]),
+  ...(unindexed
+    ? [`${unindexed} changes are still being indexed, so items may be missing: try again in a moment`]
+    : []),
 ]

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ItemTrust, Reported } from '../../engine/answers/index.ts'
+import { ItemTrust, Reported, unindexed } from '../../engine/answers/index.ts'
 import { NDJSON } from '../http.ts'
 import {
   type Contract,
@@ -97,7 +97,7 @@ export const knowledgeContracts = {
   }),
   'GET /v1/items': returns(
     'List items by filters, or search them.',
-    { items: z.array(Item), next },
+    { items: z.array(Item), next, unindexed },
     { gives: ['Link'], errors: ['SWARM_CURSOR_GONE'] },
   ),
   'GET /v1/items/:id': returns('Get one item.', Item.extend({ schema: z.literal(1), copies: count }), {
@@ -138,6 +138,7 @@ export const knowledgeContracts = {
   'GET /v1/knowledge': {
     summary: 'Export all items as JSON lines.',
     content: { type: NDJSON, what: 'One `Item` per line.' },
+    errors: ['SWARM_INDEXING'],
   },
   'POST /v1/knowledge': returns('Import items from JSON lines.', imported, {
     body: {

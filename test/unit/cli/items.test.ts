@@ -84,7 +84,10 @@ test('similar items are marked with their visibility, and only those of the swar
       scope: { visibility },
       trust: { state: 'offered' },
     }))
-    return groupText({ tool: 'node', template: 'x', items } as never, items as never)
+    return groupText(
+      { tool: 'node', template: 'x', items } as never,
+      new Map(items.map((one) => [one.id, one])) as never,
+    )
   }
   assert.match(text('private', 'swarm', 'swarm'), /\(private\)[^]*fold k_2 --into k_1/)
   assert.doesNotMatch(text('project', 'swarm'), /fold/)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { type Line, linesOf } from '../../../src/gateway/ndjson.ts'
+import { NO_FAULTS } from '../../../src/simulation/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 import { type RealBench, realGateway } from '../../support/real-gateway.ts'
 
@@ -135,6 +136,28 @@ test('another node imports every exported line, and repeating it changes nothing
   assert.deepEqual(to.auditEvents.at(-1)?.action, 'knowledge-imported')
   const some = await from.send('GET', '/v1/knowledge?kind=guide')
   assert.equal(some.body.trimEnd().split('\n').length, 1)
+})
+
+test('while the index is built again, an export waits or fails, and lists and answers say so', async () => {
+  const bench = realGateway({ faults: { ...NO_FAULTS, indexMsMax: 1_500 } })
+  const notes = Array.from({ length: 250 }, (_, n) => `{"text":"note ${n}"}`)
+  assert.equal((await post(bench, notes.join('\n'))).json<Taken>().added, 250)
+  // A simulated node loses its index with each start.
+  bench.world.stop('a').restart('a').run(1)
+  const lags = async (): Promise<readonly (number | undefined)[]> =>
+    (
+      await Promise.all([
+        bench.send('GET', '/v1/items'),
+        bench.send('POST', '/v1/resolve', { error: 'Error: no such note' }),
+        bench.send('POST', '/v1/guide', { goal: 'write a note' }),
+      ])
+    ).map((reply) => reply.json<{ unindexed?: number }>().unindexed)
+  for (const lag of await lags()) assert.ok(lag !== undefined && lag > 100, `${lag} unindexed`)
+
+  const early = await bench.send('GET', '/v1/knowledge')
+  assert.deepEqual([early.statusCode, early.json<{ code: string }>().code], [503, 'SWARM_INDEXING'])
+  assert.equal((await bench.send('GET', '/v1/knowledge')).body.trimEnd().split('\n').length, 250)
+  assert.deepEqual(await lags(), [undefined, undefined, undefined])
 })
 
 test('private items are exported only to admins, and stay private', async () => {
