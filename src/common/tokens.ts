@@ -45,8 +45,27 @@ export function terms(text: string, max = Infinity): string[] {
   return out.length > max ? out.slice(0, max) : out
 }
 
-/** Like `terms`, without duplicates, in order of first appearance. */
-export const distinctTerms = (text: string, max = Infinity): string[] => [...new Set(terms(text))].slice(0, max)
+/** A run of Chinese or Japanese letters, with the marks for long and voiced sounds. */
+const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}ーｰﾞﾟ\u3099\u309a]+/gu
+/** Japanese writes its endings and particles in Hiragana, so such pairs are in every sentence. */
+const GRAMMAR = /^\p{sc=Hiragana}+$/u
+
+/**
+ * Replaces Chinese and Japanese text, which has no spaces, by its overlapping pairs of characters. A dictionary such as
+ * that of `Intl.Segmenter` would give other words on nodes with another version.
+ */
+export function withBigrams(text: string): string {
+  if (ASCII.test(text)) return text
+  return text.replaceAll(UNSPACED, (run) => {
+    const chars = Array.from(run.normalize('NFKC'))
+    const pairs = chars.slice(1).map((char, at) => chars[at] + char)
+    return ` ${(GRAMMAR.test(run) ? pairs : pairs.filter((pair) => !GRAMMAR.test(pair))).join(' ')} `
+  })
+}
+
+/** Like `terms` with bigrams, without duplicates, in order of first appearance. */
+export const distinctTerms = (text: string, max = Infinity): string[] =>
+  [...new Set(terms(withBigrams(text)))].slice(0, max)
 
 /**
  * Returns the terms that any text containing this one must have. Omits compounds, which may be joined differently.

@@ -7,6 +7,7 @@ import {
   type Steps,
   SwarmError,
   type Visibility,
+  withBigrams,
   wordsOf,
 } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
@@ -90,7 +91,7 @@ interface Dependency {
  */
 export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPage> {
   const { trust } = node
-  const words = input.q === undefined ? [] : wordsOf(input.q, 64)
+  const words = input.q === undefined ? [] : wordsOf(withBigrams(input.q), 64)
   if (input.q !== undefined && words.length === 0)
     throw bad(`"${input.q.slice(0, 80)}" contains no word to search for`, 'Use a word of two letters or more.')
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))

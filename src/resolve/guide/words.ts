@@ -1,4 +1,4 @@
-import { stem } from '../../common/index.ts'
+import { stem, withBigrams } from '../../common/index.ts'
 import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
@@ -116,7 +116,7 @@ interface Token {
 }
 
 function tokensIn(text: string): readonly Token[] {
-  let flat = text
+  let flat = withBigrams(text)
     .replaceAll(TOKEN, (word) =>
       CAMEL.test(word) && !isKnown(word.toLowerCase()) ? word.split(CAMEL).join(' ') : word,
     )

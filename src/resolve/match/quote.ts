@@ -1,4 +1,4 @@
-import { remembering, terms } from '../../common/index.ts'
+import { remembering, terms, withBigrams } from '../../common/index.ts'
 import type { Detail } from '../understand.ts'
 import { hashesOf, weightOf } from './words.ts'
 
@@ -13,7 +13,7 @@ const CHARS_MIN = 50
  * only as part of a bigram that the template has too.
  */
 export function quoteTest({ excerpt, primary, vague }: Detail): (template: string) => boolean {
-  const tokens = terms(primary === null || vague ? excerpt : primary.message)
+  const tokens = terms(withBigrams(primary === null || vague ? excerpt : primary.message))
   const bigrams = new Set(tokens.map((word, at) => `${word} ${tokens[at + 1]}`))
   return (template) => {
     const { isLong, threshold, phrases } = phrasesOf(template)
@@ -28,7 +28,7 @@ export function quoteTest({ excerpt, primary, vague }: Detail): (template: strin
 
 const phrasesOf = remembering(
   (template) => {
-    const phrases = template.split(/<[a-z]+>/).map((phrase) => terms(phrase))
+    const phrases = template.split(/<[a-z]+>/).map((phrase) => terms(withBigrams(phrase)))
     const isLong = template.replaceAll(/<[a-z]+>/g, '').length >= CHARS_MIN
     return { isLong, phrases, threshold: Math.max(WEIGHT_MIN, SHARE_MIN * distinctWeight(phrases.flat())) }
   },

@@ -40,6 +40,8 @@ const RARE_TEXTS = 3
 /** Common words, by document frequency. */
 const COMMON: readonly (readonly [texts: number, words: string])[] = [
   [150, 'app build error failed file found home main more not projects run src type'],
+  // Not counted: "error", "failed", "cannot" and "please check" in Chinese and Japanese, as bigrams.
+  [150, '错误 錯誤 失败 失敗 无法 無法 请检 检查 エラ ラー 敗し を確 確認 認し'],
   [
     64,
     'aborting about api bin call cannot code command compile core could debug default did due errors exception exit explain files find function help https info information internal js lib line log module modules name no node note org package please previous process project rs rustc see stack string test try ts use users using value version',

@@ -1,4 +1,4 @@
-import { type ItemId, type NodeId, distinctTerms, terms } from '../../common/index.ts'
+import { type ItemId, type NodeId, distinctTerms, terms, withBigrams } from '../../common/index.ts'
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
@@ -160,7 +160,7 @@ function otherErrors(failed: readonly ConfirmedSample[], { params, template }: V
 const isGiven = (part: string | undefined): part is string => part !== undefined
 
 const column = (parts: readonly (string | undefined)[]): string =>
-  terms(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX), COLUMN_TERMS_MAX).join(' ')
+  terms(withBigrams(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX)), COLUMN_TERMS_MAX).join(' ')
 
 const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
 /** Files that configure a whole project, and so fix an error wherever it is reported. */
