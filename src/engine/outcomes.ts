@@ -43,6 +43,8 @@ export interface OutcomeInput {
   readonly env?: Outcome['env']
   /** Terminal text of the error, for when there is no receipt. */
   readonly error?: string | undefined
+  /** The item that has this error and is being folded into the other; the errors that it solved are recorded too. */
+  readonly folded?: ItemId | undefined
 }
 
 /** Maximum length of the review list. */
@@ -73,6 +75,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     ...(note === undefined ? {} : { note }),
     ...(env === undefined ? {} : { env }),
     ...(error ? { met: error } : {}),
+    ...(error && input.folded ? { folded: [...trust.tried(input.folded).helped] } : {}),
   })
   return { id, item, result, trust: trustOf(trust.verdict(item)) }
 }

@@ -38,6 +38,7 @@ export {
 } from './item.ts'
 export {
   type Decision,
+  MET_MAX,
   MetRecord,
   newRecordId,
   type Outcome,

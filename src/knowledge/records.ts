@@ -24,6 +24,8 @@ const MET_TEMPLATE_MAX = 600
 const MET_FINGERPRINTS_MAX = 8
 /** Limit of a note on an outcome: a sentence or two, not a log. */
 const OUTCOME_NOTE_MAX = 300
+/** Errors of others that an item is found by, and as many that it is known to fail for. */
+export const MET_MAX = 12
 /** Limit of a card: a certificate has a few hundred bytes. */
 const CARD_BYTES_MAX = 8_192
 /** Length of an owner's name or key. */
@@ -70,6 +72,8 @@ const OutcomeRecord = z.looseObject({
   /** The environment: `os`, `arch`, versions. */
   env: z.record(z.string().max(60), z.string().max(100)).optional(),
   met: MetRecord.optional(),
+  /** Set if `met` is the error of an item that was folded into this one: the other errors that that item solved. */
+  folded: z.array(MetRecord).max(MET_MAX).optional(),
 })
 
 /** The writing node's certificate, so that its author can be judged while the node is away. */

@@ -4,6 +4,7 @@ import {
   claimOf,
   type Decision,
   isNewer,
+  MET_MAX,
   millisOf,
   type Outcome,
   type OutcomeResult,
@@ -22,6 +23,7 @@ export interface Report {
   readonly verified: boolean
   readonly anonymous: boolean
   readonly met?: Outcome['met']
+  readonly folded?: Outcome['folded']
   /** The system on which it was tried. */
   readonly os?: string
   readonly note?: string
@@ -34,6 +36,9 @@ export const REPORTS_PER_HOUR = 5
 /** Most recent hours with reports that are kept per node and item. */
 const HOURS_MAX = 32
 
+/** Folds are kept under this hour, which is never the oldest: they hold the errors of deleted items. */
+const FOLDS = Infinity
+
 type Hours = Map<number, readonly Report[]>
 
 /** Reports by item and node, limited to those that can count. Adding is idempotent and order-independent. */
@@ -45,12 +50,13 @@ export class OutcomeBook {
     this.#items.set(item, nodes)
     const hours = nodes.get(report.node) ?? new Map<number, readonly Report[]>()
     nodes.set(report.node, hours)
-    const hour = Math.floor(report.at / HOUR_MS)
+    const hour = report.folded ? FOLDS : Math.floor(report.at / HOUR_MS)
     const held = hours.get(hour) ?? []
     const others = held.filter(({ id }) => id !== report.id)
     const same = held.find(({ id }) => id === report.id)
     const kept = same && compare(same, report) <= 0 ? same : report
-    hours.set(hour, [...others, kept].sort(compare).slice(0, REPORTS_PER_HOUR))
+    const all = [...others, kept].sort(compare)
+    hours.set(hour, hour === FOLDS ? all.slice(-MET_MAX) : all.slice(0, REPORTS_PER_HOUR))
     // Removes whole hours, the oldest first, so that the rest does not depend on the order of arrival.
     if (hours.size > HOURS_MAX) hours.delete(Math.min(...hours.keys()))
   }
@@ -225,7 +231,7 @@ export class Ledger {
     id: RecordId,
     node: NodeId,
     hlc: number,
-    { env, item, met, note, principal, result, solution, verified }: Outcome,
+    { env, folded, item, met, note, principal, result, solution, verified }: Outcome,
   ): void {
     const anonymous = principal === 'anonymous'
     const os = env?.['os']
@@ -238,6 +244,7 @@ export class Ledger {
       verified,
       anonymous,
       ...(met ? { met } : {}),
+      ...(folded ? { folded } : {}),
       ...(os ? { os } : {}),
       ...(note ? { note } : {}),
       ...(solution ? { solution } : {}),

@@ -1,14 +1,11 @@
 import { type ItemId, nodeOf } from '../../common/index.ts'
-import type { Outcome } from '../index.ts'
+import { MET_MAX, type Outcome } from '../index.ts'
 import type { Authors } from './authors.ts'
 import type { Ledger, Report } from './ledger.ts'
 import type { Judge } from './judge.ts'
 
 /** An error that an item was tried against, without anything that identifies the person who encountered it. */
 export type TriedError = NonNullable<Outcome['met']>
-
-/** Errors returned per item, for each of `helped` and `failed`. */
-const MET_MAX = 12
 
 /** One owner's report on an item. */
 interface Vote {
@@ -29,7 +26,11 @@ export interface TriedErrors {
  */
 export function errorsTried(authors: Authors, item: ItemId, now: number, solution?: string): TriedErrors {
   const errors = new Map<string, { readonly met: TriedError; readonly votes: Map<string, Vote> }>()
-  for (const { met, ...vote } of votesOn(authors, item, now)) {
+  const all = votesOn(authors, item, now).flatMap((vote) => [
+    vote,
+    ...(vote.folded ?? []).map((met) => ({ ...vote, met })),
+  ])
+  for (const { met, ...vote } of all) {
     // A corrected fix is still meant for the errors that it helped against.
     if (!met || (!vote.helped && vote.solution !== solution)) continue
     const key = JSON.stringify([met.tool, met.code, met.template, met.names])
@@ -72,11 +73,11 @@ const votesOn = (
   authors: Authors,
   item: ItemId,
   now: number,
-): readonly (Vote & Pick<Report, 'met' | 'node' | 'note' | 'result' | 'solution'>)[] =>
+): readonly (Vote & Pick<Report, 'folded' | 'met' | 'node' | 'note' | 'result' | 'solution'>)[] =>
   authors
     .reportsOn(item, now)
     .filter(({ anonymous, node }) => !anonymous && (authors.isOwn(node, now) || !authors.isGuest(node, now)))
-    .map(({ at, met, node, note, result, solution }) => ({
+    .map(({ at, folded, met, node, note, result, solution }) => ({
       node,
       result,
       ...(solution ? { solution } : {}),
@@ -84,6 +85,7 @@ const votesOn = (
       owner: authors.fact(node, now).owner,
       at,
       met,
+      folded,
       helped: result === 'worked' || result === 'partly',
     }))
 

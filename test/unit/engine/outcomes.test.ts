@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nodeId, originId } from '../../../src/common/index.ts'
+import { HOUR_MS, itemId, nodeId, originId } from '../../../src/common/index.ts'
 import { reportPurges } from '../../../src/engine/outcomes.ts'
 import { newRecordId, type Revision } from '../../../src/knowledge/index.ts'
+import { OutcomeBook } from '../../../src/knowledge/trust/ledger.ts'
 import { simulate } from '../../../src/simulation/index.ts'
 import { nodeContext } from '../../support/node-context.ts'
 
@@ -36,4 +37,54 @@ test('the error sent with an outcome is recorded only for items that everyone ma
     return fixes.some((fix) => fix.id === id)
   })
   assert.deepEqual(found, [false, false, true])
+})
+
+const errorOf = (name: string): string => `Error: the ${name} exporter refused its ${name}ed ledger`
+
+/** A node with a fix for each name, and the steps of `knowledge fold`. */
+function folding(names: readonly string[]) {
+  const world = simulate({ seed: 1, nodes: 1 }).run(200)
+  const share = (name: string) => world.wait('a', 'share', { source: 'cli', error: errorOf(name), action: name }).id
+  const ids = new Map(names.map((name) => [name, share(name)]))
+  const idOf = (name: string) => ids.get(name) ?? assert.fail(name)
+  return {
+    fold(name: string, into: string): void {
+      const report = { of: idOf(into), result: 'worked', verified: false } as const
+      world.wait('a', 'outcome', { ...report, error: errorOf(name), folded: idOf(name) })
+      world.wait('a', 'delete', { id: idOf(name), source: 'cli' })
+    },
+    knownFor(name: string): string | undefined {
+      const { fixes } = world.run(200).wait('a', 'resolve', { text: errorOf(name) })
+      return fixes.find(({ band }) => band === 'known')?.solution?.action
+    },
+  }
+}
+
+test('an item that is folded takes along the errors that were folded into it', () => {
+  const { fold, knownFor } = folding(['zork', 'plugh', 'xyzzy'])
+  fold('zork', 'plugh')
+  fold('plugh', 'xyzzy')
+  assert.deepEqual([knownFor('zork'), knownFor('plugh')], ['xyzzy', 'xyzzy'])
+})
+
+test('more items can be folded in an hour than outcomes count', () => {
+  const names = ['plugh', 'xyzzy', 'frotz', 'gnusto', 'rezrov', 'blorb', 'nitfol']
+  const { fold, knownFor } = folding(['zork', ...names])
+  for (const name of names) fold(name, 'zork')
+  assert.deepEqual(new Set(names.map(knownFor)), new Set(['zork']))
+})
+
+test('later outcomes do not displace a fold', () => {
+  const book = new OutcomeBook()
+  const item = itemId('k_aaaaaaaaaaaaaaaa')
+  for (let hour = 0; hour < 100; hour++) {
+    const report = { node: nodeId('a'), hlc: hour, at: hour * HOUR_MS, verified: false, anonymous: false }
+    book.add(item, {
+      ...report,
+      id: newRecordId('outcome', [hour]),
+      result: 'worked',
+      ...(hour ? {} : { folded: [] }),
+    })
+  }
+  assert.equal(book.of(item).get(nodeId('a'))?.[0]?.at, 0)
 })
