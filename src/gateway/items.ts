@@ -156,8 +156,8 @@ function versionOf(text: string): string {
 
 /** Mounts the routes for outcomes, and for untrusted authors and items. */
 export function mountEvidence(mount: Mount, { ask }: GatewayParts, speech: Personalities): void {
-  mount('POST /v1/outcomes', async ({ body, reply, request }) => {
-    const reported = await ask('outcome', outcomeInput(body, request.caller))
+  mount('POST /v1/outcomes', async ({ body, query, reply, request }) => {
+    const reported = await ask('outcome', { ...outcomeInput(body, request.caller), ...query })
     void reply.code(201)
     return speech.beside(reported, { agent: body.agent }, 'done')
   })

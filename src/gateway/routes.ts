@@ -120,7 +120,7 @@ export const routes = {
   'DELETE /v1/items/:id': { scope: 'admin', query: input.WritingQuery },
   // Publishes a private or project item: the owner decides, not an agent.
   'POST /v1/items/:id/publish': { scope: 'admin', body: input.WidenBody, optional: true },
-  'POST /v1/outcomes': { scope: 'contribute', body: input.OutcomeBody },
+  'POST /v1/outcomes': { scope: 'contribute', query: input.OutcomeQuery, body: input.OutcomeBody },
   'POST /v1/session/tickets': { scope: 'admin' },
   'GET /v1/purges': { scope: 'admin' },
   'POST /v1/purges': { scope: 'admin', body: input.PurgeBody },

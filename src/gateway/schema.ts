@@ -153,6 +153,12 @@ export const WidenBody = z.strictObject({
   project,
 })
 
+export const OutcomeQuery = z.strictObject({
+  folded: itemRef
+    .optional()
+    .describe('The item that `error` is taken from. The errors that it solved are added too.'),
+})
+
 export const OutcomeBody = z
   .strictObject({
     receipt: z

@@ -1,4 +1,4 @@
-import { SwarmError } from '../../common/index.ts'
+import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
 import { copiesText, itemForTerminal, itemMarks } from '../../render/index.ts'
@@ -233,7 +233,12 @@ export async function knowledgeFold(id: string, flags: Common & { readonly into:
       `${stays} is not visible to the whole swarm, so others would lose the fix of ${id}`,
       `Publish it first: mcp-swarm knowledge publish ${stays}`,
     )
-  await call(flags, 'POST /v1/outcomes', { body: { item: stays, result: 'worked', error: sample } })
+  const body = { item: stays, result: 'worked', error: sample }
+  await call(flags, 'POST /v1/outcomes', { body, query: { folded: id } }).catch((error: unknown) => {
+    // A running node of an earlier release refuses `folded`.
+    if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
+    return call(flags, 'POST /v1/outcomes', { body })
+  })
   const { version } = await change(flags, 'DELETE /v1/items/:id', id)
   return show(
     flags,
