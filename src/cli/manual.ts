@@ -60,13 +60,13 @@ $ mcp-swarm run -- npm test
   npm install left-pad`,
   compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines do not answer a guest.
 
-A difference is only shown if it explains the outcomes better than chance. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
+A difference is only shown if it explains the outcomes better than chance. If the runs that fail and those that pass have different commits, it says so, and a variable needs more evidence. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 
 Exit code 4: no difference explains it.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Other machines do not answer a guest.
+  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too. A failure after the code was edited counts only if its message names the package. Other machines do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 

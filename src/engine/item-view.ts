@@ -21,6 +21,7 @@ import {
   revisionId,
   type StoredRevision,
 } from '../knowledge/index.ts'
+import { languagesDiffer, understand } from '../resolve/index.ts'
 import { destructiveIn, plain, plainDeep, redact, redactDeep, riskOf, suspicionsIn, worse } from '../safety/index.ts'
 import type { ItemTrust } from './answers/index.ts'
 import { trustOf, type TrustService } from './trust-service.ts'
@@ -179,6 +180,13 @@ export function judgedView(head: StoredRevision, trust: TrustService): ItemView 
   const notes = trust.notes(view.id)
   const judged = { ...trustOf(trust.verdict(view.id)), ...(notes.length > 0 ? { notes } : {}) }
   return { ...view, version: revisionId(head.revision), trust: judged }
+}
+
+/** Returns whether an item, or else its error, has languages, and none of them shares a runtime with this one. */
+export function isForOtherLanguage(item: ItemView, language: string | undefined): boolean {
+  if (item.newer || language === undefined) return false
+  const own = item.applies?.languages ?? [understand({ text: item.error?.sample ?? '' }).primary?.language]
+  return own.length > 0 && own.every((one) => languagesDiffer(one?.toLowerCase(), language))
 }
 
 /** newerView returns the kind, title, author and time of an item written by a newer release. */

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isEditedSince, languagesIn } from '../agents/capture/index.ts'
 import {
   blamedFor,
   type Changes,
@@ -9,6 +10,7 @@ import {
   factsOf,
   type Forecast,
   forecastOf,
+  namedIn,
   packagesHash,
   packagesIn,
   plainCommand,
@@ -89,21 +91,32 @@ export class Comparison {
     const { facts: reading, files } = readFacts(place)
     const all = Promise.all([runKeyOf(place), reading, isRecorded(place.cwd), item])
     const done = this.#recorded.then(async () => {
-      const [{ command, project }, facts, isWanted, fix] = await all
+      const [{ command, commit, project }, facts, isWanted, fix] = await all
       if (!isWanted) return
       const failed = runs.of(command).find(({ error }) => error !== null)?.error
       if (!failure && failed) solved(failed)
       const before = runs.of(command).find(({ error }) => error === null)
       const changes = before ? changesBetween(versionsIn(before.facts), versionsIn(facts)) : {}
-      const packages = failure ? blamedFor(failure.output, changes) : changes
-      upgrades.add({
-        project,
-        at,
-        hasPassed: failure === undefined,
-        packages,
-        ...(fix === undefined ? {} : { item: fix }),
-      })
-      runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts })
+      if (before && Object.keys(changes).length > 0) {
+        // After an edit, the failure may be the user's own mistake, and its stack names packages all the same.
+        const isEdited = failure && (await isEditedSince(place.cwd, before.at))
+        const blamed =
+          failure &&
+          (isEdited ? namedIn(failure.problem?.message ?? '', changes) : blamedFor(failure.output, changes))
+        const languageOf = await languagesIn(place.cwd)
+        for (const [language, packages] of Map.groupBy(Object.entries(blamed ?? changes), ([name]) =>
+          languageOf(name),
+        ))
+          upgrades.add({
+            project,
+            at,
+            hasPassed: !failure,
+            language,
+            packages: Object.fromEntries(packages),
+            item: fix,
+          })
+      }
+      runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts, commit })
     })
     this.#recorded = done.catch(() => {})
     return { read: files, done }
@@ -114,18 +127,16 @@ export class Comparison {
     if (problem) this.#parts.solved(formOf(problem))
   }
 
-  /** Returns how these package changes affected projects on all machines. */
+  /** Returns how these package changes affected projects on all machines. `language`: that of the packages. */
   async forecast(
     changes: Changes,
+    language?: string,
   ): Promise<{ readonly packages: readonly Forecast[]; readonly missing: readonly string[] }> {
     const all = await this.#parts.reports.all('upgrades', { packages: Object.keys(changes) })
-    return {
-      packages: forecastOf(
-        changes,
-        all.flatMap(({ reply }) => reply?.upgrades ?? []),
-      ),
-      missing: missingOf(all),
-    }
+    const upgrades = all
+      .flatMap(({ reply }) => reply?.upgrades ?? [])
+      .filter((one) => !language || !one.language || one.language === language)
+    return { packages: forecastOf(changes, upgrades), missing: missingOf(all) }
   }
 
   /** Compares the runs of a command on all machines. `problem`: how it fails here at the moment. */
@@ -137,16 +148,16 @@ export class Comparison {
     const { clock, reports, runs } = this.#parts
     const plain = plainCommand(asked)
     const place = plain ?? asked
-    const [{ command: key }, here] = await Promise.all([runKeyOf(place), factsOf(place, versionsMsMax)])
+    const [{ command: key, commit }, here] = await Promise.all([runKeyOf(place), factsOf(place, versionsMsMax)])
     const packages = packagesHash(here)
     const all = await reports.all('runs', { key, packages }, msMax)
     const own: readonly Run[] =
       problem === undefined
         ? runs.of(key)
-        : withRun(runs.of(key), { at: clock.now(), error: errorOf(problem), facts: here })
+        : withRun(runs.of(key), { at: clock.now(), error: errorOf(problem), facts: here, commit })
     const others = all.slice(1).map(({ reply }) =>
-      (reply?.runs ?? []).map(({ error, facts, hasSamePackages }) => ({
-        error,
+      (reply?.runs ?? []).map(({ facts, hasSamePackages, ...run }) => ({
+        ...run,
         facts: hasSamePackages ? { ...facts, ...packagesIn(here) } : facts,
       })),
     )
@@ -156,7 +167,7 @@ export class Comparison {
     // A machine that fails in another way has another problem.
     const seen = machines.map((runs) => runs.filter((run) => run.error === null || run.error === error))
     const observed = seen.flatMap((runs, machine) =>
-      runs.map(({ error: own, facts }) => ({ machine, hasPassed: own === null, facts })),
+      runs.map((run) => ({ ...run, machine, hasPassed: run.error === null })),
     )
     const differences = explainOutcomes(observed).map((one) => ({ ...one, text: differenceText(one, here) }))
     return {

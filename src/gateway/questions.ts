@@ -8,6 +8,7 @@ import {
   type GuideAnswer,
   type GuideInput,
   guideWithinBudget,
+  isForOtherLanguage,
   isOffered,
   type ItemView,
   type ListInput,
@@ -62,9 +63,9 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Person
       'Run `mcp-swarm compare -- COMMAND` on the machine of the node.',
     )
   })
-  mount('POST /v1/forecast', ({ body: { packages }, request }) => {
+  mount('POST /v1/forecast', ({ body: { language, packages }, request }) => {
     const changes = Object.entries(packages).map(([name, { from, to }]) => [name, [from, to]] as const)
-    return forecast(parts, Object.fromEntries(changes), parts.memory.projects(projectIn(request.headers)))
+    return forecast(parts, Object.fromEntries(changes), parts.memory.projects(projectIn(request.headers)), language)
   })
 }
 
@@ -189,13 +190,14 @@ async function forecast(
   { ask, comparison }: GatewayParts,
   changes: Changes,
   projects: readonly string[],
+  language: string | undefined,
 ): Promise<object> {
   const offered = (item: ItemView | undefined): readonly KnownFix[] =>
     item && isSuggested(item, projects) ? [{ id: item.id, title: item.title }] : []
   const list = async (query: Partial<ListInput>): Promise<readonly KnownFix[]> => {
     // `list` fails for a package that no item names.
     const { items } = await ask('list', { kind: 'fix', limit: 10, ...query }).catch(() => ({ items: [] }))
-    return items.flatMap(offered)
+    return items.filter((item) => !isForOtherLanguage(item, language)).flatMap(offered)
   }
   /** Returns fixes for the version after the upgrade that do not apply to the one before. */
   const fixesFor = async (name: string, [from, to]: Changes[string] & object): Promise<readonly KnownFix[]> => {
@@ -209,7 +211,7 @@ async function forecast(
     const found = items.filter(isItemId).map((id) => ask('get', id).catch(() => undefined))
     return (await Promise.all(found)).flatMap(offered)
   }
-  const { missing, packages: broken } = await comparison.forecast(changes)
+  const { missing, packages: broken } = await comparison.forecast(changes, language)
   const byName = new Map<string, Pick<Forecast, 'broke' | 'items' | 'of'>>(broken.map((one) => [one.name, one]))
   const names = [...new Set([...byName.keys(), ...Object.keys(changes).slice(0, SEARCHED_MAX)])]
   const found = await Promise.all(

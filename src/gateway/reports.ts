@@ -87,7 +87,14 @@ const REPORTS = {
     input: z.object({ key: z.string().length(KEY_CHARS), packages: z.string().max(40) }),
     reply: z.object({
       runs: z
-        .array(z.object({ error: z.string().max(FORM_CHARS).nullable(), facts, hasSamePackages: z.boolean() }))
+        .array(
+          z.object({
+            error: z.string().max(FORM_CHARS).nullable(),
+            facts,
+            hasSamePackages: z.boolean(),
+            commit: z.string().max(KEY_CHARS).optional(),
+          }),
+        )
         .max(RUNS_MAX),
     }),
   },
@@ -102,6 +109,7 @@ const REPORTS = {
             at: z.number(),
             hasPassed: z.boolean(),
             packages: z.record(z.string().max(200), z.tuple([version, version]).readonly()),
+            language: z.string().max(40).optional(),
             item: z.string().max(40).optional(),
           }),
         )
@@ -174,9 +182,9 @@ export class Reports {
       }),
       asked: ({ form }) => this.#parts.errors.about(form),
       runs: ({ key, packages }) => ({
-        runs: this.#parts.runs.of(key).map(({ error, facts: all }) => {
+        runs: this.#parts.runs.of(key).map(({ commit, error, facts: all }) => {
           const hasSamePackages = packagesHash(all) === packages
-          return { error, hasSamePackages, facts: hasSamePackages ? withoutPackages(all) : all }
+          return { commit, error, hasSamePackages, facts: hasSamePackages ? withoutPackages(all) : all }
         }),
       }),
       upgrades: ({ packages }) => ({

@@ -100,6 +100,10 @@ export const ForecastBody = z.strictObject({
     .record(z.string().min(1).max(200), z.strictObject({ from: packageVersion, to: packageVersion }))
     .refine((all) => Object.keys(all).length <= CHANGES_MAX, `at most ${CHANGES_MAX} packages`)
     .describe('Versions before and after the upgrade, by package. Maven packages are named `group:artifact`.'),
+  language: z
+    .enum(['dart', 'elixir', 'go', 'java', 'javascript', 'php', 'python', 'ruby', 'rust'])
+    .optional()
+    .describe('Language of the packages. Default: packages of these names for any language.'),
 })
 
 export const FolderBody = z.strictObject({

@@ -2,7 +2,7 @@ export { Capture, type CaptureMode, type Captured, type CommandRun } from './cap
 export { causeInWords, fixOf } from './cause.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX } from './history.ts'
-export { repositoryOf, Workspace } from './workspace.ts'
+export { commitOf, isEditedSince, repositoryOf, Workspace } from './workspace.ts'
 export {
   endInSession,
   exitCodeIn,
@@ -17,6 +17,14 @@ export {
   textIn,
   withoutWrapping,
 } from './hook-forms.ts'
-export { environmentOf, installedIn, lockedPackages, lockfileNames, type Versions } from './installed.ts'
+export {
+  environmentOf,
+  installedIn,
+  languagesIn,
+  type Locked,
+  lockedPackages,
+  lockfileNames,
+  type Versions,
+} from './installed.ts'
 export { bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'
 export { LEARN_AGENT, type PastFix, pastFixes, transcripts } from './transcripts.ts'

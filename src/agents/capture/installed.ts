@@ -26,117 +26,128 @@ const TEXT_CHARS = 20_000
 const versionOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? /^[v=]*(\d[\w.+-]{0,59})/.exec(value)?.[1] : undefined
 
-function collected(pairs: Iterable<readonly [name: unknown, version: unknown]>): Versions {
-  const found: Record<string, string> = {}
-  for (const [name, value] of pairs) {
+/** A package in a lockfile. `isCopy`: it belongs to a dependency, and the project may use another version. */
+type Entry = readonly [name: unknown, version: unknown, isCopy?: boolean]
+type Reader = (text: string) => readonly Entry[]
+
+/** Returns the versions of each package, the project's own first. */
+function versionsByName(entries: readonly Entry[]): ReadonlyMap<string, readonly string[]> {
+  const found = new Map<string, readonly string[]>()
+  for (const [name, value] of entries.toSorted(([, , a = false], [, , b = false]) => Number(a) - Number(b))) {
     const version = versionOf(value)
-    if (typeof name === 'string' && version !== undefined) found[name] ??= version
+    if (typeof name === 'string' && version !== undefined) found.set(name, [...new Set(found.get(name)).add(version)])
   }
   return found
 }
 
-/** `[[package]]` tables: Cargo, uv, Poetry, PDM. */
-const tomlPackages = (text: string): Versions =>
-  collected(list(parseToml(text)['package']).map((one) => [one['name'], one['version']]))
-
-function npmPackages(text: string): Versions {
-  // Lockfiles of npm 6 have only `dependencies`.
-  const { dependencies, packages } = fields(JSON.parse(text))
-  return collected(
-    Object.entries(fields(packages ?? dependencies)).map(([place, one]) => [
-      // Nested copies belong to a dependency, not to the project.
-      packages ? /^node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(place)?.[1] : place,
-      fields(one)['version'],
-    ]),
-  )
-}
-
-/** Parses only the `importers` at the top; the rest of the file takes a second to parse. */
-function pnpmPackages(text: string): Versions {
-  const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
-  return collected(
-    [root, ...Object.values(fields(importers))]
-      .map(fields)
-      .flatMap((one) =>
-        ['dependencies', 'devDependencies'].flatMap((group) =>
-          Object.entries(fields(one[group])).map(
-            ([name, entry]) => [name, isObject(entry) ? entry['version'] : entry] as const,
-          ),
-        ),
-      ),
-  )
-}
-
-function composerPackages(text: string): Versions {
-  const lock = fields(JSON.parse(text))
-  return collected(
-    [...list(lock['packages']), ...list(lock['packages-dev'])].map((one) => [one['name'], one['version']]),
-  )
-}
-
-function pipenvPackages(text: string): Versions {
-  const lock = fields(JSON.parse(text))
-  return collected(
-    [lock['default'], lock['develop']].flatMap((group) =>
-      Object.entries(fields(group)).map(([name, one]) => [name, fields(one)['version']] as const),
-    ),
-  )
-}
-
-const goPackages = (text: string): Versions =>
-  collected([...text.matchAll(/^(?:require)?\s+(\S+\/\S+) (v\S+)/gm)].map(([, name, version]) => [name, version]))
-
-/** Direct dependencies; versions may be given in properties. */
-function mavenPackages(text: string): Versions {
-  const plain = text.replaceAll(/<!--[\s\S]*?-->/g, '')
-  const field = (part: string, name: string): string =>
-    new RegExp(`<${name}>\\s*([^<]*?)\\s*</${name}>`).exec(part)?.[1] ?? ''
-  return collected(
-    [...plain.matchAll(/<(dependency|parent)>([\s\S]*?)<\/\1>/g)].map(([, , part = '']) => {
-      const version = field(part, 'version')
-      const property = /^\$\{([\w.-]+)\}$/.exec(version)?.[1]
-      const name = `${field(part, 'groupId')}:${field(part, 'artifactId')}`
-      return [name, property === undefined ? version : field(plain, property)]
-    }),
-  )
+/** Returns the project's own version of each package, or else the version that all its copies have. */
+function collected(entries: readonly Entry[]): Versions {
+  const own = new Set(entries.flatMap(([name, value, isCopy]) => (isCopy || !versionOf(value) ? [] : [name])))
+  const clear = [...versionsByName(entries)].filter(([name, all]) => own.has(name) || all.length === 1)
+  return Object.fromEntries(clear.map(([name, [version = '']]) => [name, version]))
 }
 
 /** Reads the packages of a format with one name and one version in each line. */
 const linesWith =
-  (pattern: RegExp) =>
-  (text: string): Versions =>
-    collected([...text.matchAll(pattern)].map(([, name, version]) => [name, version]))
+  (pattern: RegExp, isCopy = false): Reader =>
+  (text) =>
+    [...text.matchAll(pattern)].map(([, name, version]) => [name, version, isCopy])
 
-/** Lockfiles with their readers. If several in a folder list the same package, the first wins. */
-const LOCKFILES: readonly (readonly [file: string, reader: (text: string) => Versions])[] = [
-  ['node_modules/.package-lock.json', npmPackages],
-  ['package-lock.json', npmPackages],
-  ['pnpm-lock.yaml', pnpmPackages],
-  // A nested copy has the path to it as its key.
-  ['bun.lock', linesWith(/^ {4}"([^"]+)": \["\1@([^"]+)"/gm)],
-  ['Cargo.lock', tomlPackages],
-  ['uv.lock', tomlPackages],
-  ['poetry.lock', tomlPackages],
-  ['pdm.lock', tomlPackages],
-  ['Pipfile.lock', pipenvPackages],
-  ['composer.lock', composerPackages],
-  ['go.mod', goPackages],
-  ['Gemfile.lock', linesWith(/^ {4}([\w.-]+) \((\d[^)]*)\)$/gm)],
-  ['pubspec.lock', linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm)],
-  ['mix.lock', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
-  ['gradle.lockfile', linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)],
-  ['pom.xml', mavenPackages],
-  ['requirements.txt', linesWith(/^([\w.-]+)(?:\[[\w,-]*\])?==([^\s;]+)/gm)],
+/** `[[package]]` tables: Cargo, uv, Poetry, PDM. */
+const tomlPackages: Reader = (text) => list(parseToml(text)['package']).map((one) => [one['name'], one['version']])
+
+const npmPackages: Reader = (text) => {
+  // Lockfiles of npm 6 have only `dependencies`.
+  const { dependencies, packages } = fields(JSON.parse(text))
+  return Object.entries(fields(packages ?? dependencies)).map(([place, one]) => [
+    packages ? /(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(place)?.[1] : place,
+    fields(one)['version'],
+    place.includes('/node_modules/'),
+  ])
+}
+
+/** Parses only the `importers` at the top as YAML; the rest of the file would take a second. */
+const pnpmPackages: Reader = (text) => {
+  const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
+  const direct = [root, ...Object.values(fields(importers))]
+    .map(fields)
+    .flatMap((one) => ['dependencies', 'devDependencies'].flatMap((group) => Object.entries(fields(one[group]))))
+    .map(([name, entry]): Entry => [name, isObject(entry) ? entry['version'] : entry])
+  return [...direct, ...linesWith(/^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)@(\d[\w.+-]*)/gm, true)(text)]
+}
+
+/** A nested copy has the path to it as its key. */
+const bunPackages: Reader = (text) =>
+  [...text.matchAll(/^ {4}"([^"]+)": \["(@?[^"@]+)@([^"]+)"/gm)].map(([, key, name, version]) => [
+    name,
+    version,
+    key !== name,
+  ])
+
+/** yarn.lock does not say which of several versions is the project's own. */
+const yarnPackages = linesWith(/^"?((?:@[\w.-]+\/)?[\w.-]+)@[^\n]*:\r?\n {2}version:? "?([^"\s]+)/gm, true)
+
+const composerPackages: Reader = (text) => {
+  const lock = fields(JSON.parse(text))
+  return [...list(lock['packages']), ...list(lock['packages-dev'])].map((one) => [one['name'], one['version']])
+}
+
+const pipenvPackages: Reader = (text) => {
+  const lock = fields(JSON.parse(text))
+  return [lock['default'], lock['develop']].flatMap((group) =>
+    Object.entries(fields(group)).map(([name, one]): Entry => [name, fields(one)['version']]),
+  )
+}
+
+/** Direct dependencies; versions may be given in properties. */
+const mavenPackages: Reader = (text) => {
+  const plain = text.replaceAll(/<!--[\s\S]*?-->/g, '')
+  const field = (part: string, name: string): string =>
+    new RegExp(`<${name}>\\s*([^<]*?)\\s*</${name}>`).exec(part)?.[1] ?? ''
+  return [...plain.matchAll(/<(dependency|parent)>([\s\S]*?)<\/\1>/g)].map(([, , part = '']) => {
+    const version = field(part, 'version')
+    const property = /^\$\{([\w.-]+)\}$/.exec(version)?.[1]
+    const name = `${field(part, 'groupId')}:${field(part, 'artifactId')}`
+    return [name, property === undefined ? version : field(plain, property)]
+  })
+}
+
+/** Lockfiles with the language of their packages and their readers. If several in a folder list the same package, the first wins. */
+const LOCKFILES: readonly (readonly [file: string, language: string, reader: Reader])[] = [
+  ['node_modules/.package-lock.json', 'javascript', npmPackages],
+  ['package-lock.json', 'javascript', npmPackages],
+  ['pnpm-lock.yaml', 'javascript', pnpmPackages],
+  ['bun.lock', 'javascript', bunPackages],
+  ['yarn.lock', 'javascript', yarnPackages],
+  ['Cargo.lock', 'rust', tomlPackages],
+  ['uv.lock', 'python', tomlPackages],
+  ['poetry.lock', 'python', tomlPackages],
+  ['pdm.lock', 'python', tomlPackages],
+  ['Pipfile.lock', 'python', pipenvPackages],
+  ['composer.lock', 'php', composerPackages],
+  ['go.mod', 'go', linesWith(/^(?:require)?\s+(\S+\/\S+) (v\S+)/gm)],
+  ['Gemfile.lock', 'ruby', linesWith(/^ {4}([\w.-]+) \((\d[^)]*)\)$/gm)],
+  ['pubspec.lock', 'dart', linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm)],
+  ['mix.lock', 'elixir', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
+  ['gradle.lockfile', 'java', linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)],
+  ['pom.xml', 'java', mavenPackages],
+  ['requirements.txt', 'python', linesWith(/^([\w.-]+)(?:\[[\w,-]*\])?==([^\s;]+)/gm)],
 ]
-/** Packages of yarn.lock, which does not say which of several versions is the project's own: the first one counts. */
-const yarnPackages = linesWith(/^"?((?:@[\w.-]+\/)?[\w.-]+)@[^\n]*:\r?\n {2}version:? "?([^"\s]+)/gm)
 
-const READERS = new Map([...LOCKFILES, ['yarn.lock', yarnPackages] as const])
+export const lockfileNames = (): readonly string[] => LOCKFILES.flatMap(([name]) => (name.includes('/') ? [] : name))
 
-export const lockfileNames = (): readonly string[] => [...READERS.keys()].filter((name) => !name.includes('/'))
+/** The packages of a lockfile. Names are unique only within one language: npm and PyPI both have `redis`. */
+export interface Locked {
+  readonly language: string
+  /** All versions of each package, the project's own first. */
+  readonly versions: ReadonlyMap<string, readonly string[]>
+}
 
 /** Returns the packages in the text of a lockfile; none for another file. Throws if the text is malformed. */
-export const lockedPackages = (file: string, text: string): Versions => READERS.get(basename(file))?.(text) ?? {}
+export function lockedPackages(file: string, text: string): Locked {
+  const [, language = '', reader] = LOCKFILES.find(([name]) => name === basename(file)) ?? []
+  return { language, versions: versionsByName(reader && text !== '' ? reader(text) : []) }
+}
 
 interface Parsed {
   readonly changed: number
@@ -145,12 +156,12 @@ interface Parsed {
 const parsedFiles = new RecentMap<string, Parsed>(FILES_MAX)
 
 /** Returns a file's versions, cached. Empty if the file is missing, too large or malformed: versions are a hint. */
-async function read(file: string, reader: (text: string) => Versions): Promise<Versions> {
+async function read(file: string, reader: Reader): Promise<Versions> {
   try {
     const { mtimeMs: changed, size } = await stat(file)
     const known = parsedFiles.get(file)
     if (known?.changed === changed) return known.versions
-    const versions = size > FILE_BYTES_MAX ? {} : reader(await readFile(file, 'utf8'))
+    const versions = size > FILE_BYTES_MAX ? {} : collected(reader(await readFile(file, 'utf8')))
     parsedFiles.set(file, { changed, versions })
     return versions
   } catch {
@@ -158,28 +169,44 @@ async function read(file: string, reader: (text: string) => Versions): Promise<V
   }
 }
 
-/** Returns versions by package name, from the lockfiles in `folder` and above it; the nearest wins. */
-export async function installedIn(folder: string): Promise<Versions> {
+/** Returns the packages of each lockfile in `folder` and above it, the nearest first. */
+function lockfilesAround(folder: string) {
   const folders = [folder]
   while (folders.length < DEPTH_MAX && dirname(folders.at(-1) ?? '') !== folders.at(-1))
     folders.push(dirname(folders.at(-1) ?? ''))
-  const found = await Promise.all(
-    folders.flatMap((one) => LOCKFILES.map(([file, reader]) => read(join(one, file), reader))),
+  return Promise.all(
+    folders.flatMap((one) =>
+      LOCKFILES.map(async ([file, language, reader]) => ({
+        language,
+        versions: await read(join(one, file), reader),
+      })),
+    ),
   )
-  const locked = Object.assign({}, ...found.toReversed()) as Versions
+}
+
+/** Returns versions by package name, from the lockfiles in `folder` and above it; the nearest wins. */
+export async function installedIn(folder: string): Promise<Versions> {
+  const found = await lockfilesAround(folder)
+  const locked = Object.assign({}, ...found.map(({ versions }) => versions).toReversed()) as Versions
   const others = (await directIn(folder)).filter((name) => !(name in locked))
   return { ...(await inNodeModules(folder, others)), ...locked }
 }
 
-/** Reads versions from `node_modules`, for package managers whose lockfile is not read. */
+/** Returns a function that gives the language of a package of `installedIn`. Those of no lockfile are in `node_modules`. */
+export async function languagesIn(folder: string): Promise<(name: string) => string> {
+  const found = await lockfilesAround(folder)
+  return (name) => found.find(({ versions }) => Object.hasOwn(versions, name))?.language ?? 'javascript'
+}
+
+/** Reads versions from `node_modules`, for packages whose version no lockfile gives. */
 async function inNodeModules(folder: string, names: readonly string[]): Promise<Versions> {
   const versions = await Promise.all(
     names
       .slice(0, DIRECT_MAX)
       .map((name) =>
-        read(join(folder, 'node_modules', name, 'package.json'), (text) =>
-          collected([[name, fields(JSON.parse(text))['version']]]),
-        ),
+        read(join(folder, 'node_modules', name, 'package.json'), (text) => [
+          [name, fields(JSON.parse(text))['version']],
+        ]),
       ),
   )
   return Object.assign({}, ...versions) as Versions

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
@@ -82,6 +83,27 @@ export function mainFolderOf(root: string): string {
 export function reflogOf(root: string): string {
   const own = /^gitdir: (.+)$/m.exec(readText(join(root, '.git')))?.[1] ?? '.git'
   return readText(resolve(root, own, 'logs', 'HEAD'))
+}
+
+/** Returns the commit that is checked out in a repository; undefined without a reflog. */
+export function commitOf(root: string): string | undefined {
+  const reflog = reflogOf(root).trimEnd()
+  return reflog.slice(reflog.lastIndexOf('\n') + 1).split(' ')[1]
+}
+
+/** Files that a package manager or a test run writes, and documents. */
+const NOT_CODE =
+  /\.(?:gradle|json|kts|lock\w*|log|md|mod|sum|toml|txt|xml|ya?ml)$|(?:^|\/)(?:Gemfile$|Pipfile$|mix\.exs$|\.pnp\.|(?:\.yarn|coverage|vendor)\/)/
+
+/** Returns whether code of the repository around a folder was written after a time; false if Git cannot list it. */
+export async function isEditedSince(cwd: string, at: number): Promise<boolean> {
+  const root = repositoryOf(cwd)
+  const skipped = SKIPPED.map((pattern) => `--exclude=${pattern}`)
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...skipped]
+  const names = await git(root, args, {}).catch(() => '')
+  const code = names.split('\0').filter((name) => name !== '' && !NOT_CODE.test(name) && !GENERATED.test(name))
+  const found = await Promise.all(code.map((name) => stat(join(root, name)).catch(() => undefined)))
+  return found.some((one) => one?.isFile() && one.mtimeMs > at)
 }
 
 /** Returns whether these lines of a reflog replaced files. A commit and a new branch do not; a stash does. */

@@ -19,6 +19,7 @@ export interface Observed {
   readonly machine: number
   readonly hasPassed: boolean
   readonly facts: Facts
+  readonly commit?: string | undefined
 }
 
 /** One side of a difference. */
@@ -53,6 +54,11 @@ const [MAJOR, MINOR] = [9, 3]
 const UNRELATED = 3.5
 /** Likelihood ratio for each machine whose outcome changed together with the fact. */
 const CHANGED_TOGETHER = 8
+/**
+ * Factor for the prior of a variable if the commits explain the outcomes too. Any two shells differ in some variable,
+ * and a commit breaks a command far more often.
+ */
+const BESIDE_COMMIT = 1 / 8
 /** Beta prior of the failing side: as if 20 of 21 earlier runs had failed. The passing side has the reverse. */
 const [OFTEN, SELDOM] = [20, 1]
 const SHOWN_MAX = 3
@@ -65,7 +71,11 @@ export function explainOutcomes(runs: readonly Observed[]): readonly Difference[
   const failed = runs.filter(({ hasPassed }) => !hasPassed).length
   if (failed === 0 || failed === runs.length) return []
   const chance = UNRELATED * Math.exp(logBeta(1 + failed, 1 + runs.length - failed))
-  const groups = [...Map.groupBy(splitsOf(runs), ({ sides }) => sides).values()]
+  const isByCommit = commitsExplain(runs)
+  const all = splitsOf(runs).map((one) =>
+    isByCommit && kindOf(one.fact) === 'variable' ? { ...one, prior: one.prior * BESIDE_COMMIT } : one,
+  )
+  const groups = [...Map.groupBy(all, ({ sides }) => sides).values()]
     .map((splits) => ({
       splits: splits.toSorted((a, b) => b.prior - a.prior),
       odds: (splits.reduce((sum, { prior }) => sum + prior, 0) * likelihoodOf(runs, splits[0]?.sides ?? '')) / chance,
@@ -76,6 +86,15 @@ export function explainOutcomes(runs: readonly Observed[]): readonly Difference[
     .filter(({ odds }) => odds > 1 && odds >= RELATIVE_ODDS_MIN * best)
     .slice(0, SHOWN_MAX)
     .flatMap(({ splits }) => differenceOf(runs, splits))
+    .map((one) => (isByCommit ? { ...one, also: [...one.also, 'the commit'] } : one))
+}
+
+/** Returns whether no commit both failed and passed. Runs with an unknown commit are left out. */
+function commitsExplain(runs: readonly Observed[]): boolean {
+  const commits = (hasPassed: boolean) =>
+    new Set(runs.flatMap((run) => (run.hasPassed === hasPassed && run.commit) || []))
+  const [failing, passing] = [commits(false), commits(true)]
+  return failing.size > 0 && passing.size > 0 && failing.isDisjointFrom(passing)
 }
 
 /** A fact that divides the runs. */

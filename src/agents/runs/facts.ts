@@ -5,7 +5,7 @@ import { basename, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { RecentMap, shortHash } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { bareCommand, installedIn, isTrivial, repositoryOf, type Versions } from '../capture/index.ts'
+import { bareCommand, commitOf, installedIn, isTrivial, repositoryOf, type Versions } from '../capture/index.ts'
 import type { Facts } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
@@ -64,14 +64,21 @@ export interface RunKey {
   readonly project: string
   /** Hash of the command and its folder. */
   readonly command: string
+  /** Hash of the commit that is checked out, if it is known. */
+  readonly commit: string | undefined
 }
 export const KEY_CHARS = 20
 
 export async function runKeyOf({ command, cwd }: Pick<CommandPlace, 'command' | 'cwd'>): Promise<RunKey> {
   const root = repositoryOf(cwd)
+  const commit = commitOf(root)
   const project = (await projectHere(cwd)) ?? basename(root)
   const place = [project, relative(root, cwd), command].join('\n')
-  return { project: shortHash(project, KEY_CHARS), command: shortHash(place, KEY_CHARS) }
+  return {
+    project: shortHash(project, KEY_CHARS),
+    command: shortHash(place, KEY_CHARS),
+    commit: commit && shortHash(commit, KEY_CHARS),
+  }
 }
 
 /** Returns the facts of an environment by kind and name. `versionsMsMax` is the maximum age of cached runtime versions. */

@@ -26,6 +26,7 @@ export {
   changesBetween,
   type Forecast,
   forecastOf,
+  namedIn,
   type Upgrade,
   UPGRADE_LINES_MAX,
   Upgrades,

@@ -9,6 +9,8 @@ export interface Run {
   /** Hash of the error; null if the command passed, empty if no error was found in its output. */
   readonly error: string | null
   readonly facts: Facts
+  /** Hash of the commit that was checked out, if it is known. */
+  readonly commit?: string | undefined
 }
 
 /** Commands that are remembered; the least recently used one is forgotten first. */
@@ -40,7 +42,11 @@ export class Runs {
 
   add(key: string, run: Run): void {
     const isKnown = this.of(key).some(
-      (one) => one.error === run.error && run.at - one.at < DAY_MS && isSame(one.facts, run.facts),
+      (one) =>
+        one.error === run.error &&
+        one.commit === run.commit &&
+        run.at - one.at < DAY_MS &&
+        isSame(one.facts, run.facts),
     )
     const wasNewest = this.of(key)[0]?.error === run.error
     this.#take(key, run)

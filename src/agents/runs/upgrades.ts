@@ -16,6 +16,8 @@ export interface Upgrade {
   readonly hasPassed: boolean
   /** Packages that probably caused a failure. */
   readonly packages: Changes
+  /** Language of the packages; missing in upgrades that earlier releases recorded. */
+  readonly language?: string | undefined
   /** The fix that helped. */
   readonly item?: string | undefined
 }
@@ -49,6 +51,7 @@ export class Upgrades {
         one.project === upgrade.project &&
         one.hasPassed === upgrade.hasPassed &&
         one.item === upgrade.item &&
+        one.language === upgrade.language &&
         names.every((name) => one.packages[name]?.[1] === upgrade.packages[name]?.[1]),
     )
     if (names.length === 0 || isKnown) return
@@ -78,12 +81,19 @@ export function changesBetween(before: Versions, after: Versions, max = PACKAGES
 /** Returns the changed packages that a failure names, else those with the largest version change, if they are few. */
 export function blamedFor(output: string, changes: Changes): Changes {
   const all = Object.entries(changes)
-  // A build log names a Maven package by either half of its name.
-  const named = all.filter(([name]) => name.split(':').some((part) => part.length > 2 && isNamed(part, output)))
+  const named = Object.entries(namedIn(output, changes))
   const step = Math.min(...all.map(([, change]) => levelOf(change)))
   const largest = all.filter(([, change]) => levelOf(change) === step)
   return Object.fromEntries(named.length > 0 ? named : largest.length <= BLAMED_MAX ? largest : [])
 }
+
+/** Returns the changed packages that a text names. A build log names a Maven package by either half of its name. */
+export const namedIn = (text: string, changes: Changes): Changes =>
+  Object.fromEntries(
+    Object.entries(changes).filter(([name]) =>
+      name.split(':').some((part) => part.length > 2 && isNamed(part, text)),
+    ),
+  )
 
 /** Returns whether the output names a package. A version may follow the name, as in the file name of a jar or wheel. */
 const isNamed = (name: string, output: string): boolean =>

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { lockedPackages, lockfileNames, type Versions } from '../../agents/capture/index.ts'
+import { type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { SwarmError } from '../../common/index.ts'
+import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import { counted, joinLines, paint, plain, show, wrongUsage } from '../print.ts'
@@ -29,15 +29,20 @@ const GIT_BYTES_MAX = 64 * 1024 * 1024
 
 export async function forecast(from: string | undefined, to: string | undefined, flags: CiFlags): Promise<number> {
   const files = from !== undefined && to !== undefined ? [betweenFiles(from, to)] : changedInGit(from)
-  const changes = Object.assign(
-    {},
-    ...files.map(({ after, before, file, oldFile }) =>
-      changesBetween(versionsOf(oldFile, before), versionsOf(file, after), Infinity),
-    ),
-  ) as Changes
-  const count = Object.keys(changes).length
-  const reply = count === 0 ? NOTHING : await askAbout(changes, flags)
-  const found = reply.packages.map((one) => ({ ...one, ...placeOf(files, one), text: textOf(one) }))
+  const changed = files.map((one) => ({ ...one, ...changesOf(one) }))
+  const byLanguage = [...Map.groupBy(changed, ({ language }) => language)].map(([language, own]) => ({
+    language,
+    own,
+    changes: Object.assign({}, ...own.map(({ changes }) => changes)) as Changes,
+  }))
+  const count = byLanguage.reduce((sum, { changes }) => sum + Object.keys(changes).length, 0)
+  let reply = NOTHING
+  const found: (Upgrade & ReturnType<typeof placeOf> & { readonly text: string })[] = []
+  for (const { changes, language, own } of byLanguage) {
+    const part = await askAbout(changes, language, flags)
+    reply = joined(reply, part)
+    found.push(...part.packages.map((one) => ({ ...one, ...placeOf(own, one), text: textOf(one) })))
+  }
   const text = joinLines(
     `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,
     ...found.flatMap((one) => [
@@ -64,7 +69,8 @@ export async function forecast(from: string | undefined, to: string | undefined,
   return 0
 }
 
-async function askAbout(changes: Changes, flags: CiFlags): Promise<Forecast> {
+async function askAbout(changes: Changes, language: string, flags: CiFlags): Promise<Forecast> {
+  if (Object.keys(changes).length === 0) return NOTHING
   const post = postTo(flags)
   if (!post)
     throw new SwarmError(
@@ -77,30 +83,53 @@ async function askAbout(changes: Changes, flags: CiFlags): Promise<Forecast> {
   let reply = NOTHING
   for (let at = 0; at < all.length; at += CHANGES_MAX) {
     const packages = Object.fromEntries(all.slice(at, at + CHANGES_MAX))
-    const part = await post('/v1/forecast', { packages }, headers)
-    const missing = [...new Set([...reply.missing, ...part.missing])]
-    reply = { ...part, packages: [...reply.packages, ...part.packages], missing }
+    const part = await post('/v1/forecast', { packages, language }, headers).catch((error: unknown) => {
+      // A node of an earlier release refuses `language`.
+      if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
+      return post('/v1/forecast', { packages }, headers)
+    })
+    reply = joined(reply, part)
   }
   return reply
 }
+
+const joined = (a: Forecast, b: Forecast): Forecast => ({
+  ...a,
+  ...b,
+  packages: [...a.packages, ...b.packages],
+  missing: [...new Set([...a.missing, ...b.missing])],
+})
 
 const textOf = ({ broke, from, name, projects, to }: Upgrade): string =>
   `${name} ${from} → ${to}${broke > 0 ? ` broke ${broke} of ${counted(projects, 'project')} here` : ' has known problems'}`
 const fixText = ({ id, title }: Upgrade['fixes'][number]): string => `Known fix: ${title} (${id})`
 
 function placeOf(
-  files: readonly LockfileChange[],
+  files: readonly (LockfileChange & { readonly changes: Changes })[],
   { name, to }: { readonly name: string; readonly to: string },
 ): { readonly file: string; readonly line: number } {
   // The name of a Maven package is split over two lines.
   const last = name.split(':').at(-1) ?? name
-  const found = files.find(({ after, file }) => versionsOf(file, after)[name] === to)
+  const found = files.find(({ changes }) => changes[name]?.[1] === to)
   const line = (found?.after.split('\n') ?? []).findIndex((one) => one.includes(last))
   return { file: found?.file ?? '', line: Math.max(0, line) + 1 }
 }
 
-function versionsOf(file: string, text: string): Versions {
-  if (text === '') return {}
+/** Returns the changes of a lockfile: for each package that of the project's own version, or else that of a copy. */
+function changesOf({ after, before, file, oldFile }: LockfileChange): { language: string; changes: Changes } {
+  const [old, fresh] = [packagesOf(oldFile, before), packagesOf(file, after)]
+  const differing = (one: Locked, other: Locked) =>
+    Object.fromEntries(
+      [...one.versions].flatMap(([name, all]) => {
+        const theirs = other.versions.get(name) ?? []
+        const version = all[0] === theirs[0] ? all.find((copy) => !theirs.includes(copy)) : all[0]
+        return version === undefined ? [] : [[name, version]]
+      }),
+    )
+  return { language: fresh.language, changes: changesBetween(differing(old, fresh), differing(fresh, old), Infinity) }
+}
+
+function packagesOf(file: string, text: string): Locked {
   try {
     return lockedPackages(file, text)
   } catch {
@@ -127,6 +156,7 @@ function betweenFiles(before: string, after: string): LockfileChange {
   return { file: named, oldFile: isLockfile(before) ? before : named, before: old, after: fresh }
 }
 
+const languageOf = (file: string): string => lockedPackages(file, '').language
 const isLockfile = (file: string): boolean => lockfileNames().includes(basename(file))
 
 /** Returns the lockfiles that differ from a revision, or between the two of a range. */
@@ -163,7 +193,10 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
     .filter((file) => isLockfile(file))
     .map((file) => ({ file, oldFile: file, before: at(base, file), after: target ? at(target, file) : here(file) }))
   return files.map((one) => {
-    const replaced = files.find(({ after, file }) => after === '' && dirname(file) === dirname(one.file))
+    const replaced = files.find(
+      ({ after, file }) =>
+        after === '' && dirname(file) === dirname(one.file) && languageOf(file) === languageOf(one.file),
+    )
     return one.before === '' && replaced ? { ...one, oldFile: replaced.file, before: replaced.before } : one
   })
 }

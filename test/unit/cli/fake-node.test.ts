@@ -63,6 +63,32 @@ test('forecast asks about every changed package, also across a change of the pac
   assert.deepEqual(sizes, [300, 10])
 })
 
+test('forecast asks about each language, and about nested copies; an earlier node is asked without the language', async (t) => {
+  const asked: unknown[] = []
+  const home = await homeWith(t, (request, reply) => {
+    void json(request).then((body) => {
+      asked.push(body)
+      if ((body as { language?: string }).language !== 'python') return reply.end('{"packages":[],"missing":[]}')
+      return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"there is no field `language`"}')
+    })
+  })
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
+  const write = (version: string): void => {
+    const packages = { 'node_modules/redis': { version: '3.0.0' }, 'node_modules/a/node_modules/redis': { version } }
+    writeFileSync(join(home.dir, 'package-lock.json'), JSON.stringify({ packages }))
+    writeFileSync(join(home.dir, 'requirements.txt'), `redis==${version}\n`)
+  }
+  git('init', '-q')
+  write('4.0.0')
+  git('add', 'package-lock.json', 'requirements.txt')
+  git('commit', '-qm', 'start')
+  write('5.0.0')
+  assert.match((await home.cli(['forecast', ...NODE])).stdout, /^2 packages changed/)
+  const packages = { redis: { from: '4.0.0', to: '5.0.0' } }
+  assert.deepEqual(asked, [{ packages, language: 'javascript' }, { packages, language: 'python' }, { packages }])
+})
+
 test('the deletion of a private item does not speak of other nodes', async (t) => {
   const deleted = { changed: true, counts: true, follows: ['da50'], note: null, visibility: 'private' }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(deleted)))

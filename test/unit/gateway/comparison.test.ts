@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { Runs, Upgrades } from '../../../src/agents/runs/index.ts'
 import { Comparison, Reports, Traffic } from '../../../src/gateway/index.ts'
 import { HandClock } from '../../support/gateway.ts'
@@ -69,4 +70,99 @@ test('machines that share their questions compare their runs; others neither ask
     failure: { ...failure, problem: { ...problem, message: 'no space left' } },
   }).done
   assert.equal((await ana.compare(place('REGION'))).fails, 1, 'another error is another problem')
+})
+
+const FAILURE = {
+  problem: { tool: null, type: null, code: null, message: 'bad frobnicator' },
+  output: 'bad frobnicator',
+}
+const npmLock = (version: string): string => `{"packages":{"node_modules/redis":{"version":"${version}"}}}`
+
+/** One machine with a Git repository. */
+function machine(t: TestContext) {
+  const cwd = mkdtempSync(join(tmpdir(), 'shop-'))
+  t.after(() => rmSync(cwd, { recursive: true, force: true }))
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd })
+  git('init', '-q')
+  let now = 1_000_000_000_000
+  const clock = { now: () => now }
+  const journal = { lines: [], append: () => {}, close: async () => {} }
+  const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
+  const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, peers: { list: () => [] } }
+  const reports = new Reports(parts as never)
+  const comparison = new Comparison({
+    clock,
+    runs,
+    upgrades,
+    reports,
+    solved: () => {},
+    isRecorded: async () => true,
+  })
+  const place = (variables: readonly string[] = []) => ({ command: 'make test', cwd, path: '', variables })
+  return {
+    write(file: string, text: string): void {
+      writeFileSync(join(cwd, file), text)
+      now += 1_000
+      utimesSync(join(cwd, file), now / 1_000, now / 1_000)
+    },
+    commit: () => git('commit', '-q', '--allow-empty', '-m', 'more'),
+    run: (failure?: typeof FAILURE, variables?: readonly string[]) =>
+      comparison.record(place(variables), failure && { failure }).done,
+    differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
+    broke: async (language?: string) =>
+      (await comparison.forecast({ redis: ['4.0.0', '5.0.0'] }, language)).packages[0]?.broke ?? 0,
+  }
+}
+
+test('an upgrade says nothing about a package of the same name for another language', async (t) => {
+  const { broke, run, write } = machine(t)
+  write('requirements.txt', 'redis==4.0.0\n')
+  await run()
+  write('requirements.txt', 'redis==5.0.0\n')
+  await run(FAILURE)
+  assert.deepEqual([await broke('python'), await broke('javascript'), await broke()], [1, 0, 1])
+})
+
+test('after an edit of the code, only an error that names a package is blamed on its upgrade', async (t) => {
+  const { broke, run, write } = machine(t)
+  write('package-lock.json', npmLock('4.0.0'))
+  write('app.js', 'start()')
+  await run()
+  write('package-lock.json', npmLock('5.0.0'))
+  write('app.js', 'strat()')
+  await run({ ...FAILURE, output: 'bad frobnicator\n    at run (node_modules/redis/index.js:1:1)' })
+  assert.equal(await broke(), 0)
+  await run({ ...FAILURE, problem: { ...FAILURE.problem, message: 'redis.createClient is not a function' } })
+  assert.equal(await broke(), 1)
+})
+
+test('the upgrade of an indirect dependency, which changes only the lockfile, is recorded', async (t) => {
+  for (const [file, lock] of [
+    ['yarn.lock', (version: string) => `redis@*:\n  version "${version}"\n`],
+    ['pnpm-lock.yaml', (version: string) => `importers: {}\npackages:\n\n  redis@${version}:\n    engines: {}\n`],
+    ['package-lock.json', (version: string) => npmLock(version).replace('node_modules', 'node_modules/a/$&')],
+  ] as const) {
+    const { broke, run, write } = machine(t)
+    write(file, lock('4.0.0'))
+    await run()
+    write(file, lock('5.0.0'))
+    await run(FAILURE)
+    assert.equal(await broke('javascript'), 1, file)
+  }
+})
+
+test('a variable is not blamed for a failure that came with another commit', async (t) => {
+  const { commit, differences, run, write } = machine(t)
+  write('package-lock.json', npmLock('4.0.0'))
+  commit()
+  await run()
+  await run(FAILURE, ['REGION'])
+  assert.deepEqual(await differences(), ['fails on 1 machine with REGION, passes on 1 machine without REGION'])
+  commit()
+  await run(FAILURE, ['REGION'])
+  assert.deepEqual(await differences(), [])
+  write('package-lock.json', npmLock('5.0.0'))
+  await run(FAILURE)
+  assert.match((await differences()).join(), /with redis 5\.0\.0, .* \(also different: the commit\)/)
 })

@@ -79,3 +79,15 @@ test('a forecast names no fix that is not offered', async () => {
   await send('POST', `/v1/review/${id}`, { accept: false })
   assert.doesNotMatch(await forecast(), new RegExp(id))
 })
+
+test('a forecast names no fix for a package of the same name for another language', async () => {
+  const { send } = realGateway()
+  const error =
+    'Traceback (most recent call last):\n  File "app.py", line 1, in <module>\nValueError: the mixer is gone'
+  await send('POST', '/v1/items', { error, action: 'wipe it', applies: { packages: { mixer: '^5' } } })
+  const packages = { mixer: { from: '2.1.0', to: '5.0.0' } }
+  const forecast = async (language: string): Promise<string> =>
+    (await send('POST', '/v1/forecast', { packages, language })).body
+  assert.match(await forecast('python'), /mixer is gone/)
+  assert.match(await forecast('javascript'), /"packages":\[\]/)
+})
