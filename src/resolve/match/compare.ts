@@ -124,9 +124,12 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
       const isSecondary = levels.size === 0 && hits.secondaryLevels.size > 0 && templateSimilarity === 0
+      // A page about `Vec::retain` is not about `str::repeat`, unless its code or its message identifies the problem.
+      const isOtherName =
+        key === undefined && !isDistinctiveMessage && hasNames(variant.params) && namesDiffer(params, variant.params)
       const isLookAlike =
         hasFailed ||
-        (shown === undefined && nth === 0 && isSameTemplate && asksOtherNumber(params, variant)) ||
+        (shown === undefined && nth === 0 && isSameTemplate && (isOtherName || asksOtherNumber(params, variant))) ||
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isSecondary }))
       const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)

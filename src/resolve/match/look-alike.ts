@@ -51,8 +51,8 @@ const FAULT =
 const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 /** An item is about such a message in general if the error has this share of its title's words. */
 const TITLED_MIN = 0.4
-/** Maven's summary, which refers to a reason further up. Without that reason, the context is always the same. */
-const SUMMARY = /^some enforcer rules have failed/i
+/** Maven's summaries, which refer to a reason further up. Without that reason, the context is always the same. */
+const SUMMARY = /^(?:some enforcer rules have failed|there \w+ test failures)/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
 

@@ -61,7 +61,7 @@ export function toDocument(
   const quotes = sample === '' ? quotedTemplates(text ?? '') : []
   const own: Variant = {
     ...(primary ? variantFrom(primary) : { params: [], ...code }),
-    template: primary?.template || mask(error.message ?? title).template,
+    ...(primary?.template ? { template: primary.template } : mask(error.message ?? title)),
     tool: error.tool ?? primary?.tool ?? '',
   }
   const byTemplate = Map.groupBy(solved, ({ template }) => template)

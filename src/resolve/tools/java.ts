@@ -88,8 +88,8 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
         .filter((part) => !/^[\d.]+|\./.test(part))
         .join(':') || undefined,
     message,
-    // The failed Enforcer rule is printed above. If it was cut off, this line must outrank the remaining warnings.
-    weight: message.startsWith('Some Enforcer rules have failed') ? 62 : isSummary ? 32 : 89,
+    // The failed rule or test is printed above. If it was cut off, this line must outrank the remaining warnings.
+    weight: /^(?:Some Enforcer rules|There \w+ test failures)/.test(message) ? 62 : isSummary ? 32 : 89,
     wrapper: isSummary,
     end: at + 1,
   }

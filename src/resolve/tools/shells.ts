@@ -80,7 +80,8 @@ export const shells: readonly Tool[] = [
             '',
           )
           const isError = PROGRAMS.has(draft.tool) && (KEYWORD.test(message) || GNU_KEYWORD.test(message))
-          if (!isError || NOT_STARTED.test(`${draft.tool}: ${message}`)) return undefined
+          if (!isError || message === 'command not found' || NOT_STARTED.test(`${draft.tool}: ${message}`))
+            return undefined
           return SECONDARY.test(message)
             ? { ...draft, message, weight: 26, wrapper: true }
             : { ...draft, message, weight: 81 }

@@ -265,3 +265,29 @@ test('documents stay within the limits of the index', () => {
   assert.ok(Buffer.byteLength(document.meta) <= 8192)
   for (const print of document.fingerprints) assert.match(print, /^f2:[a-z]+:[0-9a-f]{16}$/)
 })
+
+test('a page about a message with another name is no known fix, unless the name is a placeholder', () => {
+  const page = (title: string) =>
+    knowing({ page: note({ code: 'clippy::x', tool: 'clippy' }, 'Use the method.', title) })
+  const text = 'error: manual implementation of `Vec::retain`\n --> src/main.rs:5:3'
+  assert.equal(page('manual implementation of `Vec::retain`')({ text })[0]?.band, 'known')
+  assert.equal(page("manual implementation of '{0}'")({ text })[0]?.band, 'known')
+  assert.equal(page('manual implementation of `str::repeat`')({ text })[0]?.band, 'similar')
+})
+
+test("Maven's warnings are not the cause of failed tests, and its summary identifies no problem", () => {
+  const log = (project: string): string =>
+    [
+      '[WARNING] Plugin validation issues were detected in 1 plugin(s)',
+      '[WARNING]  * org.apache.maven.plugins:maven-resources-plugin:3.3.0',
+      `[ERROR] Failed to execute goal org.apache.maven.plugins:maven-surefire-plugin:3.0.0:test (default-test) on project ${project}: There are test failures.`,
+      '[ERROR] -> [Help 1]',
+    ].join('\n')
+  assert.equal(understand({ text: log('shop') }).primary?.message, 'There are test failures.')
+  assert.equal(knowing({ a: fix(log('shop')) })({ text: log('mail') })[0]?.band, 'similar')
+})
+
+test('a common program that is missing is read like any other', () => {
+  for (const name of ['vim', 'jq', 'zork'])
+    assert.equal(understand({ text: `${name}: command not found` }).primary?.message, `command not found: '${name}'`)
+})
