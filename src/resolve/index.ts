@@ -1,7 +1,6 @@
 export { type Adapted, adapted, withoutOtherNames } from './adapt.ts'
 export { bareDocument, toDocument } from './search/document.ts'
 export { clusters } from './match/drain.ts'
-export type { Runtime } from './environment.ts'
 export { type Environment, type Fit, fitOf, isInRange, isVersion } from './match/fit.ts'
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { type Facet, facet, facetName, facetValue, timeFacets } from './search/facets.ts'
@@ -26,11 +25,10 @@ export {
 } from './match/rank.ts'
 export { beforeRedaction, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
-export { languageOfTool, related } from './parse/all.ts'
-export { languageOf, languagesDiffer } from './parse/languages.ts'
+export { languageOfTool, related, type Runtime } from './parse/all.ts'
+export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
 export { asPrinted, plainWords, shareInText } from './plain.ts'
-export type { ErrorReport } from './report.ts'
 export { filledIn } from './slots.ts'
 export type {
   BrowseHit,
@@ -44,6 +42,7 @@ export type {
   SearchQuery,
 } from './search/search.ts'
 export {
+  type ErrorReport,
   type OccurrenceSummary,
   isRecognised,
   type Problem,

@@ -15,7 +15,7 @@ const ZONE = String.raw`(?: ?(?:Z|UTC|GMT|[+-]\d\d:?\d\d)(?!\w))?`
  * linear.
  */
 export const RULES: readonly (readonly [name: string, source: string])[] = [
-  // A host that `wording.ts` has marked.
+  // A host that `mask.ts` has marked.
   ['host', String.raw`\u0001[^\u0001]{1,255}\u0001(?::\d{1,5})?`],
   // Numbers that name the problem stay in the template.
   [

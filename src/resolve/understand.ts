@@ -1,19 +1,17 @@
 import { distinctTerms, remembering } from '../common/index.ts'
-import type { Runtime } from './environment.ts'
+import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { hashesOf } from './match/words.ts'
 import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
-import { notesOf } from './notes.ts'
-import type { Occurrence } from './occurrence.ts'
+import type { Draft, Occurrence } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isNoise, KEYWORD_WEIGHT } from './parse/generic.ts'
 import { throwerOf } from './parse/place.ts'
 import { asPrinted } from './plain.ts'
 import { choose } from './primary.ts'
-import { type Program, programOf } from './match/program.ts'
-import { draftOf, type ErrorReport } from './report.ts'
 import type { SearchQuery } from './search/search.ts'
 import { isPassed } from './text/document-like.ts'
+import { shortType } from './parse/tool.ts'
 
 export interface ProblemInput {
   /** Terminal text as it was printed, of any size. */
@@ -226,4 +224,75 @@ function spanOf({ end, start }: Occurrence, origins: readonly number[]): readonl
 function summary({ one, prints }: Fingerprinted, origins: readonly number[]): OccurrenceSummary {
   const { by: _by, end: _end, start: _start, strong: _strong, weight: _weight, ...shown } = one
   return { ...shown, span: spanOf(one, origins), fingerprints: [...prints.values()] }
+}
+
+/** Labels of details below an error, such as PostgreSQL's `DETAIL:`. */
+const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning)\s*[:=]/i
+/** An entry of a list: "- Changes must be made through a pull request." */
+const ENTRY = /^\s*[-*•]\s+\w/
+/** The time and process id that a server prints before each line, and what git prints before lines of a server. */
+const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
+const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |\d+\s*\||\||\^|~)/
+/** A file in a list, as git prints it: files differ in every project. */
+const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
+const NOTES_MAX = 4
+
+const indent = (line: string): number => line.length - line.trimStart().length
+
+/** Returns the words of the detail lines below an error, without its stack. */
+function notesOf(lines: readonly string[], primary: Occurrence | null): readonly string[] {
+  if (primary === null) return []
+  const depth = indent(lines[primary.start] ?? '')
+  const notes: string[] = []
+  const hasBlankLine = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
+  for (const full of lines.slice(primary.start + (hasBlankLine ? 2 : 1))) {
+    const line = full.replace(SERVER_PREFIX, '')
+    const isNote = line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
+    if (!isNote || FRAME_OR_SOURCE.test(line) || notes.length === NOTES_MAX) break
+    if (!FILE.test(line)) notes.push(line)
+  }
+  const inMessage = new Set(distinctTerms(primary.message))
+  return distinctTerms(notes.join('\n')).filter((term) => !inMessage.has(term))
+}
+
+/** An error as structured data. */
+export interface ErrorReport {
+  readonly type?: string | undefined
+  readonly message: string
+  readonly stack?: string | undefined
+  readonly code?: string | undefined
+  readonly tool?: string | undefined
+  readonly language?: string | undefined
+  readonly cause?: ErrorReport | undefined
+}
+
+const CAUSES_MAX = 8
+const JAVASCRIPT = /^(?:javascript|typescript|node|js|ts)$/i
+
+/** Returns the tool that would have printed the error. */
+function toolOf({ tool, language, type }: ErrorReport): string {
+  if (tool !== undefined && tool !== '') return tool
+  if (language !== undefined) return JAVASCRIPT.test(language) ? 'node' : language.toLowerCase()
+  return /(?:Error|Exception)$/.test(type ?? '') ? 'node' : ''
+}
+
+/** Returns the draft that the printed form of the error would give. */
+function draftOf(report: ErrorReport, depth = 0): Draft {
+  const type = report.type === undefined ? undefined : shortType(report.type)
+  // The format of the stack identifies the tool.
+  const printed = report.stack === undefined ? [] : parse(report.stack).occurrences
+  const same = printed.find((one) => one.type === type && one.by !== 'generic')
+  return {
+    by: 'report',
+    tool: same?.tool ?? toolOf(report),
+    language: same?.language ?? report.language,
+    type,
+    code: report.code,
+    // A report may have only the stack, which begins with the message.
+    message: report.message.trim() === '' ? ((same ?? printed[0])?.message ?? '') : report.message,
+    weight: 96,
+    start: 0,
+    end: 0,
+    cause: report.cause === undefined || depth >= CAUSES_MAX ? undefined : draftOf(report.cause, depth + 1),
+  }
 }

@@ -1,17 +1,15 @@
-import { remembering } from '../../common/index.ts'
+import { remembering, terms, withBigrams } from '../../common/index.ts'
 import { codeKeyOf, type Level } from '../fingerprint.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
-import type { Problem } from '../understand.ts'
+import type { Detail, Problem } from '../understand.ts'
 import { differ, endInSameReason, isDistinctive, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
-import { hasNames, namesChecksum, namesDiffer } from './names.ts'
+import { decidingParams, hasNames, namesChecksum, namesDiffer } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
-import { decidingParams } from './own-names.ts'
-import { quoteTest } from './quote.ts'
-import { similarity, hashesOf, weightOf, shareIn, templateWords, unpackWords } from './words.ts'
+import { hashesOf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {
@@ -36,7 +34,7 @@ export interface Comparison {
   readonly isLookAlike: boolean
   /** The message is part of the item's sample, such as one line of several. */
   readonly isPart: boolean
-  /** The message repeats that of the item, with other text around it: see `quote.ts`. */
+  /** The message repeats that of the item, with other text around it: see `quoteTest`. */
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
@@ -279,3 +277,42 @@ const numbered = (template: string): string => template.replaceAll('<version>', 
 /** Returns quoted words that identify the problem, in order. */
 const quoted = (template: string): string => (template.match(/'\w+'/g) ?? []).join(' ')
 const bare = (template: string): string => template.replaceAll(/<[a-z]+>/g, '').toLowerCase()
+
+/** Minimum weight of the repeated words (about three rare ones), and their minimum share of the template. */
+const QUOTE_WEIGHT_MIN = 12
+const QUOTE_SHARE_MIN = 0.75
+/** Length without placeholders from which a template counts as repeated if the error has it literally. */
+const QUOTE_CHARS_MIN = 50
+
+/**
+ * Returns a test for whether the error repeats the words of a template, whatever text surrounds them. A word counts
+ * only as part of a bigram that the template has too.
+ */
+function quoteTest({ excerpt, primary, vague }: Detail): (template: string) => boolean {
+  const tokens = terms(withBigrams(primary === null || vague ? excerpt : primary.message))
+  const bigrams = new Set(tokens.map((word, at) => `${word} ${tokens[at + 1]}`))
+  return (template) => {
+    const { isLong, threshold, phrases } = phrasesOf(template)
+    // Placeholders may leave few bigrams.
+    if (isLong && primary?.template.includes(template)) return true
+    const repeated = phrases.flatMap((words) =>
+      words.filter((word, at) => bigrams.has(`${words[at - 1]} ${word}`) || bigrams.has(`${word} ${words[at + 1]}`)),
+    )
+    return distinctWeight(repeated) >= threshold
+  }
+}
+
+const phrasesOf = remembering(
+  (template) => {
+    const phrases = template.split(/<[a-z]+>/).map((phrase) => terms(withBigrams(phrase)))
+    const isLong = template.replaceAll(/<[a-z]+>/g, '').length >= QUOTE_CHARS_MIN
+    return {
+      isLong,
+      phrases,
+      threshold: Math.max(QUOTE_WEIGHT_MIN, QUOTE_SHARE_MIN * distinctWeight(phrases.flat())),
+    }
+  },
+  { charsMax: 1_000, totalMax: 50_000 },
+)
+
+const distinctWeight = (words: readonly string[]): number => weightOf(hashesOf([...new Set(words)]))

@@ -2,9 +2,17 @@ import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { fileName, hasNames, namesChecksum, namesDiffer, phrasesDiffer, sharesName } from './names.ts'
+import {
+  decidingParams,
+  fileName,
+  hasNames,
+  namesChecksum,
+  namesDiffer,
+  phrasesDiffer,
+  sharesName,
+  stageOf,
+} from './names.ts'
 import { comparisonOf, highestVersion, UNREACHED, unreachedService } from './numbers.ts'
-import { decidingParams, stageOf } from './own-names.ts'
 import {
   hashesOf,
   hasWord,

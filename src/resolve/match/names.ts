@@ -1,6 +1,6 @@
 import { shortHash } from '../../common/index.ts'
-import type { Param } from '../occurrence.ts'
-import { similarity, templateWords } from './words.ts'
+import type { Occurrence, Param } from '../occurrence.ts'
+import { similarity, templateWords, weightOf } from './words.ts'
 
 /* Compares the names in two messages, each given by its parameters. */
 
@@ -64,4 +64,78 @@ const phrasesOf = (params: readonly Param[]): readonly number[] =>
 export function phrasesDiffer(ours: readonly Param[], theirs: readonly Param[]): boolean {
   const [asked, known] = [phrasesOf(ours), phrasesOf(theirs)]
   return asked.length > 0 && known.length > 0 && similarity(asked, known) < PHRASES_MIN
+}
+
+/*
+ * People name their own accounts, branches, databases and releases. A message about the state of such a thing is the
+ * same problem under any name. The name decides only if the thing is missing or forbidden, or is a program that fails.
+ */
+
+const ACCOUNTS_AND_BRANCHES = 'user|role|account|login|owner|branch|tag'
+const RESOURCES =
+  'database|table|view|index|topic|queue|slot|bucket|stack|network|volume|namespace|workspace|migration|extend file|collection'
+const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
+
+/** Returns a pattern for the text before a name of one of these kinds: `branch named '`. */
+const labelled = (kinds: string): RegExp =>
+  new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
+
+const MISSING = /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't) find/i
+const FORBIDDEN = /denied|deny|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
+const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
+
+/** The text before each kind of name, and the messages in which that name decides. */
+const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] = [
+  [labelled(ACCOUNTS_AND_BRANCHES), [MISSING]],
+  [labelled(RESOURCES), [MISSING, FORBIDDEN]],
+  [labelled(WORKLOADS), [MISSING, FORBIDDEN, FAILING]],
+]
+/** Messages in which all names are of these kinds, without a label before them. */
+const UNLABELLED =
+  /<q> -> <q>|^cannot lock ref|^Signing for|^Permission to <q>|migration graph|^<q> (?:is not in the sudoers|is already (?:checked out|used by worktree)|has no deployed)|The <q> migration/
+const PRODUCTION = /(?:^|[\W_])prod(?:uction)?(?:$|[\W_])/i
+/** Names that a team shares. A fix for a personal branch or database, such as a forced push, may be wrong for them. */
+const SHARED = new RegExp(`^(?:main|master|trunk|develop)$|${PRODUCTION.source}`, 'i')
+const LABEL_CHARS_MAX = 32
+
+export const isSharedName = (value: string): boolean => SHARED.test(value)
+
+/** Returns `production` or `staging` if the names, hosts or paths of an error show one of them. */
+export function stageOf(params: readonly Param[]): string | undefined {
+  const values = params.map(({ value }) => value).join(' ')
+  const [isProduction, isStaging] = [PRODUCTION.test(values), /staging/i.test(values)]
+  return isProduction === isStaging ? undefined : isProduction ? 'production' : 'staging'
+}
+
+/** Returns whether a parameter is the name of one of the user's accounts, branches or resources. */
+export function isOwnName(
+  { message, template }: Pick<Occurrence, 'message' | 'template'>,
+  { kind, value }: Param,
+): boolean {
+  if (kind !== 'name' || SHARED.test(value)) return false
+  if (UNLABELLED.test(template)) return true
+  const labels = KINDS.filter(([, decisive]) => !decisive.some((pattern) => pattern.test(template)))
+  for (let at = message.indexOf(value); at >= 0; at = message.indexOf(value, at + value.length)) {
+    const before = message.slice(Math.max(0, at - LABEL_CHARS_MAX), at)
+    if (labels.some(([label]) => label.test(before))) return true
+  }
+  return false
+}
+
+/** A message of this weight, about nine rare words, explains its cause; its names only say where it happened. */
+const EXPLAINING_WEIGHT_MIN = 45
+/** Messages about a dependency or an option, each of which has its own fix. */
+const ABOUT_OTHERS =
+  /\b(?:options?|arg|depend\w+|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
+
+const explainsItself = (template: string): boolean =>
+  weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN &&
+  ![MISSING, FORBIDDEN, ABOUT_OTHERS].some((pattern) => pattern.test(template))
+
+/** Returns the parameters of an error without the names that differ between people who have the same problem. */
+export function decidingParams(error: Occurrence | null): readonly Param[] {
+  if (error === null) return []
+  return explainsItself(error.template)
+    ? error.params.filter(({ kind }) => !NAMING.has(kind))
+    : error.params.filter((param) => !isOwnName(error, param))
 }

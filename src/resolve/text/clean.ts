@@ -1,12 +1,9 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
-import { repaired } from './encoding.ts'
-import type { Severity, LinesWithLevels } from './log-level.ts'
+import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
 import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
-import { rejoin } from './screen.ts'
-import { translated } from './translated.ts'
 
 /** Text without escapes and log prefixes. */
 export interface CleanedText {
@@ -178,3 +175,122 @@ function applyBackspaces(line: string): string {
   }
   return out.join('')
 }
+
+/** Range of plausible terminal widths, in columns. */
+const WIDTH_MIN = 60
+const WIDTH_MAX = 320
+/** Widths so common that a single full-width row is enough evidence of wrapping. */
+const COMMON_WIDTHS = new Set([80, 100, 120, 132, 140, 160])
+/** Horizontal rules, which fill the width without being wrapped. */
+const HORIZONTAL_RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$)/
+/** Rows of a table, and rows that dots fill up to their result. */
+const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
+/** Starts of lines that do not continue the row above. */
+const OWN_LINE =
+  /^(?:\s{2}|\t|$| ❯ |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+
+/** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
+function rejoin(text: NumberedLines): NumberedLines {
+  const { lines, origins } = text
+  let width = 0
+  for (const line of lines) {
+    if (line.length > WIDTH_MAX) return text
+    if (line.length > width && !HORIZONTAL_RULE.test(line)) width = line.length
+  }
+  if (width < WIDTH_MIN) return text
+  const isWrapped = (at: number): boolean => {
+    const line = lines[at] ?? ''
+    const next = lines[at + 1]
+    return (
+      line.length === width &&
+      !HORIZONTAL_RULE.test(line) &&
+      !TABLE.test(line) &&
+      next !== undefined &&
+      !startsNewLine(line, next)
+    )
+  }
+  // A repeated line is no evidence: agents often get the same output twice.
+  const { size } = new Set(lines.filter((_, at) => isWrapped(at)))
+  if (size === 0 || (size === 1 && !COMMON_WIDTHS.has(width))) return text
+  const out: string[] = []
+  const outOrigins: number[] = []
+  for (let at = 0; at < lines.length; at++) {
+    let row = lines[at] ?? ''
+    outOrigins.push(origins[at] ?? 0)
+    while (isWrapped(at)) row += lines[++at] ?? ''
+    out.push(row)
+  }
+  return { lines: out, origins: outOrigins }
+}
+
+/** The end of a sentence. A terminal seldom wraps exactly there. */
+const SENTENCE_END = /(?: [a-z]{5,20}|['"`)])\.$/
+
+/** Returns whether `next` is a line of its own. Two rows that start alike are taken to share a log prefix. */
+const startsNewLine = (row: string, next: string): boolean =>
+  OWN_LINE.test(next) || (SENTENCE_END.test(row) && !next.startsWith(' ')) || next.slice(0, 3) === row.slice(0, 3)
+
+/** Characters 0x80 to 0xff of the Windows code pages that UTF-8 is often misread as: 437, 850 and 1252. */
+const CODE_PAGES: readonly string[] = [
+  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0',
+  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0',
+  new TextDecoder('windows-1252').decode(Uint8Array.from({ length: 128 }, (_, at) => at + 128)),
+]
+const BYTES = CODE_PAGES.map((page) => new Map(Array.from(page, (char, at) => [char, at + 128])))
+
+/** A run of characters that begins like misread UTF-8. */
+const GARBLED = /[┬├ΓÔ≡∩´ÂÃâðï\u00ad][\u0080-\uffff]{1,200}/g
+const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+
+/** Repairs mojibake, UTF-8 that was decoded with a Windows code page: `ÔùÅ` becomes `●`. Runs in linear time. */
+const repaired = (text: string): string =>
+  text.replaceAll(GARBLED, (run) => {
+    for (const page of BYTES) {
+      // A failed decode is expensive, so first check that the second byte is a UTF-8 continuation byte.
+      if (((page.get(run.charAt(1)) ?? 0) & 0xc0) !== 0x80) continue
+      const bytes = Array.from(run, (char) => page.get(char))
+      if (bytes.includes(undefined)) continue
+      try {
+        return strict.decode(Uint8Array.from(bytes, (byte) => byte ?? 0))
+      } catch {
+        // Ordinary text, or another code page.
+      }
+    }
+    return run
+  })
+
+/**
+ * Operating system and shell error messages, as glibc and bash print them in other languages. Fixes are shared under
+ * the English wording.
+ */
+const REASONS: Readonly<Record<string, string>> = {
+  'No such file or directory':
+    'Adresář nebo soubor neexistuje|Datei oder Verzeichnis nicht gefunden|No existe el (?:fichero|archivo) o el directorio|Aucun fichier ou (?:dossier|répertoire) de ce type|File o directory non esistente|そのようなファイルやディレクトリはありません|그런 파일이나 디렉터리가 없습니다|Bestand of map bestaat niet|Nie ma takiego pliku ani katalogu|Ficheiro ou (?:pasta|directoria) inexistente|Arquivo ou diretório inexistente|Нет такого файла или каталога|Filen eller katalogen finns inte|Böyle bir dosya ya da dizin yok|Немає такого файла або каталогу|没有那个文件或目录|沒有此一檔案或目錄',
+  'Permission denied':
+    'Operace zamítnuta|Keine Berechtigung|Permiso denegado|Permission non accordée|Permesso negato|許可がありません|허가 거부|Toegang geweigerd|Brak dostępu|Permissão (?:recusada|negada)|Отказано в доступе|Åtkomst nekas|Erişim engellendi|Відмовлено у доступі|权限不够|拒絕不符權限的操作',
+  'Connection refused':
+    "Spojení odmítnuto|Verbindungsaufbau abgelehnt|Conexión rehusada|Connexion refusée|Connessione rifiutata|接続を拒否されました|연결이 거부됨|Verbinding is geweigerd|Połączenie odrzucone|Ligação recusada|Conexão recusada|В соединении отказано|Förbindelsen förvägrad|Bağlantı reddedildi|У з'єднанні відмовлено|拒绝连接|連線被拒絕",
+  'No space left on device':
+    'Na zařízení není volné místo|Auf dem Gerät ist kein Speicherplatz mehr verfügbar|No queda espacio en el dispositivo|Aucun espace disponible sur le périphérique|Spazio esaurito sul device|デバイスに空き領域がありません|장치에 남은 공간이 없음|Geen ruimte meer over op apparaat|Brak miejsca na urządzeniu|Sem espaço livre no dispositivo|Não há espaço disponível no dispositivo|На устройстве не осталось свободного места|Enheten är full|Aygıt üzerinde boş yer yok|Недостатньо місця на пристрої|设备上没有空间|裝置上已無多餘空間',
+  'Address already in use':
+    'Adresa je užívána|Die Adresse wird bereits verwendet|La dirección ya se está usando|Adresse déjà utilisée|Indirizzo già in uso|アドレスは既に使用中です|주소가 이미 사용 중입니다|Adres is al in gebruik|Adres jest już w użyciu|Endereço já em uso|Адрес уже используется|Adressen redan upptagen|Adres zaten kullanımda|Адресу вже використано|地址已在使用|位址已經有在使用',
+  line: '(?<=sh: )(?:řádek|Zeile|línea|ligne|riga|regel|linia|linha|строка|рядок|satır)(?= \\d)',
+  'command not found':
+    'příkaz nenalezen|(?:Kommando|Befehl) nicht gefunden\\.?|orden no encontrada|commande introuvable|comando non trovato|コマンドが見つかりません|명령어를 찾을 수 없음|opdracht niet gevonden|nie znaleziono polecenia|comando não encontrado|команда не найдена|kommandot finns inte|komut yok|команду не знайдено|未找到命令|指令找不到',
+}
+const ENGLISH = Object.keys(REASONS)
+const TRANSLATIONS = new RegExp(
+  Object.values(REASONS)
+    .map((translations) => `(${translations})`)
+    .join('|'),
+  'g',
+)
+
+/** Longer texts are not translated: they are CI logs, which are in English. UTF-16 units. */
+const TRANSLATED_CHARS_MAX = 200_000
+
+/** Replaces localized system error messages with their English originals. */
+const translated = (text: string): string =>
+  text.length > TRANSLATED_CHARS_MAX
+    ? text
+    : text.replaceAll(TRANSLATIONS, (match: string, ...groups: unknown[]) => ENGLISH[groups.indexOf(match)] ?? match)

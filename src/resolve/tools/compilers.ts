@@ -1,5 +1,5 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { languageOf } from '../parse/languages.ts'
+import { languageOf } from '../parse/place.ts'
 import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { clean } from '../../../src/resolve/text/clean.ts'
-import { programOf } from '../../../src/resolve/match/program.ts'
+import { programOf } from '../../../src/resolve/parse/all.ts'
 import { parse } from '../../../src/resolve/parse.ts'
 
 /** What stands in the way of the cause, the output of a failed run, and the message of its cause. */
