@@ -32,8 +32,6 @@ export interface Comparison {
   readonly hasFailed: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
   readonly isLookAlike: boolean
-  /** The message is part of the item's sample, such as one line of several. */
-  readonly isPart: boolean
   /** The message repeats that of the item, with other text around it: see `quoteTest`. */
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
@@ -93,10 +91,6 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   // A name, a distinctive message, or the standard port of a service identifies the problem.
   const service = primary === null ? undefined : unreachedService(primary)
   const isSpecific = hasNames(params) || isDistinctiveMessage || (service !== undefined && service !== 'web')
-  // The message with and without its names. Each counts only if it has at least half of the text's weight.
-  const asked = [own, template].filter(
-    (words) => weightOf(words) >= Math.max(PART_WEIGHT_MIN, weightOf(detail.hashes) / 2),
-  )
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
@@ -106,7 +100,6 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const { levels } = hits
     const around = shareIn(detail.hashes, words)
     const libraries = shareIn(detail.libraries, words)
-    const isPart = asked.some((form) => shareIn(form, words) >= PART_SHARE_MIN)
     const isAround =
       weightOf(own.filter((word) => words.has(word))) < Math.min(SHARED_WEIGHT_MIN, weightOf(template) / 2)
     const [{ code, tool } = { tool: '' }] = meta.faces
@@ -121,7 +114,6 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isExact = levels.has('exact')
       const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
-      const isSecondary = levels.size === 0 && hits.secondaryLevels.size > 0 && templateSimilarity === 0
       // A page about `Vec::retain` is not about `str::repeat`, unless its code or its message identifies the problem.
       const isOtherName =
         key === undefined && !isDistinctiveMessage && hasNames(variant.params) && namesDiffer(params, variant.params)
@@ -129,7 +121,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         hasFailed ||
         (shown === undefined && nth === 0 && isSameTemplate && (isOtherName || asksOtherNumber(params, variant))) ||
         (shown !== undefined &&
-          looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isSecondary }))
+          looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
       const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)
       const hasSameReason =
         endInSameReason(primary?.template ?? '', variant.template) &&
@@ -155,7 +147,6 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isConfirmed,
         hasFailed,
         isLookAlike,
-        isPart: isPart && isSample,
         isQuoted: isSample && repeats(variant.template),
         isAround,
         isAboutOtherLine: isAround && levels.size === 0 && isClear,
@@ -210,9 +201,6 @@ const unpacked = remembering(
 /** Returns `gradlew` for `./gradlew`. */
 const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 
-/** A message is part of an item's sample if it has this weight, and the item has this share of its words. */
-const PART_WEIGHT_MIN = 15
-const PART_SHARE_MIN = 0.9
 /** Minimum weight of the message's words that an item about it has: two rare words. */
 const SHARED_WEIGHT_MIN = 10
 /** A title of this weight, three rare words, can identify a problem. */

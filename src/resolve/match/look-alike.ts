@@ -38,8 +38,6 @@ export interface Compared {
   readonly isExact: boolean
   /** The item is reported to work for this message with these names, or with many different names. */
   readonly isConfirmed: boolean
-  /** The item's error is one of the other errors of the text, and unlike the primary one. */
-  readonly isSecondary: boolean
 }
 
 /** Headings, and reasons of the operating system: each has many causes. */
@@ -182,7 +180,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirs = templateWords(compared.variant.template)
     return (
       isSummary ||
-      compared.isSecondary ||
       differ(version, compared.shown.version) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
       differ(mark, markOf(compared.variant.template)) ||

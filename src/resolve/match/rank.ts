@@ -55,8 +55,8 @@ const MATCHES_MAX = 20
 /** Maximum confidence of an item that shares neither message nor code, and has no sample or only a short title. */
 const LEXICAL_MAX = 0.8
 
-/** Minimum confidence of an item whose sample contains the asked message, or whose message the question contains. */
-const PART_CONFIDENCE = 0.3
+/** Minimum confidence of an item whose message the question contains. */
+const QUOTED_CONFIDENCE = 0.3
 
 /** A candidate with its confidence, and the features and weights that produced it. */
 export interface ScoredCandidate {
@@ -107,7 +107,6 @@ function judge({
   isAboutOtherLine,
   isByTitle,
   isLookAlike,
-  isPart,
   isQuoted,
   isSample,
   isUntitled,
@@ -116,7 +115,7 @@ function judge({
   const weights: Weights = isSample ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
-  const least = (isPart || isQuoted) && features.codeConflict + features.commandConflict === 0 ? PART_CONFIDENCE : 0
+  const least = isQuoted && features.codeConflict + features.commandConflict === 0 ? QUOTED_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
   const isIdentified = isSample
     ? !isByTitle && !isAboutOtherLine
