@@ -75,7 +75,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     ...(note === undefined ? {} : { note }),
     ...(env === undefined ? {} : { env }),
     ...(error ? { met: error } : {}),
-    ...(error && input.folded ? { folded: [...trust.tried(input.folded).helped] } : {}),
+    ...(error && input.folded && !anonymous ? { folded: [...trust.tried(input.folded).helped] } : {}),
   })
   return { id, item, result, trust: trustOf(trust.verdict(item)) }
 }

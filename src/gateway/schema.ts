@@ -157,7 +157,8 @@ export const WidenBody = z.strictObject({
   project,
 })
 
-export const OutcomeQuery = z.strictObject({
+/** Other parameters are ignored, as on routes without any. */
+export const OutcomeQuery = z.object({
   folded: itemRef
     .optional()
     .describe('The item that `error` is taken from. The errors that it solved are added too.'),

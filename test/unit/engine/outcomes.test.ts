@@ -48,8 +48,8 @@ function folding(names: readonly string[]) {
   const ids = new Map(names.map((name) => [name, share(name)]))
   const idOf = (name: string) => ids.get(name) ?? assert.fail(name)
   return {
-    fold(name: string, into: string): void {
-      const report = { of: idOf(into), result: 'worked', verified: false } as const
+    fold(name: string, into: string, anonymous = false): void {
+      const report = { of: idOf(into), result: 'worked', verified: false, anonymous } as const
       world.wait('a', 'outcome', { ...report, error: errorOf(name), folded: idOf(name) })
       world.wait('a', 'delete', { id: idOf(name), source: 'cli' })
     },
@@ -72,6 +72,14 @@ test('more items can be folded in an hour than outcomes count', () => {
   const { fold, knownFor } = folding(['zork', ...names])
   for (const name of names) fold(name, 'zork')
   assert.deepEqual(new Set(names.map(knownFor)), new Set(['zork']))
+})
+
+test('anonymous reports do not displace a fold', () => {
+  const names = Array.from({ length: 12 }, (_, at) => `frotz${'abcdefghijkl'[at]}`)
+  const { fold, knownFor } = folding(['zork', 'plugh', ...names])
+  fold('plugh', 'zork')
+  for (const name of names) fold(name, 'zork', true)
+  assert.equal(knownFor('plugh'), 'zork')
 })
 
 test('later outcomes do not displace a fold', () => {
