@@ -27,7 +27,7 @@ import {
 import type { PeopleHelped } from '../knowledge/trust/index.ts'
 import { Coordinator, type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
 import { isGone, type Member, Members, type Role } from '../cluster/membership/index.ts'
-import { Router } from '../router/index.ts'
+import { type NodeView, Router } from '../router/index.ts'
 import { decode, type Decoded, encode, isFor, streamClassOf } from './wire.ts'
 import { guestDecision } from './admitting.ts'
 import { AnswerCache } from './answer-cache.ts'
@@ -64,7 +64,7 @@ const INDEX_PAUSE_MISSING = 1_000
 const PROBE_TICKS = 15
 /** Interval at which the leader checks the roster for revoked members. Ticks. */
 const BAN_TICKS = 10
-/** Interval for recounting `revived`, which is part of the item count in probes. Ticks. */
+/** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
 const NO_CALLER = 0
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
@@ -126,6 +126,8 @@ export class Engine {
   /** Revisions that connected nodes hold and this one lacks, as of the last tick. */
   #missing = 0
   #storedRow: number
+  /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
+  #checkedRow = -1
   #revived = 0
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
@@ -382,7 +384,8 @@ export class Engine {
         this.#ticks += 1
         this.#limiter.tick()
         const { digest, itemsVisible } = this.#replica
-        if (this.#ticks % COUNT_TICKS === 0) this.#revived = this.#trust.revived
+        const isRecount = this.#ticks % COUNT_TICKS === 0
+        if (isRecount) this.#revived = this.#trust.revived
         const items = itemsVisible + this.#revived
         this.#perform(this.#members.tick({ digest, items }, input.lateMs))
         this.#replica.correctClock(this.#members.clockBehindMs)
@@ -391,7 +394,8 @@ export class Engine {
         this.#perform(this.#reconciler.tick())
         this.#tasks.tick()
         this.#taskRunner.tick()
-        this.#indexer.renew(this.#trust.shifted())
+        if (isRecount || this.#checkedRow !== this.#storedRow) this.#indexer.renew(this.#trust.shifted())
+        this.#checkedRow = this.#storedRow
         this.#indexer.tick()
         this.#embeddings.tick()
         this.#jobs.tick()
@@ -823,10 +827,16 @@ export class Engine {
 
   /** Gives the router the current members, and reports this node's load to them. */
   #route(lateMs: number): void {
-    const { state } = this.#coordinator
+    this.#router.saw(this.#routerViews, this.#coordinator.state?.topics ?? {})
+    const draining = this.#stage.now === 'draining'
+    this.#router.report({ open: this.#runner.open, late: Math.round(lateMs), draining })
+    this.#router.tick()
+  }
+
+  readonly #routerViews = (): readonly NodeView[] => {
     const peers = new Set(this.#parts.transport.peers())
     const drained = new Set(this.#roster.flatMap((one) => (one.draining ? [one.node] : [])))
-    const views = this.#members
+    return this.#members
       .list()
       .filter((one) => !isGone(one))
       .map(({ health, id, name, role, rttMs }) => ({
@@ -838,10 +848,6 @@ export class Engine {
         isDrained: drained.has(id),
         isSame: this.#replica.isSame(id),
       }))
-    this.#router.saw(views, state?.topics ?? {})
-    const draining = this.#stage.now === 'draining'
-    this.#router.report({ open: this.#runner.open, late: Math.round(lateMs), draining })
-    this.#router.tick()
   }
 
   /** Ends `discovering` without waiting for the next tick, because a lone node elects itself sooner. */

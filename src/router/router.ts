@@ -183,7 +183,8 @@ export class Router {
     /** Questions that shared the search of another one. */
     shared: 0,
   }
-  #views: ReadonlyMap<NodeId, NodeView> = new Map()
+  #readViews: () => readonly NodeView[] = () => []
+  #cachedViews: ReadonlyMap<NodeId, NodeView> | undefined
   #topics: Readonly<Record<string, readonly NodeId[]>> = {}
   #load: Load
   /** Questions of other nodes that are being answered. */
@@ -209,13 +210,23 @@ export class Router {
     return nodes.some((id) => this.#peerOf(id).modules.includes(module))
   }
 
-  /** Updates the members and the table of specialists. Without a leader, the table is the last known one. */
-  saw(views: readonly NodeView[], topics: Readonly<Record<string, readonly NodeId[]>>): void {
-    this.#views = new Map(views.map((view) => [view.id, view]))
+  /**
+   * Updates the members and the table of specialists. Without a leader, the table is the last known one. `views` is
+   * called only when a question needs them, so an idle node does no work for each member.
+   */
+  saw(views: () => readonly NodeView[], topics: Readonly<Record<string, readonly NodeId[]>>): void {
+    this.#readViews = views
+    this.#cachedViews = undefined
     this.#topics = topics
+    if (this.#attempts.size === 0) return
     // A frozen process keeps its connections, so its searches fail over here. Module calls keep waiting: they can be
     // slow.
-    for (const { id, isFit } of views) if (!isFit) this.#failOver(id, (attempt) => attempt.for !== 'module')
+    for (const { id, isFit } of this.#views.values())
+      if (!isFit) this.#failOver(id, (attempt) => attempt.for !== 'module')
+  }
+
+  get #views(): ReadonlyMap<NodeId, NodeView> {
+    return (this.#cachedViews ??= new Map(this.#readViews().map((view) => [view.id, view])))
   }
 
   up(peer: NodeId): void {

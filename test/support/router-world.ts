@@ -55,10 +55,7 @@ export class RouterWorld {
 
   /** Tells the router what the members are. */
   see(views: readonly Partial<NodeView>[]): void {
-    this.router.saw(
-      views.map((one, at) => viewOf(at, one)),
-      this.#topics,
-    )
+    this.router.saw(() => views.map((one, at) => viewOf(at, one)), this.#topics)
   }
 
   ask(ask: Partial<Ask> = {}): number {

@@ -6,6 +6,7 @@ import {
   type NodeId,
   ok,
   readJson,
+  RecentMap,
   type Result,
   sha256,
   SwarmError,
@@ -66,13 +67,11 @@ export class Authority {
   #appointments: Appointment[] = []
   /** Keyed by the revoked node. */
   readonly #revocations = new Map<NodeId, Revocation>()
-  /** Delegations whose signature was checked; the same few come with every certificate. */
-  readonly #checked = new Set<string>()
   #digest: string | undefined
 
   constructor({ clock, trustLists, swarm, verify }: AuthorityParts) {
     this.swarm = swarm
-    this.#verify = verify
+    this.#verify = rememberingValid(verify)
     this.#clock = clock
     this.merge(trustLists)
   }
@@ -243,7 +242,8 @@ export class Authority {
       if (now > 0 && mandate.expires <= now) return `the right of ${mandate.node} to admit others expired`
       // A revoked issuer does not always break the chain: its signatures for spared nodes stay valid.
       if (now > 0 && this.#isVoid(mandate.by, mandate.node, revokedBy)) return 'the node that admitted it was revoked'
-      if (!this.#isGenuine(mandate)) return 'the chain of its certificates has an invalid signature'
+      if (!isSigned.mandate(this.#verify, this.swarm, mandate))
+        return 'the chain of its certificates has an invalid signature'
       from = mandate.node
     }
     return from === holder ? null : 'the chain of its certificates is incomplete'
@@ -253,14 +253,6 @@ export class Authority {
   #isVoid(by: NodeId, subject: NodeId, revokedBy = Infinity): boolean {
     const revocation = this.#revocations.get(by)
     return revocation !== undefined && revocation.at <= revokedBy && !revocation.spared.includes(subject)
-  }
-
-  #isGenuine(mandate: IssuerDelegation): boolean {
-    const key = `${mandate.node} ${mandate.by} ${mandate.issued} ${mandate.expires} ${mandate.sig}`
-    if (this.#checked.has(key)) return true
-    if (!isSigned.mandate(this.#verify, this.swarm, mandate)) return false
-    if (this.#checked.size < REVOCATIONS_MAX) this.#checked.add(key)
-    return true
   }
 
   /** Returns the keys that are valid at `now`; with 0, all that the swarm ever had. */
@@ -313,4 +305,19 @@ export function readShown(text: string): Result<Shown> {
     )
   const parsed = Shown.safeParse(value)
   return parsed.success ? ok(parsed.data) : refuse('it showed an invalid certificate')
+}
+
+/** Valid signatures that are remembered: enough for the certificate and a delegation of each node. */
+const SIGNATURES_MAX = 2_048
+
+/** Verifies a valid signature only once: the certificates of all peers are checked again and again. */
+function rememberingValid(verify: Verify): Verify {
+  const valid = new RecentMap<string, true>(SIGNATURES_MAX)
+  return (node, text, sig) => {
+    const key = JSON.stringify([node, text, sig])
+    if (valid.get(key)) return true
+    if (!verify(node, text, sig)) return false
+    valid.set(key, true)
+    return true
+  }
 }
