@@ -40,6 +40,8 @@ export class GarbageCollection {
   #queued: GcWatermark | null = null
   #busy: 'sum' | 'collect' | 'drop' | null = null
   #isBehind = false
+  /** The last `drop`, which is repeated until the store has finished it. */
+  #drop: readonly ReplicaEffect[] = []
   #tick = 0
   #removed = 0
 
@@ -68,7 +70,8 @@ export class GarbageCollection {
     const upToDate = peers.collected(stamp)
     if (upToDate.length === 0) return []
     this.#busy = 'drop'
-    return [{ do: 'drop', numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))), until: stamp }]
+    this.#drop = [{ do: 'drop', numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))), until: stamp }]
+    return this.#drop
   }
 
   summed(result: Result<string>): readonly ReplicaEffect[] {
@@ -97,7 +100,7 @@ export class GarbageCollection {
       return { how, effects: this.#beginQueued() }
     }
     this.#removed += result.value.removed.length
-    if (result.value.more) return { how, effects: collecting ? this.#collect(wanted) : this.#beginQueued() }
+    if (result.value.more) return { how, effects: collecting ? this.#collect(wanted) : this.#dropMore() }
     this.#agreed = wanted.stamp
     this.#applied = textOf(wanted)
     this.#isBehind = false
@@ -119,6 +122,12 @@ export class GarbageCollection {
     this.#isBehind = false
     this.#busy = 'sum'
     return [{ do: 'sum', until: mark.stamp, to: null }]
+  }
+
+  #dropMore(): readonly ReplicaEffect[] {
+    if (this.#queued) return this.#beginQueued()
+    this.#busy = 'drop'
+    return this.#drop
   }
 
   #collect({ stamp }: GcWatermark): readonly ReplicaEffect[] {

@@ -17,6 +17,12 @@ interface Withheld {
   readonly hlc: number
 }
 
+/** The version vector for peers, without private and withheld revisions; `gone` is its collected part. */
+interface Advertised {
+  readonly have: Numbers
+  readonly gone: Numbers
+}
+
 /** Observes the set of public revisions. Content addresses have 64 hex digits. */
 export interface SetWatch {
   add(hash: string): void
@@ -45,6 +51,9 @@ export class Holdings {
   readonly #sum: SetSum
   /** Cached until the sum changes, because it is read several times a tick. */
   #digest: string | undefined
+  /** Caches of `known` and `advertised`, which would go through every gap of an origin for each write and probe. */
+  readonly #known = new Map<OriginId, SeqRanges>()
+  #advertised: Advertised | undefined
   readonly #watch: SetWatch | undefined
   /** Own revisions that are withheld, by origin and number. They are not in the sum. */
   readonly #withheld = new Map<OriginId, Map<number, Withheld>>()
@@ -86,9 +95,12 @@ export class Holdings {
 
   /** Returns the sequence numbers that are held or collected. */
   known(origin: OriginId): SeqRanges {
-    const held = this.held(origin)
-    const gone = [this.#gone.sure, this.#gone.reported].flatMap((one) => one.get(origin) ?? [])
-    return gone.length === 0 ? held : joined([...held, ...gone])
+    const { reported, sure } = this.#gone
+    if (!sure.has(origin) && !reported.has(origin)) return this.held(origin)
+    const known =
+      this.#known.get(origin) ?? joined([this.#have, sure, reported].flatMap((one) => one.get(origin) ?? []))
+    this.#known.set(origin, known)
+    return known
   }
 
   hold(revision: Revision, hash: string): void {
@@ -96,6 +108,8 @@ export class Holdings {
     if (isPrivateOrigin(origin)) this.#ownIds.add(nodeOf(origin))
     if (this.#ownIds.has(nodeOf(origin))) this.#noteOwnWrite(revision)
     this.#have.set(origin, withRange(this.held(origin), seq, seq))
+    const known = this.#known.get(origin)
+    if (known) this.#known.set(origin, withRange(known, seq, seq))
     if (!isPrivateOrigin(origin)) this.#add(hash)
   }
 
@@ -106,20 +120,21 @@ export class Holdings {
 
   /** Removes collected revisions. `sure`: this node verified the watermark; `reported`: it relied on its peers. */
   forget(removed: Collected['removed'], how: 'sure' | 'reported'): void {
-    for (const { hash, origin, seq } of removed) {
-      this.#have.set(origin, missingFrom([[seq, seq]], this.held(origin)))
+    for (const { hash, origin, seq } of removed) this.#deleted(origin, seq, hash)
+    for (const [origin, revisions] of Map.groupBy(removed, (one) => one.origin)) {
+      const ranges = joined(revisions.map(({ seq }) => [seq, seq]))
+      this.#have.set(origin, missingFrom(ranges, this.held(origin)))
       if (this.held(origin).length === 0) this.#have.delete(origin)
-      this.#deleted(origin, seq, hash)
-      this.#mark(how, origin, seq, seq)
+      this.#mark(how, origin, ranges)
     }
   }
 
   markGone(numbers: Numbers): void {
-    for (const [origin, ranges] of numbers) for (const [from, to] of ranges) this.#mark('reported', origin, from, to)
+    for (const [origin, ranges] of numbers) this.#mark('reported', origin, ranges)
   }
 
-  /** The version vector for peers, without private and withheld revisions; `gone` is its collected part. */
-  get advertised(): { readonly have: Numbers; readonly gone: Numbers } {
+  get advertised(): Advertised {
+    if (this.#advertised) return this.#advertised
     const gone = new Map<OriginId, SeqRanges>()
     for (const all of [this.#gone.sure, this.#gone.reported])
       for (const [origin, ranges] of all)
@@ -133,7 +148,8 @@ export class Holdings {
       if (visible.length > 0) have.set(origin, visible)
     }
     for (const [origin, ranges] of gone) have.set(origin, joined([...(have.get(origin) ?? []), ...ranges]))
-    return { have: [...have], gone: [...gone] }
+    this.#advertised = { have: [...have], gone: [...gone] }
+    return this.#advertised
   }
 
   /** Splits revisions into those that may be sent (`go`) and those that are withheld from here on (`held`). */
@@ -182,6 +198,8 @@ export class Holdings {
   /** Forgets which revisions peers reported as collected, so that they are fetched again. */
   doubt(): void {
     this.#gone.reported.clear()
+    this.#known.clear()
+    this.#advertised = undefined
   }
 
   isGoneForSure(origin: OriginId, seq: number): boolean {
@@ -218,18 +236,22 @@ export class Holdings {
 
   #add(hash: string): void {
     this.#sum.add(hash)
+    this.#advertised = undefined
     this.#digest = undefined
     this.#watch?.add(hash)
   }
 
   #remove(hash: string): void {
     this.#sum.remove(hash)
+    this.#advertised = undefined
     this.#digest = undefined
     this.#watch?.remove(hash)
   }
 
-  #mark(how: 'sure' | 'reported', origin: OriginId, from: number, to: number): void {
+  #mark(how: 'sure' | 'reported', origin: OriginId, ranges: SeqRanges): void {
     const gone = this.#gone[how]
-    gone.set(origin, withRange(gone.get(origin) ?? [], from, to))
+    gone.set(origin, joined([...(gone.get(origin) ?? []), ...ranges]))
+    this.#known.delete(origin)
+    this.#advertised = undefined
   }
 }

@@ -1,10 +1,16 @@
 import { z } from 'zod'
 import { type NodeId, type OriginId, PAGE_REVISIONS_MAX, type Result } from '../common/index.ts'
+import { joined } from './ranges.ts'
 import { origin, Revision } from './revision.ts'
 import type { Numbers, SideTableEntry, StoredRevision } from './store.ts'
 
-/** Ranges per origin in a version vector. Further ranges are cut off; reconciliation finds those revisions. */
+/** Ranges in one entry of a version vector. An origin with more has several entries. */
 const RANGES_MAX = 1000
+/**
+ * Ranges of a message up to which origins get further entries: 720 kB, which fit into a frame. The rest is cut off;
+ * reconciliation finds those revisions.
+ */
+const MESSAGE_RANGES_MAX = 40_000
 /** Origins in a version vector. A node rarely changes its origin, so more mean that a peer invents them. */
 const ORIGINS_MAX = 10_000
 
@@ -78,11 +84,31 @@ export type KnowledgeMessage =
   | z.infer<typeof Page>
   | z.infer<typeof Announce>
 
-/** Truncates a version vector to the first RANGES_MAX ranges of each origin. */
-export const onWire = (numbers: Numbers): [OriginId, [number, number][]][] =>
-  numbers.map(([from, held]) => [
+type Entries = z.infer<typeof Heads>['have']
+
+/**
+ * Splits a version vector and its collected part into entries. An origin's first ranges go last, because release 0.1.0
+ * reads only the last entry of each origin.
+ */
+export function onWire(have: Numbers, gone: Numbers): { readonly have: Entries; readonly gone: Entries } {
+  let room = [...have, ...gone].reduce((left, [, all]) => left - Math.min(all.length, RANGES_MAX), MESSAGE_RANGES_MAX)
+  const entriesOf = ([from, all]: Numbers[number]): Entries => {
+    const entries: Entries = []
+    for (let at = 0; at === 0 || (at < all.length && room >= RANGES_MAX); at += RANGES_MAX) {
+      const part = all.slice(at, at + RANGES_MAX).map(([first, last]): [number, number] => [first, last])
+      if (at > 0) room -= part.length
+      entries.unshift([from, part])
+    }
+    return entries
+  }
+  return { have: have.flatMap(entriesOf), gone: gone.flatMap(entriesOf) }
+}
+
+/** Joins the entries of each origin. */
+export const fromWire = (entries: Entries): Numbers =>
+  [...Map.groupBy(entries, ([from]) => from)].map(([from, parts]) => [
     from,
-    held.slice(0, RANGES_MAX).map(([first, last]): [number, number] => [first, last]),
+    joined(parts.flatMap(([, part]) => part)),
   ])
 
 /** Revisions of one origin, both ends included. */

@@ -83,7 +83,7 @@ export class Pulls {
     for (const [origin, ranges] of have) known.have.set(origin, joined(ranges))
     for (const [origin, ranges] of gone) known.gone.set(origin, joined(ranges))
     for (const origin of new Set([...before.keys(), ...known.have.keys()]))
-      if (String(before.get(origin) ?? []) !== String(liveOf(known, origin))) this.#changed.add(origin)
+      if (!isSame(before.get(origin) ?? [], liveOf(known, origin))) this.#changed.add(origin)
     known.shown = true
     this.lookAgain()
   }
@@ -93,7 +93,8 @@ export class Pulls {
     const before = known?.have.get(origin) ?? []
     if (!known || before.some(([first, last]) => first <= from && to <= last)) return
     known.have.set(origin, withRange(before, from, to))
-    this.#changed.add(origin)
+    const added = missingFrom(known.gone.get(origin) ?? [], missingFrom(before, [[from, to]]))
+    if (added.length > 0) this.#union.set(origin, united(this.#union.get(origin) ?? [], added))
     this.lookAgain()
   }
 
@@ -118,7 +119,7 @@ export class Pulls {
   /** Union of what connected peers hold. */
   union(): ReadonlyMap<OriginId, SeqRanges> {
     for (const origin of this.#changed) {
-      const ranges = joined([...this.#peers.values()].flatMap((peer) => liveOf(peer, origin)))
+      const ranges = [...this.#peers.values()].map((peer) => liveOf(peer, origin)).reduce(united, [])
       if (ranges.length > 0) this.#union.set(origin, ranges)
       else this.#union.delete(origin)
     }
@@ -191,14 +192,33 @@ export class Pulls {
   }
 }
 
-/** Returns the first page that a peer holds and this node lacks. */
+/**
+ * Returns the first page that a peer holds and this node lacks. With more gaps than can be pulled at once, it spans the
+ * numbers that the peer has collected.
+ */
 function gapOf(peer: Peer, lacking: ReadonlyMap<OriginId, SeqRanges>): SeqRange | undefined {
   for (const [origin, mine] of lacking) {
-    const [gap] = missingFrom(mine, liveOf(peer, origin))
-    if (gap) return { origin, from: gap[0], to: Math.min(gap[1], gap[0] + PAGE_REVISIONS_MAX - 1) }
+    const gaps = missingFrom(mine, liveOf(peer, origin))
+    const from = gaps[0]?.[0]
+    if (from === undefined) continue
+    const last = from + PAGE_REVISIONS_MAX - 1
+    const inPage = (ranges: SeqRanges = []): SeqRanges => ranges.filter(([start]) => start >= from && start <= last)
+    const [span] = joined([...inPage(gaps), ...(gaps.length > PULLS_PER_PEER ? inPage(peer.gone.get(origin)) : [])])
+    return { origin, from, to: Math.min(span?.[1] ?? from, last) }
   }
   return undefined
 }
+
+/** Returns the union of two sets of ranges. Peers mostly hold the same, so there is little to add. */
+function united(all: SeqRanges, more: SeqRanges): SeqRanges {
+  const added = missingFrom(all, more)
+  const [only] = added
+  if (!only) return all
+  return added.length === 1 ? withRange(all, ...only) : joined([...all, ...added])
+}
+
+const isSame = (a: SeqRanges, b: SeqRanges): boolean =>
+  a.length === b.length && a.every(([from, to], at) => b[at]?.[0] === from && b[at][1] === to)
 
 const liveOf = ({ gone, have }: Peer, origin: OriginId): SeqRanges => {
   const held = have.get(origin) ?? []

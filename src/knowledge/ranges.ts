@@ -1,7 +1,26 @@
 import type { SeqRanges } from './store.ts'
 
 /** Returns the ranges with `from..to` added; adjacent ranges are joined. */
-export const withRange = (ranges: SeqRanges, from: number, to: number): SeqRanges => joined([...ranges, [from, to]])
+export function withRange(ranges: SeqRanges, from: number, to: number): SeqRanges {
+  if (from > to) return ranges
+  const first = indexWhere(ranges, ([, end]) => end >= from - 1)
+  const touched = ranges.slice(
+    first,
+    indexWhere(ranges, ([start]) => start > to + 1),
+  )
+  return ranges.toSpliced(first, touched.length, ...joined([...touched, [from, to]]))
+}
+
+/** Finds the first range from which on a test holds, by bisection: each collected deletion leaves one more range. */
+function indexWhere(ranges: SeqRanges, isReached: (range: SeqRanges[number]) => boolean): number {
+  let [low, high] = [0, ranges.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (isReached(ranges[middle] as SeqRanges[number])) high = middle
+    else low = middle + 1
+  }
+  return low
+}
 
 /** Sorts ranges, and merges those that overlap or touch. */
 export function joined(ranges: SeqRanges): SeqRanges {

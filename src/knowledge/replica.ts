@@ -16,7 +16,7 @@ import {
 } from '../common/index.ts'
 import { HybridClock, millisOf, STAMP_MAX } from './clock.ts'
 import { type Contradiction, Contradictions, DeferredRevisions } from './side-table.ts'
-import { type KnowledgeMessage, onWire, type ReplicaEffect, type SumFor } from './messages.ts'
+import { fromWire, type KnowledgeMessage, onWire, type ReplicaEffect, type SumFor } from './messages.ts'
 import { Holdings, type SetWatch } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
 import { ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
@@ -431,9 +431,10 @@ export class Replica {
   }
 
   #heads(from: NodeId, message: Extract<KnowledgeMessage, { kind: 'heads' }>): void {
-    this.#pulls.setHave(from, message.have, message.gone ?? [])
+    const have = fromWire(message.have)
+    this.#pulls.setHave(from, have, fromWire(message.gone ?? []))
     this.#collected.set(from, message.collected ?? 0)
-    this.#releaseWithheld(new Map(message.have))
+    this.#releaseWithheld(new Map(have))
     this.#exchanged.set(from, this.#tick)
     if (message.reply) this.#sendHeads(from, false)
     this.#checkOwnOrigin()
@@ -633,12 +634,13 @@ export class Replica {
 
   #sendHeads(peer: NodeId, reply: boolean): void {
     this.#exchanged.set(peer, this.#tick)
-    const { gone, have } = this.#holdings.advertised
+    const { advertised } = this.#holdings
+    const { gone, have } = onWire(advertised.have, advertised.gone)
     const collected = this.#gc.agreed
     this.#send(peer, {
       kind: 'heads',
-      have: onWire(have),
-      ...(gone.length > 0 ? { gone: onWire(gone) } : {}),
+      have,
+      ...(gone.length > 0 ? { gone } : {}),
       ...(collected > 0 ? { collected } : {}),
       reply,
     })

@@ -37,8 +37,8 @@ export const knowledge: readonly Mutant[] = [
     why: 'horizon 2: a node that restarts gives a number twice',
     module,
     file: 'holdings.ts',
-    find: 'return gone.length === 0 ? held : joined([...held, ...gone])',
-    replace: 'return held',
+    find: 'if (!sure.has(origin) && !reported.has(origin)) return this.held(origin)',
+    replace: 'if (sure.size + reported.size >= 0) return this.held(origin)',
     seedsMax: 150,
   },
   {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ok } from '../../../src/common/index.ts'
+import { nodeId, ok, originId } from '../../../src/common/index.ts'
 import { GarbageCollection } from '../../../src/knowledge/garbage-collection.ts'
 
 const step = (more: boolean) => ok({ removed: [], more, items: 0, conflicts: 0 })
@@ -23,4 +23,17 @@ test('a sum is compared with the watermark that it was computed for', () => {
   gc.set({ stamp: 100, sum: 'first' })
   gc.set({ stamp: 200, sum: 'second' })
   assert.deepEqual(gc.summed(ok('first')), [{ do: 'collect', until: 100 }])
+})
+
+test('a node that was away drops everything without a pause between the steps', () => {
+  const gc = new GarbageCollection([])
+  const origin = originId(nodeId('b'), '00000001')
+  const peers = { collected: () => [nodeId('b')], goneOf: () => new Map([[origin, [[1, 600]] as const]]) }
+  gc.set({ stamp: 100, sum: 'theirs' })
+  gc.summed(ok('mine'))
+  const drop = [{ do: 'drop', numbers: [[origin, [[1, 600]]]], until: 100 }]
+  assert.deepEqual(Array.from({ length: 50 }, () => gc.tick(peers)).flat(), drop)
+  assert.deepEqual(gc.collected(step(true)), { how: 'reported', effects: drop })
+  assert.equal(gc.collected(step(false)).how, 'reported')
+  assert.equal(gc.agreed, 100)
 })

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { FRAME_BYTES_MAX, nodeId, originId } from '../../../src/common/index.ts'
+import { encode } from '../../../src/engine/wire.ts'
+import { Heads } from '../../../src/knowledge/index.ts'
+import { newReplica, of } from '../../support/replica.ts'
+
+/* Version vectors of an origin whose revisions were collected in many places. */
+
+const ORIGIN = originId(nodeId('a'), '00000001')
+
+/** Returns the version vector of a node that holds the odd numbers from `first` on, and has collected the even ones. */
+function headsWith(gaps: number, first = 1) {
+  const each = (from: number) => Array.from({ length: gaps }, (_, at) => [from + 2 * at, from + 2 * at] as const)
+  const replica = newReplica('a', undefined, {
+    have: new Map([[ORIGIN, each(first)]]),
+    gone: { sure: new Map([[ORIGIN, each(first + 1)]]), reported: new Map() },
+  })
+  return Heads.parse(of(replica.up(nodeId('b')), 'send')[0]?.message)
+}
+
+test('a new node learns of all gaps, and pulls whole pages across them', () => {
+  const replica = newReplica('b')
+  replica.up(nodeId('a'))
+  const effects = replica.receive(nodeId('a'), headsWith(2_500))
+  assert.equal(replica.missing, 2_500)
+  assert.equal(of(effects, 'mark-gone')[0]?.numbers[0]?.[1].length, 2_500)
+  assert.deepEqual(
+    of(effects, 'send').flatMap(({ message }) => (message.kind === 'pull' ? [[message.from, message.to]] : [])),
+    [0, 1, 2, 3].map((page) => [page * 256 + 1, page * 256 + 256]),
+  )
+})
+
+test('a release that reads one entry for each origin gets the first thousand ranges', () => {
+  const ranges = new Map(headsWith(2_500).gone).get(ORIGIN) ?? []
+  assert.deepEqual([ranges.length, ranges[0]], [1_000, [2, 2]])
+})
+
+test('a version vector with too many gaps is cut to fit into a frame', () => {
+  assert.ok(encode(headsWith(100_000, 1_000_001)).length < FRAME_BYTES_MAX)
+})
