@@ -16,6 +16,9 @@ import {
 /** Items collected in one call: a few milliseconds, after which commits run. */
 const ITEMS_PER_TURN = 256
 
+/** Selects the ids of the versions that those of `all_of` replace. */
+const FOLLOWED = "SELECT one.value FROM all_of, json_each(nullif(all_of.more, ''), '$.follows') one"
+
 type Removed = Collected['removed'][number]
 
 /** The port's writes, with heads, counters and the numbers of deleted revisions. They run between `begin` and `end`. */
@@ -24,8 +27,8 @@ export function knowledgeWrites(db: Database) {
   const insert = db.prepare('INSERT INTO revisions VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   const addHash = db.prepare('INSERT OR IGNORE INTO versions VALUES (?, ?)')
   // The order of `isNewer` as a row value; a test compares both.
-  const headBefore = db.prepare<unknown[], { live: number; older: number; copies: number }>(
-    `SELECT h.live, h.copies, (r.hlc, r.priority, r.origin, r.seq) < (?, ?, ?, ?) AS older
+  const headBefore = db.prepare<unknown[], { live: number; older: number }>(
+    `SELECT h.live, (r.hlc, r.priority, r.origin, r.seq) < (?, ?, ?, ?) AS older
      FROM heads h JOIN revisions r ON r.row = h.row WHERE h.item = ?`,
   )
   const setHead = db.prepare(
@@ -40,8 +43,7 @@ export function knowledgeWrites(db: Database) {
            lower(hex(substr(revision_hash(item, origin, seq, hlc, priority, deleted, body, more), 1, 8))) AS id,
            CASE WHEN deleted THEN '' WHEN json_valid(body) THEN json_remove(body, '$.provenance') ELSE body END AS said
          FROM revisions WHERE item = ?)
-       SELECT count(DISTINCT said) - 1 FROM all_of one
-       WHERE wins OR NOT EXISTS (SELECT 1 FROM all_of other WHERE instr(other.more, one.id) > 0)`,
+       SELECT count(DISTINCT said) - 1 FROM all_of WHERE wins OR id NOT IN (${FOLLOWED})`,
     )
     .pluck()
   const setCopies = db.prepare('UPDATE heads SET copies = ? WHERE item = ?')
@@ -79,14 +81,19 @@ export function knowledgeWrites(db: Database) {
   const superseded = db.prepare<[string, number], RevisionRow>(
     `WITH all_of AS (
        SELECT *, lower(hex(substr(revision_hash(item, origin, seq, hlc, priority, deleted, body, more), 1, 8))) AS id
-       FROM revisions WHERE item = ? AND hlc <= ? ORDER BY hlc DESC, priority DESC, origin DESC, seq DESC)
-     SELECT * FROM all_of one WHERE EXISTS (SELECT 1 FROM all_of other WHERE instr(other.more, one.id) > 0)`,
+       FROM revisions WHERE item = ? AND hlc <= ?)
+     SELECT * FROM all_of WHERE id IN (${FOLLOWED}) ORDER BY hlc DESC, priority DESC, origin DESC, seq DESC`,
   )
   const numbered = db.prepare<[string, number, number, number, number], RevisionRow>(
     'SELECT * FROM revisions WHERE origin = ? AND seq BETWEEN ? AND ? AND hlc <= ? ORDER BY seq LIMIT ?',
   )
-  const touching = db.prepare<[string, number, number, number], { first: number; last: number }>(
-    'SELECT first, last FROM gone WHERE origin = ? AND sure = ? AND last >= ? AND first <= ?',
+  // Ranges do not overlap, so the search starts at the last one that begins before `from`.
+  const touching = db.prepare<
+    [{ origin: string; sure: number; from: number; to: number }],
+    { first: number; last: number }
+  >(
+    `SELECT first, last FROM gone WHERE origin = @origin AND sure = @sure AND last >= @from AND first BETWEEN
+       coalesce((SELECT max(first) FROM gone WHERE origin = @origin AND sure = @sure AND first <= @from), 0) AND @to`,
   )
   const deleteGone = db.prepare('DELETE FROM gone WHERE origin = ? AND sure = ? AND first = ?')
   const addGone = db.prepare('INSERT INTO gone (origin, sure, first, last) VALUES (?, ?, ?, ?)')
@@ -98,6 +105,8 @@ export function knowledgeWrites(db: Database) {
   const countNames = Object.keys(counts) as (keyof typeof counts)[]
   /** The last item whose history was trimmed; the next `collect` continues after it. */
   let historyCursor = ''
+  /** Items whose conflicts must be counted again. Only an item with an earlier version can have one. */
+  const changed = new Set<string>()
 
   function makeHead({ body, deleted, item, row }: Pick<RevisionRow, 'item' | 'row' | 'deleted' | 'body'>): void {
     const live = isItem(item) ? 1 - deleted : 0
@@ -105,12 +114,17 @@ export function knowledgeWrites(db: Database) {
     counts.items += live
   }
 
-  /** Only an item with an earlier version can have a conflict. */
-  function countCopies(item: string, before: number): void {
-    const copies = copiesOf.get(item) ?? 0
-    if (copies === before) return
-    setCopies.run(copies, item)
-    counts.conflicts += Number(copies > 0) - Number(before > 0)
+  /** Counts once for all changes of a call, because counting reads every version of an item. */
+  function countCopies(): void {
+    for (const item of changed) {
+      const before = headOf.get(item)?.copies
+      if (before === undefined) continue
+      const copies = copiesOf.get(item) ?? 0
+      if (copies === before) continue
+      setCopies.run(copies, item)
+      counts.conflicts += Number(copies > 0) - Number(before > 0)
+    }
+    changed.clear()
   }
 
   function add(fields: Omit<RevisionRow, 'row'>, wantedRow: number | null): number {
@@ -124,7 +138,7 @@ export function knowledgeWrites(db: Database) {
       counts.items -= head?.live ?? 0
       makeHead({ item, row, deleted, body })
     }
-    if (head && isItem(item)) countCopies(item, head.copies)
+    if (head && isItem(item)) changed.add(item)
     return row
   }
 
@@ -144,12 +158,12 @@ export function knowledgeWrites(db: Database) {
       }
       makeHead(next)
     }
-    if (isItem(item)) countCopies(item, head.copies)
+    if (isItem(item)) changed.add(item)
   }
 
   /** Adds a range to the table `gone`, merged with the ranges that it overlaps or touches. */
   function addGoneRange(origin: string, sure: 0 | 1, from: number, to: number): void {
-    const near = touching.all(origin, sure, from - 1, to + 1)
+    const near = touching.all({ origin, sure, from: from - 1, to: to + 1 })
     for (const { first } of near) deleteGone.run(origin, sure, first)
     const first = Math.min(from, ...near.map((range) => range.first))
     addGone.run(origin, sure, first, Math.max(to, ...near.map((range) => range.last)))
@@ -165,6 +179,7 @@ export function knowledgeWrites(db: Database) {
     })
 
   const collected = (removed: readonly Removed[], more: boolean): Collected => {
+    countCopies()
     const { conflicts, items } = counts
     return { removed, more, items, conflicts }
   }
@@ -189,6 +204,7 @@ export function knowledgeWrites(db: Database) {
         }
         stored.push([index, add({ ...fields, crc: checksum(fields) }, null)])
       }
+      countCopies()
       const { conflicts, items } = counts
       return { stored, refused, displaced, items, conflicts }
     },
@@ -234,6 +250,7 @@ export function knowledgeWrites(db: Database) {
       for (const one of countNames) counts[one] = counter.get(one) ?? 0
     },
     end(): void {
+      countCopies()
       for (const one of countNames) setCounter.run(counts[one], one)
     },
     /** Adds a row of a damaged file, under its old number if that is free. Returns false when it exists already. */
