@@ -1,12 +1,11 @@
 import { isItemId, type ItemId, type NodeId, nodeOf, type Steps, SwarmError } from '../common/index.ts'
 import { folded, type StoredRevision } from '../knowledge/index.ts'
+import { itemsOfGuests } from '../knowledge/trust/index.ts'
 import { levelOf, toDocument } from '../resolve/index.ts'
 import { readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 
-/** Maximum number of guest items waiting to be checked. More at once are a burst, which is held for review anyway. */
-const WAITING_MAX = 1_000
 /** Items with the same fingerprint that are compared. */
 const CANDIDATES = 10
 
@@ -21,13 +20,12 @@ export class Collisions {
 
   constructor(trust: TrustService) {
     this.#trust = trust
-    this.add([...trust.ledger.items])
+    this.add(itemsOfGuests(trust.judge, trust.now))
   }
 
   /** Queues the items written by guests; other items are never held for review. */
-  add(items: readonly ItemId[]): void {
+  add(items: Iterable<ItemId>): void {
     for (const item of items) {
-      if (this.#waiting.size >= WAITING_MAX) return
       const { confirmed, standing, state } = this.#trust.verdict(item)
       if (standing === 'new' && state === 'offered' && !confirmed && !this.#trust.collisions.has(item))
         this.#waiting.add(item)

@@ -120,8 +120,8 @@ function triedItem(
 export function* listReview(
   node: RequestContext,
 ): Steps<{ readonly items: readonly ItemView[]; readonly more: boolean }> {
-  const { judge, ledger, now } = node.trust
-  const held = inReview(ledger, judge, now, LISTED_MAX + 1)
+  const { judge, now } = node.trust
+  const held = inReview(judge, now, LISTED_MAX + 1)
   const heads = yield* node.heads(held.slice(0, LISTED_MAX))
   return { items: heads.flatMap((head) => judgedView(head, node.trust) ?? []), more: held.length > LISTED_MAX }
 }

@@ -17,6 +17,7 @@ import {
   waitFor,
 } from '../common/index.ts'
 import {
+  type Claim,
   isNewer,
   type KnowledgeStore,
   MetRecord,
@@ -35,7 +36,6 @@ import {
   Authors,
   errorsTried,
   evidenceText,
-  itemsWithErrors,
   Judge,
   Ledger,
   notesOn,
@@ -237,8 +237,8 @@ export class TrustService {
   #helped: { readonly at: number; readonly found: PeopleHelped | undefined } | undefined
   #answers = 0
   #records = 0
-  /** Guests and excluded authors, as of the last call of `shifted`. */
-  #lastDistrusted: ReadonlySet<NodeId>
+  /** Whether each author was a guest or excluded, as of the last call of `shifted`. */
+  readonly #wasDistrusted = new Map<NodeId, boolean>()
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
     for (const claim of state.claims) this.ledger.addClaim(claim)
@@ -250,7 +250,7 @@ export class TrustService {
     this.#clock = clock
     this.#self = self
     this.#card = trust.card
-    this.#lastDistrusted = this.#distrusted
+    this.#changedAuthors()
   }
 
   get now(): number {
@@ -286,11 +286,12 @@ export class TrustService {
     const isDeleted = (claim?: { readonly deleted: boolean }): number => Number(claim?.deleted ?? false)
     const gain = (item: ItemId): number =>
       isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.judge.standingClaim(item, this.now))
-    return [...this.ledger.contested].reduce((sum, item) => sum + gain(item), 0)
+    const contested = this.ledger.contestedBy((claim) => this.#isDistrusted(this.authors.of(claim)))
+    return contested.reduce((sum, item) => sum + gain(item), 0)
   }
 
   /** Position of the present version, when several nodes wrote the item. */
-  standing(item: ItemId): { readonly origin: OriginId; readonly seq: number } | undefined {
+  standing(item: ItemId): Claim | undefined {
     return this.isContested(item) ? this.judge.standingClaim(item, this.now) : undefined
   }
 
@@ -319,18 +320,18 @@ export class TrustService {
 
   /** Returns true if several nodes wrote versions of an item. */
   isContested(item: ItemId): boolean {
-    return this.ledger.contested.has(item)
+    return this.ledger.claims(item).length > 1
   }
 
   /** Items whose newest version is a guest's proposal, by id. */
   proposals(): readonly ItemId[] {
+    const isByGuest = (claim: Pick<Claim, 'origin'>): boolean =>
+      this.authors.isGuest(this.authors.of(claim), this.now)
     const isProposal = (item: ItemId): boolean => {
       const present = this.judge.standingClaim(item, this.now)
-      return this.ledger
-        .claims(item)
-        .some((claim) => isNewer(claim, present ?? claim) && this.authors.isGuest(this.authors.of(claim), this.now))
+      return this.ledger.claims(item).some((claim) => isNewer(claim, present ?? claim) && isByGuest(claim))
     }
-    return [...this.ledger.contested].filter(isProposal).sort()
+    return this.ledger.contestedBy(isByGuest).filter(isProposal).sort()
   }
 
   /** Judges the items of matches, each once. */
@@ -378,21 +379,29 @@ export class TrustService {
 
   /** Returns the items to reindex because an author started or stopped counting since the last call. */
   shifted(): readonly ItemId[] {
-    const before = this.#lastDistrusted
-    const after = this.#distrusted
-    const changed = before.symmetricDifference(after)
+    const changed = this.#changedAuthors()
     if (changed.size === 0) return []
-    this.#lastDistrusted = after
-    const isTheirs = (item: ItemId): boolean =>
-      this.ledger.claims(item).some(({ origin }) => changed.has(nodeOf(origin)))
-    return [...itemsWithErrors(this.ledger), ...[...this.ledger.contested].filter(isTheirs)]
+    return [
+      ...this.ledger.outcomes.itemsWith(({ met, node }) => met !== undefined && changed.has(node)),
+      ...this.ledger.contestedBy(({ origin }) => changed.has(nodeOf(origin))),
+    ]
   }
 
-  get #distrusted(): ReadonlySet<NodeId> {
-    const { authors, now } = this
-    return new Set(
-      [...this.ledger.authors].filter((node) => authors.isShutOut(node, now) || authors.isGuest(node, now)),
-    )
+  /** A new author counts as changed: its revisions may have been indexed before its certificate arrived. */
+  #changedAuthors(): ReadonlySet<NodeId> {
+    const { now } = this
+    const changed = new Set<NodeId>()
+    for (const node of this.ledger.authors) {
+      const isDistrusted = this.#isDistrusted(node, now)
+      if (this.#wasDistrusted.get(node) === isDistrusted) continue
+      this.#wasDistrusted.set(node, isDistrusted)
+      changed.add(node)
+    }
+    return changed
+  }
+
+  #isDistrusted(node: NodeId, now = this.now): boolean {
+    return this.authors.isShutOut(node, now) || this.authors.isGuest(node, now)
   }
 
   /** Records an answer and returns its receipt. */

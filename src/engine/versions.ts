@@ -164,7 +164,7 @@ export function* listConflicts(
   const items = [...new Set([...stored, ...proposals])].sort().slice(0, limit)
   const conflicts: NonNullable<ReturnType<typeof conflictView>>[] = []
   for (const item of items) {
-    const view = conflictView(item, judgedHistory(item, yield* node.versions(item), node.trust), node.trust)
+    const view = conflictView(item, yield* judgedHistory(node, item), node.trust)
     if (view) conflicts.push(view)
   }
   return { conflicts, next: items.length < limit ? null : (items.at(-1) ?? null) }
@@ -178,7 +178,7 @@ export function* countCopies(node: RequestContext, items: readonly ItemId[]): St
   for (const item of items.filter((one) => trust.isContested(one))) {
     const standing = trust.standing(item)
     const known = trust.copies.known(item, standing, trust.now)
-    const count = known ?? judgedHistory(item, yield* node.versions(item), trust).others.length
+    const count = known ?? (yield* judgedHistory(node, item)).others.length
     if (known === undefined) trust.copies.note(item, { count, standing, at: trust.now })
     counts.set(item, count)
   }
@@ -189,14 +189,21 @@ export type ItemVersions = History & { readonly present: Revision }
 
 /** readHistory returns the versions of an item as this node judges them. Throws when there is none. */
 export function* readHistory(node: RequestContext, id: ItemId): Steps<ItemVersions> {
-  const history = judgedHistory(id, yield* node.versions(id), node.trust)
+  const history = yield* judgedHistory(node, id)
   const { present } = history
   if (!present) throw noItem()
   return { ...history, present }
 }
 
-const judgedHistory = (item: ItemId, revisions: readonly Revision[], trust: TrustService): History =>
-  historyOf(revisions, trust.standing(item), (one) => trust.authors.isShutOut(trust.authors.of(one), trust.now))
+function* judgedHistory(node: RequestContext, item: ItemId): Steps<History> {
+  const { trust } = node
+  const revisions = [...(yield* node.versions(item))]
+  const standing = trust.standing(item)
+  // The store returns only the newest versions, and all of them may be by authors who do not count here.
+  if (standing && revisions.every((one) => isNewer(one, standing)))
+    revisions.push(...(yield* node.heads([item])).map(({ revision }) => revision))
+  return historyOf(revisions, standing, (one) => trust.authors.isShutOut(trust.authors.of(one), trust.now))
+}
 
 /** Returns the note for a version that did not take effect, which happens only when a guest changes another node's item. */
 export function proposalNote({ trust }: RequestContext, id: ItemId, written: Revision): string | undefined {

@@ -195,8 +195,8 @@ export class Authors {
 
   #blocks(now: number): ReadonlySet<string> {
     const newest = new Map<string, { readonly hlc: number; readonly block: boolean }>()
-    for (const { about, by, decide, hlc } of this.#parts.ledger.decisions) {
-      if ((decide !== 'block' && decide !== 'unblock') || !this.isOwn(by, now)) continue
+    for (const { about, by, decide, hlc } of this.#parts.ledger.blocks) {
+      if (!this.isOwn(by, now)) continue
       if ((newest.get(about)?.hlc ?? -1) < hlc) newest.set(about, { hlc, block: decide === 'block' })
     }
     return new Set([...newest].filter(([, { block }]) => block).map(([about]) => about))

@@ -10,6 +10,9 @@ export interface AuthorClaim extends Claim {
 /** The fields that many items have in common. */
 type Writer = Pick<Claim, 'deleted' | 'name' | 'origin' | 'priority'>
 
+/** Selects the versions of some authors. */
+export type WriterTest = (writer: Pick<Claim, 'origin'>) => boolean
+
 const NO_SOURCES: readonly ItemId[] = []
 /** Numbers in a row: the position of the writer, `seq`, `hlc` and `first`. */
 const ROW = 4
@@ -23,10 +26,18 @@ export class Claims {
   readonly #items = new Map<ItemId, number | readonly AuthorClaim[]>()
   readonly #rows: number[] = []
   readonly #writers: Writer[] = []
-  readonly #writerAt = new Map<string, number>()
+  readonly #writerAt = new Map<string, number>();
 
-  get items(): Iterable<ItemId> {
-    return this.#items.keys()
+  /** Returns the items that one of these writers wrote, and all that have a source. */
+  *writtenOrDerived(isBy: WriterTest): Generator<ItemId> {
+    const wanted = this.#writers.map(isBy)
+    for (const [item, held] of this.#items)
+      if (
+        typeof held === 'number'
+          ? wanted[this.#rows[held] ?? 0]
+          : held.some((claim) => claim.derived.length > 0 || isBy(claim))
+      )
+        yield item
   }
 
   get(item: ItemId): readonly AuthorClaim[] {

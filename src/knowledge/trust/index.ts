@@ -5,11 +5,10 @@ export { type AuthorFact, type AuthorFacts, CONFIRMED_MIN, SHOWN_MIN, type Stand
 export {
   errorsTried,
   notesOn,
-  itemsWithErrors,
   type TriedError,
   type PeopleHelped,
   peopleHelped,
   type TriedErrors,
 } from './people-helped.ts'
-export { authorsCalled, inReview, reachOf } from './reach.ts'
+export { authorsCalled, inReview, itemsOfGuests, reachOf } from './reach.ts'
 export { UNTRIED } from './tally.ts'

@@ -1,4 +1,13 @@
-import { HOUR_MS, interning, isItemId, type ItemId, type NodeId, nodeOf, type RecordId } from '../../common/index.ts'
+import {
+  HOUR_MS,
+  interning,
+  isItemId,
+  type ItemId,
+  type NodeId,
+  nodeOf,
+  type OriginId,
+  type RecordId,
+} from '../../common/index.ts'
 import {
   type Claim,
   claimOf,
@@ -11,7 +20,7 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
-import { Claims, type AuthorClaim } from './claims.ts'
+import { Claims, type AuthorClaim, type WriterTest } from './claims.ts'
 
 /** One counted report. */
 export interface Report {
@@ -68,8 +77,16 @@ export class OutcomeBook {
     return new Map([...nodes].map(([node, hours]) => [node, [...hours.values()].flat().sort(compare)]))
   }
 
-  get items(): Iterable<ItemId> {
-    return this.#items.keys()
+  /** Returns the items with a report that passes a test. */
+  itemsWith(isWanted: (report: Report) => boolean): readonly ItemId[] {
+    const hasOne = (nodes: ReadonlyMap<NodeId, Hours>): boolean => {
+      for (const hours of nodes.values())
+        for (const reports of hours.values()) if (reports.some(isWanted)) return true
+      return false
+    }
+    const items: ItemId[] = []
+    for (const [item, nodes] of this.#items) if (hasOne(nodes)) items.push(item)
+    return items
   }
 }
 
@@ -97,15 +114,12 @@ export interface DecisionRecord {
   readonly since: number
 }
 
-/** Decisions kept per node; the newest stay. */
+/** Withdrawals, blocks and decisions on guests that are kept per node, of each kind; the newest stay. */
 const STATEMENTS_MAX = 4_096
 /** Items of one node in one hour that are counted: enough to see a burst. */
 export const HOUR_WRITES_MAX = 61
 /** Hours per node that are remembered, the latest ones. */
 const WRITE_HOURS_MAX = 240
-
-/** The topic of a decision: on each topic the newest decision of a node counts. */
-const TOPIC = { block: 'author', unblock: 'author', accept: 'item', reject: 'item' } as const
 
 /**
  * The authorship of all items and all records on this node, not yet judged. Adding is idempotent and
@@ -114,10 +128,13 @@ const TOPIC = { block: 'author', unblock: 'author', accept: 'item', reject: 'ite
 export class Ledger {
   readonly outcomes = new OutcomeBook()
   readonly #claims = new Claims()
-  readonly #contested = new Set<ItemId>()
+  /** Items that several nodes wrote, by the origins of their versions. */
+  readonly #contested = new Map<OriginId, Set<ItemId>>()
   readonly #cards = new Map<NodeId, { readonly hlc: number; readonly certificate: string }>()
   readonly #withdrawals = new Map<NodeId, Map<RecordId, Withdrawal>>()
-  readonly #decisions = new Map<NodeId, Map<string, DecisionRecord>>()
+  readonly #blocks = new Map<NodeId, Map<string, DecisionRecord>>()
+  /** Reviews have no limit: one command may accept all items of a guest. */
+  readonly #reviews = new Map<NodeId, Map<string, DecisionRecord>>()
   readonly #admissions = new Map<NodeId, Map<RecordId, DecisionRecord>>()
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
@@ -144,8 +161,11 @@ export class Ledger {
     const first = Math.min(claim.hlc, own?.first ?? Infinity)
     const newest = own && !isNewer(claim, own) ? own : claim
     if (own === newest && own.first === first) return
-    this.#claims.set(claim.item, [...held.filter((one) => one !== own), { ...newest, first }])
-    if (held.length > 0 && !own) this.#contested.add(claim.item)
+    const claims = [...held.filter((one) => one !== own), { ...newest, first }]
+    this.#claims.set(claim.item, claims)
+    if (claims.length > 1)
+      for (const { origin } of claims)
+        this.#contested.set(origin, (this.#contested.get(origin) ?? new Set<ItemId>()).add(claim.item))
     const known = this.#names.get(node)
     if (claim.name !== '' && (!known || claim.hlc > known.hlc))
       this.#names.set(node, { hlc: claim.hlc, name: claim.name })
@@ -155,12 +175,13 @@ export class Ledger {
   claims(item: ItemId): readonly AuthorClaim[] {
     return this.#claims.get(item)
   }
-  get items(): Iterable<ItemId> {
-    return this.#claims.items
+  /** Returns the items that one of these writers wrote, and all that have a source: it may be theirs. */
+  writtenOrDerived(isBy: WriterTest): Iterable<ItemId> {
+    return this.#claims.writtenOrDerived(isBy)
   }
-  /** Items that several nodes wrote. */
-  get contested(): ReadonlySet<ItemId> {
-    return this.#contested
+  /** Returns the items that one of these writers and another node wrote. */
+  contestedBy(isBy: WriterTest): readonly ItemId[] {
+    return [...new Set([...this.#contested].flatMap(([origin, items]) => (isBy({ origin }) ? [...items] : [])))]
   }
   get authors(): Iterable<NodeId> {
     return this.#oldest.keys()
@@ -179,9 +200,9 @@ export class Ledger {
   get withdrawals(): Iterable<Withdrawal> {
     return [...this.#withdrawals.values()].flatMap((one) => [...one.values()])
   }
-  /** Blocks and reviews: the newest of each node on each topic. */
-  get decisions(): Iterable<DecisionRecord> {
-    return [...this.#decisions.values()].flatMap((one) => [...one.values()])
+  /** Decisions to block or unblock: the newest of each node on each author. */
+  get blocks(): Iterable<DecisionRecord> {
+    return [...this.#blocks.values()].flatMap((one) => [...one.values()])
   }
   /** All decisions on guests, in the order in which they take effect. */
   get admissions(): readonly DecisionRecord[] {
@@ -191,7 +212,7 @@ export class Ledger {
 
   /** Decisions about one item: the newest of each node. */
   decisionsOn(item: ItemId): readonly DecisionRecord[] {
-    return [...this.#decisions.values()].flatMap((one) => one.get(`${TOPIC.accept} ${item}`) ?? [])
+    return [...this.#reviews.values()].flatMap((one) => one.get(item) ?? [])
   }
 
   /** Returns the number of items that a node wrote in the hour of this stamp, counted up to HOUR_WRITES_MAX. */
@@ -219,9 +240,9 @@ export class Ledger {
       case 'decision': {
         const { about, decide, since = millisOf(hlc), ticket } = record
         const decided = { id, by: node, hlc, decide, about, ticket, since }
-        return decide === 'trust' || decide === 'guest'
-          ? keep(this.#admissions, node, id, decided)
-          : keep(this.#decisions, node, `${TOPIC[decide]} ${about}`, decided)
+        if (decide === 'trust' || decide === 'guest') return keep(this.#admissions, node, id, decided)
+        if (decide === 'block' || decide === 'unblock') return keep(this.#blocks, node, about, decided)
+        return keep(this.#reviews, node, about, decided, Infinity)
       }
       case undefined:
     }
@@ -271,19 +292,20 @@ export class Ledger {
 
 const hourOf = (hlc: number): number => Math.floor(millisOf(hlc) / HOUR_MS)
 
-/** Keeps the newest entry for each key, and the newest STATEMENTS_MAX of each node. */
+/** Keeps the newest entry for each key, and the newest `max` of each node. */
 function keep<Key, One extends { readonly hlc: number; readonly id: RecordId }>(
   all: Map<NodeId, Map<Key, One>>,
   node: NodeId,
   key: Key,
   one: One,
+  max = STATEMENTS_MAX,
 ): void {
   const held = all.get(node) ?? new Map<Key, One>()
   all.set(node, held)
   const known = held.get(key)
   if (known && (known.hlc > one.hlc || (known.hlc === one.hlc && known.id >= one.id))) return
   held.set(key, one)
-  if (held.size <= STATEMENTS_MAX) return
+  if (held.size <= max) return
   const [oldest] = [...held].sort(([, a], [, b]) => a.hlc - b.hlc)[0] ?? []
   if (oldest !== undefined) held.delete(oldest)
 }

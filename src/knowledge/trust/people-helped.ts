@@ -1,7 +1,7 @@
 import { type ItemId, nodeOf } from '../../common/index.ts'
 import { MET_MAX, type Outcome } from '../index.ts'
 import type { Authors } from './authors.ts'
-import type { Ledger, Report } from './ledger.ts'
+import type { Report } from './ledger.ts'
 import type { Judge } from './judge.ts'
 
 /** An error that an item was tried against, without anything that identifies the person who encountered it. */
@@ -62,12 +62,6 @@ export const notesOn = (authors: Authors, item: ItemId, now: number, solution?: 
     .toSorted((a, b) => b.at - a.at)
     .slice(0, NOTES_MAX)
 
-/** Items with reports that name an error, from any author. */
-export const itemsWithErrors = (ledger: Ledger): readonly ItemId[] =>
-  [...ledger.outcomes.items].filter((item) =>
-    [...ledger.outcomes.of(item).values()].some((reports) => reports.some(({ met }) => met)),
-  )
-
 /** Returns the reports about an item that count: not anonymous, and by no guest or excluded author. */
 const votesOn = (
   authors: Authors,
@@ -109,7 +103,7 @@ export function peopleHelped(judge: Judge, since: number, now: number): PeopleHe
   const { authors, ledger } = judge
   const everyone = new Set<string>()
   let most: PeopleHelped | undefined
-  for (const item of ledger.outcomes.items) {
+  for (const item of ledger.outcomes.itemsWith(({ at }) => at >= since)) {
     const claim = judge.standingClaim(item, now)
     if (!claim || claim.deleted || !authors.isOwn(nodeOf(claim.origin), now)) continue
     const owners = ownersHelped(authors, item, since, now)

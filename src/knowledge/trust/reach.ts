@@ -1,6 +1,7 @@
 import type { ItemId } from '../../common/index.ts'
-import { type Claim, isNewer } from '../index.ts'
+import { isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
+import type { WriterTest } from './claims.ts'
 import { type Judge, newestOf } from './judge.ts'
 import type { Ledger } from './ledger.ts'
 
@@ -15,14 +16,14 @@ export interface Reach {
 
 /** Returns the items that withdrawing an author would remove. The author is a node, or an owner with all nodes. */
 export function reachOf(ledger: Ledger, authors: Authors, author: string, now: number): Reach {
-  const isTheirs = (claim: Claim): boolean => {
+  const isTheirs: WriterTest = (claim) => {
     const node = authors.of(claim)
     return node === author || authors.fact(node, now).owner === author
   }
   const written = new Set<ItemId>()
   const edited: ItemId[] = []
   const children = new Map<ItemId, ItemId[]>()
-  for (const item of ledger.items) {
+  for (const item of ledger.writtenOrDerived(isTheirs)) {
     const claims = ledger.claims(item)
     const others = claims.filter((claim) => !isTheirs(claim) && !authors.isShutOut(authors.of(claim), now))
     if (others.length < claims.length && others.every(({ deleted }) => deleted)) {
@@ -31,8 +32,11 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
     }
     const [theirs, newest] = [newestOf(claims.filter(isTheirs)), newestOf(others)]
     if (theirs?.deleted === false && newest?.deleted === false && isNewer(newest, theirs)) edited.push(item)
-    for (const source of others.flatMap(({ derived }) => derived))
-      children.set(source, [...(children.get(source) ?? []), item])
+    for (const source of others.flatMap(({ derived }) => derived)) {
+      const items = children.get(source) ?? []
+      children.set(source, items)
+      items.push(item)
+    }
   }
   const derived = new Set<ItemId>()
   const queue = [...written]
@@ -45,10 +49,14 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
   return { written: [...written].sort(), derived: [...derived].sort(), edited: edited.sort() }
 }
 
+/** Returns the items that may have a guest's standing. Only these need a verdict to find all that have it. */
+export const itemsOfGuests = ({ authors, ledger }: Judge, now: number): Iterable<ItemId> =>
+  ledger.writtenOrDerived((claim) => authors.standing(authors.of(claim), now) === 'new')
+
 /** Returns items held for review, at most `max`, ordered by id. */
-export function inReview(ledger: Ledger, judge: Judge, now: number, max: number): readonly ItemId[] {
+export function inReview(judge: Judge, now: number, max: number): readonly ItemId[] {
   const held: ItemId[] = []
-  for (const item of ledger.items) {
+  for (const item of itemsOfGuests(judge, now)) {
     if (judge.verdict(item, now).state !== 'review') continue
     held.push(item)
     if (held.length === max) break

@@ -32,7 +32,7 @@ test('claims are read as they were set, whether kept as a row or as a list', () 
         expected.set(item, writings)
         for (const one of items) assert.deepEqual(claims.get(one), expected.get(one) ?? [])
       }
-      assert.deepEqual([...claims.items], [...expected.keys()])
+      assert.deepEqual([...claims.writtenOrDerived(() => true)], [...expected.keys()])
     }),
     { seed: 1 },
   )

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { DAY_MS, HOUR_MS, type ItemId, nodeId } from '../../../src/common/index.ts'
+import { Collisions } from '../../../src/engine/collisions.ts'
+import { listReview } from '../../../src/engine/outcomes.ts'
+import { TrustService } from '../../../src/engine/trust-service.ts'
+import { readHistory } from '../../../src/engine/versions.ts'
+import { finish, nodeContext, steps } from '../../support/node-context.ts'
+import { emptyState } from '../../support/replica.ts'
+import { NOW, Office } from '../../support/trust.ts'
+
+/* Trust in a swarm with a long past: the work follows the items concerned, and nothing is cut off. */
+
+const MET = { tool: 'npm', template: 'cannot find module', fingerprints: [] }
+
+function trustIn(office: Office): TrustService {
+  const trust = new TrustService({
+    self: nodeId('me'),
+    clock: { now: () => NOW },
+    state: emptyState,
+    trust: { facts: (node) => office.facts.get(node) },
+  })
+  trust.learn(office.revisions)
+  trust.shifted()
+  return trust
+}
+
+/** Writes items an hour apart, so that they are no burst. */
+const itemsBy = (office: Office, by: string, count: number): readonly ItemId[] =>
+  Array.from({ length: count }, (_, at) => office.item(`${by} ${at}`, by, { at: NOW - at * HOUR_MS }))
+
+test("the review list and the check at the start judge only guests' items", (t) => {
+  const office = new Office().let('ana').guest('nu')
+  itemsBy(office, 'ana', 100)
+  itemsBy(office, 'nu', 2)
+  const trust = trustIn(office)
+  const verdict = t.mock.method(trust.judge, 'verdict')
+  finish(listReview(nodeContext({ trust, heads: () => steps([]) })))
+  assert.ok(new Collisions(trust).isDue)
+  assert.equal(verdict.mock.callCount(), 4)
+})
+
+test("all of a guest's items are checked for collisions at the start", () => {
+  const office = new Office().guest('nu')
+  const items = itemsBy(office, 'nu', 1_200)
+  const trust = trustIn(office)
+  const checked: ItemId[] = []
+  const heads = (read: readonly ItemId[]) => {
+    checked.push(...read)
+    return steps([])
+  }
+  finish(new Collisions(trust).check(nodeContext({ trust, heads })))
+  assert.deepEqual(checked, items)
+})
+
+test('thousands of reviews displace neither earlier reviews nor a block', () => {
+  const office = new Office().let('eve').guest('nu')
+  office.decide('me', 'block', 'eve')
+  const items = itemsBy(office, 'nu', 4_200)
+  for (const item of items) office.decide('me', 'reject', item)
+  const trust = trustIn(office)
+  assert.deepEqual([...trust.authors.blocked(NOW)], ['eve'])
+  assert.ok(items.every((item) => trust.verdict(item).state === 'rejected'))
+})
+
+test('a block reindexes only the items that its author reported on or changed', () => {
+  const office = new Office().let('ana').let('eve')
+  const items = itemsBy(office, 'me', 10)
+  for (const item of items) office.report('ana', { item, met: MET })
+  office.report('eve', { item: office.item('tried', 'me'), met: MET })
+  office.item('me 3', 'eve')
+  office.item('me 4', 'ana')
+  const tried = office.item('tried', 'me')
+  const trust = trustIn(office)
+  office.decide('me', 'block', 'eve')
+  trust.learn(office.revisions.slice(-1))
+  assert.deepEqual(trust.shifted(), [tried, items[3]])
+  assert.deepEqual(trust.shifted(), [])
+})
+
+test("the status looks neither at members' edits nor at old outcomes", (t) => {
+  const office = new Office().let('ana').guest('nu')
+  for (const item of itemsBy(office, 'me', 10)) office.report('ana', { item, at: NOW - 30 * DAY_MS })
+  itemsBy(office, 'ana', 10)
+  for (let at = 0; at < 10; at++) office.item(`ana ${at}`, 'me')
+  const proposed = office.item('me 0', 'nu', { at: NOW, deleted: true })
+  const trust = trustIn(office)
+  const standing = t.mock.method(trust.judge, 'standingClaim')
+  assert.deepEqual([trust.revived, trust.proposals(), trust.helped], [1, [proposed], undefined])
+  assert.equal(standing.mock.callCount(), 2)
+})
+
+test("the present version stays the member's behind more proposals than the store returns", () => {
+  const office = new Office().let('ana').guest('nu')
+  const item = office.item('fix', 'ana', { text: 'good' })
+  const [revision] = office.revisions.slice(-1)
+  assert.ok(revision)
+  for (let at = 0; at < 300; at++) office.item('fix', 'nu', { text: `bad ${at}` })
+  const node = nodeContext({
+    trust: trustIn(office),
+    versions: () => steps(office.revisions.slice(-256).toReversed()),
+    heads: () => steps([{ row: 1, revision }]),
+  })
+  assert.equal(finish(readHistory(node, item)).present, revision)
+})
