@@ -17,10 +17,13 @@ import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retentio
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
 const RETRY_MS_MIN = 1_000
 const RETRY_MS_MAX = 30_000
-/** Queued memories stored per batch when the store is back. */
-const FLUSH = 64
+/** Queued memories stored per batch when the store is back; half of a longer queue, since each batch rewrites its file. */
+const FLUSH_MIN = 64
 const EMBEDDED_AT_ONCE = 32
 const PRUNE_MS = 60_000
+/** Finding that no vector is missing reads every memory. The next search waits this many times as long, up to a limit. */
+const REST_FACTOR = 100
+const REST_MS_MAX = 60_000
 /** Number and minimum similarity of the suggestions for an unknown question id. */
 const SIMILAR_MAX = 5
 const SIMILAR_MIN = 0.3
@@ -101,6 +104,8 @@ export class MemoryService {
   #space: string | undefined
   /** The space for which the vectors of other models were deleted. */
   #cleanedFor: string | undefined
+  /** The pause after the last search that found no missing vector, by space. */
+  readonly #rests = new Map<string, { readonly from: number; readonly until: number }>()
   /** Recently stored, without a vector yet. */
   readonly #fresh: Memory[] = []
   /** Error of the last tick. */
@@ -354,7 +359,7 @@ export class MemoryService {
     const { note, outbox } = this.#parts
     let stored = 0
     while (outbox.size > 0) {
-      const drafts = outbox.oldest(FLUSH)
+      const drafts = outbox.oldest(Math.max(FLUSH_MIN, outbox.size >> 1))
       for (const [at, draft] of drafts.entries())
         try {
           await this.#useStore(async (store) => store.put(await inherited(store, draft)))
@@ -378,7 +383,7 @@ export class MemoryService {
 
   /** Computes missing vectors, some at a time. When a new model has finished, the old one's vectors are deleted. */
   async #embedSome(): Promise<void> {
-    const letters = await this.#useStore((store) => store.without(LETTERS, EMBEDDED_AT_ONCE * 8))
+    const letters = await this.#without(LETTERS, EMBEDDED_AT_ONCE * 8, true)
     if (letters.length > 0) await this.#useStore((store) => store.keepVectors(LETTERS, letters.map(letterVector)))
     const { embedder } = this.#parts
     if (!embedder) return
@@ -389,7 +394,7 @@ export class MemoryService {
     }
     const space = this.#space
     // Private texts are not sent to an endpoint; n-gram vectors find them.
-    const waiting = (await this.#useStore((store) => store.without(space, EMBEDDED_AT_ONCE, false))).flatMap(
+    const waiting = (await this.#without(space, EMBEDDED_AT_ONCE, false)).flatMap(
       ({ question, response, visibility, ...one }) =>
         visibility === 'private'
           ? []
@@ -412,6 +417,18 @@ export class MemoryService {
     for (const { space: old } of facts.spaces)
       if (old !== LETTERS && old !== space) await this.#useStore((store) => store.dropSpace(old))
     this.#cleanedFor = space
+  }
+
+  /** Returns memories without a vector; none for a while after there were none. */
+  async #without(space: string, limit: number, withPrivate: boolean): ReturnType<MemoryStore['without']> {
+    const { clock } = this.#parts
+    const from = clock.now()
+    const rest = this.#rests.get(space)
+    if (rest && from >= rest.from && from < rest.until) return []
+    const found = await this.#useStore((store) => store.without(space, limit, withPrivate))
+    const restMs = found.length > 0 ? 0 : Math.min(REST_MS_MAX, REST_FACTOR * (clock.now() - from))
+    this.#rests.set(space, { from, until: from + restMs })
+    return found
   }
 
   /** Stores the n-gram vectors of new memories in one batch; `tick` makes up for failures. */

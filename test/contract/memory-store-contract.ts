@@ -530,6 +530,26 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       }
     })
 
+    it('finds an old memory among more matches than it ranks', async (store) => {
+      const questions = [
+        'error in rabbit',
+        'error in red green',
+        ...Array.from({ length: 4_001 }, () => 'error in red'),
+        ...Array.from({ length: 4_001 }, () => 'error in green'),
+      ]
+      const { memory } = await store.put(draft({ question: 'first' }))
+      const versions = questions.map((question, at) => ({
+        ...memory,
+        questionId: `m${at}`,
+        question,
+        content: `${at}`,
+      }))
+      for (let at = 0; at < versions.length; at += 500) await store.take(versions.slice(at, at + 500))
+      const best = async (...words: string[]) => questionsOf(await store.search({ ...asks(), words, limit: 1 }))
+      assert.deepEqual(await best('error', 'rabbit'), ['m0'])
+      assert.deepEqual(await best('red', 'green', 'unknown'), ['m1'])
+    })
+
     it('describes itself', async (store) => {
       const facts = await store.facts()
       assert.match(facts.version, /^(PostgreSQL|SQLite) \d+\.\d+/)

@@ -10,6 +10,9 @@ const TERMS_MAX = 4000
 /** Words of one question. */
 const ASKED_TERMS_MAX = 64
 
+/** Matches that one search by words ranks, the newest: about 10 ms. */
+export const RANKED_MAX = 4000
+
 /** A version with its similarity. */
 export interface NearVersion {
   readonly version: number
@@ -25,10 +28,32 @@ export interface NearHit extends NearVersion {
 export interface WordHit {
   readonly id: number
   readonly text: number
+  /** Number of matches that were ranked. */
+  readonly ranked: number
 }
 
-/** Returns those versions that may be shown to the caller. */
-export type Admit = (ids: readonly number[]) => Promise<ReadonlyMap<number, VersionRow>>
+/** A search by words. */
+export interface WordQuery {
+  readonly asked: readonly string[]
+  /** A match must have a word of each of these groups. */
+  readonly required: readonly (readonly string[])[]
+  readonly seen: RawBuilder<boolean>
+  readonly limit: number
+}
+
+export interface ValueRow {
+  readonly id: number
+  readonly version: number
+  readonly vals: Uint8Array
+}
+
+/** The versions that may be shown to the caller. */
+export interface Visible {
+  /** Returns those among these. */
+  among(ids: readonly number[]): Promise<ReadonlyMap<number, VersionRow>>
+  /** Returns the vectors of all of them; undefined if they are too many. */
+  vectors(space: string): Promise<readonly ValueRow[] | undefined>
+}
 
 export interface KeptVector {
   readonly id: number
@@ -50,10 +75,12 @@ export interface Dialect {
   insert(db: MemoryDb, row: NewVersion, realms: readonly string[], ifNew: boolean): Promise<Inserted | undefined>
   /** Removes the words of deleted versions. */
   dropWords(db: MemoryDb, ids: readonly number[]): Promise<void>
-  /** Searches by words; best first. */
-  words(db: MemoryDb, asked: readonly string[], seen: RawBuilder<boolean>, limit: number): Promise<readonly WordHit[]>
-  /** Searches by vector; best first, and only versions that `admit` returns. */
-  near(vector: MemoryVector, limit: number, admit: Admit): Promise<readonly NearHit[]>
+  /** Returns the best of the newest RANKED_MAX matches, best first. */
+  words(db: MemoryDb, query: WordQuery): Promise<readonly WordHit[]>
+  /** Selects one row for each version that has a word. */
+  having(term: string): RawBuilder<unknown>
+  /** Searches by vector; best first, and only visible versions. */
+  near(vector: MemoryVector, limit: number, visible: Visible): Promise<readonly NearHit[]>
   /** Called after writing vectors, in the same transaction. */
   keptVectors(db: MemoryDb, space: string, kept: readonly KeptVector[]): Promise<void>
   droppedSpace(db: MemoryDb, space: string): Promise<void>

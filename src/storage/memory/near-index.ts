@@ -1,7 +1,7 @@
 import { BoundedMap, cosineOf } from '../../common/index.ts'
 import { SignBits, signBits } from '../sign-bits.ts'
 import type { MemoryVector } from '../../memory/index.ts'
-import type { Admit, NearHit, NearVersion } from './dialect.ts'
+import type { NearHit, NearVersion, ValueRow, Visible } from './dialect.ts'
 
 /** Shorter vectors have too few values to mix. */
 const ROTATED_MIN = 64
@@ -61,17 +61,13 @@ const SIGNS_ENOUGH = 384
 const OVERSAMPLING = 8
 /** Upper limit when most of the candidates must not be shown to the caller. */
 const COMPARED_MAX = 12_288
+/** Versions whose visibility is checked in one statement. */
+const ADMITTED_MAX = 1000
 
 export interface SignRow {
   readonly id: number
   readonly dimensions: number
   readonly signs: Uint8Array
-}
-
-export interface ValueRow {
-  readonly id: number
-  readonly version: number
-  readonly vals: Uint8Array
 }
 
 export interface SignPage<Mark> {
@@ -108,11 +104,18 @@ export class NearIndex<Mark> {
     this.#spaces.clear()
   }
 
-  async near({ space, values }: MemoryVector, limit: number, admit: Admit): Promise<readonly NearHit[]> {
+  async near({ space, values }: MemoryVector, limit: number, visible: Visible): Promise<readonly NearHit[]> {
     const bits = await this.#bitsOf(space, values.length)
     if (bits === undefined) return []
     const asked = rotated(values)
-    for (let compared = firstCompared(values.length); ; compared *= 4) {
+    const best = (rows: readonly ValueRow[]): Promise<readonly NearHit[]> => {
+      const near = rows
+        .map(({ vals, version }) => ({ version, cosine: cosineOf(values, floatsOf(vals)) }))
+        .sort((a, b) => b.cosine - a.cosine || b.version - a.version)
+      return admitted(near, limit, visible)
+    }
+    const first = firstCompared(values.length)
+    for (let compared = first; ; compared *= 4) {
       // Sorted by id, which is their order in the file.
       const ids = bits
         .weighed(asked, bits.nearest(asked, compared * OVERSAMPLING), compared)
@@ -122,11 +125,11 @@ export class NearIndex<Mark> {
         const there = new Set(found.map(({ id }) => id))
         for (const id of ids) if (!there.has(id)) bits.drop(id)
       }
-      const near = found
-        .map(({ vals, version }) => ({ version, cosine: cosineOf(values, floatsOf(vals)) }))
-        .sort((a, b) => b.cosine - a.cosine || b.version - a.version)
-      const hits = await admitted(near, limit, admit)
+      const hits = await best(found)
       if (hits.length >= limit || ids.length >= bits.size || compared >= COMPARED_MAX) return hits
+      // If the caller sees only few versions, widening the search would go through nearly all vectors.
+      const few = compared === first ? await visible.vectors(space) : undefined
+      if (few) return best(few.filter(({ vals }) => vals.byteLength === values.byteLength))
     }
   }
 
@@ -157,16 +160,17 @@ export class NearIndex<Mark> {
 const firstCompared = (dimensions: number): number =>
   Math.min(COMPARED_FIRST_MAX, Math.max(COMPARED_MIN, Math.ceil((COMPARED_MIN * SIGNS_ENOUGH) / dimensions)))
 
-/** Returns the first `limit` versions that the caller may see. Checks `limit` at a time, which usually suffices. */
+/** Returns the first `limit` versions that the caller may see. Checks `limit` at first, which usually suffices. */
 export async function admitted(
   near: readonly NearVersion[],
   limit: number,
-  admit: Admit,
+  visible: Visible,
 ): Promise<readonly NearHit[]> {
   const hits: NearHit[] = []
-  for (let from = 0; from < near.length && hits.length < limit; from += limit) {
-    const part = near.slice(from, from + limit)
-    const rows = await admit(part.map(({ version }) => version))
+  for (let from = 0; from < near.length && hits.length < limit;) {
+    const part = near.slice(from, from + Math.min(limit + from, ADMITTED_MAX))
+    from += part.length
+    const rows = await visible.among(part.map(({ version }) => version))
     for (const one of part) {
       const row = rows.get(one.version)
       if (row) hits.push({ ...one, row })

@@ -1,6 +1,15 @@
 import { sql } from 'kysely'
-import { admitted, NearIndex, type SignRow, type ValueRow, type VectorSource } from './near-index.ts'
-import { insertion, type MemoryDb, type Dialect, rowsOf, termsOf, type WordHit } from './dialect.ts'
+import { admitted, NearIndex, type SignRow, type VectorSource } from './near-index.ts'
+import {
+  insertion,
+  type MemoryDb,
+  type Dialect,
+  RANKED_MAX,
+  rowsOf,
+  termsOf,
+  type ValueRow,
+  type WordHit,
+} from './dialect.ts'
 import { isClash } from './pg-pool.ts'
 import { type Pgvector, PGVECTOR_FOUND_MAX } from './pgvector.ts'
 
@@ -43,8 +52,9 @@ const pgVectors = (db: MemoryDb): VectorSource<PgMark> => ({
 /** Distinguishes our advisory locks from those of other programs in the database: "mswy". */
 export const LOCKS = 0x6d737779
 const TRIES_MAX = 4
-/** Greatest number of ranked memories for one question; words that occur in more are useless. */
-const RANKED_MAX = 20_000
+
+/** Terms contain only letters and digits, so quotes are enough escaping. */
+const anyOf = (terms: readonly string[]): string => `(${terms.map((term) => `'${term}'`).join(' | ')})`
 
 /** The parts that differ for PostgreSQL. */
 export function pgDialect(db: MemoryDb, pgvector: Pgvector | undefined): Dialect {
@@ -75,22 +85,22 @@ export function pgDialect(db: MemoryDb, pgvector: Pgvector | undefined): Dialect
     async dropWords(within, ids) {
       await sql`UPDATE memory_versions SET terms = '' WHERE id = ANY(${[...ids]}::bigint[])`.execute(within)
     },
-    async words(within, asked, seen, limit) {
-      // Terms contain only letters and digits, so quotes are enough escaping.
-      const query = asked.map((term) => `'${term}'`).join(' | ')
+    async words(within, { asked, limit, required, seen }) {
+      const match = (required.length > 0 ? required : [asked]).map(anyOf).join(' & ')
       const { rows } = await sql<WordHit>`
-        SELECT found.id, ts_rank(found.terms, ${query}::tsquery)::float8 AS text
+        SELECT found.id, ts_rank(found.terms, ${anyOf(asked)}::tsquery)::float8 AS text, count(*) OVER () AS ranked
         FROM (SELECT v.id, v.terms FROM memory_versions v
-          WHERE v.terms @@ ${query}::tsquery AND ${seen} LIMIT ${RANKED_MAX}) found
+          WHERE v.terms @@ ${match}::tsquery AND ${seen} ORDER BY v.id DESC LIMIT ${RANKED_MAX}) found
         ORDER BY text DESC, found.id DESC LIMIT ${limit}`.execute(within)
       return rows
     },
-    async near(vector, limit, admit) {
+    having: (term) => sql`SELECT 1 FROM memory_versions WHERE newest = 1 AND terms @@ ${anyOf([term])}::tsquery`,
+    async near(vector, limit, visible) {
       const found = await pgvector?.near(vector)
-      const hits = found && (await admitted(found, limit, admit))
+      const hits = found && (await admitted(found, limit, visible))
       // Falls back to the in-process search when the caller may see too few of pgvector's results.
       if (hits && (hits.length >= limit || found.length < PGVECTOR_FOUND_MAX)) return hits
-      return nearIndex.near(vector, limit, admit)
+      return nearIndex.near(vector, limit, visible)
     },
     async keptVectors(within, space, kept) {
       await pgvector?.kept(within, space, kept)

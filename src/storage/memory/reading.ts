@@ -3,14 +3,18 @@ import { SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
 import {
-  type Admit,
   askedTerms,
   IS_CURRENT,
   type MemoryDb,
   type Dialect,
+  RANKED_MAX,
   rowsOf,
   seen,
+  type ValueRow,
+  type Visible,
   visibleTo,
+  type WordHit,
+  type WordQuery,
 } from './dialect.ts'
 import { memoryOf, type VersionRow } from './tables.ts'
 
@@ -19,6 +23,8 @@ const LIMIT_MAX = 100
 const WALKED_MAX = 1000
 /** Characters of a response that go into its vector. */
 const EMBEDDED_CHARS = 8000
+/** Up to this many visible vectors are all compared, without their signs: about 20 ms. */
+const FEW_MAX = 2000
 
 type Reads = Pick<MemoryStore, 'get' | 'history' | 'search' | 'list' | 'without' | 'walk'>
 
@@ -40,10 +46,10 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
   const near = (
     vector: MemoryVector,
     limit: number,
-    admit: Admit,
+    visible: Visible,
     hasWords: boolean,
   ): ReturnType<typeof dialect.near> =>
-    dialect.near(vector, limit, admit).catch((thrown: unknown) => {
+    dialect.near(vector, limit, visible).catch((thrown: unknown) => {
       if (!hasWords) throw thrown
       onSkipped(thrown)
       return []
@@ -63,16 +69,12 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
     async search(query) {
       const limit = bounded(query.limit, LIMIT_MAX)
       const those = seen(dialect.backend, query)
-      const admit: Admit = async (ids) => {
-        if (ids.length === 0) return new Map()
-        const query = sql<VersionRow>`SELECT * FROM memory_versions v WHERE v.id IN (${sql.join(ids)}) AND ${those}`
-        return new Map((await rowsOf(db, query)).map((row) => [row.id, row]))
-      }
+      const visible = visibleIn(db, those)
       const hits = new Map<number, { row: VersionRow; text: number; cosine: number | null }>()
       const asked = askedTerms(query.words ?? [])
       if (asked.length > 0) {
-        const found = await dialect.words(db, asked, those, limit)
-        const rows = await admit(found.map(({ id }) => id))
+        const found = await byWords(db, dialect, { asked, required: [], seen: those, limit })
+        const rows = await visible.among(found.map(({ id }) => id))
         for (const { id, text } of found) {
           const row = rows.get(id)
           if (row) hits.set(id, { row, text, cosine: null })
@@ -81,7 +83,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
       for (const vector of query.vectors ?? []) {
         // A zero vector is similar to nothing.
         if (!vector.values.some(Boolean) || !vector.values.every(Number.isFinite)) continue
-        for (const { cosine, row, version } of await near(vector, limit, admit, asked.length > 0)) {
+        for (const { cosine, row, version } of await near(vector, limit, visible, asked.length > 0)) {
           const hit = hits.get(version) ?? { row, text: 0, cosine: null }
           hit.cosine = Math.max(hit.cosine ?? -1, cosine)
           hits.set(version, hit)
@@ -137,6 +139,54 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
       }
     },
   }
+}
+
+const visibleIn = (db: MemoryDb, those: RawBuilder<boolean>): Visible => ({
+  async among(ids) {
+    if (ids.length === 0) return new Map()
+    const query = sql<VersionRow>`SELECT * FROM memory_versions v WHERE v.id IN (${sql.join(ids)}) AND ${those}`
+    return new Map((await rowsOf(db, query)).map((row) => [row.id, row]))
+  },
+  async vectors(space) {
+    const found = await rowsOf(
+      db,
+      sql<{ id: number }>`SELECT v.id FROM memory_versions v WHERE ${those} LIMIT ${FEW_MAX + 1}`,
+    )
+    if (found.length > FEW_MAX) return undefined
+    if (found.length === 0) return []
+    // `|| ''` keeps SQLite from reading all vectors of the space through its index.
+    return rowsOf(
+      db,
+      sql<ValueRow>`SELECT id, version, vals FROM memory_vectors
+        WHERE version IN (${sql.join(found.map(({ id }) => id))}) AND space || '' = ${space}`,
+    )
+  },
+})
+
+/**
+ * Searches by words, best first. If there are too many matches to rank, it also ranks the older ones that have one of
+ * the rarest words, or all words if none is rare.
+ */
+async function byWords(db: MemoryDb, dialect: Dialect, query: WordQuery): Promise<readonly WordHit[]> {
+  const newest = await dialect.words(db, query)
+  if ((newest[0]?.ranked ?? 0) < RANKED_MAX) return newest
+  const counts = query.asked.map(
+    (term) =>
+      sql`SELECT CAST(${term} AS text) AS term, count(*) AS n FROM (${dialect.having(term)} LIMIT ${RANKED_MAX + 1}) found`,
+  )
+  const counted = await rowsOf(
+    db,
+    sql<{ term: string; n: number }>`${sql.join(counts, sql` UNION ALL `)} ORDER BY n, term`,
+  )
+  const known = counted.filter(({ n }) => n > 0)
+  let room = RANKED_MAX
+  const rare = known.filter(({ n }) => (room -= n) >= 0).map(({ term }) => term)
+  const older = await dialect.words(db, {
+    ...query,
+    required: rare.length > 0 ? [rare] : known.map(({ term }) => [term]),
+  })
+  const all = new Map([...newest, ...older].map((hit) => [hit.id, hit]))
+  return [...all.values()].sort((a, b) => b.text - a.text || b.id - a.id).slice(0, query.limit)
 }
 
 /** Returns the counts that are read in the same way from both databases. */

@@ -1,12 +1,26 @@
 import type { Database } from 'better-sqlite3'
 import { sql } from 'kysely'
 import { tokensOf } from '../search-write.ts'
-import { NearIndex, type SignRow, type ValueRow, type VectorSource } from './near-index.ts'
-import { insertion, type MemoryDb, type Dialect, rowsOf, termsOf, type WordHit } from './dialect.ts'
+import { NearIndex, type SignRow, type VectorSource } from './near-index.ts'
+import {
+  insertion,
+  type MemoryDb,
+  type Dialect,
+  RANKED_MAX,
+  rowsOf,
+  termsOf,
+  type ValueRow,
+  type WordHit,
+} from './dialect.ts'
 
 const SIGNS_PAGE = 5000
 
 const tokens = (terms: readonly string[]): string[] => tokensOf(terms.join(' '))
+
+const anyOf = (terms: readonly string[]): string =>
+  `(${tokens(terms)
+    .map((token) => `"${token}"`)
+    .join(' OR ')})`
 
 /** The parts that differ for SQLite. The caller holds the transaction, and calls `abandon` when it failed. */
 export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon(): void } {
@@ -26,16 +40,17 @@ export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon
     async dropWords(within, ids) {
       await sql`DELETE FROM memory_words WHERE rowid IN (${sql.join(ids)})`.execute(within)
     },
-    async words(within, asked, seen, limit) {
-      const match = tokens(asked)
-        .map((token) => `"${token}"`)
-        .join(' OR ')
+    async words(within, { asked, limit, required, seen }) {
+      const match = [...required, asked].map(anyOf).join(' AND ')
       const { rows } = await sql<WordHit>`
-        SELECT v.id, -bm25(memory_words) AS text FROM memory_words JOIN memory_versions v ON v.id = memory_words.rowid
-        WHERE memory_words MATCH ${match} AND ${seen} ORDER BY text DESC, v.id DESC LIMIT ${limit}`.execute(within)
+        SELECT id, text, count(*) OVER () AS ranked FROM (
+          SELECT v.id, -bm25(memory_words) AS text FROM memory_words JOIN memory_versions v ON v.id = memory_words.rowid
+          WHERE memory_words MATCH ${match} AND ${seen} ORDER BY memory_words.rowid DESC LIMIT ${RANKED_MAX})
+        ORDER BY text DESC, id DESC LIMIT ${limit}`.execute(within)
       return rows
     },
-    near: (vector, limit, admit) => near.near(vector, limit, admit),
+    having: (term) => sql`SELECT 1 FROM memory_words WHERE memory_words MATCH ${anyOf([term])}`,
+    near: (vector, limit, visible) => near.near(vector, limit, visible),
     keptVectors: () => Promise.resolve(),
     droppedSpace: async () => near.forget(),
   }

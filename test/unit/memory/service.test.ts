@@ -41,12 +41,12 @@ interface Bench {
 }
 
 /** A service on a real store in a file, which can be disconnected. */
-async function bench(t: TestContext, embedder?: MemoryEmbedder): Promise<Bench> {
+async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3): Promise<Bench> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   const store = await openMemoryStore({ url: '', file: join(folder, 'memory.db') })
   const outbox = await OutboxFile.open<Draft>({
     file: join(folder, 'waits.jsonl'),
-    entriesMax: 3,
+    entriesMax,
     bytesMax: 1_000_000,
     read: (value) => value as Draft,
   })
@@ -179,6 +179,28 @@ test('a memory without a vector gets one', async (t) => {
   await service.tick()
   const { facts } = await service.refreshed()
   assert.deepEqual(facts?.spaces, [{ space: 'letters-512', vectors: 1 }])
+})
+
+test('a slow search for missing vectors is not repeated every second', async (t) => {
+  const made = await bench(t)
+  const without = t.mock.method(made.store, 'without', async () => {
+    made.now += 50
+    return []
+  })
+  for (let second = 0; second < 10; second++) {
+    await made.service.tick()
+    made.now += 1_000
+  }
+  assert.equal(without.mock.callCount(), 2)
+})
+
+test('a long queue is stored in a few batches, since each rewrites its file', async (t) => {
+  const { outbox, service, store } = await bench(t, undefined, Infinity)
+  const waiting = Array.from({ length: 640 }, (_, at) => draft({ question: `q${at}` }) as Draft)
+  await Promise.all(waiting.map((one) => outbox.add(one)))
+  const drop = t.mock.method(outbox, 'drop')
+  await service.tick()
+  assert.deepEqual([outbox.size, (await store.facts()).memories, drop.mock.callCount()], [0, 640, 5])
 })
 
 test('a broken model is reported once, and letters are compared', async (t) => {
