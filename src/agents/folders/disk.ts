@@ -45,6 +45,7 @@ const statOf = (file: string): Stats | undefined => {
 }
 
 const UNREADABLE = 'it cannot be read'
+const TOO_MANY = `the folder has more than ${FILES_MAX} files`
 
 /** Returns whether a file can be read. An unreadable one must not look deleted. */
 function canOpen(file: string): boolean {
@@ -72,7 +73,6 @@ export function listFiles(root: string): Listing {
   const take = (path: string, stat: Stats): void => {
     if (!stat.isFile()) skipped.set(path, stat.isSymbolicLink() ? 'it is a link' : 'it is not a regular file')
     else if (stat.size > FILE_BYTES_MAX) skipped.set(path, `larger than ${FILE_BYTES_MAX / 1024} KiB`)
-    else if (files.size >= FILES_MAX) skipped.set(path, `the folder has more than ${FILES_MAX} files`)
     else if (!canOpen(absolutePath(root, path))) skipped.set(path, UNREADABLE)
     else files.set(path, `${stat.size} ${stat.mtimeMs} ${stat.ino}`)
   }
@@ -85,7 +85,13 @@ export function listFiles(root: string): Listing {
     }
     for (const name of names) {
       const path = folder === ROOT_PATH ? name : `${folder}/${name}`
-      const stat = SKIPPED.test(name) ? undefined : statOf(absolutePath(root, path))
+      if (SKIPPED.test(name)) continue
+      // The rest is not looked at, because the folder is listed every two seconds.
+      if (files.size >= FILES_MAX) {
+        skipped.set(path, TOO_MANY)
+        continue
+      }
+      const stat = statOf(absolutePath(root, path))
       if (!stat) continue
       if (!isInside(path)) skipped.set(path, 'its name is too long, or has a character such as ":" or "\\"')
       else if (!stat.isDirectory()) take(path, stat)

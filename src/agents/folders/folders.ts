@@ -20,7 +20,7 @@ import {
   removeFile,
   writeContent,
 } from './disk.ts'
-import { Answer, Question } from './messages.ts'
+import { Answer, ENTRIES_MAX, Question } from './messages.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
 import { copyName, digestOf, mergeVersions, nextVersion, type Version } from './versions.ts'
 
@@ -33,6 +33,8 @@ const NO_KEY_RETRY_MS = 300_000
 /** Lifetime of a tombstone. A machine that was offline for longer brings deleted files back. Milliseconds. */
 const TOMBSTONE_MS = 180 * DAY_MS
 const FOLDERS_MAX = 20
+/** Files that are named for each reason why they are not shared. */
+const NAMED_MAX = 20
 const STATE_BYTES_MAX = 32 * 1024 * 1024
 /** Size limit of the base64 contents in one reply; the peer requests the rest next. */
 const ANSWER_CHARS_MAX = 400_000
@@ -149,7 +151,7 @@ export class Folders {
             : []),
           ...unwritten.values(),
           ...[...copies].filter(([copy]) => existsSync(copy)).map(([, message]) => message),
-          ...[...listing.skipped].map(([file, why]) => `${file === ROOT_PATH ? path : file} is not shared: ${why}`),
+          ...skippedIn(path, listing),
         ],
       }
     })
@@ -291,13 +293,20 @@ export class Folders {
       for (const path of folder.files.keys()) if (!listing.files?.has(path)) folder.files.delete(path)
       this.#peers.clear()
     }
-    for (const [path, { at: deleted, hash }] of folder.files)
-      if (hash === null && this.#parts.clock.now() - deleted > TOMBSTONE_MS) folder.files.delete(path)
     const here = listing.files ?? new Map<string, string>()
     for (const [path, mark] of here) if (before?.get(path) !== mark) this.#scanFile(folder, path, at)
     for (const [path, { hash }] of folder.files) {
       if (hash !== null && !here.has(path) && !isSkipped(listing, path)) this.#scanFile(folder, path, at)
     }
+    this.#dropTombstones(folder)
+  }
+
+  /** Forgets deletions that are too old, and the oldest of those that do not fit into the list for other machines. */
+  #dropTombstones({ files }: SharedFolder): void {
+    const since = this.#parts.clock.now() - TOMBSTONE_MS
+    const deleted = [...files].filter(([, { hash }]) => hash === null)
+    for (const [path, { at }] of deleted.sort(([a, one], [b, other]) => one.at - other.at || (a < b ? -1 : 1)))
+      if (at < since || files.size > ENTRIES_MAX) files.delete(path)
   }
 
   #scanFile(folder: SharedFolder, path: string, at = this.#parts.clock.now()): void {
@@ -346,6 +355,7 @@ export class Folders {
     const { isMissing, listing } = this.#stateOf(folder.name)
     for (const [path, version] of theirs)
       if (!isMissing && !isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
+    this.#dropTombstones(folder)
     if (theirs.length > 0) this.#save()
     return reply === undefined ? undefined : reply !== null
   }
@@ -354,6 +364,7 @@ export class Folders {
     const { clock, remark, replaced } = this.#parts
     const { unwritten } = this.#stateOf(folder.name)
     unwritten.delete(path)
+    if (folder.files.get(path)?.id === theirs.id) return
     // The file may have changed since it was listed.
     this.#scanFile(folder, path)
     const mine = folder.files.get(path)
@@ -433,6 +444,13 @@ export class Folders {
     )
   }
 }
+
+/** Describes the files that are not shared. */
+const skippedIn = (root: string, { skipped }: Listing): readonly string[] =>
+  [...Map.groupBy(skipped, ([, why]) => why)].flatMap(([why, files]) => [
+    ...files.slice(0, NAMED_MAX).map(([file]) => `${file === ROOT_PATH ? root : file} is not shared: ${why}`),
+    ...(files.length > NAMED_MAX ? [`and ${files.length - NAMED_MAX} more: ${why}`] : []),
+  ])
 
 /** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
 function checkedPath(given: string): string {

@@ -8,7 +8,7 @@ const id = z.string().max(60)
 const path = z.string().max(300)
 const name = z.string().min(1).max(300)
 /** Deleted files are listed too. */
-const ENTRIES_MAX = 4 * FILES_MAX
+export const ENTRIES_MAX = 4 * FILES_MAX
 
 export const Question = z.object({
   id,

@@ -251,3 +251,31 @@ test('an unreadable file or subfolder is skipped, and is not deleted on other ma
   }
   assert.match(ana.folders.list()[0]?.problems.join() ?? '', /notes\.md is not shared: it cannot be read/)
 })
+
+test('a folder stays in sync after more deletions than its list holds', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  for (let round = 0; round < 5; round++) {
+    for (let at = 0; at < 450; at++) ana.write(`scratch/${round}-${at}.md`, 'x')
+    await ana.look()
+    rmSync(ana.file('scratch'), { recursive: true })
+    await ana.look()
+  }
+  ana.write('notes.md', 'use tabs')
+  await ana.look()
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  assert.deepEqual([ben.read('notes.md'), ben.folders.list()[0]?.machines], ['use tabs', ['laptop']])
+})
+
+test('files beyond the limit are counted, and not deleted elsewhere', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  ana.write('z/last.md', 'stays')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  for (let at = 1_000; at < 1_600; at++) ana.write(`${at}.md`, 'x')
+  await ana.look()
+  await ben.look()
+  const problems = ana.folders.list()[0]?.problems ?? []
+  assert.deepEqual([problems.length, problems.at(-1)], [21, 'and 81 more: the folder has more than 500 files'])
+  assert.equal(ben.read('z/last.md'), 'stays')
+})
