@@ -67,7 +67,6 @@ interface Line {
 }
 
 type ErrorCount = {
-  readonly form: string
   days: Record<string, number>
   lost: Record<string, number>
   known: number
@@ -97,6 +96,7 @@ export class ErrorCounts {
   readonly #clock: Clock
   readonly #journal: ErrorJournal
   readonly #isConfirmed: (item: ItemId) => boolean
+  /** By the hash of the error (`formOf`). */
   readonly #errors = new BoundedMap<string, ErrorCount>(ERRORS_MAX)
 
   constructor(
@@ -138,10 +138,11 @@ export class ErrorCounts {
     const countOf = ({ days }: CountedError): number =>
       Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= day ? count : 0), 0)
     return [...this.#errors.values()]
-      .filter((one) => countOf(one) > 0 && !(forOthers && one.isPrivate))
-      .toSorted((a, b) => countOf(b) - countOf(a))
+      .map((one) => ({ one, asked: countOf(one) }))
+      .filter(({ asked, one }) => asked > 0 && !(forOthers && one.isPrivate))
+      .toSorted((a, b) => b.asked - a.asked)
       .slice(0, max)
-      .map(({ days, items, known, lost, message, tool }) => {
+      .map(({ one: { days, items, known, lost, message, tool } }) => {
         const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))
         return { days, known: isGone ? 0 : known, lost, message, tool }
       })
@@ -157,7 +158,7 @@ export class ErrorCounts {
    * Returns what peers may know about an error: milliseconds since each event, or null if it did not happen recently.
    */
   about(form: string) {
-    const one = this.#withForm(form)
+    const one = this.#errors.get(form)
     const since = (at = -Infinity, msMax = DAY_MS): number | null => {
       const ms = Math.max(0, this.#clock.now() - at)
       return ms < msMax ? ms : null
@@ -172,13 +173,9 @@ export class ErrorCounts {
     }
   }
 
-  #withForm(form: string): ErrorCount | undefined {
-    return this.#errors.values().find((one) => one.form === form)
-  }
-
   /** Returns false for an error that is not open. */
   #solve({ at, solved }: SolvedLine): boolean {
-    const one = this.#withForm(solved)
+    const one = this.#errors.get(solved)
     if (!one?.isOpen) return false
     addLostTime(one, at)
     one.isOpen = false
@@ -189,11 +186,10 @@ export class ErrorCounts {
 
   /** Returns false for a repeated question. */
   #add({ at, isPrivate, items, known, message, tool }: Line): boolean {
-    const key = `${tool}\n${message}`
-    const one: ErrorCount = this.#errors.get(key) ?? {
+    const form = shortHash(`${tool}\n${message}`, FORM_CHARS)
+    const one: ErrorCount = this.#errors.get(form) ?? {
       tool,
       message,
-      form: shortHash(key, FORM_CHARS),
       days: {},
       lost: {},
       known: 0,
@@ -221,7 +217,7 @@ export class ErrorCounts {
     one.isPrivate &&= isPrivate === true
     one.last = at
     // The map is in the order of the last question.
-    this.#errors.set(key, one)
+    this.#errors.set(form, one)
     return true
   }
 }
