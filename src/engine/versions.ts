@@ -144,7 +144,7 @@ export function* itemVersion(
 ) {
   const history = yield* readHistory(node, id)
   const revision = history.byId.get(version)
-  const head = headsOf(history, node.trust).find((one) => one.version === version)
+  const [head] = headsOf(history, node.trust, revision ? [revision] : [])
   if (!revision || !head) throw noVersion(id, version)
   /** `item`: null for a deletion and for an unreadable version. */
   return { ...head, id, item: viewOf({ row: 0, revision }) ?? newerView(revision) ?? null }
@@ -224,16 +224,15 @@ export const noVersion = (id: ItemId, version: string): SwarmError =>
   )
 
 function conflictView(id: ItemId, history: History, trust: TrustService) {
-  const heads = headsOf(history, trust)
-  const present = heads.find(({ state }) => state === 'present')
-  const others = heads.filter(({ state }) => state === 'other')
-  if (!present || others.length === 0) return undefined
-  const [fields] = [history.present, ...history.others].flatMap((one) => (one && !one.deleted ? briefOf(one) : []))
+  if (!history.present || history.others.length === 0) return undefined
+  const [present, ...others] = headsOf(history, trust, [history.present, ...history.others])
+  if (!present) return undefined
+  const [fields] = [history.present, ...history.others].flatMap((one) => (one.deleted ? [] : briefOf(one)))
   return { id, title: fields?.title ?? '', kind: fields?.kind ?? null, present, others }
 }
 
-function headsOf(history: History, trust: TrustService): readonly VersionHead[] {
-  const { others, present, revisions } = history
+function headsOf(history: History, trust: TrustService, revisions = history.revisions): readonly VersionHead[] {
+  const { others, present } = history
   const { authors, now } = trust
   return revisions.map((revision) => {
     const node = authors.of(revision)
