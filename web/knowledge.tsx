@@ -133,7 +133,10 @@ interface Conflict {
 }
 
 function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Element {
-  const { data, error, reload } = useApi<{ readonly conflicts: readonly Conflict[] }>('/v1/conflicts')
+  const cursor = route.value.query.get('cursor')
+  const { data, error, reload } = useApi<{ readonly conflicts: readonly Conflict[]; readonly next: string | null }>(
+    `/v1/conflicts?${new URLSearchParams(cursor === null ? {} : { cursor })}`,
+  )
   // Names the versions on the page, so that one that arrived later is not discarded unseen.
   const keep = (id: string, take: string, shown: readonly Version[]) => async (): Promise<void> => {
     await api('POST', `/v1/items/${id}/merge`, { body: { take, versions: shown.map(({ version }) => version) } })
@@ -143,7 +146,9 @@ function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Ele
   return (
     <>
       <Problem error={error} />
-      {data?.conflicts.length === 0 && <Empty>No conflicts.</Empty>}
+      {data?.conflicts.length === 0 && (
+        <Empty>No conflicts{cursor === null && !data.next ? '' : ' on this page'}.</Empty>
+      )}
       {data?.conflicts.map(({ id, others, present, title }) => (
         <article key={id}>
           <h2>
@@ -161,6 +166,10 @@ function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Ele
           </div>
         </article>
       ))}
+      <p class="row">
+        {cursor !== null && <a href="#/knowledge/conflicts">First page</a>}
+        {data?.next && <a href={`#/knowledge/conflicts?${new URLSearchParams({ cursor: data.next })}`}>Next page</a>}
+      </p>
     </>
   )
 }
@@ -198,7 +207,7 @@ function VersionCard({
 }
 
 function Review(): JSX.Element {
-  const { data, error, reload } = useApi<{ readonly items: readonly Item[] }>('/v1/review')
+  const { data, error, reload } = useApi<{ readonly items: readonly Item[]; readonly more: boolean }>('/v1/review')
   const decide = (id: string, accept: boolean) => () =>
     api('POST', `/v1/review/${id}`, { body: { accept } }).then(reload)
   return (
@@ -221,6 +230,12 @@ function Review(): JSX.Element {
           </li>
         ))}
       </ul>
+      {data?.more && (
+        <p>
+          More items wait, and appear as you decide. To accept all:{' '}
+          <code>mcp-swarm knowledge review accept --all</code>
+        </p>
+      )}
     </>
   )
 }
