@@ -54,10 +54,14 @@ export function knowledgeText({
   return `${held}, in sync with ${late > 0 ? `${lag.length - late} of ` : ''}${counted(lag.length, 'node')}`
 }
 
+/** Conflicts that are counted; reading one takes a millisecond. */
+const CONFLICTS_MAX = 100
+
 /** Returns rows about replication, only for values that need attention. */
 function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): readonly Detail[] {
   const late = lag.filter(({ ahead }) => ahead > 0)
   const [next] = parked.next
+  const inConflict = conflicts > CONFLICTS_MAX ? `more than ${CONFLICTS_MAX} items` : counted(conflicts, 'item')
   const equivocators = [...new Set(contradictions.map(({ by }) => plain(by)))].join(', ')
   return [
     [
@@ -67,8 +71,7 @@ function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflict
     ],
     [
       'conflicts',
-      conflicts > 0 &&
-        paint('yellow', `${counted(conflicts, 'item')} with versions to choose from: mcp-swarm knowledge conflicts`),
+      conflicts > 0 && paint('yellow', `${inConflict} with versions to choose from: mcp-swarm knowledge conflicts`),
     ],
     [
       'parked',
@@ -135,7 +138,7 @@ export async function status(flags: Common): Promise<number> {
   const { waiting } = swarm
   const { lan } = reply.api
   const [conflicts, thanks, pending, notes] = [
-    await allConflicts(asked),
+    await allConflicts(asked, CONFLICTS_MAX),
     await thanksText(asked, reply.helped),
     await pendingText(asked),
     await updates(asked, node),

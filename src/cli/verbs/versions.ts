@@ -143,10 +143,10 @@ export async function knowledgeDismiss(id: string, name: string, flags: Common):
 /** Items requested at once. */
 const PAGE = 50
 
-/** Returns the items with conflicting versions, including guests' proposals. */
-export async function allConflicts(where: Parameters<typeof call>[0]): Promise<readonly Conflict[]> {
+/** Returns the items with conflicting versions, including guests' proposals. It stops when it has more than `max`. */
+export async function allConflicts(where: Parameters<typeof call>[0], max = Infinity): Promise<readonly Conflict[]> {
   const conflicts: Conflict[] = []
-  for (let cursor: string | null | undefined; cursor !== null;) {
+  for (let cursor: string | null | undefined; cursor !== null && conflicts.length <= max;) {
     const page: Reply<'GET /v1/conflicts'> = await call(where, 'GET /v1/conflicts', {
       query: { limit: PAGE, cursor },
     })
