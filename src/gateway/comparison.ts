@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isEditedSince, languagesIn } from '../agents/capture/index.ts'
+import { isEditedSince, packagesAround } from '../agents/capture/index.ts'
 import {
   blamedFor,
   type Changes,
@@ -10,6 +10,7 @@ import {
   factsOf,
   type Forecast,
   forecastOf,
+  mostImportant,
   namedIn,
   packagesHash,
   packagesIn,
@@ -20,6 +21,7 @@ import {
   type Runs,
   type Upgrades,
   versionsIn,
+  withCommonPackages,
   withRun,
 } from '../agents/runs/index.ts'
 import type { Answer } from '../engine/index.ts'
@@ -98,15 +100,17 @@ export class Comparison {
       const before = runs.of(command).find(({ error }) => error === null)
       const changes = before ? changesBetween(versionsIn(before.facts), versionsIn(facts)) : {}
       if (before && Object.keys(changes).length > 0) {
+        const installed = await packagesAround(place.cwd)
+        const isIndirect = (name: string): boolean => installed.get(name)?.isIndirect ?? false
         // After an edit, the failure may be the user's own mistake, and its stack names packages all the same.
         const isEdited = failure && (await isEditedSince(place.cwd, before.at))
         const blamed =
           failure &&
-          (isEdited ? namedIn(failure.problem?.message ?? '', changes) : blamedFor(failure.output, changes))
-        const languageOf = await languagesIn(place.cwd)
-        for (const [language, packages] of Map.groupBy(Object.entries(blamed ?? changes), ([name]) =>
-          languageOf(name),
-        ))
+          (isEdited
+            ? namedIn(failure.problem?.message ?? '', changes)
+            : blamedFor(failure.output, changes, isIndirect))
+        const kept = mostImportant(blamed ?? changes, isIndirect)
+        for (const [language, packages] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
           upgrades.add({
             project,
             at,
@@ -148,7 +152,11 @@ export class Comparison {
     const { clock, reports, runs } = this.#parts
     const plain = plainCommand(asked)
     const place = plain ?? asked
-    const [{ command: key, commit }, here] = await Promise.all([runKeyOf(place), factsOf(place, versionsMsMax)])
+    const [{ command: key, commit }, here, installed] = await Promise.all([
+      runKeyOf(place),
+      factsOf(place, versionsMsMax),
+      packagesAround(place.cwd),
+    ])
     const packages = packagesHash(here)
     const all = await reports.all('runs', { key, packages }, msMax)
     const own: readonly Run[] =
@@ -169,7 +177,11 @@ export class Comparison {
     const observed = seen.flatMap((runs, machine) =>
       runs.map((run) => ({ ...run, machine, hasPassed: run.error === null })),
     )
-    const differences = explainOutcomes(observed).map((one) => ({ ...one, text: differenceText(one, here) }))
+    const indirect = [...installed].flatMap(([name, { isIndirect }]) => (isIndirect ? name : []))
+    const differences = explainOutcomes(withCommonPackages(observed, indirect)).map((one) => ({
+      ...one,
+      text: differenceText(one, here),
+    }))
     return {
       fails: seen.filter((runs) => runs.some((run) => run.error !== null)).length,
       passes: seen.filter((runs) => runs.some((run) => run.error === null)).length,

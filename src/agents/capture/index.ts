@@ -20,10 +20,10 @@ export {
 export {
   environmentOf,
   installedIn,
-  languagesIn,
   type Locked,
   lockedPackages,
   lockfileNames,
+  packagesAround,
   type Versions,
 } from './installed.ts'
 export { bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'

@@ -40,11 +40,17 @@ function versionsByName(entries: readonly Entry[]): ReadonlyMap<string, readonly
   return found
 }
 
-/** Returns the project's own version of each package, or else the version that all its copies have. */
-function collected(entries: readonly Entry[]): Versions {
-  const own = new Set(entries.flatMap(([name, value, isCopy]) => (isCopy || !versionOf(value) ? [] : [name])))
-  const clear = [...versionsByName(entries)].filter(([name, all]) => own.has(name) || all.length === 1)
-  return Object.fromEntries(clear.map(([name, [version = '']]) => [name, version]))
+/** The version of each package: the project's `own`, or else the one that all its `copies` have. */
+type Collected = Readonly<Record<'own' | 'copies', Versions>>
+const NONE: Collected = { own: {}, copies: {} }
+
+function collected(entries: readonly Entry[]): Collected {
+  const names = new Set(entries.flatMap(([name, value, isCopy]) => (isCopy || !versionOf(value) ? [] : [name])))
+  const [own, copies]: [Record<string, string>, Record<string, string>] = [{}, {}]
+  for (const [name, [version = '', other]] of versionsByName(entries))
+    if (names.has(name)) own[name] = version
+    else if (other === undefined) copies[name] = version
+  return { own, copies }
 }
 
 /** Reads the packages of a format with one name and one version in each line. */
@@ -151,21 +157,21 @@ export function lockedPackages(file: string, text: string): Locked {
 
 interface Parsed {
   readonly changed: number
-  readonly versions: Versions
+  readonly versions: Collected
 }
 const parsedFiles = new RecentMap<string, Parsed>(FILES_MAX)
 
 /** Returns a file's versions, cached. Empty if the file is missing, too large or malformed: versions are a hint. */
-async function read(file: string, reader: Reader): Promise<Versions> {
+async function read(file: string, reader: Reader): Promise<Collected> {
   try {
     const { mtimeMs: changed, size } = await stat(file)
     const known = parsedFiles.get(file)
     if (known?.changed === changed) return known.versions
-    const versions = size > FILE_BYTES_MAX ? {} : collected(reader(await readFile(file, 'utf8')))
+    const versions = size > FILE_BYTES_MAX ? NONE : collected(reader(await readFile(file, 'utf8')))
     parsedFiles.set(file, { changed, versions })
     return versions
   } catch {
-    return {}
+    return NONE
   }
 }
 
@@ -178,25 +184,39 @@ function lockfilesAround(folder: string) {
     folders.flatMap((one) =>
       LOCKFILES.map(async ([file, language, reader]) => ({
         language,
-        versions: await read(join(one, file), reader),
+        ...(await read(join(one, file), reader)),
       })),
     ),
   )
 }
 
-/** Returns versions by package name, from the lockfiles in `folder` and above it; the nearest wins. */
-export async function installedIn(folder: string): Promise<Versions> {
-  const found = await lockfilesAround(folder)
-  const locked = Object.assign({}, ...found.map(({ versions }) => versions).toReversed()) as Versions
-  const others = (await directIn(folder)).filter((name) => !(name in locked))
-  return { ...(await inNodeModules(folder, others)), ...locked }
+/** A package of a project. `isIndirect`: only its dependencies have it. */
+interface Installed {
+  readonly version: string
+  readonly language: string
+  readonly isIndirect: boolean
 }
 
-/** Returns a function that gives the language of a package of `installedIn`. Those of no lockfile are in `node_modules`. */
-export async function languagesIn(folder: string): Promise<(name: string) => string> {
-  const found = await lockfilesAround(folder)
-  return (name) => found.find(({ versions }) => Object.hasOwn(versions, name))?.language ?? 'javascript'
+/**
+ * Returns the packages of the lockfiles in `folder` and above it; the nearest wins. Those of `package.json` come first and
+ * indirect ones last, so that a limit drops the least important.
+ */
+export async function packagesAround(folder: string): Promise<ReadonlyMap<string, Installed>> {
+  const [lockfiles, direct] = await Promise.all([lockfilesAround(folder), directIn(folder)])
+  const found = new Map<string, Installed>()
+  const add = (versions: Versions, language: string, isIndirect = false): void => {
+    for (const [name, version] of Object.entries(versions))
+      if (!found.has(name)) found.set(name, { version, language, isIndirect: isIndirect && !direct.has(name) })
+  }
+  for (const { language, own } of lockfiles) add(own, language)
+  add(await inNodeModules(folder, [...direct.difference(found)]), 'javascript')
+  for (const { copies, language } of lockfiles) add(copies, language, true)
+  return new Map([...found].toSorted(([a], [b]) => Number(direct.has(b)) - Number(direct.has(a))))
 }
+
+/** Returns the versions of `packagesAround` by name, in the same order. */
+export const installedIn = async (folder: string): Promise<Versions> =>
+  Object.fromEntries([...(await packagesAround(folder))].map(([name, { version }]) => [name, version]))
 
 /** Reads versions from `node_modules`, for packages whose version no lockfile gives. */
 async function inNodeModules(folder: string, names: readonly string[]): Promise<Versions> {
@@ -209,14 +229,14 @@ async function inNodeModules(folder: string, names: readonly string[]): Promise<
         ]),
       ),
   )
-  return Object.assign({}, ...versions) as Versions
+  return Object.assign({}, ...versions.map(({ own }) => own)) as Versions
 }
 
 /** Names of the direct dependencies in `package.json`. */
-async function directIn(folder: string): Promise<readonly string[]> {
+async function directIn(folder: string): Promise<ReadonlySet<string>> {
   const text = await readFile(join(folder, 'package.json'), 'utf8').catch(() => '')
   const { dependencies, devDependencies } = fields(readJson(text))
-  return Object.keys({ ...fields(dependencies), ...fields(devDependencies) })
+  return new Set(Object.keys({ ...fields(dependencies), ...fields(devDependencies) }))
 }
 
 /**

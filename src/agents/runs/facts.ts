@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { RecentMap, shortHash } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { bareCommand, commitOf, installedIn, isTrivial, repositoryOf, type Versions } from '../capture/index.ts'
-import type { Facts } from './differences.ts'
+import type { Facts, Observed } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
 
@@ -107,7 +107,7 @@ export function readFacts(
     ([system, runtimes, [packages, hashes, variables]]) => ({
       ...system,
       ...named('runtime', runtimes),
-      ...named('package', Object.entries(packages).toSorted(byName).slice(0, PACKAGES_MAX)),
+      ...named('package', Object.entries(packages).slice(0, PACKAGES_MAX)),
       ...named('file', hashes),
       ...named('variable', setIn([...place.variables, ...variables])),
     }),
@@ -225,4 +225,19 @@ export const versionsIn = (facts: Facts): Versions =>
     Object.entries(packagesIn(facts)).map(([fact, version]) => [fact.slice('package '.length), version]),
   )
 /** Returns a hash of the package versions, so that machines with equal ones need not send them. */
-export const packagesHash = (facts: Facts): string => shortHash(JSON.stringify(packagesIn(facts)), KEY_CHARS)
+export const packagesHash = (facts: Facts): string =>
+  shortHash(JSON.stringify(Object.fromEntries(Object.entries(packagesIn(facts)).toSorted(byName))), KEY_CHARS)
+
+/**
+ * Removes the `indirect` packages from all runs if one run lacks most of them. Earlier releases did not record them, so
+ * each would look like a difference.
+ */
+export function withCommonPackages(runs: readonly Observed[], indirect: readonly string[]): readonly Observed[] {
+  const names = new Set(indirect.map((name) => `package ${name}`))
+  const counts = runs.map(({ facts }) => Object.keys(facts).filter((name) => names.has(name)).length)
+  if (Math.min(...counts) * 2 >= Math.max(...counts)) return runs
+  return runs.map((run) => ({
+    ...run,
+    facts: Object.fromEntries(Object.entries(run.facts).filter(([name]) => !names.has(name))),
+  }))
+}

@@ -17,6 +17,7 @@ export {
   type RunKey,
   runKeyOf,
   versionsIn,
+  withCommonPackages,
   withoutPackages,
 } from './facts.ts'
 export { type Run, RUN_LINES_MAX, Runs, withRun } from './runs.ts'
@@ -26,6 +27,7 @@ export {
   changesBetween,
   type Forecast,
   forecastOf,
+  mostImportant,
   namedIn,
   type Upgrade,
   UPGRADE_LINES_MAX,

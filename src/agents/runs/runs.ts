@@ -41,12 +41,9 @@ export class Runs {
   }
 
   add(key: string, run: Run): void {
+    // A new commit alone is not written: each would add all packages again.
     const isKnown = this.of(key).some(
-      (one) =>
-        one.error === run.error &&
-        one.commit === run.commit &&
-        run.at - one.at < DAY_MS &&
-        isSame(one.facts, run.facts),
+      (one) => one.error === run.error && run.at - one.at < DAY_MS && isSame(one.facts, run.facts),
     )
     const wasNewest = this.of(key)[0]?.error === run.error
     this.#take(key, run)

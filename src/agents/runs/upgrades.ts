@@ -70,21 +70,35 @@ export class Upgrades {
 }
 
 /** Returns the packages whose version changed, the largest changes first. */
-export function changesBetween(before: Versions, after: Versions, max = PACKAGES_MAX): Changes {
+export function changesBetween(before: Versions, after: Versions): Changes {
   const changed = Object.entries(after).flatMap(([name, to]) => {
     const from = before[name]
     return from === undefined || from === to ? [] : [[name, [from, to]] as const]
   })
-  return Object.fromEntries(changed.toSorted(([, a], [, b]) => levelOf(a) - levelOf(b)).slice(0, max))
+  return Object.fromEntries(changed.toSorted(([, a], [, b]) => levelOf(a) - levelOf(b)))
 }
 
-/** Returns the changed packages that a failure names, else those with the largest version change, if they are few. */
-export function blamedFor(output: string, changes: Changes): Changes {
+type IsIndirect = (name: string) => boolean
+
+/** Returns the changes that are remembered: those of indirect dependencies are dropped first. */
+export const mostImportant = (changes: Changes, isIndirect: IsIndirect): readonly (readonly [string, Change])[] =>
+  Object.entries(changes)
+    .toSorted(([a], [b]) => Number(isIndirect(a)) - Number(isIndirect(b)))
+    .slice(0, PACKAGES_MAX)
+
+/**
+ * Returns the changed packages that a failure names, else those with the largest version change, if they are few. If
+ * they are many, indirect dependencies are left out: one upgrade brings dozens of them along.
+ */
+export function blamedFor(output: string, changes: Changes, isIndirect: IsIndirect = () => false): Changes {
+  const named = namedIn(output, changes)
+  if (Object.keys(named).length > 0) return named
   const all = Object.entries(changes)
-  const named = Object.entries(namedIn(output, changes))
-  const step = Math.min(...all.map(([, change]) => levelOf(change)))
-  const largest = all.filter(([, change]) => levelOf(change) === step)
-  return Object.fromEntries(named.length > 0 ? named : largest.length <= BLAMED_MAX ? largest : [])
+  const largest = [all, all.filter(([name]) => !isIndirect(name))].map((some) => {
+    const step = Math.min(...some.map(([, change]) => levelOf(change)))
+    return some.filter(([, change]) => levelOf(change) === step)
+  })
+  return Object.fromEntries(largest.find(({ length }) => length <= BLAMED_MAX) ?? [])
 }
 
 /** Returns the changed packages that a text names. A build log names a Maven package by either half of its name. */

@@ -126,7 +126,7 @@ function changesOf({ after, before, file, oldFile }: LockfileChange): { language
         return version === undefined ? [] : [[name, version]]
       }),
     )
-  return { language: fresh.language, changes: changesBetween(differing(old, fresh), differing(fresh, old), Infinity) }
+  return { language: fresh.language, changes: changesBetween(differing(old, fresh), differing(fresh, old)) }
 }
 
 function packagesOf(file: string, text: string): Locked {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Runs, Upgrades } from '../../../src/agents/runs/index.ts'
 import { Comparison, Reports, Traffic } from '../../../src/gateway/index.ts'
@@ -87,7 +87,8 @@ function machine(t: TestContext) {
   git('init', '-q')
   let now = 1_000_000_000_000
   const clock = { now: () => now }
-  const journal = { lines: [], append: () => {}, close: async () => {} }
+  const written: string[] = []
+  const journal = { lines: [], append: (line: string) => void written.push(line), close: async () => {} }
   const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
   const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, peers: { list: () => [] } }
   const reports = new Reports(parts as never)
@@ -101,7 +102,9 @@ function machine(t: TestContext) {
   })
   const place = (variables: readonly string[] = []) => ({ command: 'make test', cwd, path: '', variables })
   return {
+    written,
     write(file: string, text: string): void {
+      mkdirSync(dirname(join(cwd, file)), { recursive: true })
       writeFileSync(join(cwd, file), text)
       now += 1_000
       utimesSync(join(cwd, file), now / 1_000, now / 1_000)
@@ -165,4 +168,49 @@ test('a variable is not blamed for a failure that came with another commit', asy
   write('package-lock.json', npmLock('5.0.0'))
   await run(FAILURE)
   assert.match((await differences()).join(), /with redis 5\.0\.0, .* \(also different: the commit\)/)
+})
+
+/** Returns a pnpm-lock.yaml with redis as its direct dependency, and indirect ones whose names come before it. */
+const pnpmLock = (redis: string, indirect: string, length: number): string =>
+  `importers:\n  .:\n    dependencies:\n      redis:\n        version: ${redis}\npackages:\n${Array.from({ length }, (_, n) => `  a${n}@${indirect}:\n`).join('')}`
+
+test('indirect dependencies do not hide the upgrade of a direct one', async (t) => {
+  for (const length of [20, 200, 1_600]) {
+    const { broke, differences, run, write } = machine(t)
+    write('pnpm-lock.yaml', pnpmLock('4.0.0', '1.0.0', length))
+    await run()
+    write('pnpm-lock.yaml', pnpmLock('5.0.0', '2.0.0', length))
+    await run(FAILURE)
+    assert.equal(await broke(), 1, `${length}`)
+    assert.match((await differences()).join(), /^fails on 1 machine with redis 5/, `${length}`)
+  }
+})
+
+test('a lockfile of Yarn that is not installed yet is no upgrade of a direct dependency', async (t) => {
+  const { broke, run, write } = machine(t)
+  write('package.json', '{"dependencies":{"redis":"*"}}')
+  write('node_modules/redis/package.json', '{"version":"4.0.0"}')
+  write('yarn.lock', 'redis@*:\n  version "4.0.0"\n')
+  await run()
+  write('yarn.lock', 'redis@*:\n  version "5.0.0"\n')
+  await run(FAILURE)
+  assert.equal(await broke(), 0)
+})
+
+test('indirect dependencies are no difference from a run that was recorded without them', async (t) => {
+  const { differences, run, write } = machine(t)
+  write('pnpm-lock.yaml', pnpmLock('4.0.0', '1.0.0', 0))
+  await run()
+  write('pnpm-lock.yaml', pnpmLock('4.0.0', '1.0.0', 20))
+  await run(FAILURE, ['REGION'])
+  assert.deepEqual(await differences(), ['fails on 1 machine with REGION, passes on 1 machine without REGION'])
+})
+
+test('a commit alone does not write the environment to the journal again', async (t) => {
+  const { commit, run, written } = machine(t)
+  for (let n = 0; n < 3; n++) {
+    commit()
+    await run()
+  }
+  assert.equal(written.length, 1)
 })

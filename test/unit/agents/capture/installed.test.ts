@@ -80,3 +80,14 @@ test('package versions are read from the lockfiles in a folder and above it', as
   assert.equal(packages['p899'], '1.0.0', 'what the text names goes along')
   assert.ok(Object.keys(packages).length <= 300)
 })
+
+test('direct dependencies come before indirect ones, also those of another language', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'locks-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const names = [...Array.from({ length: 1_500 }, (_, n) => `p${n}`), 'redis', 'zod']
+  writeFileSync(join(folder, 'yarn.lock'), names.map((name) => `${name}@*:\n  version "1.0.0"\n`).join(''))
+  writeFileSync(join(folder, 'package.json'), '{"dependencies":{"zod":"*"}}')
+  writeFileSync(join(folder, 'requirements.txt'), 'redis==5.0.0\n')
+  const { packages = {} } = await environmentOf(folder, '')
+  assert.deepEqual([packages['zod'], packages['redis']], ['1.0.0', '5.0.0'])
+})
