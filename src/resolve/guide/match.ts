@@ -1,4 +1,4 @@
-import { isReversed, type ItemId, terms } from '../../common/index.ts'
+import { clausesDiffer, isReversed, type ItemId, terms } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint } from '../concepts/index.ts'
@@ -225,6 +225,7 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const isHint =
     goal.isComplaint ||
     other !== undefined ||
+    clausesDiffer(goal.text, [...exactNames].join(' ')) ||
     // One word in place of another: "vehicle records" for "driver records".
     (missing.length === 1 && named < NAMED_MIN && goal.words.length === names[0]?.length) ||
     conflicting.size > 0 ||

@@ -1,3 +1,4 @@
+import { clausesDiffer } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import type { Shown, Variant } from '../search/meta.ts'
@@ -178,6 +179,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 
   return (compared) => {
     const theirs = templateWords(compared.variant.template)
+    // A message with a code may be a translation.
+    const hasSameCode = primary?.code !== undefined && primary.code === compared.variant.code
     return (
       isSummary ||
       differ(version, compared.shown.version) ||
@@ -186,6 +189,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
+      (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
       differInReason(asked, theirs) ||
       differInOneWord(asked, theirs, vocabulary, compared.words)
     )

@@ -64,3 +64,34 @@ test('items and guides are found by a word within a sentence', () => {
   )
   assert.match(JSON.stringify(world.wait('a', 'guide', { goal: '升级消息队列' })), new RegExp(guide.id))
 })
+
+test('a long sentence with one other word or ending is only a possible match', () => {
+  for (const [known, asked] of [
+    [
+      '库存不足，操作未能完成，请稍后再试或者联系系统管理员处理',
+      '权限不足，操作未能完成，请稍后再试或者联系系统管理员处理',
+    ],
+    ['指定的用户账号在数据库中不存在，请检查输入参数', '指定的用户账号在数据库中已存在，请检查输入参数'],
+    [
+      '指定されたユーザーアカウントはデータベースに存在しません',
+      '指定されたユーザーアカウントはデータベースに存在します',
+    ],
+    ['Redis连接池已耗尽，当前连接数超过上限', 'MySQL连接池已耗尽，当前连接数超过上限'],
+  ]) {
+    const find = knowing({ one: fix(`RuntimeError: ${known}`, 'restart', { title: `${known}` }) })
+    const bands = [known, asked].map((text) => find({ text: `RuntimeError: ${text}` })[0]?.band)
+    assert.deepEqual(bands, ['known', 'similar'], asked)
+  }
+})
+
+test('a guide for another action or place is only a similar goal', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(200)
+  for (const [title, part, other] of [
+    ['如何升级生产环境的消息队列', '升级生产环境的消息队列', '如何回滚生产环境的消息队列'],
+    ['本番環境にデプロイする方法', '本番環境にデプロイ', 'テスト環境にデプロイする方法'],
+  ] as const) {
+    world.wait('a', 'share', { source: 'cli', kind: 'guide', title, guide: { steps: [{ do: 'make' }] } })
+    const bands = [part, other].map((goal) => world.run(20).wait('a', 'guide', { goal }).guide?.band)
+    assert.deepEqual(bands, ['known', 'similar'], other)
+  }
+})
