@@ -63,6 +63,17 @@ export function withBigrams(text: string): string {
   })
 }
 
+/** Joins overlapping pairs of `withBigrams` again, so that people can read them. */
+export function withoutBigrams(words: readonly string[]): readonly string[] {
+  const joined: string[] = []
+  for (const word of words) {
+    const [first = '', ...rest] = word
+    const isNext = first.search(UNSPACED) === 0 && joined.at(-1)?.endsWith(first)
+    joined.push(isNext ? `${joined.pop()}${rest.join('')}` : word)
+  }
+  return joined
+}
+
 /** A run of letters: in Chinese and Japanese a clause, with the Latin names in it. */
 const CLAUSE = /[\p{L}\p{M}]+/gu
 

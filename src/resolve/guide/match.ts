@@ -1,4 +1,4 @@
-import { clausesDiffer, isReversed, type ItemId, terms } from '../../common/index.ts'
+import { clausesDiffer, isReversed, type ItemId, terms, withoutBigrams } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint } from '../concepts/index.ts'
@@ -296,6 +296,8 @@ function bodyOf(item: Item): string {
   return [...(guide?.done_when ?? []), ...steps, item.text].filter((part) => part !== undefined).join('\n')
 }
 
+const listed = (words: readonly string[]): string => withoutBigrams(words).slice(0, SHOWN_MAX).join(', ')
+
 function whyOf({ isSame, shared }: GuideScore): readonly string[] {
   if (isSame) return ['same goal']
   // Skips the words inside a phrase: the phrase itself is listed.
@@ -303,7 +305,7 @@ function whyOf({ isSame, shared }: GuideScore): readonly string[] {
   const words = (important.length > 0 ? important : shared)
     .toSorted((a, b) => b.weight - a.weight)
     .map(({ written }) => written)
-  return [`about ${words.slice(0, SHOWN_MAX).join(', ')}`]
+  return [`about ${listed(words)}`]
 }
 
 function differencesOf({ isContrary, lacking, missing, other, otherStack, rivals }: GuideScore): readonly string[] {
@@ -317,6 +319,6 @@ function differencesOf({ isContrary, lacking, missing, other, otherStack, rivals
     ...rivals.map(({ ours, theirs }) => `it is for ${theirs}, not ${ours}`),
     ...otherStack.map(({ ours, theirs }) => `it is for ${theirs}, this project has ${ours}`),
     ...(lacking ? [`it is for ${lacking}, which this project does not have`] : []),
-    ...(unmentioned.length > 0 ? [`it says nothing about ${unmentioned.slice(0, SHOWN_MAX).join(', ')}`] : []),
+    ...(unmentioned.length > 0 ? [`it says nothing about ${listed(unmentioned)}`] : []),
   ]
 }

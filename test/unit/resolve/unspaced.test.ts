@@ -94,4 +94,6 @@ test('a guide for another action or place is only a similar goal', () => {
     const bands = [part, other].map((goal) => world.run(20).wait('a', 'guide', { goal }).guide?.band)
     assert.deepEqual(bands, ['known', 'similar'], other)
   }
+  const { differs, why } = world.wait('a', 'guide', { goal: 'テスト環境にデプロイする方法' }).guide ?? {}
+  assert.deepEqual([why, differs], [['about 環境にデプロイす, る方法'], ['it says nothing about テスト環']])
 })
