@@ -117,8 +117,9 @@ export function visibleTo(audience: Audience, table = 'memory_versions'): RawBui
 export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
+    // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
     sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
-      AND o.newest = 1 AND o.rev > v.rev AND ${visibleTo(filter, 'o')})`,
+      AND o.newest = 1 AND o.rev > v.rev AND ${visibleTo(filter, 'o')} LIMIT 1 OFFSET 0)`,
   ]
   if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
   if (filter.tag !== undefined) {

@@ -175,10 +175,14 @@ function inTransactions(client: pg.PoolClient): Ask {
   }
 }
 
-/** Acknowledged data is on disk, even if the server is configured for speed. The time-outs limit hanging statements. */
+/**
+ * Acknowledged data is on disk, even if the server is configured for speed. The time-outs limit hanging statements.
+ * Compiling a search (`jit`) takes longer than running it.
+ */
 const settings = (scope: 'SESSION' | 'LOCAL'): string => `
   SET ${scope} statement_timeout = ${STATEMENT_MS_MAX}; SET ${scope} lock_timeout = ${STATEMENT_MS_MAX};
   SET ${scope} idle_in_transaction_session_timeout = ${2 * STATEMENT_MS_MAX}; SET ${scope} hnsw.ef_search = 200;
+  SET ${scope} jit = off;
   SELECT set_config('synchronous_commit', 'on', ${scope === 'LOCAL'}) WHERE current_setting('synchronous_commit') = 'off'`
 
 const NO_CONNECTION =
