@@ -172,7 +172,7 @@ export class Indexer {
       /** The first row of each item in this batch. */
       const since = new Map<string, number>()
       let last = this.#row
-      let items = [...this.#stale].slice(0, BATCH)
+      let items = this.#stale.values().take(BATCH).toArray()
       for (const item of items) this.#stale.delete(item)
       this.#renewing = items
       if (items.length === 0) {
