@@ -40,6 +40,7 @@ export const errorTable = {
   SWARM_UNCONFIRMED: { http: 503, exit: 7, retry: true, title: 'The change is not confirmed' },
   SWARM_OVERLOADED: { http: 503, exit: 69, retry: true, title: 'The node is overloaded' },
   SWARM_INDEXING: { http: 503, exit: 69, retry: true, title: 'The search index is not complete' },
+  SWARM_BEHIND: { http: 503, exit: 69, retry: true, title: 'The node has only a part of the knowledge' },
   SWARM_STOPPING: { http: 503, exit: 69, retry: true, title: 'The node is starting or stopping' },
   SWARM_TIMEOUT: { http: 504, exit: 7, retry: true, title: 'No answer in time' },
   SWARM_NO_NODE: { http: 503, exit: 3, retry: true, title: 'No node can answer' },

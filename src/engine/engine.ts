@@ -66,6 +66,8 @@ const PROBE_TICKS = 15
 const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
+/** Time after the start in which other members usually connect. Ticks. */
+const CONNECT_TICKS = 30
 const NO_CALLER = 0
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
@@ -125,6 +127,8 @@ export class Engine {
   #version = 0
   /** Revisions that connected nodes hold and this one lacks, as of the last tick. */
   #missing = 0
+  /** Revisions left in a backup that is being restored. */
+  #unrestored = 0
   #storedRow: number
   /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
   #checkedRow = -1
@@ -244,7 +248,7 @@ export class Engine {
       stage: this.#stage.now,
       reason: this.#reason,
       items: this.#replica.items + this.#trust.revived,
-      missing: this.#replica.missing,
+      missing: this.#replica.missing + this.#unrestored,
       digest: this.#replica.digest,
       sync: syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
       indexLag: this.#indexer.isBusy,
@@ -304,6 +308,11 @@ export class Engine {
       this.#running = false
     }
     return true
+  }
+
+  /** Sets how many revisions of a backup are left to restore; they count as missing. */
+  expectRestored(revisions: number): void {
+    this.#unrestored = revisions
   }
 
   /** Returns why a peer may not connect now, or null. */
@@ -559,7 +568,8 @@ export class Engine {
       coordinator: this.#coordinator,
       admission,
       tasks: this.#tasks,
-      behind: () => this.#missing,
+      behind: () => this.#missing + this.#unrestored,
+      isCaughtUp: () => this.#isCaughtUp,
       rows: () => ({
         stored: this.#storedRow,
         indexed: this.#indexer.isComplete ? this.#storedRow : this.#indexer.row,
@@ -789,6 +799,11 @@ export class Engine {
     if (!this.accept(input) && !this.#stopped) this.#step(input)
   }
 
+  get #isCaughtUp(): boolean {
+    const isConnecting = this.#ticks < CONNECT_TICKS && this.#members.isAlone && this.#roster.length !== 1
+    return !isConnecting && this.#unrestored === 0 && this.#replica.isCaughtUp
+  }
+
   get #reason(): string | null {
     const { trouble } = this.#indexer
     if (this.#storeFailure !== null) return this.#storeFailure
@@ -863,7 +878,7 @@ export class Engine {
       hasSeat: this.#coordinator.groupMember !== null,
       hasLeader: this.#coordinator.leader !== null,
       ticks: this.#ticks,
-      isBehind: this.#missing > 0 || this.#indexer.isBusy,
+      isBehind: this.#missing + this.#unrestored > 0 || this.#indexer.isBusy,
     })
   }
 

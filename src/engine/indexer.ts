@@ -24,6 +24,7 @@ import {
   type SearchQuery,
   toDocument,
 } from '../resolve/index.ts'
+import { LAG_MIN } from './catch-up.ts'
 import { readBody, readItem, visibilityOf } from './item-view.ts'
 import { type RequestContext, runSteps } from './request-context.ts'
 import { outbound } from '../safety/index.ts'
@@ -38,9 +39,6 @@ const RETRY_TICKS = 50
 const CHECK_TICKS = 50
 /** Longest wait of a caller until its item can be found, ticks. */
 const WAIT_TICKS_MAX = 30
-
-/** A smaller lag is indexed within a moment, and is not reported. Revisions. */
-const LAG_MIN = 100
 
 /** indexLagOf returns the `unindexed` field of an answer, as after an upgrade or a large import. */
 export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): { readonly unindexed?: number } {

@@ -13,9 +13,10 @@ import {
 import type { Item } from '../knowledge/index.ts'
 import { type BrowseQuery, facet, facetName, facetValue, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
-import { indexLagOf } from './indexer.ts'
+import { catchUp, LAG_TICKS_MAX } from './catch-up.ts'
 import { byItem, type ItemView, judgedView } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
+import { withLag } from './resolve.ts'
 import type { TrustService } from './trust-service.ts'
 
 /** Filters of a list; an item must match all of them. */
@@ -46,7 +47,7 @@ export interface ListInput {
   readonly project?: string | undefined
   /** List built-in items instead. */
   readonly starter?: boolean | undefined
-  /** Wait until every stored item is indexed, or fail with SWARM_INDEXING. */
+  /** Wait until every item is fetched and indexed, or fail with SWARM_BEHIND or SWARM_INDEXING. */
   readonly complete?: boolean | undefined
   /** `next` of the previous page. */
   readonly cursor?: string | undefined
@@ -61,7 +62,8 @@ export interface ListInput {
 export interface ItemPage {
   readonly items: readonly ItemView[]
   readonly next: string | null
-  readonly unindexed?: number
+  readonly behind?: number | undefined
+  readonly unindexed?: number | undefined
 }
 
 /** Hits per index query when filters may discard most of them. */
@@ -71,8 +73,6 @@ const HITS = 100
 const READ_MAX = 100
 /** Maximum number of index queries per page. After that the page ends short, and its cursor continues from there. */
 const ROUNDS_MAX = 16
-/** Longest wait for the index; a request has 100. Ticks. */
-const INDEX_TICKS_MAX = 80
 /** Tells node ids from node names, which are shorter. */
 const NODE_ID_CHARS_MIN = 40
 const CURSOR = /^([a-z2-7]{8})\.([a-z2-7]{8})\.([\w.-]{1,80})$/
@@ -100,9 +100,12 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const limit = checksVersions || input.status !== undefined ? FILTERED_HITS : HITS
   const query: BrowseQuery = { facets: facetsOf(node, input, packages, runtimes), words, limit }
 
-  if (input.complete) yield* untilIndexed(node)
+  if (input.complete) {
+    yield* catchUp(node)
+    yield* untilIndexed(node)
+  }
   const nodeTag = shortHash(node.self, 8)
-  const lag = indexLagOf(node)
+  const lag = withLag({}, node)
   const items: ItemView[] = []
   const page = (place: string | undefined): ItemPage => ({
     items,
@@ -142,7 +145,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
 
 function* untilIndexed({ pause, rows }: RequestContext): Steps<void> {
   const { stored } = rows()
-  for (let tick = 0; tick < INDEX_TICKS_MAX && rows().indexed < stored; tick++) yield* pause(1)
+  for (let tick = 0; tick < LAG_TICKS_MAX && rows().indexed < stored; tick++) yield* pause(1)
   const left = stored - rows().indexed
   if (left > 0)
     throw new SwarmError(

@@ -210,8 +210,10 @@ export interface RequestContext {
   /** Absent in simulations where every peer is a member. */
   readonly admission: Admission | undefined
   readonly tasks: TaskService
-  /** Revisions that connected nodes hold and this one lacks. */
+  /** Revisions that this node lacks, of connected nodes and of a backup being restored. */
   readonly behind: () => number
+  /** False while revisions are missing, or other nodes have yet to say what they hold. */
+  readonly isCaughtUp: () => boolean
   /** The last row in the store, and the last one in the search index. */
   readonly rows: () => { readonly stored: number; readonly indexed: number }
   readonly nameOf: (node: NodeId) => string

@@ -11,6 +11,7 @@ import {
   revoke,
   setGuest,
 } from './admitting.ts'
+import { catchUp, withLagHint } from './catch-up.ts'
 import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
 import { getItem, itemHistory, itemVersion, listConflicts } from './versions.ts'
 import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
@@ -51,6 +52,7 @@ const handlers = {
   explain,
   get: getItem,
   list: listItems,
+  'catch-up': catchUp,
   share,
   widen: publish,
   edit: editItem,
@@ -130,6 +132,10 @@ const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request
 export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)
 
 export function* answer(node: RequestContext, kind: keyof Handlers, input: unknown): Steps<unknown> {
-  const reply: object = handlers[kind](node, input as never)
-  return Symbol.iterator in reply ? yield* reply as Steps<unknown> : reply
+  try {
+    const reply: object = handlers[kind](node, input as never)
+    return Symbol.iterator in reply ? yield* reply as Steps<unknown> : reply
+  } catch (error) {
+    throw withLagHint(error, node.behind())
+  }
 }

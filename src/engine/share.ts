@@ -3,6 +3,7 @@ import { folded, following, type Item, millisOf, newItemId, type Revision, revis
 import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
+import { catchUp } from './catch-up.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from './exchange.ts'
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
@@ -25,6 +26,8 @@ type Contribution = Readonly<ReturnType<typeof contributionOf>>
 
 /** Adds an item, or a new version of a known one. */
 export function* share(node: RequestContext, input: NewItem): Steps<Shared> {
+  // A fix that `learn` finds must not undo a deletion that has yet to arrive. An import waits once, before its lines.
+  if (input.source === 'import' && !input.imported) yield* catchUp(node)
   const given = contributionOf(node, input)
   return yield* changing(node, given.draft.item, () => write(node, given))
 }

@@ -62,6 +62,8 @@ async function imported(
   lines: AsyncGenerator<Line>,
   { project, restore, visibility }: z.output<typeof ImportQuery>,
 ): Promise<ImportCounts> {
+  // A line would otherwise replace a newer version, or undo a deletion, that has yet to arrive.
+  await ask('catch-up', null)
   const overrides = {
     ...(project === undefined ? {} : { project }),
     ...(visibility === undefined ? {} : { visibility }),

@@ -17,10 +17,12 @@ const CHECK_MS = 60_000
 const FIRST_CHECK_MS = 1_000
 /** Wait after a failed backup. Milliseconds. */
 const RETRY_MS = 600_000
+/** Approximate size of a revision in a backup, to count those of a file that is not verified yet. Bytes. */
+const REVISION_BYTES = 1_024
 const HOUR_MS = 3_600_000
 
 interface BackupsParts extends NodeContext {
-  readonly engine: Pick<Engine, 'ask' | 'status'>
+  readonly engine: Pick<Engine, 'ask' | 'expectRestored' | 'status'>
   readonly source: CopySource
   readonly self: NodeId
   readonly role: Config['role']
@@ -54,6 +56,8 @@ export function createBackups(parts: BackupsParts): Backups {
   }
 
   const make = async (file: string, force: boolean): Promise<BackupView> => {
+    // A part of the knowledge must not replace a complete backup.
+    if (force && existsSync(file)) await engine.ask('catch-up', null)
     if (file.startsWith(`${paths.backups}/`)) makeDirectory(paths.backups)
     const { name, self: id, source, swarm, version } = parts
     return viewOf(await makeBackup(source, file, { at: clock.now(), version, node: { id, name }, swarm }, force))
@@ -66,11 +70,13 @@ export function createBackups(parts: BackupsParts): Backups {
       return await restoreFile(parts, file, anySwarm)
     } finally {
       restoring = false
+      engine.expectRestored(0)
     }
   }
 
   const makeScheduled = async (): Promise<void> => {
     try {
+      await engine.ask('catch-up', null)
       const made = await make(join(paths.backups, `scheduled-${stamp(clock.now())}.backup`), false)
       for (const { name } of scheduled().slice(config.backup.keep)) rmSync(join(paths.backups, name))
       if (trouble !== null) remark('info', 'automatic backups work again')
@@ -141,6 +147,7 @@ export function createBackups(parts: BackupsParts): Backups {
 /** Restores a backup batch by batch, as if peers had sent it. */
 async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
   const { engine, isFresh, paths, self, swarm } = parts
+  engine.expectRestored(Math.ceil(sizeOf(file) / REVISION_BYTES))
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
@@ -149,6 +156,7 @@ async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean)
     const sum = { added: 0, known: 0, refused: 0 }
     let first = true
     for (let row = 0; ;) {
+      engine.expectRestored(Math.max(0, manifest.revisions - sum.added - sum.known - sum.refused))
       const page = await backup.page(row, BATCH)
       if (page.end) break
       row = page.row
@@ -219,6 +227,8 @@ function dropDrafts(directory: string): void {
   for (const name of namesIn(directory).filter((one) => isDraft(one.replace(/-(?:journal|wal|shm)$/, ''))))
     rmSync(join(directory, name), { force: true })
 }
+
+const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
 
 function namesIn(directory: string): readonly string[] {
   try {

@@ -51,6 +51,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   jobs: unused,
   perform: unused,
   behind: () => 0,
+  isCaughtUp: () => true,
   rows: () => ({ stored: 0, indexed: 0 }),
   nameOf: (node: NodeId) => node,
   members: () => [],

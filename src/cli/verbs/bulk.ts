@@ -13,6 +13,7 @@ import {
   requireProject,
   stateOf,
 } from '../client.ts'
+import { sayLag } from '../lag.ts'
 import {
   countLines,
   itemsIn,
@@ -44,6 +45,7 @@ interface ExportFlags extends Common {
 export async function exportItems(named: string | undefined, flags: ExportFlags): Promise<number> {
   const query = { kind: flags.kind, since: flags.since, private: flags.private }
   const { file, lines: items } = await writeLines('GET /v1/knowledge', query, named, flags)
+  await sayLag(flags)
   if (file === undefined) return 0
   return show(flags, { schema: 1, file, items }, () => `wrote ${counted(items, 'item')} to ${plain(file)}`)
 }
@@ -59,6 +61,7 @@ export async function importItems(
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
   const taken = await sendLines('POST /v1/knowledge', query, itemsIn(file), flags)
+  await sayLag(flags)
   const code = showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
   if (taken.added > 0 && taken.known > 0 && !flags.json && file !== undefined && markdownFiles(file))
     say(
@@ -156,6 +159,8 @@ export async function backup(
   flags: Common & { readonly force?: boolean },
 ): Promise<number> {
   const body = { file: file === undefined ? undefined : fileToWrite(file), force: flags.force }
+  // Asked first, because the copy is of the state at its beginning.
+  await sayLag(flags)
   const copying = call(flags, 'POST /v1/backups', { body, timeoutMs: BACKUP_MS_MAX })
   return show(
     flags,

@@ -5,6 +5,7 @@ import { copiesText, itemForTerminal, itemMarks } from '../../render/index.ts'
 import { type CallOptions, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
+import { sayLag } from '../lag.ts'
 import {
   ago,
   columns,
@@ -138,8 +139,9 @@ export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   ])
 }
 
-export const reviewList = async (flags: Common): Promise<number> =>
-  show(flags, await call(flags, 'GET /v1/review'), ({ items, more }) =>
+export async function reviewList(flags: Common): Promise<number> {
+  await sayLag(flags, { needsIndex: true })
+  return show(flags, await call(flags, 'GET /v1/review'), ({ items, more }) =>
     items.length === 0
       ? 'nothing waits for review'
       : joinLines(
@@ -157,6 +159,7 @@ export const reviewList = async (flags: Common): Promise<number> =>
           'accept all: mcp-swarm knowledge review accept --all, or --author <name>',
         ),
   )
+}
 
 const decide = (id: string, accept: boolean, flags: Common): Promise<Reply<'POST /v1/review/:id'>> =>
   call(flags, 'POST /v1/review/:id', { params: { id }, body: { accept } })

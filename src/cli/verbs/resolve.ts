@@ -46,7 +46,7 @@ export const searchText = ({
   ...(behind === undefined
     ? []
     : [
-        `${behind === 1 ? '1 change from another node is still on its way' : `${behind} changes from other nodes are still on their way`}: try again in a moment`,
+        `${behind === 1 ? '1 change is still on its way' : `${behind} changes are still on their way`} to this node: try again in a moment`,
       ]),
   ...(unindexed
     ? [`${unindexed} changes are still being indexed, so items may be missing: try again in a moment`]

@@ -1,5 +1,6 @@
 import { call, type Common, type Reply } from '../client.ts'
 import { readInput } from '../input.ts'
+import { sayLag } from '../lag.ts'
 import { columns, counted, joinLines, plain, shortId, show, table, wrongUsage } from '../print.ts'
 
 interface OutcomeFlags extends Common {
@@ -38,6 +39,7 @@ export async function purge(flags: PurgeFlags): Promise<number> {
   const { author, dryRun = false, reason, show: shown, undo } = flags
   if ([author, shown, undo].filter((one) => one !== undefined).length > 1)
     throw wrongUsage('--author, --show and --undo cannot be combined', 'Use one of them.')
+  await sayLag(flags)
   if (author !== undefined) {
     const body = { author, dry_run: dryRun, reason: reason || undefined }
     return show(flags, await call(flags, 'POST /v1/purges', { body }), purgeText)

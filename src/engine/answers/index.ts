@@ -123,6 +123,10 @@ export const Fix = z.object({
 })
 export type Fix = DeepReadonly<z.output<typeof Fix>>
 
+export const behind = count
+  .optional()
+  .describe('Number of changes on other nodes, or in a backup being restored, that this node lacks.')
+
 export const unindexed = count
   .optional()
   .describe('Number of stored changes that cannot be found yet, if the search index is far behind.')
@@ -130,7 +134,7 @@ export const unindexed = count
 const limits = {
   receipt: z.string().nullable().describe('Use it to report an outcome; null if nothing was shown.'),
   omitted: texts.optional().describe('Parts left out so that the answer fits `max_tokens`.'),
-  behind: count.optional().describe('Number of changes on other nodes that this one has not fetched yet.'),
+  behind,
   unindexed,
   nodes: list({ id: nodeId, name: z.string(), found: count, ms: count })
     .optional()

@@ -269,7 +269,8 @@ test('invalid lines are named by number, and the others are imported', async () 
 
 test('an interrupted import says where it stopped', async () => {
   const { SwarmError } = await import('../../../src/common/index.ts')
-  let left = 30
+  // The wait for other nodes, and thirty lines.
+  let left = 31
   const bench = gatewayBench({
     fails: () => (left-- > 0 ? undefined : new SwarmError('SWARM_DISK_FULL', 'the disk is full')),
   })

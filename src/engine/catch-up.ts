@@ -1,0 +1,27 @@
+import { counted, type Steps, SwarmError } from '../common/index.ts'
+import type { RequestContext } from './request-context.ts'
+
+/* A node that has just joined, started or woken up, or that restores a backup, holds only a part of the knowledge. */
+
+/** Longest wait for missing revisions or for the index; a request has 100. Ticks. */
+export const LAG_TICKS_MAX = 80
+/** A smaller lag is normal while others write, and stops no request. Revisions. */
+export const LAG_MIN = 100
+
+/** catchUp waits until this node has what its peers have. Throws SWARM_BEHIND if much is still missing after 8 s. */
+export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<object> {
+  for (let tick = 0; tick < LAG_TICKS_MAX && !isCaughtUp(); tick++) yield* pause(1)
+  if (behind() < LAG_MIN) return {}
+  throw new SwarmError(
+    'SWARM_BEHIND',
+    `${counted(behind(), 'change')} must arrive first, from other nodes or from a backup`,
+    'Try again when `mcp-swarm status` shows "serving", or use another node.',
+  )
+}
+
+/** Adds to SWARM_NOT_FOUND that the item or author may still arrive. Other errors are returned unchanged. */
+export function withLagHint(error: unknown, behind: number): unknown {
+  if (behind === 0 || !(error instanceof SwarmError) || error.code !== 'SWARM_NOT_FOUND') return error
+  const hint = `This node still lacks ${counted(behind, 'change')}: try again in a moment.`
+  return new SwarmError(error.code, error.why, error.next === undefined ? hint : `${hint} ${error.next}`)
+}

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { lagText } from '../../../src/cli/lag.ts'
+import { type RealBench, realGateway } from '../../support/real-gateway.ts'
+
+const FIX = { error: 'Error: the mail relay is unreachable', action: 'Old advice' }
+const NOTES = 150
+
+const importLine = (bench: RealBench, line: object) =>
+  bench.send('POST', '/v1/knowledge', line, { 'content-type': 'application/x-ndjson' })
+
+/** Node `a` returns after `b` has written notes and corrected a fix. `line` is the export of its first version. */
+function returning() {
+  const bench = realGateway({ nodes: 2 })
+  const { world } = bench
+  world.stop('a').run(50)
+  const { id } = world.share('b', FIX)
+  const line = world.wait('b', 'get', id)
+  for (let n = 0; n < NOTES; n++) world.share('b', { text: `note ${n}` })
+  world.wait('b', 'edit', { id, source: 'cli', patch: { solution: { action: 'New advice' } } })
+  world.restart('a')
+  return { bench, id, line, world }
+}
+
+test('an export right after a start waits for the changes of other nodes', async () => {
+  const { bench } = returning()
+  assert.equal((await bench.send('GET', '/v1/knowledge')).body.trimEnd().split('\n').length, NOTES + 1)
+})
+
+test('an import right after a start does not replace a newer version that has yet to arrive', async () => {
+  const { bench, id, line, world } = returning()
+  assert.equal((await importLine(bench, line)).json<{ kept: number }>().kept, 1)
+  assert.equal(world.run(50).wait('b', 'versions', id).versions.length, 2)
+})
+
+test('a node that stays far behind refuses export, import and `learn`, and says so in lists and errors', async () => {
+  const bench = realGateway()
+  bench.world.node('a').engine?.expectRestored(500)
+  const refused = [
+    await bench.send('GET', '/v1/knowledge'),
+    await importLine(bench, FIX),
+    await bench.send('POST', '/v1/items', { ...FIX, source: 'import' }),
+  ]
+  for (const reply of refused)
+    assert.deepEqual([reply.statusCode, reply.json<{ code: string }>().code], [503, 'SWARM_BEHIND'])
+  assert.equal((await bench.send('POST', '/v1/items', FIX)).statusCode, 201)
+  assert.equal((await bench.send('GET', '/v1/items')).json<{ behind: number }>().behind, 500)
+  assert.match((await bench.send('GET', '/v1/items/k_aaaaaaaaaaaaaaaa')).body, /still lacks 500 changes/)
+  assert.match(lagText((await bench.send('GET', '/v1/status')).json()) ?? '', /still lacks 500 changes/)
+
+  bench.world.node('a').engine?.expectRestored(3)
+  assert.equal((await bench.send('GET', '/v1/knowledge')).statusCode, 200, 'a few changes stop nothing')
+})
+
+test('commands warn on a node that is cut off, and not on one that is alone in its swarm', async () => {
+  const warning = async (bench: RealBench) => lagText((await bench.send('GET', '/v1/status')).json())
+  assert.equal(await warning(realGateway()), undefined)
+  const bench = realGateway({ nodes: 2 })
+  assert.equal(await warning(bench), undefined)
+  bench.world.cut(['a']).run(300)
+  assert.match((await warning(bench)) ?? '', /no other node is connected/)
+})
