@@ -74,11 +74,23 @@ export function createBackups(parts: BackupsParts): Backups {
     }
   }
 
+  /** A store does not shrink, so a much larger backup is of one that was lost or damaged. The newest of these stays. */
+  const dropOld = (bytes: number): void => {
+    const files = scheduled().map(({ name }) => join(paths.backups, name))
+    const larger = files.find((file) => sizeOf(file) > 2 * bytes)
+    for (const file of files.slice(config.backup.keep)) if (file !== larger) rmSync(file)
+    if (larger !== undefined)
+      remark(
+        'warn',
+        `the new backup is much smaller than an older one; if items are lost: mcp-swarm restore ${larger}`,
+      )
+  }
+
   const makeScheduled = async (): Promise<void> => {
     try {
       await engine.ask('catch-up', null)
       const made = await make(join(paths.backups, `scheduled-${stamp(clock.now())}.backup`), false)
-      for (const { name } of scheduled().slice(config.backup.keep)) rmSync(join(paths.backups, name))
+      dropOld(made.bytes)
       if (trouble !== null) remark('info', 'automatic backups work again')
       trouble = null
       parts.record('backup-made', made.file, `${made.revisions} revisions`)

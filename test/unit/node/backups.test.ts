@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { SwarmError } from '../../../src/common/index.ts'
 import { createBackups } from '../../../src/node/backups.ts'
+import { connect } from '../../../src/storage/connection.ts'
+import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 
 test('a backup that a wrong clock dated in the future does not make the next one due', (t) => {
   const backups = mkdtempSync(join(tmpdir(), 'backups-'))
@@ -30,4 +32,30 @@ test('a node that is far behind replaces no backup', async (t) => {
   } as never)
   await assert.rejects(make({ file, force: true }), { code: 'SWARM_BEHIND' })
   assert.equal(readFileSync(file, 'utf8'), 'everything')
+})
+
+test('the backups of a store that was lost and begun again do not push out the last complete one', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'backups-'))
+  t.after(() => rmSync(dir, { recursive: true }))
+  const backups = join(dir, 'backups')
+  mkdirSync(backups)
+  for (const day of ['20261120', '20261121'])
+    writeFileSync(join(backups, `scheduled-${day}T000000Z.backup`), Buffer.alloc(2 ** 20))
+  const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
+  t.after(() => db.close())
+  const made = Promise.withResolvers<void>()
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const stop = createBackups({
+    clock: { now: () => Date.UTC(2026, 10, 22, 1) },
+    config: { backup: { everyHours: 24, keep: 1 } },
+    paths: { backups, restore: join(dir, 'restore.backup') },
+    engine: { ask: () => Promise.resolve({}), status: () => ({ items: 1 }) },
+    source: { copyTo: (file: string) => db.backup(file) },
+    remark: (_level: string, text: string) => text.includes('failed') && made.reject(new Error(text)),
+    record: () => made.resolve(),
+  } as never).start()
+  t.mock.timers.tick(1_000)
+  t.mock.timers.reset()
+  await made.promise.finally(stop)
+  assert.deepEqual(readdirSync(backups), ['scheduled-20261121T000000Z.backup', 'scheduled-20261122T010000Z.backup'])
 })
