@@ -102,11 +102,15 @@ export interface CopyState {
 /** Runs SQLite's online backup between batches. It uses the store's own connection, so later commits are copied too. */
 function copying(db: Database.Database) {
   let state: CopyState = { ended: true }
+  let target: string | undefined
   return {
     startCopy(file: string): CopyState {
+      // A call is repeated when another one of its batch fails, as writes do on a full disk.
+      if (!state.ended && file === target) return state
       if (!state.ended)
         throw new SwarmError('SWARM_CONFLICT', 'another backup is running', 'Wait until it has ended.')
       state = { ended: false }
+      target = file
       void db.backup(file, { progress: () => STEP_PAGES }).then(
         () => (state = { ended: true }),
         (thrown: unknown) => (state = { ended: true, error: wireError(explain(thrown, file)) }),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import Database from 'better-sqlite3'
 import { connect, type Layout } from '../../../src/storage/connection.ts'
 import { explain } from '../../../src/storage/database-file.ts'
@@ -112,6 +113,26 @@ test('a full disk: the commit is undone, reads work, and later writes succeed', 
   db.pragma('max_page_count = 100000')
   const [taken] = service.answer([{ method: 'commit', args: [tooMuch] }])
   assert.equal(taken?.ok && (taken.value as CommitIndex).items, 40)
+})
+
+test('a backup starts although a write in the same batch fails on a full disk', async (t) => {
+  const dir = scratch(t)
+  const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
+  const service = knowledgeService(db, db.name)
+  t.after(() => service.close())
+  db.pragma('max_page_count = 40')
+  const answers = service.answer([
+    { method: 'startCopy', args: [join(dir, 'copy')] },
+    { method: 'commit', args: [revisions(1, 40, { body: 'x'.repeat(60_000) })] },
+    { method: 'startCopy', args: [join(dir, 'another')] },
+  ])
+  assert.deepEqual(
+    answers.map((one) => one.ok || one.error.code),
+    [true, 'SWARM_DISK_FULL', 'SWARM_CONFLICT'],
+  )
+  const state = (): string => JSON.stringify(service.answer([{ method: 'copyState', args: [] }]))
+  while (state().includes('"ended":false')) await setImmediate()
+  assert.doesNotMatch(state(), /error/)
 })
 
 test('an answer above the memory limit is cut, and has its full length', async (t) => {
