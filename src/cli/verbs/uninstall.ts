@@ -2,10 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { namesIn, temporaryFolder } from '../../common/files/index.ts'
-import { type Common, knownNodes, stateOf } from '../client.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { namesIn, nodeFlags, temporaryFolder } from '../../common/files/index.ts'
+import { call, type Common, knownNodes, type LocalNode, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { paint, say, show, wrongUsage } from '../print.ts'
+import { counted, paint, say, show, wrongUsage } from '../print.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
@@ -25,8 +26,21 @@ function ownFiles(root: string): readonly string[] {
   return files.filter((file) => existsSync(file))
 }
 
+/** Longest wait until another node has this one's changes; nodes report what they hold about once a second. */
+const HANDOVER = { tries: 10, pauseMs: 500 }
+
+/** Returns how many revisions of a running node its most complete peer still lacks; 0 without a peer. */
+async function unsent(node: LocalNode): Promise<number> {
+  for (let tried = 1; ; tried++) {
+    const lag = (await call(node, 'GET /v1/status').catch(() => undefined))?.knowledge.lag ?? []
+    const least = lag.length === 0 ? 0 : Math.min(...lag.map(({ ahead }) => ahead))
+    if (least === 0 || tried === HANDOVER.tries) return least
+    await sleep(HANDOVER.pauseMs)
+  }
+}
+
 /** Removes everything except the program itself. Without `--yes` it only lists what would be removed, and returns 1. */
-export function uninstall(flags: Common & { readonly yes?: boolean }): number {
+export async function uninstall(flags: Common & { readonly yes?: boolean }): Promise<number> {
   if (flags.name !== undefined)
     throw wrongUsage(
       'uninstall removes all nodes of this machine, so it takes no --name',
@@ -35,6 +49,16 @@ export function uninstall(flags: Common & { readonly yes?: boolean }): number {
   const { root } = stateOf(flags)
   let files = ownFiles(root)
   const nodes = knownNodes(stateOf(flags)).map(({ name }) => name)
+  for (const node of knownNodes(stateOf(flags)).filter(({ holder }) => holder)) {
+    const left = await unsent(node)
+    if (left === 0) continue
+    say(
+      `other nodes still lack ${counted(left, 'change')} of ${node.name}: wait until \`mcp-swarm nodes\` shows no lag`,
+    )
+    if (!flags.yes) continue
+    say(`nothing was removed; to give up these changes, first run: mcp-swarm stop ${nodeFlags(node)}`)
+    return 1
+  }
   if (flags.yes) {
     const [program = '', ...before] = ownCommand()
     const place = ['--state-dir', root]
@@ -49,7 +73,9 @@ export function uninstall(flags: Common & { readonly yes?: boolean }): number {
     const service = ['service', 'uninstall', '--user']
     const services = [service, ...nodes.map((name) => [...service, '--name', name])]
     // Each fails where there is nothing to undo, such as a service that was never installed.
-    for (const args of [...services, ['stop', '--all', '--leave', ...place]]) spawnSync(program, [...before, ...args])
+    for (const args of services) spawnSync(program, [...before, ...args])
+    // Its warning names a node that could not leave, and so stays a member.
+    spawnSync(program, [...before, 'stop', '--all', '--leave', ...place], { stdio: ['ignore', 'ignore', 'inherit'] })
     const running = knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     if (running.length > 0) {
       say(`${running.map(({ name }) => name).join(', ')} did not stop, so nothing was removed`)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
@@ -251,3 +251,25 @@ test('a field that the node refuses is reported as its flag', async (t) => {
   assert.equal(code, 2)
   assert.match(stderr, /--ttl: at most 365d is allowed\n {2}next: See `mcp-swarm token --help`/)
 })
+
+test('uninstall removes nothing while the other nodes lack changes of this one', async (t) => {
+  const home = await homeWith(
+    t,
+    (_request, reply) => reply.end('{"knowledge":{"lag":[{"ahead":900},{"ahead":300}]}}'),
+    {
+      pid: keptAlive(t),
+    },
+  )
+  const { code, stderr } = await home.cli(['uninstall', '--yes', '--state-dir', 'state'], {
+    env: { HOME: home.dir, TMPDIR: home.dir, XDG_CONFIG_HOME: home.dir },
+  })
+  assert.match(stderr, /still lack 300 changes of atlas[^]*nothing was removed/)
+  assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
+})
+
+/** Returns the id of a process that a command may stop in place of a node. */
+function keptAlive(t: TestContext): number | undefined {
+  const child = spawn('sleep', ['60'])
+  t.after(() => child.kill())
+  return child.pid
+}
