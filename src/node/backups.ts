@@ -121,8 +121,12 @@ export function createBackups(parts: BackupsParts): Backups {
       // The next start continues; what was restored stays.
       if (code === 'SWARM_STOPPING') return
       const aside = `${paths.restore}.failed`
-      if (code === 'SWARM_STORE_CORRUPT' || code === 'SWARM_BAD_INPUT') renameSync(paths.restore, aside)
-      remark('warn', `the backup to restore at this start was refused: ${message} (${aside})`)
+      const isRefused = code === 'SWARM_STORE_CORRUPT' || code === 'SWARM_BAD_INPUT'
+      if (isRefused) renameSync(paths.restore, aside)
+      const what = isRefused
+        ? `was refused: ${message} (${aside})`
+        : `is incomplete: ${message}; the next start continues`
+      remark('warn', `the backup to restore at this start ${what}`)
     }
   }
 

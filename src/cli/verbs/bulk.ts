@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, nodeFlags, projectHere } from '../../common/files/index.ts'
@@ -178,7 +179,10 @@ export async function restore(
   const anySwarm = flags.fromAnotherSwarm ?? false
   if (!node.holder) {
     const { restoreLater } = await import('../../node/index.ts')
+    const wasWaiting = existsSync(node.paths.restore)
     const { at, items, revisions } = await restoreLater({ ...node, state: stateOf(flags) }, resolve(file), anySwarm)
+    if (wasWaiting)
+      say('this replaces another backup that waited for the start: restore that one again when the node runs')
     return show(
       flags,
       { schema: 1, later: true, node: node.name, items, revisions },
