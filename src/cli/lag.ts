@@ -3,12 +3,10 @@ import { counted, say } from './print.ts'
 
 type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge'>
 
-const AGAIN = 'so items may be missing: try again when `mcp-swarm status` shows "serving"'
-
 /** Returns why a result may lack items; undefined if there is no reason. */
-export function lagText({ coordination, knowledge }: Status, { needsIndex = false } = {}): string | undefined {
-  if (knowledge.missing > 0) return `this node still lacks ${counted(knowledge.missing, 'change')}, ${AGAIN}`
-  if (needsIndex && knowledge.indexing) return `changes are still being indexed, ${AGAIN}`
+export function lagText({ coordination, knowledge }: Status): string | undefined {
+  if (knowledge.missing > 0)
+    return `this node still lacks ${counted(knowledge.missing, 'change')}, so items may be missing: try again when \`mcp-swarm status\` shows "serving"`
   // A node that has heard from no leader yet counts 0 members.
   if (knowledge.lag.length === 0 && coordination.members !== 1)
     return 'no other node is connected, so their newest changes may be missing here'
@@ -16,7 +14,7 @@ export function lagText({ coordination, knowledge }: Status, { needsIndex = fals
 }
 
 /** Warns if a result comes from a part of the knowledge: on standard error, also with `--json`. */
-export async function sayLag(flags: Common, options?: Parameters<typeof lagText>[1]): Promise<void> {
-  const text = lagText(await call(flags, 'GET /v1/status'), options)
+export async function sayLag(flags: Common): Promise<void> {
+  const text = lagText(await call(flags, 'GET /v1/status'))
   if (text !== undefined) say(text)
 }

@@ -66,7 +66,7 @@ const PROBE_TICKS = 15
 const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
-/** Time after the start in which other members usually connect. Ticks. */
+/** Time after a start or a sleep in which other members usually connect, and say what they hold. Ticks. */
 const CONNECT_TICKS = 30
 /** Pause between two checks of all items of guests: 50 times as long as the last one took, within these limits. Ticks. */
 const RECHECK_TICKS = { perMs: 0.5, min: 10, max: 600 }
@@ -124,6 +124,7 @@ export class Engine {
   #stopped = false
   #ticks = 0
   #nextProbeTick = 0
+  #resumedTick = 0
   #lastWrite = NO_CALLER
   /** Increases when an item is stored or indexed. */
   #version = 0
@@ -426,7 +427,10 @@ export class Engine {
         return this.#updateStage()
       }
       case 'beat':
-        if (input.resumed) this.#perform(this.#coordinator.resumed())
+        if (input.resumed) {
+          this.#resumedTick = this.#ticks
+          this.#perform(this.#coordinator.resumed())
+        }
         this.#perform(this.#coordinator.tick(input.ticks))
         this.#tasks.flush()
         return this.#noticeGroup()
@@ -596,6 +600,7 @@ export class Engine {
       rows: () => ({
         stored: this.#storedRow,
         indexed: this.#indexer.isComplete ? this.#storedRow : this.#indexer.row,
+        isStuck: this.#indexer.trouble !== null,
       }),
       nameOf: (node) => this.#nameOf(node),
       members: () => this.#knownMembers,
@@ -823,7 +828,7 @@ export class Engine {
   }
 
   get #isCaughtUp(): boolean {
-    const isConnecting = this.#ticks < CONNECT_TICKS && this.#members.isAlone && this.#roster.length !== 1
+    const isConnecting = this.#ticks - this.#resumedTick < CONNECT_TICKS && this.#roster.length !== 1
     return !isConnecting && this.#unrestored === 0 && this.#replica.isCaughtUp
   }
 

@@ -40,10 +40,10 @@ const CHECK_TICKS = 50
 /** Longest wait of a caller until its item can be found, ticks. */
 const WAIT_TICKS_MAX = 30
 
-/** indexLagOf returns the `unindexed` field of an answer, as after an upgrade or a large import. */
+/** indexLagOf returns the `unindexed` field of an answer, as after an upgrade, or on a full disk. */
 export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): { readonly unindexed?: number } {
-  const { indexed, stored } = rows()
-  return stored - indexed >= LAG_MIN ? { unindexed: stored - indexed } : {}
+  const { indexed, isStuck, stored } = rows()
+  return stored - indexed >= (isStuck ? 1 : LAG_MIN) ? { unindexed: stored - indexed } : {}
 }
 
 export interface IndexerParts {

@@ -6,6 +6,7 @@ import { plainDeep, redactDeep } from '../safety/index.ts'
 import { catchUp } from './catch-up.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from './exchange.ts'
+import { indexLagOf } from './indexer.ts'
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { CANDIDATES } from './resolve.ts'
@@ -140,8 +141,16 @@ function* writeNew(
   if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
   const { same, similar } = yield* findSimilar(node, understand({ text: sample }), item, draft.item)
   if (same) return { reply: { ...same, duplicate: true, ...report } }
-  return yield* record(node, draft, item, similar.length === 0 ? report : { ...report, near: similar })
+  const note = indexLagOf(node).unindexed && UNCOMPARED
+  return yield* record(node, draft, item, {
+    ...report,
+    ...(note && { note }),
+    ...(similar.length > 0 && { near: similar }),
+  })
 }
+
+const UNCOMPARED =
+  'the search index is not complete, so this may be a duplicate; check later: mcp-swarm knowledge alike'
 
 interface Similar {
   readonly same?: Pick<Shared, 'id' | 'unsaved' | 'visibility'>

@@ -140,7 +140,10 @@ export async function knowledgeGet(id: string, flags: Common): Promise<number> {
 }
 
 export async function reviewList(flags: Common): Promise<number> {
-  await sayLag(flags, { needsIndex: true })
+  await sayLag(flags)
+  // The index finds the items that contradict each other.
+  const { unindexed } = await call(flags, 'GET /v1/items', { query: { limit: 1 } })
+  searchText({ unindexed }).forEach(say)
   return show(flags, await call(flags, 'GET /v1/review'), ({ items, more }) =>
     items.length === 0
       ? 'nothing waits for review'

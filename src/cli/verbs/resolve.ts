@@ -49,6 +49,8 @@ export const searchText = ({
         `${behind === 1 ? '1 change is still on its way' : `${behind} changes are still on their way`} to this node: try again in a moment`,
       ]),
   ...(unindexed
-    ? [`${unindexed} changes are still being indexed, so items may be missing: try again in a moment`]
+    ? [
+        `${unindexed === 1 ? '1 change is' : `${unindexed} changes are`} not indexed yet, so items may be missing: see \`mcp-swarm status\``,
+      ]
     : []),
 ]

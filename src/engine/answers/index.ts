@@ -129,7 +129,9 @@ export const behind = count
 
 export const unindexed = count
   .optional()
-  .describe('Number of stored changes that cannot be found yet, if the search index is far behind.')
+  .describe(
+    'Number of stored changes that cannot be found yet, if the search index is far behind or cannot be written.',
+  )
 
 const limits = {
   receipt: z.string().nullable().describe('Use it to report an outcome; null if nothing was shown.'),

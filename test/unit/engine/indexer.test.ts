@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { failed, itemId, type Result, SwarmError } from '../../../src/common/index.ts'
-import { Indexer, type IndexerParts } from '../../../src/engine/indexer.ts'
+import { Indexer, indexLagOf, type IndexerParts } from '../../../src/engine/indexer.ts'
 import { steps } from '../../support/node-context.ts'
 
 test('items that arrive while the index is checked count as work', () => {
@@ -75,4 +75,9 @@ test('items to index again are retried after a failed pass', () => {
   indexer.renew([item])
   for (let tick = 0; tick < 100; tick++) indexer.tick()
   assert.deepEqual(read, [item, item])
+})
+
+test('a small lag is reported only if the index cannot be written', () => {
+  const lag = (isStuck: boolean) => indexLagOf({ rows: () => ({ stored: 11, indexed: 10, isStuck }) })
+  assert.deepEqual([lag(false), lag(true)], [{}, { unindexed: 1 }])
 })

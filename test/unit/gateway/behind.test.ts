@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { lagText } from '../../../src/cli/lag.ts'
+import { NO_FAULTS } from '../../../src/simulation/index.ts'
 import { type RealBench, realGateway } from '../../support/real-gateway.ts'
 
 const FIX = { error: 'Error: the mail relay is unreachable', action: 'Old advice' }
@@ -59,4 +60,23 @@ test('commands warn on a node that is cut off, and not on one that is alone in i
   assert.equal(await warning(bench), undefined)
   bench.world.cut(['a']).run(300)
   assert.match((await warning(bench)) ?? '', /no other node is connected/)
+})
+
+test('an export right after a sleep waits until the other nodes are connected again', () => {
+  const { world } = realGateway({ nodes: 2 })
+  world.cut(['a']).pause('a', 30_000, true).run(200)
+  world.share('b', FIX)
+  world.run(101)
+  let listed = ''
+  world.ask('a', { kind: 'list', input: { limit: 1, complete: true } }, (page) => (listed = JSON.stringify(page)))
+  world.run(10).heal().run(80)
+  assert.match(listed, /Old advice/)
+})
+
+test('a fix that is shared while the index is built again is marked as a possible duplicate', () => {
+  const { world } = realGateway({ faults: { ...NO_FAULTS, indexMsMax: 1_500 } })
+  for (let n = 0; n < NOTES; n++)
+    world.ask('a', { kind: 'share', input: { source: 'cli', text: `note ${n}` } }, () => {})
+  world.run(20).stop('a').restart('a').run(1)
+  assert.match(world.share('a', FIX).note ?? '', /may be a duplicate/)
 })
