@@ -25,3 +25,30 @@ export function withLagHint(error: unknown, behind: number): unknown {
   const hint = `This node still lacks ${counted(behind, 'change')}: try again in a moment.`
   return new SwarmError(error.code, error.why, error.next === undefined ? hint : `${hint} ${error.next}`)
 }
+
+/** Time for which a large backlog counts after the last peer that had it fell silent. Ticks. */
+const BACKLOG_TICKS = 300
+
+/**
+ * Counts the revisions that this node lacks. On a slow link, time-outs make the replica forget what its peers hold
+ * every few seconds; the node must not look complete in between.
+ */
+export class Backlog {
+  /** The row at which the store will be complete. */
+  #row = 0
+  #until = 0
+
+  /** Returns the backlog, given the number that the replica knows of and the store's last row. */
+  update(missing: number, row: number, tick: number): number {
+    const left = tick < this.#until ? this.#row - row : 0
+    if (left > missing && left >= LAG_MIN) return left
+    this.#row = row + missing
+    this.#until = tick + BACKLOG_TICKS
+    return missing
+  }
+
+  /** Forgets the backlog, because a peer holds exactly what this node does. */
+  clear(): void {
+    this.#until = 0
+  }
+}

@@ -33,6 +33,7 @@ import { guestDecision } from './admitting.ts'
 import { AnswerCache } from './answer-cache.ts'
 import { ItemQueue, type RequestContext, RequestRunner } from './request-context.ts'
 import { PeerRateLimiter } from './peer-rate-limiter.ts'
+import { Backlog, LAG_MIN } from './catch-up.ts'
 import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
 import { guideForPeer } from './guide.ts'
@@ -120,6 +121,7 @@ export class Engine {
   readonly #tasks: TaskService
   readonly #inbox = new BoundedQueue<Input>(INBOX_MAX)
   readonly #limiter = new PeerRateLimiter()
+  readonly #backlog = new Backlog()
   #running = false
   #stopped = false
   #ticks = 0
@@ -253,7 +255,7 @@ export class Engine {
       stage: this.#stage.now,
       reason: this.#reason,
       items: this.#replica.items + this.#trust.revived,
-      missing: this.#replica.missing + this.#unrestored,
+      missing: Math.max(this.#replica.missing, this.#missing >= LAG_MIN ? this.#missing : 0) + this.#unrestored,
       digest: this.#replica.digest,
       sync: syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
       indexLag: this.#indexer.isBusy,
@@ -791,7 +793,10 @@ export class Engine {
   /** Compares the digest in a peer's heartbeat with this node's. */
   #compareDigest(peer: NodeId, digest: string): void {
     const isEqual = digest === this.#replica.digest
-    if (isEqual) this.#equalAt = this.#parts.clock.now()
+    if (isEqual) {
+      this.#equalAt = this.#parts.clock.now()
+      this.#backlog.clear()
+    }
     this.#perform(this.#reconciler.heard(peer, isEqual, isEqual || this.#replica.agreesWith(peer)))
   }
 
@@ -829,7 +834,7 @@ export class Engine {
 
   get #isCaughtUp(): boolean {
     const isConnecting = this.#ticks - this.#resumedTick < CONNECT_TICKS && this.#roster.length !== 1
-    return !isConnecting && this.#unrestored === 0 && this.#replica.isCaughtUp
+    return !isConnecting && this.#missing + this.#unrestored === 0 && this.#replica.isCaughtUp
   }
 
   get #reason(): string | null {
@@ -899,7 +904,7 @@ export class Engine {
   }
 
   #updateStage(): void {
-    this.#missing = this.#replica.missing
+    this.#missing = this.#backlog.update(this.#replica.missing, this.#storedRow, this.#ticks)
     this.#stage.update({
       trouble: this.#reason,
       isAlone: this.#members.isAlone,

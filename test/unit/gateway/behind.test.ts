@@ -80,3 +80,14 @@ test('a fix that is shared while the index is built again is marked as a possibl
   world.run(20).stop('a').restart('a').run(1)
   assert.match(world.share('a', FIX).note ?? '', /may be a duplicate/)
 })
+
+test('a node that is far behind stays so for a while when its connection drops', () => {
+  const { world } = returning()
+  const { timeline } = world
+  while (world.status('a').missing < NOTES) timeline.step(timeline.now + 1_000)
+  world.node('a').engine?.accept({ kind: 'tick' })
+  world.cut(['a']).run(200)
+  assert.ok(world.status('a').missing >= NOTES)
+  assert.throws(() => world.wait('a', 'catch-up', null), /must arrive first/)
+  assert.equal(world.run(300).status('a').missing, 0)
+})
