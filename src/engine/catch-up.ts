@@ -1,5 +1,6 @@
-import { counted, type Steps, SwarmError } from '../common/index.ts'
+import { counted, isNodeId, type Steps, SwarmError } from '../common/index.ts'
 import type { RequestContext } from './request-context.ts'
+import type { WeightedMatch } from './trust-service.ts'
 
 /* A node that has just joined, started or woken up, or that restores a backup, holds only a part of the knowledge. */
 
@@ -24,6 +25,27 @@ export function withLagHint(error: unknown, behind: number): unknown {
   if (behind === 0 || !(error instanceof SwarmError) || error.code !== 'SWARM_NOT_FOUND') return error
   const hint = `This node still lacks ${counted(behind, 'change')}: try again in a moment.`
   return new SwarmError(error.code, error.why, error.next === undefined ? hint : `${hint} ${error.next}`)
+}
+
+/**
+ * Marks matches as unconfirmed while this node is far behind and lacks the record of their author's admission: without
+ * it a guest looks like a member. The founder has no such record.
+ */
+export function withDoubts(node: RequestContext, matches: readonly WeightedMatch[]): readonly WeightedMatch[] {
+  if (node.behind() < LAG_MIN) return matches
+  const { authors, now } = node.trust
+  return matches.map((one) => {
+    const { author, standing } = one.verdict
+    if (standing !== 'member' || author === null) return one
+    const { owner } = authors.fact(author, now)
+    const isDecided = authors.isDecided(author, now) || (isNodeId(owner) && authors.isDecided(owner, now))
+    if (isDecided || owner === node.admission?.certificate.swarm) return one
+    return {
+      ...one,
+      band: one.band === 'known' ? 'unconfirmed' : one.band,
+      verdict: { ...one.verdict, confirmed: false },
+    }
+  })
 }
 
 /** Time for which a large backlog counts after the last peer that had it fell silent. Ticks. */

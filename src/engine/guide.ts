@@ -3,6 +3,7 @@ import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/gu
 import type { StoredRevision } from '../knowledge/index.ts'
 import type { SearchQuery } from '../resolve/index.ts'
 import type { FoundGuide, GuideAnswer, GuideInput } from './exchange.ts'
+import { withDoubts } from './catch-up.ts'
 import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.ts'
 import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
@@ -75,7 +76,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
 
   if (input.id !== undefined) {
     const { guides, heads } = yield* readGuides(node, [input.id], audience)
-    const named = trust.weigh(guides.map(({ id }) => namedGuide(id)))
+    const named = withDoubts(node, trust.weigh(guides.map(({ id }) => namedGuide(id))))
     if (named.length === 0) throw noGuide()
     return withLag(unwrap(guideAnswer(named, heads, input.step, receipt)), node)
   }
@@ -98,7 +99,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     audience,
   )
   const offered = new Set(guides.map(({ id }) => id))
-  const found = trust.weigh(matches.filter(({ item }) => offered.has(item)))
+  const found = withDoubts(node, trust.weigh(matches.filter(({ item }) => offered.has(item))))
   const answer = unwrap(guideAnswer(found, heads, input.step, receipt))
   return withLag({ ...answer, ...nodesOf(by, node) }, node)
 }

@@ -45,6 +45,7 @@ import {
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
 import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
+import { withDoubts } from './catch-up.ts'
 import { indexLagOf } from './indexer.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
@@ -333,7 +334,7 @@ function* readMatches(node: RequestContext, problem: Problem, audience: Audience
     all.filter(({ match }) => answers.has(match.item))
   const known = new Set<string>(heads.map(({ revision }) => revision.item))
   return {
-    offered: answering(offered),
+    offered: withDoubts(node, answering(offered)),
     failing: answering(failing),
     held: answering(held),
     heads,

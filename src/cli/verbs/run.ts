@@ -7,6 +7,7 @@ import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
 import { answerTo } from '../text-editor.ts'
+import { searchText } from './resolve.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
 
@@ -207,6 +208,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
     say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}`)
     // Names the last line where no error was recognised, such as "No stash entries found."
     say(answerForTerminal(answer, terminal(process.stderr), text.trim().split('\n').at(-1)))
+    searchText({ behind: answer.behind, unindexed: answer.unindexed }).forEach(say)
   } catch (error) {
     // The exit code is the command's. A missing node is only a note.
     const { message, next } = asSwarmError(error)

@@ -91,3 +91,12 @@ test('a node that is far behind stays so for a while when its connection drops',
   assert.throws(() => world.wait('a', 'catch-up', null), /must arrive first/)
   assert.equal(world.run(300).status('a').missing, 0)
 })
+
+test('while far behind, a fix is unconfirmed until the record of how its author was admitted has arrived', () => {
+  const { world } = realGateway({ nodes: 2 })
+  world.share('b', FIX)
+  world.run(20).node('a').engine?.expectRestored(500)
+  assert.equal(world.resolve('a', FIX.error).fixes[0]?.band, 'unconfirmed')
+  world.node('a').engine?.expectRestored(0)
+  assert.equal(world.run(60).resolve('a', FIX.error).fixes[0]?.band, 'known')
+})
