@@ -48,6 +48,7 @@ export function createBackups(parts: BackupsParts): Backups {
   const everyMs = (config.backup.everyHours ?? (parts.role === 'backup' ? 24 : 0)) * HOUR_MS
   let trouble: string | null = null
   let restoring = false
+  let retry: NodeJS.Timeout | undefined
 
   const scheduled = (): ReturnType<typeof scheduledIn> => scheduledIn(paths.backups, clock.now())
   const nextAt = (): number => {
@@ -109,7 +110,7 @@ export function createBackups(parts: BackupsParts): Backups {
   }
 
   const restoreStaged = async (): Promise<void> => {
-    if (!statSync(paths.restore, { throwIfNoEntry: false })) return
+    if (!statSync(paths.restore, { throwIfNoEntry: false })) return engine.expectRestored(0)
     try {
       const { added, at, known, refused } = await restore(paths.restore, true)
       rmSync(paths.restore, { force: true })
@@ -121,11 +122,16 @@ export function createBackups(parts: BackupsParts): Backups {
       // The next start continues; what was restored stays.
       if (code === 'SWARM_STOPPING') return
       const aside = `${paths.restore}.failed`
+      const isFull = code === 'SWARM_DISK_FULL'
+      if (isFull) {
+        engine.expectRestored(revisionsIn(paths.restore))
+        retry = setTimeout(() => void restoreStaged(), CHECK_MS).unref()
+      }
       const isRefused = code === 'SWARM_STORE_CORRUPT' || code === 'SWARM_BAD_INPUT'
       if (isRefused) renameSync(paths.restore, aside)
       const what = isRefused
         ? `was refused: ${message} (${aside})`
-        : `is incomplete: ${message}; the next start continues`
+        : `is incomplete: ${message}; ${isFull ? 'it is tried again every minute' : 'the next start continues'}`
       remark('warn', `the backup to restore at this start ${what}`)
     }
   }
@@ -155,6 +161,7 @@ export function createBackups(parts: BackupsParts): Backups {
       return () => {
         stopped = true
         clearTimeout(timer)
+        clearTimeout(retry)
       }
     },
   }
@@ -163,7 +170,7 @@ export function createBackups(parts: BackupsParts): Backups {
 /** Restores a backup batch by batch, as if peers had sent it. */
 async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
   const { engine, isFresh, paths, self, swarm } = parts
-  engine.expectRestored(Math.ceil(sizeOf(file) / REVISION_BYTES))
+  engine.expectRestored(revisionsIn(file))
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
@@ -245,6 +252,7 @@ function dropDrafts(directory: string): void {
 }
 
 const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
+const revisionsIn = (file: string): number => Math.ceil(sizeOf(file) / REVISION_BYTES)
 
 function namesIn(directory: string): readonly string[] {
   try {

@@ -6,7 +6,10 @@ import { test } from 'node:test'
 import { SwarmError } from '../../../src/common/index.ts'
 import { createBackups } from '../../../src/node/backups.ts'
 import { connect } from '../../../src/storage/connection.ts'
+import { makeBackup } from '../../../src/storage/index.ts'
 import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
+import { revisions } from '../../support/storage.ts'
+import { written } from '../../support/storage-files.ts'
 
 test('a backup that a wrong clock dated in the future does not make the next one due', (t) => {
   const backups = mkdtempSync(join(tmpdir(), 'backups-'))
@@ -49,7 +52,7 @@ test('the backups of a store that was lost and begun again do not push out the l
     clock: { now: () => Date.UTC(2026, 10, 22, 1) },
     config: { backup: { everyHours: 24, keep: 1 } },
     paths: { backups, restore: join(dir, 'restore.backup') },
-    engine: { ask: () => Promise.resolve({}), status: () => ({ items: 1 }) },
+    engine: { ask: () => Promise.resolve({}), status: () => ({ items: 1 }), expectRestored: () => {} },
     source: { copyTo: (file: string) => db.backup(file) },
     remark: (_level: string, text: string) => text.includes('failed') && made.reject(new Error(text)),
     record: () => made.resolve(),
@@ -58,4 +61,41 @@ test('the backups of a store that was lost and begun again do not push out the l
   t.mock.timers.reset()
   await made.promise.finally(stop)
   assert.deepEqual(readdirSync(backups), ['scheduled-20261121T000000Z.backup', 'scheduled-20261122T010000Z.backup'])
+})
+
+test('a restore at the start that a full disk stops counts as missing, and is tried again', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'backups-'))
+  t.after(() => rmSync(dir, { recursive: true }))
+  const paths = { backups: join(dir, 'backups'), restore: join(dir, 'restore.backup') }
+  await written(join(dir, 'knowledge.db'), revisions(1, 3))
+  const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
+  t.after(() => db.close())
+  const about = { at: 0, version: '1', node: { id: 'a', name: 'a' }, swarm: 's' }
+  await makeBackup({ copyTo: async (file) => void (await db.backup(file)) }, paths.restore, about, false)
+  let [isFull, missing] = [true, 0]
+  let remarked = Promise.withResolvers<string>()
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const stop = createBackups({
+    config: { backup: {} },
+    paths,
+    self: 'a',
+    engine: {
+      ask: () =>
+        isFull
+          ? Promise.reject(new SwarmError('SWARM_DISK_FULL', 'no space'))
+          : Promise.resolve({ added: 3, known: 0, refused: 0 }),
+      status: () => ({ items: 3 }),
+      expectRestored: (count: number) => (missing = count),
+    },
+    remark: (_level: string, text: string) => remarked.resolve(text),
+    record: () => {},
+  } as never).start()
+  t.after(stop)
+  assert.match(await remarked.promise, /is incomplete/)
+  assert.ok(missing > 0)
+  isFull = false
+  remarked = Promise.withResolvers()
+  t.mock.timers.tick(60_000)
+  assert.match(await remarked.promise, /3 new/)
+  assert.equal(missing, 0)
 })
