@@ -1,4 +1,4 @@
-import { type NodeId, type OriginId, PAGE_REVISIONS_MAX } from '../common/index.ts'
+import { BoundedMap, type NodeId, type OriginId, PAGE_REVISIONS_MAX } from '../common/index.ts'
 import type { SeqRange } from './messages.ts'
 import { joined, missingFrom, withRange } from './ranges.ts'
 import type { Numbers, SeqRanges } from './store.ts'
@@ -8,6 +8,8 @@ export const ORIGIN_REVISIONS_MAX = 2_000_000
 
 /** After this time without an answer, a peer is not asked again until it sends its version vector. Ticks of 100 ms. */
 const PULL_TICKS_MAX = 100
+/** Timed-out pulls per peer whose pages are still taken: on a slow link they arrive, only late. */
+const LATE_MAX = 64
 /**
  * Concurrent pulls from one peer. They bound its buffers (1 MiB) even if the transport does not slow down a fast
  * sender. More would not be faster; with one, every page would wait for a round trip.
@@ -28,6 +30,10 @@ interface Peer {
   /** Sequence numbers that the peer has garbage-collected. */
   readonly gone: Map<OriginId, SeqRanges>
   readonly pulls: Map<number, Pull & { readonly since: number }>
+  /** Pulls that timed out. */
+  readonly late: BoundedMap<number, Pull>
+  /** Tick of the last page. A pull times out only while no other one is answered. */
+  answeredAt: number
   /** True once the peer has sent its version vector. */
   shown: boolean
 }
@@ -47,7 +53,14 @@ export class Pulls {
 
   up(peer: NodeId): void {
     this.down(peer)
-    this.#peers.set(peer, { have: new Map(), gone: new Map(), pulls: new Map(), shown: false })
+    this.#peers.set(peer, {
+      have: new Map(),
+      gone: new Map(),
+      pulls: new Map(),
+      late: new BoundedMap(LATE_MAX),
+      answeredAt: 0,
+      shown: false,
+    })
   }
 
   down(peer: NodeId): void {
@@ -132,12 +145,14 @@ export class Pulls {
     return joined([...this.#peers.values()].flatMap(({ have }) => have.get(origin) ?? []))
   }
 
-  /** Ends the pull with this id. Returns undefined when there is none: the answer came too late. */
-  answered(peer: NodeId, id: number): Pull | undefined {
+  /** Ends the pull with this id. Returns undefined when there is none. */
+  answered(peer: NodeId, id: number, tick: number): Pull | undefined {
     const known = this.#peers.get(peer)
-    const pull = known?.pulls.get(id)
+    const pull = known?.pulls.get(id) ?? known?.late.get(id)
     if (!known || !pull) return undefined
     known.pulls.delete(id)
+    known.late.delete(id)
+    known.answeredAt = tick
     this.lookAgain()
     return pull
   }
@@ -146,7 +161,9 @@ export class Pulls {
   expire(tick: number): readonly NodeId[] {
     const late: NodeId[] = []
     for (const [peer, known] of this.#peers) {
-      if (known.pulls.size === 0 || known.pulls.values().every(({ since }) => tick - since < PULL_TICKS_MAX)) continue
+      if (known.pulls.size === 0 || tick - known.answeredAt < PULL_TICKS_MAX) continue
+      if (known.pulls.values().every(({ since }) => tick - since < PULL_TICKS_MAX)) continue
+      for (const [id, pull] of known.pulls) known.late.set(id, pull)
       known.pulls.clear()
       for (const origin of known.have.keys()) this.forget(peer, origin)
       late.push(peer)

@@ -44,6 +44,8 @@ import { Writes } from './writes.ts'
 const COMMITS_MAX = 256
 /** Pending commits at which pulling pauses: further pages would only queue for the disk. */
 const PAGES_MAX = 32
+/** Pause of pulls after the store refused a commit, as on a full disk. Ticks. */
+const REFUSED_TICKS = 10
 /** Shortest interval between two exchanges with one peer, ticks of 100 ms: digests differ briefly at every write. */
 const EXCHANGE_TICKS = 10
 /** Shortest interval between two sums for one peer, ticks. */
@@ -116,6 +118,7 @@ export class Replica {
   #origin: OriginId
   readonly #effects: ReplicaEffect[] = []
   #tick = 0
+  #nextPullTick = 0
   #token = 0
   #items: number
   #conflicts: number
@@ -370,7 +373,7 @@ export class Replica {
       this.#hold(commit, result.value)
       if (result.value.stored.length > 0) this.#effects.push({ do: 'index' })
       this.#reportContradictions(result.value)
-    }
+    } else this.#nextPullTick = this.#tick + REFUSED_TICKS
     this.#pulls.lookAgain()
     const leaving = (revisions: readonly Revision[]): readonly Revision[] => this.#sift(revisions)
     this.#effects.push(...this.#writes.committed(token, result, leaving))
@@ -417,7 +420,7 @@ export class Replica {
   #evaluate(): readonly ReplicaEffect[] {
     this.#write(this.#writes, this.#origin)
     this.#write(this.#privateWrites, privateOriginOf(this.#origin))
-    const room = PAGES_MAX - this.#commits.size
+    const room = this.#tick < this.#nextPullTick ? 0 : PAGES_MAX - this.#commits.size
     for (const { peer, pull } of this.#pulls.next(this.#tick, room, (origin) => this.#hereOrComing(origin)))
       this.#send(peer, { kind: 'pull', ...pull })
     return this.#effects.splice(0)
@@ -489,7 +492,7 @@ export class Replica {
   }
 
   #page(from: NodeId, id: number, revisions: readonly Revision[]): void {
-    const pull = this.#pulls.answered(from, id)
+    const pull = this.#pulls.answered(from, id, this.#tick)
     if (!pull) return
     const wanted = revisions.filter(({ origin, seq }) => origin === pull.origin && pull.from <= seq && seq <= pull.to)
     const good = this.#accept(from, wanted)

@@ -475,3 +475,33 @@ test('a request for an earlier checksum does not lower the stored promise', () =
   const [shelve] = of(replica.receive(b, { kind: 'cut', id: 1, until: 5 }), 'shelve')
   assert.deepEqual(shelve?.put, [promise])
 })
+
+/** Returns a replica that has asked `b` for five revisions, and the page that answers it. */
+function pulling() {
+  const revisions = written('b', 5)
+  const replica = newReplica('a')
+  replica.up(b)
+  const have = [[originId(b, '00000001'), [[1, 5]]]] as never
+  const [pull] = of(replica.receive(b, { kind: 'heads', have, reply: false }), 'send')
+  assert.ok(pull?.message.kind === 'pull')
+  return {
+    replica,
+    page: { kind: 'page', id: pull.message.id, revisions: [...revisions] } satisfies KnowledgeMessage,
+  }
+}
+
+test('a page that a slow link delivers after its time-out is stored', () => {
+  const { page, replica } = pulling()
+  for (let tick = 0; tick < 150; tick++) replica.tick()
+  assert.equal(of(replica.receive(b, page), 'commit')[0]?.revisions.length, 5)
+})
+
+test('after the store refused a page, it is pulled again a second later', () => {
+  const { page, replica } = pulling()
+  const pulls = (effects: ReturnType<typeof replica.tick>): number =>
+    of(effects, 'send').filter(({ message }) => message.kind === 'pull').length
+  const [commit] = of(replica.receive(b, page), 'commit')
+  assert.ok(commit)
+  assert.equal(pulls(replica.committed(commit.token, failed(new SwarmError('SWARM_DISK_FULL', 'no space')))), 0)
+  assert.equal(pulls(Array.from({ length: 10 }, () => replica.tick()).flat()), 1)
+})
