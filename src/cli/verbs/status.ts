@@ -47,8 +47,8 @@ export function knowledgeText({
   missing,
 }: Pick<Status['knowledge'], 'caught_up' | 'items' | 'lag' | 'missing'>): string {
   const held = counted(items, 'item')
-  if (lag.length === 0) return `${held}, no other node is connected`
   if (missing > 0) return `${held}, ${paint('yellow', `${counted(missing, 'change')} to fetch`)}`
+  if (lag.length === 0) return `${held}, no other node is connected`
   if (!caught_up) return `${held}, comparing with other nodes`
   const late = lag.filter(({ ahead }) => ahead > 0).length
   return `${held}, in sync with ${late > 0 ? `${lag.length - late} of ` : ''}${counted(lag.length, 'node')}`

@@ -10,6 +10,7 @@ import {
 } from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
 import { change, objectIn, patchBetween, readObject, showChanged } from '../items.ts'
+import { sayLag } from '../lag.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
 import { ageText, cannotCombine, columns, out, paint, plain, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
@@ -158,6 +159,7 @@ export async function allConflicts(where: Parameters<typeof call>[0], max = Infi
 
 export async function knowledgeConflicts(id: string | undefined, flags: Common): Promise<number> {
   if (id !== undefined) return sideBySide(id, flags)
+  await sayLag(flags)
   const conflicts = await allConflicts(flags)
   return show(flags, { schema: 1, conflicts }, () =>
     conflicts.length === 0
