@@ -9,10 +9,14 @@ export const LAG_TICKS_MAX = 80
 /** A smaller lag is normal while others write, and stops no request. Revisions. */
 export const LAG_MIN = 100
 
-/** catchUp waits until this node has what its peers have. Throws SWARM_BEHIND if much is still missing after 8 s. */
-export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<object> {
-  for (let tick = 0; tick < LAG_TICKS_MAX && !isCaughtUp(); tick++) yield* pause(1)
-  if (behind() < LAG_MIN) return {}
+/**
+ * catchUp waits until this node has what its peers have, and returns how long it waited. Throws SWARM_BEHIND if much is
+ * still missing after 8 s.
+ */
+export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<{ readonly ticks: number }> {
+  let ticks = 0
+  for (; ticks < LAG_TICKS_MAX && !isCaughtUp(); ticks++) yield* pause(1)
+  if (behind() < LAG_MIN) return { ticks }
   throw new SwarmError(
     'SWARM_BEHIND',
     `${counted(behind(), 'change')} must arrive first, from other nodes or from a backup`,

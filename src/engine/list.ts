@@ -73,6 +73,8 @@ const HITS = 100
 const READ_MAX = 100
 /** Maximum number of index queries per page. After that the page ends short, and its cursor continues from there. */
 const ROUNDS_MAX = 16
+/** Time for the index after the longest wait for other nodes; both together stay below a request's time-out. Ticks. */
+const INDEX_TICKS_MIN = 10
 /** Tells node ids from node names, which are shorter. */
 const NODE_ID_CHARS_MIN = 40
 const CURSOR = /^([a-z2-7]{8})\.([a-z2-7]{8})\.([\w.-]{1,80})$/
@@ -101,8 +103,8 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const query: BrowseQuery = { facets: facetsOf(node, input, packages, runtimes), words, limit }
 
   if (input.complete) {
-    yield* catchUp(node)
-    yield* untilIndexed(node)
+    const { ticks } = yield* catchUp(node)
+    yield* untilIndexed(node, LAG_TICKS_MAX - ticks + INDEX_TICKS_MIN)
   }
   const nodeTag = shortHash(node.self, 8)
   const lag = withLag({}, node)
@@ -143,9 +145,9 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   return page(after)
 }
 
-function* untilIndexed({ pause, rows }: RequestContext): Steps<void> {
+function* untilIndexed({ pause, rows }: RequestContext, ticksMax: number): Steps<void> {
   const { stored } = rows()
-  for (let tick = 0; tick < LAG_TICKS_MAX && rows().indexed < stored; tick++) yield* pause(1)
+  for (let tick = 0; tick < ticksMax && rows().indexed < stored; tick++) yield* pause(1)
   const left = stored - rows().indexed
   if (left > 0)
     throw new SwarmError(

@@ -138,7 +138,7 @@ export const knowledgeContracts = {
   'GET /v1/knowledge': {
     summary: 'Export all items as JSON lines.',
     content: { type: NDJSON, what: 'One `Item` per line.' },
-    errors: ['SWARM_INDEXING'],
+    errors: ['SWARM_BEHIND', 'SWARM_INDEXING'],
   },
   'POST /v1/knowledge': returns('Import items from JSON lines.', imported, {
     body: {
