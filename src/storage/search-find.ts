@@ -106,6 +106,7 @@ export function searchFinder(
       .map((term) => ({ term, n: writer.frequencyOf(term) }))
       .filter(({ n }) => n > 0)
       .sort((a, b) => a.n - b.n)
+    const half = writer.row() / 2
     const rare: string[] = []
     let postings = 0
     for (const { term, n } of counted) {
@@ -113,7 +114,9 @@ export function searchFinder(
       if (postings > (rare.length < bounds.terms ? POSTINGS_MAX : bounds.postings)) break
       rare.push(term)
     }
-    return { rare, common: counted.slice(rare.length, bounds.terms).map(({ term }) => term) }
+    // BM25 gives no weight to a term of half of all documents, but reads all its postings.
+    const needed = counted.slice(0, bounds.terms).filter(({ n }, at) => at >= rare.length && (at === 0 || n < half))
+    return { rare, common: needed.map(({ term }) => term) }
   }
 
   return (query) => {
