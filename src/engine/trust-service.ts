@@ -237,7 +237,7 @@ export class TrustService {
   #helped: { readonly at: number; readonly found: PeopleHelped | undefined } | undefined
   #answers = 0
   #records = 0
-  /** Whether each author was a guest or excluded, as of the last call of `shifted`. */
+  /** The authors at the last call of `shifted`: true for a guest or an excluded one. */
   readonly #wasDistrusted = new Map<NodeId, boolean>()
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
