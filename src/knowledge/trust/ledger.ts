@@ -114,7 +114,7 @@ export interface DecisionRecord {
   readonly since: number
 }
 
-/** Withdrawals, blocks and decisions on guests that are kept per node, of each kind; the newest stay. */
+/** Withdrawals, blocks, joins and decisions on guests that are kept per node, of each kind; the newest stay. */
 const STATEMENTS_MAX = 4_096
 /** Items of one node in one hour that are counted: enough to see a burst. */
 export const HOUR_WRITES_MAX = 61
@@ -136,6 +136,8 @@ export class Ledger {
   /** Reviews have no limit: one command may accept all items of a guest. */
   readonly #reviews = new Map<NodeId, Map<string, DecisionRecord>>()
   readonly #admissions = new Map<NodeId, Map<RecordId, DecisionRecord>>()
+  /** Joins with a token for members are kept apart, because containers cause thousands. */
+  readonly #joins = new Map<NodeId, Map<RecordId, DecisionRecord>>()
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
   readonly #writes = new Map<NodeId, Map<number, Set<ItemId>>>()
@@ -206,7 +208,7 @@ export class Ledger {
   }
   /** All decisions on guests, in the order in which they take effect. */
   get admissions(): readonly DecisionRecord[] {
-    const all = [...this.#admissions.values()].flatMap((one) => [...one.values()])
+    const all = [...this.#admissions.values(), ...this.#joins.values()].flatMap((one) => [...one.values()])
     return all.sort((a, b) => a.since - b.since || a.hlc - b.hlc || (a.id < b.id ? -1 : 1))
   }
 
@@ -240,6 +242,7 @@ export class Ledger {
       case 'decision': {
         const { about, decide, since = millisOf(hlc), ticket } = record
         const decided = { id, by: node, hlc, decide, about, ticket, since }
+        if (decide === 'trust' && ticket !== undefined) return keep(this.#joins, node, id, decided)
         if (decide === 'trust' || decide === 'guest') return keep(this.#admissions, node, id, decided)
         if (decide === 'block' || decide === 'unblock') return keep(this.#blocks, node, about, decided)
         return keep(this.#reviews, node, about, decided, Infinity)

@@ -63,6 +63,12 @@ test('thousands of reviews displace neither earlier reviews nor a block', () => 
   assert.ok(items.every((item) => trust.verdict(item).state === 'rejected'))
 })
 
+test('a guest stays a guest after thousands of members have joined with a token', () => {
+  const office = new Office().guest('nu')
+  for (let at = 0; at < 4_100; at++) office.decide('me', 'trust', `worker${at}`, NOW - HOUR_MS + at, 'token')
+  assert.ok(trustIn(office).authors.isGuest(nodeId('nu'), NOW))
+})
+
 test('a block reindexes only the items that its author reported on or changed', () => {
   const office = new Office().let('ana').let('eve')
   const items = itemsBy(office, 'me', 10)
