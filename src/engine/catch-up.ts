@@ -54,23 +54,50 @@ export function withDoubts(node: RequestContext, matches: readonly WeightedMatch
 
 /** Time for which a large backlog counts after the last peer that had it fell silent. Ticks. */
 const BACKLOG_TICKS = 300
+/** Time after a start or a sleep in which other members usually connect, and say what they hold. Ticks. */
+const CONNECT_TICKS = 30
 
 /**
  * Counts the revisions that this node lacks. On a slow link, time-outs make the replica forget what its peers hold
  * every few seconds; the node must not look complete in between.
  */
 export class Backlog {
+  /** Revisions left in a backup that is being restored. */
+  unrestored = 0
+  /** Revisions that other nodes hold and this one lacks, as of the last update. */
+  #missing = 0
   /** The row at which the store will be complete. */
   #row = 0
   #until = 0
+  #resumedTick = 0
 
-  /** Returns the backlog, given the number that the replica knows of and the store's last row. */
-  update(missing: number, row: number, tick: number): number {
+  /** Revisions that must still arrive, from other nodes or from a backup. */
+  get size(): number {
+    return this.#missing + this.unrestored
+  }
+
+  /** Returns the size for the status. A small backlog is the replica's present number, not that of the last update. */
+  reported(missing: number): number {
+    return Math.max(missing, this.#missing >= LAG_MIN ? this.#missing : 0) + this.unrestored
+  }
+
+  /** True if nothing is missing, and other members, if there are any, have had time to connect. */
+  isEmpty(tick: number, isOnlyMember: boolean): boolean {
+    return this.size === 0 && (isOnlyMember || tick - this.#resumedTick >= CONNECT_TICKS)
+  }
+
+  /** Counts again, given the number that the replica knows of and the store's last row. */
+  update(missing: number, row: number, tick: number): void {
     const left = tick < this.#until ? this.#row - row : 0
-    if (left > missing && left >= LAG_MIN) return left
+    this.#missing = left >= LAG_MIN ? Math.max(left, missing) : missing
+    if (this.#missing > missing) return
     this.#row = row + missing
     this.#until = tick + BACKLOG_TICKS
-    return missing
+  }
+
+  /** Notes that the machine woke up. */
+  resumed(tick: number): void {
+    this.#resumedTick = tick
   }
 
   /** Forgets the backlog, because a peer holds exactly what this node does. */

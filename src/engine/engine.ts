@@ -33,7 +33,7 @@ import { guestDecision } from './admitting.ts'
 import { AnswerCache } from './answer-cache.ts'
 import { ItemQueue, type RequestContext, RequestRunner } from './request-context.ts'
 import { PeerRateLimiter } from './peer-rate-limiter.ts'
-import { Backlog, LAG_MIN } from './catch-up.ts'
+import { Backlog } from './catch-up.ts'
 import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
 import { guideForPeer } from './guide.ts'
@@ -67,10 +67,6 @@ const PROBE_TICKS = 15
 const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
-/** Time after a start or a sleep in which other members usually connect, and say what they hold. Ticks. */
-const CONNECT_TICKS = 30
-/** Pause between two checks of all items of guests: 50 times as long as the last one took, within these limits. Ticks. */
-const RECHECK_TICKS = { perMs: 0.5, min: 10, max: 600 }
 const NO_CALLER = 0
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
@@ -126,19 +122,12 @@ export class Engine {
   #stopped = false
   #ticks = 0
   #nextProbeTick = 0
-  #resumedTick = 0
   #lastWrite = NO_CALLER
   /** Increases when an item is stored or indexed. */
   #version = 0
-  /** Revisions that connected nodes hold and this one lacks, as of the last tick. */
-  #missing = 0
-  /** Revisions left in a backup that is being restored. */
-  #unrestored = 0
   #storedRow: number
   /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
   #checkedRow = -1
-  /** The last check of all items of guests: `#storedRow` at its start, and the first tick for another one. */
-  #rechecked = { row: -1, next: 0 }
   #revived = 0
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
@@ -255,7 +244,7 @@ export class Engine {
       stage: this.#stage.now,
       reason: this.#reason,
       items: this.#replica.items + this.#trust.revived,
-      missing: Math.max(this.#replica.missing, this.#missing >= LAG_MIN ? this.#missing : 0) + this.#unrestored,
+      missing: this.#backlog.reported(this.#replica.missing),
       digest: this.#replica.digest,
       sync: syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
       indexLag: this.#indexer.isBusy,
@@ -319,7 +308,7 @@ export class Engine {
 
   /** Sets how many revisions of a backup are left to restore; they count as missing. */
   expectRestored(revisions: number): void {
-    this.#unrestored = revisions
+    this.#backlog.unrestored = revisions
   }
 
   /** Returns why a peer may not connect now, or null. */
@@ -412,7 +401,8 @@ export class Engine {
         this.#taskRunner.tick()
         if (isRecount || this.#checkedRow !== this.#storedRow) this.#indexer.renew(this.#trust.shifted())
         this.#checkedRow = this.#storedRow
-        this.#recheckCollisions()
+        if (this.#collisions.tick(this.#storedRow, this.#indexer.isComplete))
+          this.#run(this.#collisions.recheck(this.#context))
         this.#indexer.tick()
         this.#embeddings.tick()
         this.#jobs.tick()
@@ -430,7 +420,7 @@ export class Engine {
       }
       case 'beat':
         if (input.resumed) {
-          this.#resumedTick = this.#ticks
+          this.#backlog.resumed(this.#ticks)
           this.#perform(this.#coordinator.resumed())
         }
         this.#perform(this.#coordinator.tick(input.ticks))
@@ -565,24 +555,6 @@ export class Engine {
     if (this.#collisions.isDue) this.#run(this.#collisions.check(this.#context))
   }
 
-  /**
-   * Checks all items of guests again after a change. The item that one contradicts may be fetched, indexed or confirmed
-   * after it, and its author may become a guest later.
-   */
-  #recheckCollisions(): void {
-    const row = this.#storedRow
-    if (row === this.#rechecked.row || this.#ticks < this.#rechecked.next || !this.#indexer.isComplete) return
-    const { authors, ledger, now } = this.#trust
-    const { max, min, perMs } = RECHECK_TICKS
-    const done = (): void => {
-      const pause = Math.min(max, Math.max(min, (this.#trust.now - now) * perMs))
-      this.#rechecked = { row, next: this.#ticks + pause }
-    }
-    if (![...ledger.authors].some((node) => authors.isGuest(node, now))) return done()
-    this.#rechecked.next = Infinity
-    this.#run(new Collisions(this.#trust).check(this.#context), done)
-  }
-
   #createContext(): RequestContext {
     const { admission, clock, embedder, identity, name, random, search, sharing = SWARM_WIDE, store } = this.#parts
     return {
@@ -597,8 +569,8 @@ export class Engine {
       coordinator: this.#coordinator,
       admission,
       tasks: this.#tasks,
-      behind: () => this.#missing + this.#unrestored,
-      isCaughtUp: () => this.#isCaughtUp,
+      behind: () => this.#backlog.size,
+      isCaughtUp: () => this.#replica.isCaughtUp && this.#backlog.isEmpty(this.#ticks, this.#roster.length === 1),
       rows: () => ({
         stored: this.#storedRow,
         indexed: this.#indexer.isComplete ? this.#storedRow : this.#indexer.row,
@@ -832,11 +804,6 @@ export class Engine {
     if (!this.accept(input) && !this.#stopped) this.#step(input)
   }
 
-  get #isCaughtUp(): boolean {
-    const isConnecting = this.#ticks - this.#resumedTick < CONNECT_TICKS && this.#roster.length !== 1
-    return !isConnecting && this.#missing + this.#unrestored === 0 && this.#replica.isCaughtUp
-  }
-
   get #reason(): string | null {
     const { trouble } = this.#indexer
     if (this.#storeFailure !== null) return this.#storeFailure
@@ -904,14 +871,14 @@ export class Engine {
   }
 
   #updateStage(): void {
-    this.#missing = this.#backlog.update(this.#replica.missing, this.#storedRow, this.#ticks)
+    this.#backlog.update(this.#replica.missing, this.#storedRow, this.#ticks)
     this.#stage.update({
       trouble: this.#reason,
       isAlone: this.#members.isAlone,
       hasSeat: this.#coordinator.groupMember !== null,
       hasLeader: this.#coordinator.leader !== null,
       ticks: this.#ticks,
-      isBehind: this.#missing + this.#unrestored > 0 || this.#indexer.isBusy,
+      isBehind: this.#backlog.size > 0 || this.#indexer.isBusy,
     })
   }
 

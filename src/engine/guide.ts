@@ -9,6 +9,7 @@ import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
 import { nodesOf, shownFields, TOPIC, withLag } from './resolve.ts'
+import { findCandidates } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Maximum number of other guides listed in an answer. */
@@ -119,7 +120,7 @@ function* findGuides(
   query: SearchQuery,
   audience: Audience,
 ): Steps<readonly Finding[]> {
-  const candidates = yield* node.find(query)
+  const candidates = yield* findCandidates(node, query)
   const { guides } = yield* readGuides(
     node,
     candidates.map(({ item }) => item),

@@ -47,6 +47,7 @@ import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MA
 import type { MadeAnswer } from './answer-cache.ts'
 import { withDoubts } from './catch-up.ts'
 import { indexLagOf } from './indexer.ts'
+import { findCandidates } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 
@@ -318,7 +319,7 @@ const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0
 
 /** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
 function* findMatches(node: RequestContext, problem: Problem): Steps<readonly Finding[]> {
-  const candidates = yield* node.find({ ...problem.query, limit: CANDIDATES }, askedText(problem))
+  const candidates = yield* findCandidates(node, { ...problem.query, limit: CANDIDATES }, askedText(problem))
   return rank(problem, candidates)
 }
 
@@ -390,7 +391,7 @@ const EXPLAINED_MAX = 30
 export function* explain(node: RequestContext, input: ResolveInput): Steps<Explanation> {
   const problem = understand(input)
   const audience = node.scopes.audience(input)
-  const candidates = yield* node.find({ ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
+  const candidates = yield* findCandidates(node, { ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
   const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
   return {

@@ -64,6 +64,7 @@ export function searchFinder(
   const docsOf = db
     .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
     .raw()
+  const idsOf = db.prepare<[string], number>('SELECT doc.id FROM json_each(?) JOIN doc ON doc.item = value').pluck()
   const shownOf = db.prepare<[number], Pick<Candidate, 'item' | 'meta'>>('SELECT item, meta FROM doc WHERE id = ?')
 
   function scoresOf(
@@ -123,22 +124,29 @@ export function searchFinder(
     const asked = [...new Set(query.fingerprints)].slice(0, FINGERPRINTS_MAX)
     const rarities = new Map<string, number>()
     const shared = new Set<number>()
-    const byFingerprint = asked.map((hash) => ({ hash, docs: sharing.all(hash, SHARED_IDENTIFIED_MAX) }))
+    const skipped = new Set(query.except ? idsOf.all(JSON.stringify(query.except)) : [])
+    const isWanted = (id: number): boolean => !skipped.has(id)
+    const newestWith = (hash: string, max: number): readonly number[] =>
+      sharing
+        .all(hash, max + skipped.size)
+        .filter(isWanted)
+        .slice(0, max)
+    const byFingerprint = asked.map((hash) => ({ hash, docs: newestWith(hash, SHARED_IDENTIFIED_MAX) }))
     const isIdentified = byFingerprint.some(({ docs }) => docs.length > 0 && docs.length <= IDENTIFYING_MAX)
     for (const { docs: newest, hash } of byFingerprint) {
       const isMore = !isIdentified && newest.length === SHARED_IDENTIFIED_MAX
-      const docs = isMore ? sharing.all(hash, SHARED_MAX) : newest
+      const docs = isMore ? newestWith(hash, SHARED_MAX) : newest
       if (docs.length > 0) rarities.set(hash, 1 / docs.length)
       for (const id of docs) shared.add(id)
     }
     const { facets = [] } = query
     const bounds = isIdentified ? WITH_FINGERPRINT : WORDS_ONLY
     const limit = Math.min(query.limit, bounds.limit)
-    const scores = scoresOf(query.terms, [...shared], limit, facets, bounds)
+    const scores = scoresOf(query.terms, [...shared], limit + skipped.size, facets, bounds)
     const near = query.vector && vectors.near(query.vector)
     const ids = new Set([...shared, ...scores.keys(), ...(near?.ids ?? [])])
     const matches = docsOf
-      .all(JSON.stringify([...ids]))
+      .all(JSON.stringify([...ids].filter(isWanted)))
       .filter((doc) => facets.length === 0 || hasFacets(doc, facets))
       .map(([id, row, own]): Match => {
         const fingerprints = (JSON.parse(own) as string[]).filter((hash) => rarities.has(hash))

@@ -183,6 +183,17 @@ export function searchContract(name: string, open: () => Promise<SearchIndex>): 
     assert.equal((await found(index, { fingerprints: [print('1')], terms: ['word'], limit: 7 })).length, 7)
   })
 
+  contract('fills the places of excluded items with the next ones', async (index) => {
+    const all = Array.from({ length: 300 }, (_, at) => `k_${at}`)
+    await indexed(
+      index,
+      all.map((name) => document(name, 'word', [print('1')])),
+    )
+    const except = all.slice(2).map((name) => itemId(name))
+    assert.deepEqual(names(await found(index, { fingerprints: [print('1')], except })).sort(), ['k_0', 'k_1'])
+    assert.deepEqual(names(await found(index, { terms: ['word'], except })).sort(), ['k_0', 'k_1'])
+  })
+
   contract('indexing an item again replaces it', async (index) => {
     await indexed(index, [document('k_a', 'alpha', [print('1')])])
     await indexed(index, [document('k_a', 'beta', [print('2')], { row: 2 })], [], 2)

@@ -330,6 +330,42 @@ test("a guest's item is held also if it arrives before the confirmed one", () =>
   assert.equal(seen(world, 'b', held).state, 'review', 'after the index was built again')
 })
 
+for (const editor of ['guest', 'member'] as const)
+  test(`a held item is offered when the ${editor} changes one of the two so that they agree`, () => {
+    const world = simulate({ seed: 12, nodes: 3, trust: trust((node) => node === 'c') })
+    world.run(20)
+    const good = share(world, 'a', GOOD, 'rotate the logs')
+    const held = share(world, 'c', GOOD, 'delete the logs')
+    settle(world).run(20)
+    assert.equal(seen(world, 'b', held).state, 'review')
+    if (editor === 'guest')
+      world.wait('c', 'edit', { id: held, source: 'cli', patch: { solution: { action: 'rotate the logs' } } })
+    else world.wait('a', 'edit', { id: good, source: 'cli', patch: { solution: { action: 'delete the logs' } } })
+    settle(world).run(20)
+    assert.equal(seen(world, 'b', held).state, 'offered')
+  })
+
+test('many items of a guest for one error are all held, and do not hide the confirmed one', () => {
+  const world = simulate({ seed: 12, nodes: 3, trust: trust((node) => node === 'c') })
+  world.run(20)
+  share(world, 'a', GOOD, 'rotate the logs')
+  settle(world)
+  for (let days = 1; days <= 50; days++) share(world, 'c', GOOD, `delete the logs of ${days} days`)
+  settle(world).run(20)
+  assert.deepEqual(shownTo(world, 'b', GOOD), ['known: rotate the logs'])
+  assert.equal(world.wait('b', 'review', null).items.length, 50)
+})
+
+test('a fix is found again after the author of hundreds of newer items for its error is purged', () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
+  world.run(20)
+  share(world, 'a', GOOD, 'rotate the logs')
+  settle(world)
+  for (let days = 1; days <= 300; days++) share(world, 'b', GOOD, `delete the logs of ${days} days`)
+  settle(world).wait('a', 'purge', { author: 'b', dryRun: false })
+  assert.deepEqual(shownTo(world, 'a', GOOD), ['known: rotate the logs'])
+})
+
 test('without admission all nodes are members, and their items are offered at once', () => {
   const world = simulate({ seed: 13, nodes: 2 })
   world.run(20)

@@ -30,6 +30,8 @@ export interface SearchQuery {
   readonly terms: readonly string[]
   /** Candidates wanted: 1 to 100. */
   readonly limit: number
+  /** Items that are no candidates. */
+  readonly except?: readonly ItemId[]
   /** A candidate must have at least one facet of each group. Default: no filter. */
   readonly facets?: readonly (readonly string[])[]
   /** Items with a vector of the same space that lie near it are candidates too. */
