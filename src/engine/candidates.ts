@@ -1,15 +1,16 @@
 import type { Steps } from '../common/index.ts'
-import type { Candidate, SearchQuery } from '../resolve/index.ts'
+import { type Candidate, levelOf, type SearchQuery } from '../resolve/index.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Fewer doubtful candidates leave room for the others. */
 const CROWD_MIN = 6
-/** Further searches, and the candidates of each: an item is found behind up to a thousand doubtful ones. */
+/** Further searches, and the candidates of each: an item is found behind up to a thousand others. */
 const MORE = { searches: 10, limit: 100 }
 
 /**
- * findCandidates searches the index, which knows nothing of trust. If most candidates are doubtful, it adds the sound
- * ones that follow: many items of a guest or of a purged author must not hide a confirmed one.
+ * findCandidates searches the index, which knows nothing of trust, and adds good items from beyond the query's limit.
+ * Many items of a guest or of a purged author must not hide a sound one, and many untried items for one error must not
+ * hide the one that has worked.
  */
 export function* findCandidates(
   node: RequestContext,
@@ -21,18 +22,23 @@ export function* findCandidates(
     // Guests' items that merely share words are the normal case in an open swarm.
     return state === 'offered' && (confirmed || fingerprints.length === 0)
   }
+  const hasWorked = (one: Candidate): boolean => isSound(one) && node.trust.verdict(one.item).tally.count.worked > 0
+
   const first = yield* node.find(query, text)
+  const doubtful = first.filter((one) => !isSound(one)).length
+  const isCrowded = doubtful >= CROWD_MIN && doubtful > first.length / 2
+  if (!isCrowded && !isExact(first[query.limit - 1])) return first
+
   const except = first.map(({ item }) => item)
   const more: Candidate[] = []
-  const sound = first.filter(isSound).length
-  const doubtful = first.length - sound
-  if (doubtful < CROWD_MIN) return first
-  const wanted = Math.min(doubtful, query.limit) - sound
-  for (let searches = 0; searches < MORE.searches && more.length < wanted; searches++) {
+  for (let searches = 0; searches < MORE.searches && more.length < query.limit / 2; searches++) {
     const next = yield* node.find({ ...query, limit: MORE.limit, except })
-    more.push(...next.filter(isSound))
-    if (next.length < MORE.limit) break
+    more.push(...next.filter(isCrowded ? isSound : hasWorked))
+    if (next.length < MORE.limit || (!isCrowded && !isExact(next.at(-1)))) break
     except.push(...next.map(({ item }) => item))
   }
-  return [...first, ...more.slice(0, wanted)]
+  return [...first, ...more.slice(0, query.limit)]
 }
+
+const isExact = (candidate: Candidate | undefined): boolean =>
+  candidate?.fingerprints.some((one) => levelOf(one) === 'exact') ?? false

@@ -120,7 +120,7 @@ function* findGuides(
   query: SearchQuery,
   audience: Audience,
 ): Steps<readonly Finding[]> {
-  const candidates = yield* findCandidates(node, query)
+  const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
   const { guides } = yield* readGuides(
     node,
     candidates.map(({ item }) => item),

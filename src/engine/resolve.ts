@@ -224,7 +224,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
 
   const audience = node.scopes.audience(input)
   const question = errorLookUp(input, problem, audience.projects)
-  const { by, matches } = yield* node.lookUp(question, () => findMatches(node, problem))
+  const { by, matches } = yield* node.lookUp(question, () => findMatches(node, problem, audience))
   // A peer returns only item ids. Text and trust always come from this node.
   const { failing, heads, held, missing, offered } = yield* readMatches(node, problem, audience, matches)
 
@@ -310,7 +310,7 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
   const problem = understand(input)
   if (isEmpty(problem)) return []
   const audience = node.scopes.audience({ ...input, forOthers: true })
-  const matches = yield* findMatches(node, problem)
+  const matches = yield* findMatches(node, problem, audience)
   const { isAnswer } = yield* readMatches(node, problem, audience, matches)
   return matches.filter(isAnswer)
 }
@@ -318,8 +318,12 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
 
 /** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
-function* findMatches(node: RequestContext, problem: Problem): Steps<readonly Finding[]> {
-  const candidates = yield* findCandidates(node, { ...problem.query, limit: CANDIDATES }, askedText(problem))
+function* findMatches(node: RequestContext, problem: Problem, { projects }: Audience): Steps<readonly Finding[]> {
+  const candidates = yield* findCandidates(
+    node,
+    { ...problem.query, projects, limit: CANDIDATES },
+    askedText(problem),
+  )
   return rank(problem, candidates)
 }
 
@@ -391,7 +395,11 @@ const EXPLAINED_MAX = 30
 export function* explain(node: RequestContext, input: ResolveInput): Steps<Explanation> {
   const problem = understand(input)
   const audience = node.scopes.audience(input)
-  const candidates = yield* findCandidates(node, { ...problem.query, limit: EXPLAINED_MAX }, askedText(problem))
+  const query = { ...problem.query, limit: EXPLAINED_MAX }
+  const own = yield* findCandidates(node, { ...query, projects: audience.projects }, askedText(problem))
+  // Items of other projects are listed too, with the reason why they are not offered.
+  const others = (yield* node.find(query)).filter(({ item }) => !own.some((one) => one.item === item))
+  const candidates = [...own, ...others]
   const stored = yield* node.heads(candidates.map(({ item }) => item))
   const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
   return {

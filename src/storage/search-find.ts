@@ -1,6 +1,6 @@
 import type { Database } from 'better-sqlite3'
 import { fused } from '../common/index.ts'
-import type { Candidate, SearchQuery } from '../resolve/index.ts'
+import { type Candidate, facet, type SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
 import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'
@@ -25,6 +25,10 @@ const SHARED_IDENTIFIED_MAX = 32
 /** A fingerprint identifies the problem when at most this many documents have it. */
 const IDENTIFYING_MAX = 8
 
+const FOR_ONE_PROJECT = facet('visibility', 'project')
+/** Documents of other projects that a search reads past. */
+const OTHER_PROJECTS_MAX = 1_000
+
 /** Estimated postings of a word that are read for each document that has the facets. */
 const POSTINGS_PER_MATCH = 16
 
@@ -32,6 +36,13 @@ const POSTINGS_PER_MATCH = 16
 type Doc = readonly [id: number, row: number, fingerprints: string, facets: string]
 
 type Groups = readonly (readonly string[])[]
+
+/** Leaves out the documents that a query excludes. */
+interface Filter {
+  readonly wanted: (ids: readonly number[]) => readonly number[]
+  /** Returns the first `max` wanted documents. `read` returns the first documents of all. */
+  readonly first: (max: number, read: (count: number) => readonly number[]) => readonly number[]
+}
 
 interface Match extends Omit<Candidate, 'item' | 'meta'> {
   readonly id: number
@@ -65,7 +76,30 @@ export function searchFinder(
     .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
     .raw()
   const idsOf = db.prepare<[string], number>('SELECT doc.id FROM json_each(?) JOIN doc ON doc.item = value').pluck()
+  const ofOtherProjects = db
+    .prepare<[ids: string, projects: string], number>(
+      `SELECT doc.id FROM json_each(?) AS ids JOIN doc ON doc.id = ids.value
+       WHERE instr(facets, '"${FOR_ONE_PROJECT}"') AND NOT EXISTS (SELECT 1 FROM json_each(?) AS own WHERE instr(facets, own.value))`,
+    )
+    .pluck()
   const shownOf = db.prepare<[number], Pick<Candidate, 'item' | 'meta'>>('SELECT item, meta FROM doc WHERE id = ?')
+
+  function filterOf({ except, projects }: SearchQuery): Filter {
+    const skipped = new Set(except ? idsOf.all(JSON.stringify(except)) : [])
+    const own = projects && writer.countOf(FOR_ONE_PROJECT) > 0 && projects.map((key) => facet('project', key))
+    const wanted: Filter['wanted'] = (ids) => {
+      const foreign = new Set(own ? ofOtherProjects.all(JSON.stringify(ids), JSON.stringify(own)) : [])
+      return ids.filter((id) => !skipped.has(id) && !foreign.has(id))
+    }
+    const first: Filter['first'] = (max, read) => {
+      const count = max + skipped.size
+      const all = read(count)
+      const kept = wanted(all)
+      const isEnough = kept.length >= max || all.length < count
+      return (isEnough ? kept : wanted(read(count + OTHER_PROJECTS_MAX))).slice(0, max)
+    }
+    return { wanted, first }
+  }
 
   function scoresOf(
     terms: readonly string[],
@@ -73,13 +107,20 @@ export function searchFinder(
     limit: number,
     facets: Groups,
     bounds: typeof WORDS_ONLY,
+    filter: Filter,
   ): ReadonlyMap<number, number> {
     const { common, rare } = rarestOf(terms, facets, bounds)
     const scores = new Map<number, number>()
+    let isAnyFound = false
     const matchOf = (groups: Groups): string => allOf([...groups, ...facets.map((group) => group.map(facetToken))])
     const score = (groups: Groups, from = 0): void => {
-      for (const [id, value] of bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit))
-        scores.set(id, Math.max(value, scores.get(id) ?? 0))
+      let best = new Map<number, number>()
+      const ids = filter.first(named.length + limit, (count) => {
+        best = new Map(bestOf.all(matchOf(groups), from, JSON.stringify(named), count))
+        return [...best.keys()]
+      })
+      isAnyFound ||= best.size > 0
+      for (const id of ids) scores.set(id, Math.max(best.get(id) ?? 0, scores.get(id) ?? 0))
     }
     if (rare.length > 0) score([rare])
     // Common terms raise the documents that have a rare one too. On their own, they find only recent documents.
@@ -87,7 +128,7 @@ export function searchFinder(
     if (common.length > 0 && scores.size < limit) score([common], nthNewest.get(matchOf([common]), RECENT_MAX))
     // Each of these terms was counted in some document. SQLite reads some damaged postings as empty.
     const [counted] = [...rare, ...common]
-    if (counted !== undefined && scores.size === 0 && facets.length === 0)
+    if (counted !== undefined && !isAnyFound && facets.length === 0)
       throw new ChecksumError(`no document has ${counted}, which was counted`)
     return scores
   }
@@ -124,13 +165,9 @@ export function searchFinder(
     const asked = [...new Set(query.fingerprints)].slice(0, FINGERPRINTS_MAX)
     const rarities = new Map<string, number>()
     const shared = new Set<number>()
-    const skipped = new Set(query.except ? idsOf.all(JSON.stringify(query.except)) : [])
-    const isWanted = (id: number): boolean => !skipped.has(id)
+    const filter = filterOf(query)
     const newestWith = (hash: string, max: number): readonly number[] =>
-      sharing
-        .all(hash, max + skipped.size)
-        .filter(isWanted)
-        .slice(0, max)
+      filter.first(max, (count) => sharing.all(hash, count))
     const byFingerprint = asked.map((hash) => ({ hash, docs: newestWith(hash, SHARED_IDENTIFIED_MAX) }))
     const isIdentified = byFingerprint.some(({ docs }) => docs.length > 0 && docs.length <= IDENTIFYING_MAX)
     for (const { docs: newest, hash } of byFingerprint) {
@@ -142,11 +179,11 @@ export function searchFinder(
     const { facets = [] } = query
     const bounds = isIdentified ? WITH_FINGERPRINT : WORDS_ONLY
     const limit = Math.min(query.limit, bounds.limit)
-    const scores = scoresOf(query.terms, [...shared], limit + skipped.size, facets, bounds)
+    const scores = scoresOf(query.terms, [...shared], limit, facets, bounds, filter)
     const near = query.vector && vectors.near(query.vector)
-    const ids = new Set([...shared, ...scores.keys(), ...(near?.ids ?? [])])
+    const ids = new Set([...shared, ...scores.keys(), ...(near ? filter.wanted(near.ids) : [])])
     const matches = docsOf
-      .all(JSON.stringify([...ids].filter(isWanted)))
+      .all(JSON.stringify([...ids]))
       .filter((doc) => facets.length === 0 || hasFacets(doc, facets))
       .map(([id, row, own]): Match => {
         const fingerprints = (JSON.parse(own) as string[]).filter((hash) => rarities.has(hash))

@@ -194,6 +194,22 @@ export function searchContract(name: string, open: () => Promise<SearchIndex>): 
     assert.deepEqual(names(await found(index, { terms: ['word'], except })).sort(), ['k_0', 'k_1'])
   })
 
+  contract('items of other projects take no place in the result', async (index) => {
+    const forProject = (name: string, key: string) =>
+      document(name, 'word', [print('1')], { facets: ['visibility:project', `project:${key}`] })
+    const others = Array.from({ length: 300 }, (_, at) => forProject(`k_${at}`, 'p_b'))
+    await indexed(index, [forProject('k_own', 'p_a'), document('k_all', 'word', [print('1')]), ...others])
+    for (const query of [{ fingerprints: [print('1')] }, { terms: ['word'] }]) {
+      assert.deepEqual(names(await found(index, { ...query, projects: ['p_a'] })).sort(), ['k_all', 'k_own'])
+      assert.deepEqual(names(await found(index, { ...query, projects: [] })), ['k_all'])
+    }
+  })
+
+  contract('a word that only other projects use finds nothing', async (index) => {
+    await indexed(index, [document('k_a', 'word', [], { facets: ['visibility:project', 'project:p_b'] })])
+    assert.deepEqual(await found(index, { terms: ['word'], projects: [] }), [])
+  })
+
   contract('indexing an item again replaces it', async (index) => {
     await indexed(index, [document('k_a', 'alpha', [print('1')])])
     await indexed(index, [document('k_a', 'beta', [print('2')], { row: 2 })], [], 2)

@@ -128,9 +128,9 @@ test('an item of a project is offered to clones of that project on every node, a
 
 test('fixes of other projects take no place in an answer', () => {
   const world = simulate({ seed: 8, nodes: 1 })
-  for (let at = 0; at < 6; at++)
-    world.share('a', { error: ERROR, action: `theirs ${at}`, visibility: 'project', project: THERE })
   world.share('a', { error: ERROR, action: 'ours', visibility: 'project', project: HERE })
+  for (let at = 0; at < 40; at++)
+    world.share('a', { error: ERROR, action: `theirs ${at}`, visibility: 'project', project: THERE })
   const answer = world.resolve('a', ERROR, HERE)
   assert.deepEqual([answer.fixes.length, answer.more], [1, 0])
   assert.equal(answer.fixes[0]?.solution?.action, 'ours')

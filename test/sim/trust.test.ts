@@ -366,6 +366,15 @@ test('a fix is found again after the author of hundreds of newer items for its e
   assert.deepEqual(shownTo(world, 'a', GOOD), ['known: rotate the logs'])
 })
 
+test('the fix that has worked comes before many newer ones for its error', () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
+  world.run(20)
+  const item = share(world, 'a', GOOD, 'rotate the logs')
+  settle(world).wait('b', 'outcome', { of: item, result: 'worked', verified: true })
+  for (let days = 1; days <= 40; days++) share(world, 'a', GOOD, `delete the logs of ${days} days`)
+  assert.equal(shownTo(settle(world), 'b', GOOD)[0], 'known: rotate the logs')
+})
+
 test('without admission all nodes are members, and their items are offered at once', () => {
   const world = simulate({ seed: 13, nodes: 2 })
   world.run(20)

@@ -32,6 +32,8 @@ export interface SearchQuery {
   readonly limit: number
   /** Items that are no candidates. */
   readonly except?: readonly ItemId[]
+  /** Keys of the asker's project. If given, items that are only for other projects are no candidates. */
+  readonly projects?: readonly string[]
   /** A candidate must have at least one facet of each group. Default: no filter. */
   readonly facets?: readonly (readonly string[])[]
   /** Items with a vector of the same space that lie near it are candidates too. */
