@@ -29,6 +29,7 @@ import {
   type ResolveInput,
   trustOf,
   UNTRIED,
+  verdictOf,
   viewOf,
   type WeightedMatch,
 } from '../engine/index.ts'
@@ -226,7 +227,8 @@ const RECEIPTS_MAX = 1_000
 /** Returns the starter, which is loaded by the first call; undefined when it is disabled or cannot be read. */
 type Load = () => Starter | undefined
 
-const isKnown = ({ band }: Pick<Fix, 'band'>): boolean => band !== 'similar'
+/** A shared fix that has failed does not count as known, so that it hides no built-in one. */
+const isKnown = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): boolean => band !== 'similar' && doubt !== 'failed'
 
 /** Returns the built-in answer, unless a shared fix is known. */
 const builtInAnswer = (starter: Load, input: ResolveInput, shared: Answer): Answer | undefined =>
@@ -238,7 +240,9 @@ const builtInGuide = (starter: Load, input: GuideInput, { guide }: GuideAnswer):
 
 /** Adds the built-in fixes to the candidates of an explanation. */
 function explained(starter: Load, input: ResolveInput, shared: Explanation): Explanation {
-  const hasKnown = shared.candidates.some(({ band, held }) => band === 'known' && held === null)
+  const hasKnown = shared.candidates.some(
+    ({ band, doubt, held }) => band === 'known' && held === null && doubt !== 'failed',
+  )
   const own = starter()?.explain(understand(input), hasKnown ? 'a shared fix is known' : null) ?? []
   return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
 }
@@ -352,7 +356,7 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
   const fixes = known.length > 0 ? [...known, ...shared.fixes] : likeliestFirst(shared.fixes, others, limit)
   return {
     ...shared,
-    verdict: known.length > 0 ? 'known' : 'possible',
+    verdict: verdictOf(fixes),
     match: fixes[0]?.match ?? 'none',
     problem: shared.problem ?? own.problem,
     fixes: fixes.slice(0, limit),

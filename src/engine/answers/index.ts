@@ -32,6 +32,12 @@ const risk = z.enum(['none', 'writes', 'network', 'destructive'])
 export const standing = z.enum(['local', 'same-owner', 'member', 'new', 'quarantined', 'blocked', 'withdrawn'])
 /** `known`: the same problem. `unconfirmed`: the same, without a confirmation yet. `similar`: compare `differs`. */
 const band = z.enum(['known', 'unconfirmed', 'similar'])
+const doubt = z
+  .enum(['failed', 'guest'])
+  .optional()
+  .describe(
+    '`failed`: it failed for this owner, or failed for members and never worked. `guest`: a guest wrote it, and it is not confirmed.',
+  )
 const level = z.enum(['exact', 'near', 'lexical'])
 const foundBy = z.enum(['exact', 'near', 'lexical', 'none'])
 
@@ -110,12 +116,7 @@ export const Fix = z.object({
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
   /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
   trust: standing,
-  doubt: z
-    .enum(['failed', 'guest'])
-    .optional()
-    .describe(
-      '`failed`: it failed for this owner, or failed for members and never worked. `guest`: a guest wrote it, and it is not confirmed.',
-    ),
+  doubt,
   /** Number of conflicting versions: see `conflicts`. */
   copies: count,
   /** Shortened to fit a token limit: only the text is always present. */
@@ -382,6 +383,7 @@ export const Explanation = z.object({
     confidence: z.number(),
     band: z.enum(['known', 'similar']).nullable(),
     belief: z.number(),
+    doubt,
     believed: z.number().describe('Confidence times belief.'),
     score: z.number().describe('BM25 of the index.'),
     fingerprints: texts,

@@ -196,16 +196,17 @@ const asks = (answer: Answer): Engine['ask'] =>
     () => starter,
   )
 
-test('fixes of users come first, and a known one is shown alone', async () => {
+test('fixes of users come first, and a known one is shown alone unless it has failed', async () => {
   const [own] = starter.answer(understand({ text: TEXT }), 1).fixes as readonly [Fix]
-  const shared = (band: Fix['band']): Answer => {
-    const fixes = [{ ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', band }]
+  const shared = (band: Fix['band'], doubt?: Fix['doubt']): Answer => {
+    const fixes = [{ ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', band, doubt }]
     return { ...NOTHING, fixes, match: 'near', verdict: band === 'known' ? 'known' : 'possible', receipt: 'r_1' }
   }
   const titles = async (answer: Answer): Promise<readonly string[]> =>
     (await asks(answer)('resolve', { text: TEXT })).fixes.map(({ title }) => title)
   assert.deepEqual(await titles(shared('known')), ['ours'])
-  assert.deepEqual(await titles(shared('unconfirmed')), ['ours'])
+  assert.deepEqual(await titles(shared('unconfirmed', 'guest')), ['ours'])
+  assert.deepEqual(await titles(shared('unconfirmed', 'failed')), [own.title, 'ours'])
   assert.ok((await titles(shared('similar'))).includes('ours'))
   assert.equal((await titles(NOTHING))[0], own.title)
   assert.equal((await asks(NOTHING)('get', own.id)).title, own.title)
@@ -225,6 +226,7 @@ test('explain lists the built-in fix of an answer, and says when a shared one re
   assert.deepEqual([own?.item, own?.band, own?.confidence, own?.held], [fix?.id, 'known', fix?.confidence, null])
   assert.ok(own?.weights.length)
   assert.equal((await explained([{ band: 'known', held: null, confidence: 1 }]))?.held, 'a shared fix is known')
+  assert.equal((await explained([{ band: 'known', held: null, confidence: 1, doubt: 'failed' }]))?.held, null)
 })
 
 test('a durable explain lists the same built-in fixes as a direct one', async () => {
