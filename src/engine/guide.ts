@@ -121,11 +121,9 @@ function* findGuides(
   audience: Audience,
 ): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
-  const { guides } = yield* readGuides(
-    node,
-    candidates.map(({ item }) => item),
-    audience,
-  )
+  // A hidden guide must not tie with an offered one, or take its place.
+  const offered = candidates.map(({ item }) => item).filter((item) => node.trust.verdict(item).state === 'offered')
+  const { guides } = yield* readGuides(node, offered, audience)
   return match(goal, guides)
 }
 

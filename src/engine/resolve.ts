@@ -311,8 +311,8 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
   if (isEmpty(problem)) return []
   const audience = node.scopes.audience({ ...input, forOthers: true })
   const matches = yield* findMatches(node, problem, audience)
-  const { isAnswer } = yield* readMatches(node, problem, audience, matches)
-  return matches.filter(isAnswer)
+  const { failing, held, offered } = yield* readMatches(node, problem, audience, matches)
+  return [...offered, ...failing, ...held].map(({ match }) => match)
 }
 
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
@@ -324,7 +324,8 @@ function* findMatches(node: RequestContext, problem: Problem, { projects }: Audi
     { ...problem.query, projects, limit: CANDIDATES },
     askedText(problem),
   )
-  return rank(problem, candidates)
+  // The best matches may all be hidden, so they are cut only after their items were judged.
+  return rank(problem, candidates, Infinity)
 }
 
 /** Reads the items that may be shown, or named as failing or held for review. */
@@ -343,8 +344,6 @@ function* readMatches(node: RequestContext, problem: Problem, audience: Audience
     failing: answering(failing),
     held: answering(held),
     heads,
-    /** Returns whether an item answers the problem and the audience may see it. */
-    isAnswer: ({ item }: Finding): boolean => answers.has(item),
     /** Items that this node lacks. */
     missing: items.filter((item) => !known.has(item)).length,
   }
@@ -373,13 +372,15 @@ function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: 
   )
 }
 
-/** Sorts by weight, adjusted for how well each item fits the environment. */
+/** Sorts known fixes first, then by weight, adjusted for how well each item fits the environment. */
 function inOrder(all: readonly WeightedMatch[], fits: ReadonlyMap<ItemId, Fit>): readonly WeightedMatch[] {
   const score = ({ match: { item }, weight }: WeightedMatch): number => {
     const { met, misfits } = fits.get(item) ?? { met: 0, misfits: [] }
     return weight * (misfits.length > 0 ? MISFIT_WEIGHT : 1) + SPECIFICITY_BONUS * Math.min(met, 3)
   }
-  return all.toSorted((a, b) => score(b) - score(a))
+  const isKnown = ({ band, match: { item } }: WeightedMatch): number =>
+    Number(band === 'known' && !fits.get(item)?.misfits.length)
+  return all.toSorted((a, b) => isKnown(b) - isKnown(a) || score(b) - score(a))
 }
 
 /** Outcomes go to all nodes, so one may include the error only if every shown item is swarm-wide. */

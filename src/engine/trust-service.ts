@@ -210,11 +210,16 @@ const HELPED_MS = 7 * DAY_MS
  */
 const HELPED_KEPT_MS = 10_000
 
+/** Most that outcomes add to or take from the weight of a match, as a share of it. */
+const OUTCOMES_SHARE = 0.15
+/** Matches of each group that are read for an answer. */
+const JUDGED_MAX = 20
+
 /** A match with the judgement of its item. */
 export interface WeightedMatch {
   readonly match: Finding
   readonly verdict: Verdict
-  /** Confidence times belief; the order of an answer. */
+  /** Confidence times belief, adjusted by the outcomes; the order of an answer. */
   readonly weight: number
   /** `unconfirmed`: the same problem, but no credible node has confirmed the item. */
   readonly band: Finding['band'] | 'unconfirmed'
@@ -339,11 +344,11 @@ export class TrustService {
     const all = matches.map((match) => this.#weighed(match))
     const same = all.filter(({ match }) => match.confidence >= KNOWN_MIN)
     return {
-      /** Matches that may be offered, the most credible first. */
-      offered: all.filter(({ verdict }) => verdict.state === 'offered').sort((a, b) => b.weight - a.weight),
+      /** Matches that may be offered: the known ones first, then by weight. */
+      offered: inState(all.toSorted(byBandThenWeight), 'offered'),
       /** Matches for the same problem that failed too often (`failing`) or await review (`held`). */
-      failing: same.filter(({ verdict }) => verdict.state === 'failing'),
-      held: same.filter(({ verdict }) => verdict.state === 'review'),
+      failing: inState(same, 'failing'),
+      held: inState(same, 'review'),
     }
   }
 
@@ -354,8 +359,11 @@ export class TrustService {
 
   #weighed(match: Finding): WeightedMatch {
     const verdict = this.verdict(match.item)
-    const weight = Math.round(match.confidence * verdict.belief * 1000) / 1000
     const isSame = match.confidence >= KNOWN_MIN
+    // Belief moves only with many outcomes, but one is enough to choose between two fixes for the same problem.
+    const { all, good } = verdict.tally.known
+    const factor = isSame ? 1 + (OUTCOMES_SHARE * (2 * good - all)) / (all + 1) : 1
+    const weight = Math.round(match.confidence * verdict.belief * factor * 1000) / 1000
     return { match, verdict, weight, band: isSame && !verdict.confirmed ? 'unconfirmed' : match.band }
   }
 
@@ -429,6 +437,12 @@ export class TrustService {
       ? { owner: node, admitted: 0, standing: 'local', mayAdmit: true }
       : { owner: node, admitted: this.ledger.oldest(node) ?? this.now, standing: 'member', mayAdmit: true }
 }
+
+const inState = (all: readonly WeightedMatch[], state: Verdict['state']): readonly WeightedMatch[] =>
+  all.filter(({ verdict }) => verdict.state === state).slice(0, JUDGED_MAX)
+
+const byBandThenWeight = (a: WeightedMatch, b: WeightedMatch): number =>
+  Number(b.band === 'known') - Number(a.band === 'known') || b.weight - a.weight
 
 export const roundedBelief = ({ belief }: Verdict): number => Math.round(belief * 1000) / 1000
 

@@ -346,14 +346,16 @@ for (const editor of ['guest', 'member'] as const)
   })
 
 test('many items of a guest for one error are all held, and do not hide the confirmed one', () => {
-  const world = simulate({ seed: 12, nodes: 3, trust: trust((node) => node === 'c') })
+  const world = simulate({ seed: 12, nodes: 2, trust: trust((node) => node === 'b') })
   world.run(20)
-  share(world, 'a', GOOD, 'rotate the logs')
+  // With more words that the error lacks, it matches less well than the others.
+  const action = 'rotate the logs, prune the old images and ask for a larger volume'
+  share(world, 'a', GOOD, action)
   settle(world)
-  for (let days = 1; days <= 50; days++) share(world, 'c', GOOD, `delete the logs of ${days} days`)
+  for (let days = 1; days <= 50; days++) share(world, 'b', GOOD, `delete ${days} logs`)
   settle(world).run(20)
-  assert.deepEqual(shownTo(world, 'b', GOOD), ['known: rotate the logs'])
-  assert.equal(world.wait('b', 'review', null).items.length, 50)
+  assert.deepEqual(shownTo(world, 'a', GOOD), [`known: ${action}`])
+  assert.equal(world.wait('a', 'review', null).items.length, 50)
 })
 
 test('a fix is found again after the author of hundreds of newer items for its error is purged', () => {
@@ -373,6 +375,40 @@ test('the fix that has worked comes before many newer ones for its error', () =>
   settle(world).wait('b', 'outcome', { of: item, result: 'worked', verified: true })
   for (let days = 1; days <= 40; days++) share(world, 'a', GOOD, `delete the logs of ${days} days`)
   assert.equal(shownTo(settle(world), 'b', GOOD)[0], 'known: rotate the logs')
+})
+
+test('of several fixes for one error, those that worked come first and those that failed last', () => {
+  const actions = ['rotate the logs', 'empty the cache', 'buy a disk']
+  for (const first of actions.keys()) {
+    const world = simulate({ seed: 12, nodes: 3, trust: trust(() => false) })
+    world.run(20)
+    const items = actions.map((action) => share(world, 'a', GOOD, action))
+    const order = [0, 1, 2].map((at) => (first + at) % 3)
+    const [good, , bad] = order.map((at) => items[at] as ItemId)
+    settle(world).wait('b', 'outcome', { of: good as ItemId, result: 'worked', verified: false })
+    world.wait('b', 'outcome', { of: bad as ItemId, result: 'failed', verified: false })
+    assert.deepEqual(
+      shownTo(settle(world), 'c', GOOD),
+      order.map((at) => `known: ${actions[at]}`),
+    )
+  }
+})
+
+test('a guide is known again after the author of many copies is purged', () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
+  world.run(20)
+  const add = (node: string, step: string): ItemId =>
+    world.wait(node, 'share', {
+      source: 'cli',
+      kind: 'guide',
+      title: 'Rotate the signing keys of the shop',
+      guide: { goal: 'Rotate the signing keys of the shop', steps: [{ do: step }] },
+    }).id
+  const good = add('a', 'Run the rotation script')
+  for (let copy = 0; copy < 60; copy++) add('b', `Rotate the signing keys of shop ${copy}`)
+  settle(world).wait('a', 'purge', { author: 'b', dryRun: false })
+  const { guide } = world.wait('a', 'guide', { goal: 'rotate signing keys in the shop' })
+  assert.deepEqual([guide?.id, guide?.band], [good, 'known'])
 })
 
 test('without admission all nodes are members, and their items are offered at once', () => {

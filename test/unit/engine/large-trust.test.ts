@@ -69,6 +69,16 @@ test('a guest stays a guest after thousands of members have joined with a token'
   assert.ok(trustIn(office).authors.isGuest(nodeId('nu'), NOW))
 })
 
+test("a member's known fix comes before one's own possible matches, however many they are", () => {
+  const office = new Office().let('ana')
+  const found = { level: 'near', why: [], differs: [] } as const
+  const own = itemsBy(office, 'me', 30).map(
+    (item) => ({ ...found, item, confidence: 0.84, band: 'similar' }) as const,
+  )
+  const known = { ...found, item: office.item('known', 'ana'), confidence: 0.9, band: 'known' } as const
+  assert.equal(trustIn(office).weigh([...own, known])[0]?.match, known)
+})
+
 test('a block reindexes only the items that its author reported on or changed', () => {
   const office = new Office().let('ana').let('eve')
   const items = itemsBy(office, 'me', 10)
