@@ -1,4 +1,4 @@
-import { type Clock, type ItemId, RecentMap, SharedWork, type Steps } from '../common/index.ts'
+import { type Clock, RecentMap, SharedWork, type Steps } from '../common/index.ts'
 import type { ConfirmedSample } from '../resolve/index.ts'
 import type { Answer, ResolveInput } from './exchange.ts'
 
@@ -12,7 +12,6 @@ const AGE_MS_MAX = 5_000
 /** An answer without its receipt, and the data from which each caller's receipt is made. */
 export interface MadeAnswer {
   readonly answer: Answer
-  readonly items: readonly ItemId[]
   readonly met: ConfirmedSample | undefined
   /** Items that other nodes found and this one lacks. */
   readonly missing: number

@@ -32,7 +32,7 @@ export function guideAnswer(
   matches: readonly WeightedMatch[],
   heads: ReadonlyMap<string, StoredRevision>,
   step: number | undefined,
-  receipt: (items: readonly ItemId[]) => string,
+  receipt: (shown: FoundGuide) => string,
 ): Result<GuideAnswer> {
   const [best, ...others] = matches.flatMap((weighed) => {
     const head = heads.get(weighed.match.item)
@@ -57,7 +57,7 @@ export function guideAnswer(
     others: others
       .slice(0, OTHERS_MAX)
       .map((one) => ({ id: one.item.id, title: one.item.title, confidence: one.match.confidence, band: one.band })),
-    receipt: receipt([item.id]),
+    receipt: receipt(guide),
   })
 }
 
@@ -72,8 +72,7 @@ const noStep = (count: number, step: number | undefined): SwarmError =>
 export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnswer> {
   const { scopes, trust } = node
   const audience = scopes.audience(input)
-  const receipt = (items: readonly ItemId[]): string =>
-    trust.show(items, { via: input.via ?? 'api', agent: input.agent })
+  const receipt = (shown: FoundGuide): string => trust.show([shown], { via: input.via ?? 'api', agent: input.agent })
 
   if (input.id !== undefined) {
     const { guides, heads } = yield* readGuides(node, [input.id], audience)

@@ -53,12 +53,14 @@ const LISTED_MAX = 100
 /** Records whether an item helped. */
 export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps<Reported> {
   const { trust } = node
-  const { item, met, solution } = triedItem(node, input)
+  const { isPossible, item, met, solution } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
   const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readTriedError(met) : undefined
   // The record goes to the whole swarm, unless the item is private (`Replica.record`).
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input
+  // A possible match is a fix for another error, and may still be right for that one.
+  const isForOther = isPossible && result === 'failed'
   const claim = trust.judge.standingClaim(item, trust.now)
   if (!claim || claim.deleted) throw noItem()
   const id = yield* writeRecord(node, {
@@ -68,7 +70,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     // The origin and sequence number of a private version must not leave this node.
     ...(isPrivateOrigin(claim.origin) ? {} : { revision: { origin: claim.origin, seq: claim.seq } }),
     ...(solution ? { solution } : {}),
-    result,
+    result: isForOther ? 'inapplicable' : result,
     verified,
     principal: anonymous ? 'anonymous' : 'owner',
     ...(agent === undefined ? {} : { agent }),
@@ -77,8 +79,10 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     ...(error ? { met: error } : {}),
     ...(error && input.folded && !anonymous ? { folded: [...trust.tried(input.folded).helped] } : {}),
   })
-  return { id, item, result, trust: trustOf(trust.verdict(item)) }
+  return { id, item, result, trust: trustOf(trust.verdict(item)), ...(isForOther && { note: ONLY_POSSIBLE }) }
 }
+
+const ONLY_POSSIBLE = 'it was only a possible match, so the failure does not count against it for its own problem'
 
 /** An outcome goes to all nodes, so it may name an error only if they may see the item. Receipts follow the same rule. */
 function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
@@ -86,11 +90,16 @@ function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
   return visibilityOf(readItem(head?.revision.body ?? '') ?? {}) === 'swarm'
 }
 
-/** triedItem returns the item that was tried, its solution at that time, and the error it was tried against. */
-function triedItem(
-  { trust }: RequestContext,
-  { error, item, of }: OutcomeInput,
-): { readonly item: ItemId; readonly met: ConfirmedSample | undefined; readonly solution: string | undefined } {
+/** The item that was tried, its solution at that time, and the error it was tried against. */
+interface Tried {
+  readonly item: ItemId
+  readonly met: ConfirmedSample | undefined
+  readonly solution: string | undefined
+  /** The answer showed it as a possible match. */
+  readonly isPossible?: boolean | undefined
+}
+
+function triedItem({ trust }: RequestContext, { error, item, of }: OutcomeInput): Tried {
   const given = error === undefined ? undefined : sampleOf(understand({ text: error }))
   if (error !== undefined && !given)
     throw new SwarmError(
@@ -108,7 +117,12 @@ function triedItem(
     )
   const named = item ?? (shown.items.length === 1 ? shown.items[0] : undefined)
   if (named && shown.items.includes(named))
-    return { item: named, met: given ?? shown.met, solution: shown.solutions?.[shown.items.indexOf(named)] }
+    return {
+      item: named,
+      met: given ?? shown.met,
+      solution: shown.solutions?.[shown.items.indexOf(named)],
+      isPossible: shown.possible?.includes(named),
+    }
   throw new SwarmError(
     'SWARM_BAD_INPUT',
     `that answer had several items: ${shown.items.join(', ')}`,

@@ -212,15 +212,15 @@ const SPECIFICITY_BONUS = 0.01
 
 /** Answers an error with the fixes that helped against it. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
-  const { answer, items, met, missing } = yield* node.answers.once(input, () => makeAnswer(node, input))
+  const { answer, met, missing } = yield* node.answers.once(input, () => makeAnswer(node, input))
   const caller = { via: input.via ?? 'api', agent: input.agent }
-  const receipt = items.length === 0 ? null : node.trust.show(items, caller, met)
+  const receipt = answer.fixes.length === 0 ? null : node.trust.show(answer.fixes, caller, met)
   return withLag({ ...answer, receipt }, node, missing)
 }
 
 function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswer> {
   const problem = understand(input)
-  if (isEmpty(problem)) return { answer: answerOf(problem), items: [], met: undefined, missing: 0 }
+  if (isEmpty(problem)) return { answer: answerOf(problem), met: undefined, missing: 0 }
 
   const audience = node.scopes.audience(input)
   const question = errorLookUp(input, problem, audience.projects)
@@ -248,7 +248,6 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   })
   return {
     answer: { ...answer, ...nodesOf(by, node) },
-    items: answer.fixes.map(({ id }) => id),
     met: areSwarmWide(heads, ids) ? sampleOf(problem) : undefined,
     missing: by.some(({ node: id }) => id !== node.self) ? missing : 0,
   }

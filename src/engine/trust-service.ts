@@ -46,7 +46,7 @@ import {
   peopleHelped,
   type Verdict,
 } from '../knowledge/trust/index.ts'
-import type { Evidence, ItemTrust } from './exchange.ts'
+import type { Evidence, Fix, ItemTrust } from './exchange.ts'
 
 /** Size of the cache of conflict counts. */
 const ITEMS_MAX = 1_000
@@ -101,6 +101,8 @@ export interface AnswerRecord {
   readonly items: readonly ItemId[]
   /** The ids of their solutions, with an empty one for a first solution. Omitted if all are empty. */
   readonly solutions?: readonly string[]
+  /** The items that were only possible matches. Omitted if there are none. */
+  readonly possible?: readonly ItemId[]
   /** The question's error, if all shown items are swarm-wide; it is reported with an outcome. */
   readonly met?: ConfirmedSample
 }
@@ -414,15 +416,21 @@ export class TrustService {
 
   /** Records an answer and returns its receipt. */
   show(
-    items: readonly ItemId[],
+    shown: readonly Pick<Fix, 'band' | 'id'>[],
     { agent, via }: { readonly via: string; readonly agent?: string | undefined },
     met?: ConfirmedSample,
   ): string {
     this.#answers += 1
     const at = this.now
+    const items = shown.map(({ id }) => id)
+    const possible = shown.filter(({ band }) => band === 'similar').map(({ id }) => id)
     const receipt = `r_${shortHash(JSON.stringify([this.#self, at, this.#answers, items]), 16)}`
     const solutions = items.map((item) => this.solutionOf(item) ?? '')
-    const more = { ...(solutions.some(Boolean) ? { solutions } : {}), ...(met ? { met } : {}) }
+    const more = {
+      ...(solutions.some(Boolean) ? { solutions } : {}),
+      ...(possible.length > 0 ? { possible } : {}),
+      ...(met ? { met } : {}),
+    }
     this.receipts.add({ receipt, at, via, ...(agent === undefined ? {} : { agent }), items, ...more })
     return receipt
   }

@@ -231,9 +231,10 @@ export function sharedForAgent({
   )
 }
 
-export const reportedForAgent = ({ item, result, trust: { evidence } }: Reported): string =>
+export const reportedForAgent = ({ item, note, result, trust: { evidence } }: Reported): string =>
   joinSentences(
     `Noted: ${item} ${result === 'inapplicable' ? 'did not apply' : result}.`,
+    note && `Note: ${note}.`,
     evidence.text !== null && `Now: ${evidence.text}.`,
   )
 

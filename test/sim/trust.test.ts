@@ -411,6 +411,20 @@ test('a guide is known again after the author of many copies is purged', () => {
   assert.deepEqual([guide?.id, guide?.band], [good, 'known'])
 })
 
+test('a possible match that failed is marked for that error, and stays known for its own', () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
+  world.run(20)
+  const own = 'FATAL: invoice sync failed: tax service returned an empty rate table'
+  const other = 'FATAL: invoice sync failed: tax service certificate has expired'
+  share(world, 'a', own, 'seed the tax rates')
+  const { receipt } = settle(world).resolve('b', other)
+  assert.ok(world.wait('b', 'outcome', { of: receipt ?? '', result: 'failed', verified: true }).note)
+  settle(world)
+  assert.ok(world.resolve('b', other).fixes[0]?.differs.includes('it did not help before'))
+  const [fix] = world.resolve('b', own).fixes
+  assert.deepEqual([fix?.band, fix?.doubt, fix?.evidence.text], ['known', undefined, null])
+})
+
 test('without admission all nodes are members, and their items are offered at once', () => {
   const world = simulate({ seed: 13, nodes: 2 })
   world.run(20)

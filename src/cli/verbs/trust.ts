@@ -20,11 +20,8 @@ export async function outcome(of: string, result: string, flags: OutcomeFlags): 
   const env = { os: process.platform, arch: process.arch }
   const reply = await call(flags, 'POST /v1/outcomes', { body: { ...tried, result, verified, note, error, env } })
   const { text } = reply.trust.evidence
-  return show(
-    flags,
-    reply,
-    () => `noted: ${reply.item} ${reply.result}${text === null ? '' : `\n  now: ${plain(text)}`}`,
-  )
+  const details = [reply.note, text && `now: ${plain(text)}`].filter(Boolean)
+  return show(flags, reply, () => [`noted: ${reply.item} ${reply.result}`, ...details].join('\n  '))
 }
 
 interface PurgeFlags extends Common {

@@ -300,7 +300,13 @@ export const Author = z.object({ author: z.string(), name: z.string().nullable()
 export type Author = DeepReadonly<z.output<typeof Author>>
 
 /** A recorded outcome. `trust` is the item's verdict including that outcome. */
-export const Reported = z.object({ id: z.string(), item: itemId, result: z.string(), trust: ItemTrust })
+export const Reported = z.object({
+  id: z.string(),
+  item: itemId,
+  result: z.string(),
+  trust: ItemTrust,
+  note: z.string().optional().describe('Why the report counts differently.'),
+})
 export type Reported = DeepReadonly<z.output<typeof Reported>>
 
 /** `name` null: the node is not in the roster any more. */

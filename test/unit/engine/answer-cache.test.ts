@@ -8,7 +8,7 @@ import { runSteps } from '../../../src/engine/request-context.ts'
 const madeWith = (band: Fix['band']): MadeAnswer => {
   const fixes = [{ band } as Fix]
   const answer: Answer = { verdict: 'known', match: 'exact', problem: null, fixes, more: 0, receipt: null, nodes: [] }
-  return { answer, items: [], met: undefined, missing: 2 }
+  return { answer, met: undefined, missing: 2 }
 }
 const KNOWN = madeWith('known')
 const QUESTION = { text: 'Error: x', command: 'npm test' }
