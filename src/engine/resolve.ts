@@ -425,7 +425,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
           title: view.title,
           kind: view.kind,
           state: verdict.state,
-          ...doubtShown(verdict),
+          ...(verdict.confirmed ? {} : doubtShown(verdict)),
           belief: roundedBelief(verdict),
           believed: Math.round(match.confidence * verdict.belief * 1000) / 1000,
           held: verdict.why ?? whyNotOffered(problem, audience, head),

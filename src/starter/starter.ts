@@ -227,8 +227,9 @@ const RECEIPTS_MAX = 1_000
 /** Returns the starter, which is loaded by the first call; undefined when it is disabled or cannot be read. */
 type Load = () => Starter | undefined
 
-/** A shared fix that has failed does not count as known, so that it hides no built-in one. */
-const isKnown = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): boolean => band !== 'similar' && doubt !== 'failed'
+/** A shared fix that is unconfirmed and has failed does not count, so that it hides no built-in one. */
+const isKnown = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): boolean =>
+  band === 'known' || (band === 'unconfirmed' && doubt !== 'failed')
 
 /** Returns the built-in answer, unless a shared fix is known. */
 const builtInAnswer = (starter: Load, input: ResolveInput, shared: Answer): Answer | undefined =>

@@ -389,7 +389,7 @@ export const Explanation = z.object({
     confidence: z.number(),
     band: z.enum(['known', 'similar']).nullable(),
     belief: z.number(),
-    doubt,
+    doubt: doubt.describe('Why an item is unconfirmed: it has failed, or a guest wrote it.'),
     believed: z.number().describe('Confidence times belief.'),
     score: z.number().describe('BM25 of the index.'),
     fingerprints: texts,

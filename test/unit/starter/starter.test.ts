@@ -205,6 +205,7 @@ test('fixes of users come first, and a known one is shown alone unless it has fa
   const titles = async (answer: Answer): Promise<readonly string[]> =>
     (await asks(answer)('resolve', { text: TEXT })).fixes.map(({ title }) => title)
   assert.deepEqual(await titles(shared('known')), ['ours'])
+  assert.deepEqual(await titles(shared('known', 'failed')), ['ours'])
   assert.deepEqual(await titles(shared('unconfirmed', 'guest')), ['ours'])
   assert.deepEqual(await titles(shared('unconfirmed', 'failed')), [own.title, 'ours'])
   assert.ok((await titles(shared('similar'))).includes('ours'))
