@@ -175,8 +175,8 @@ export function answerOf(
     ]
   })
   // An adapted fix that is as good as a known one comes before fixes that are only possible.
-  const isRaised = ({ adapted: by, band }: Fix): boolean => by !== undefined && band !== 'similar'
-  const best = all.toSorted((a, b) => Number(isRaised(b)) - Number(isRaised(a)))
+  const isSure = ({ adapted: by, band }: Fix): boolean => band === 'known' || (by !== undefined && band !== 'similar')
+  const best = all.toSorted((a, b) => Number(isSure(b)) - Number(isSure(a)))
   const known = best.filter(({ band }) => band === 'known')
   const fixes = (strict ? known : best).slice(0, limit).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {

@@ -56,6 +56,18 @@ test('a few words find fixes that contain them, as possible matches', async () =
   assert.deepEqual([other.verdict, other.fixes[0]?.solution?.action], ['possible', 'npm install right-pad'])
 })
 
+test('the fix for a port comes before one that is adapted to it', async () => {
+  const { send } = realGateway()
+  const error = (port: number): string => `Error: listen EADDRINUSE: address already in use :::${port}`
+  await send('POST', '/v1/items', { error: error(5000), action: 'Turn off AirPlay Receiver' })
+  await send('POST', '/v1/items', { error: error(3000), action: 'Run `npx kill-port 3000`' })
+  const { fixes } = (await send('POST', '/v1/resolve', { error: error(5000) })).json<Answer>()
+  assert.deepEqual(
+    fixes.map(({ solution }) => solution?.action),
+    ['Turn off AirPlay Receiver', 'Run `npx kill-port 5000`'],
+  )
+})
+
 test('a known fix stays known if only its check names another port', async () => {
   const bench = realGateway()
   const error = (port: number): string =>
