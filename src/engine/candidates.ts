@@ -42,3 +42,19 @@ export function* findCandidates(
 
 const isExact = (candidate: Candidate | undefined): boolean =>
   candidate?.fingerprints.some((one) => levelOf(one) === 'exact') ?? false
+
+export const offeredOf = ({ trust }: RequestContext, candidates: readonly Candidate[]): readonly Candidate[] =>
+  candidates.filter(({ item }) => trust.verdict(item).state === 'offered')
+
+/**
+ * scoredApart scores the offered candidates among themselves, and then the others. A score includes the lead over the
+ * next candidate, which an item that is never shown must not take away.
+ */
+export function scoredApart<Scored extends Pick<Candidate, 'item'>>(
+  all: readonly Candidate[],
+  offered: readonly Candidate[],
+  score: (candidates: readonly Candidate[]) => readonly Scored[],
+): readonly Scored[] {
+  if (offered.length === all.length) return score(all)
+  return [...score(offered), ...score(all).filter(({ item }) => !offered.some((one) => one.item === item))]
+}

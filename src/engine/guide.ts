@@ -9,7 +9,7 @@ import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
 import { nodesOf, shownFields, TOPIC, withLag } from './resolve.ts'
-import { findCandidates } from './candidates.ts'
+import { findCandidates, offeredOf } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Maximum number of other guides listed in an answer. */
@@ -121,7 +121,7 @@ function* findGuides(
 ): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
   // A hidden guide must not tie with an offered one, or take its place.
-  const offered = candidates.map(({ item }) => item).filter((item) => node.trust.verdict(item).state === 'offered')
+  const offered = offeredOf(node, candidates).map(({ item }) => item)
   const { guides } = yield* readGuides(node, offered, audience)
   return match(goal, guides)
 }

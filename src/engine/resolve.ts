@@ -47,7 +47,7 @@ import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MA
 import type { MadeAnswer } from './answer-cache.ts'
 import { withDoubts } from './catch-up.ts'
 import { indexLagOf } from './indexer.ts'
-import { findCandidates } from './candidates.ts'
+import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 
@@ -324,7 +324,7 @@ function* findMatches(node: RequestContext, problem: Problem, { projects }: Audi
     askedText(problem),
   )
   // The best matches may all be hidden, so they are cut only after their items were judged.
-  return rank(problem, candidates, Infinity)
+  return scoredApart(candidates, offeredOf(node, candidates), (some) => rank(problem, some, Infinity))
 }
 
 /** Reads the items that may be shown, or named as failing or held for review. */
@@ -400,6 +400,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   // Items of other projects are listed too, with the reason why they are not offered.
   const others = (yield* node.find(query)).filter(({ item }) => !own.some((one) => one.item === item))
   const candidates = [...own, ...others]
+  const scores = scoredApart(candidates, offeredOf(node, own), (some) => scoreEach(problem, some))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
   const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
   return {
@@ -408,30 +409,32 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
     environment: problem.environment,
     terms: problem.query.terms,
     floors: { similar: SIMILAR_MIN, known: KNOWN_MIN },
-    candidates: scoreEach(problem, candidates).flatMap((match): ExplainedCandidate[] => {
-      const head = heads.get(match.item)
-      const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
-      if (!head || !view) return []
-      const item = readItem(head.revision.body)
-      if (audience.others && visibilityOf(item ?? {}) === 'private') return []
-      const verdict = node.trust.verdict(match.item)
-      const misfits = fits.get(match.item)?.misfits ?? []
-      return [
-        {
-          ...match,
-          band: misfits.length > 0 && match.band === 'known' ? 'similar' : match.band,
-          differs: [...misfits, ...match.differs],
-          reading: null,
-          title: view.title,
-          kind: view.kind,
-          state: verdict.state,
-          ...(verdict.confirmed ? {} : doubtShown(verdict)),
-          belief: roundedBelief(verdict),
-          believed: Math.round(match.confidence * verdict.belief * 1000) / 1000,
-          held: verdict.why ?? whyNotOffered(problem, audience, head),
-        },
-      ]
-    }),
+    candidates: scores
+      .toSorted((a, b) => b.confidence - a.confidence)
+      .flatMap((match): ExplainedCandidate[] => {
+        const head = heads.get(match.item)
+        const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
+        if (!head || !view) return []
+        const item = readItem(head.revision.body)
+        if (audience.others && visibilityOf(item ?? {}) === 'private') return []
+        const verdict = node.trust.verdict(match.item)
+        const misfits = fits.get(match.item)?.misfits ?? []
+        return [
+          {
+            ...match,
+            band: misfits.length > 0 && match.band === 'known' ? 'similar' : match.band,
+            differs: [...misfits, ...match.differs],
+            reading: null,
+            title: view.title,
+            kind: view.kind,
+            state: verdict.state,
+            ...(verdict.confirmed ? {} : doubtShown(verdict)),
+            belief: roundedBelief(verdict),
+            believed: Math.round(match.confidence * verdict.belief * 1000) / 1000,
+            held: verdict.why ?? whyNotOffered(problem, audience, head),
+          },
+        ]
+      }),
   }
 }
 

@@ -425,6 +425,19 @@ test('a possible match that failed is marked for that error, and stays known for
   assert.deepEqual([fix?.band, fix?.doubt, fix?.evidence.text], ['known', undefined, null])
 })
 
+test('a purged item that matches better does not lower the confidence of another', () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
+  world.run(20)
+  for (const other of [GOOD, BAD, THIRD]) share(world, 'a', other, 'try again')
+  const asked = 'FATAL: invoice sync failed: the tax service returned an empty rate table again'
+  share(world, 'a', 'FATAL: invoice sync failed: tax service returned an empty rate table', 'seed the tax rates')
+  share(world, 'b', asked, 'drop the table')
+  settle(world).wait('a', 'purge', { author: 'b', dryRun: false })
+  assert.deepEqual(shownTo(world, 'a', asked), ['known: seed the tax rates'])
+  const { candidates } = world.wait('a', 'explain', { text: asked })
+  assert.equal(candidates.find(({ state }) => state === 'offered')?.band, 'known')
+})
+
 test('without admission all nodes are members, and their items are offered at once', () => {
   const world = simulate({ seed: 13, nodes: 2 })
   world.run(20)
