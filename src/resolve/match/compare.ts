@@ -187,9 +187,15 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
 const unpacked = remembering(
   (text) => {
     const meta = unpackMeta(text)
-    const { shown, words } = meta
+    const {
+      faces: [own],
+      shown,
+      words,
+    } = meta
     return {
       meta,
+      /** Equal for items that were shared with the same message and the same names in it. */
+      error: shown && own?.template ? `${own.template} ${namesChecksum(own.params)}` : undefined,
       message: shown ? unpackWords(shown.message) : [],
       title: shown ? unpackWords(shown.title) : [],
       words: new Set(unpackWords(words)),
@@ -232,8 +238,11 @@ function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]
     fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
   )
   const others = Math.max(0, ...candidates.flatMap(({ score }, at) => (isSame[at] ? [] : [score])))
-  return candidates.map(({ item, score }, at) => {
-    const rivals = isSame[at] ? [others] : candidates.flatMap((one) => (one.item === item ? [] : [one.score]))
+  const errors = candidates.map(({ item, meta }) => unpacked(meta).error ?? item)
+  return candidates.map(({ score }, at) => {
+    const rivals = isSame[at]
+      ? [others]
+      : candidates.flatMap((one, nth) => (errors[nth] === errors[at] ? [] : [one.score]))
     return Math.min(LEAD_MAX, (score - Math.max(0, ...rivals)) / best)
   })
 }
