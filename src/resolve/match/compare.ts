@@ -74,7 +74,7 @@ export type Feature =
 /** Compares a problem with each candidate; returns one comparison per variant. */
 export function compared(problem: Problem, candidates: readonly Candidate[]): readonly (readonly Comparison[])[] {
   const best = Math.max(...candidates.map(({ score }) => score), 1e-9)
-  const ahead = leads(problem, candidates, best)
+  const ahead = leads(problem, candidates)
   const { detail } = problem
   const { primary, program, vocabulary } = detail
   const template = templateWords(primary?.template ?? '')
@@ -230,20 +230,28 @@ const STANDS_OUT_LEAD = 0.3
 const LEAD_MAX = 0.6
 const SAME: ReadonlySet<Level> = new Set(['exact', 'template', 'message'])
 
+/** Share of a message's words that a note must have to be about that error. */
+const NOTE_QUOTES_SHARE = 0.8
+
 /**
- * Returns each candidate's BM25 lead over its best rival. Fixes for the same message are not rivals of each other.
+ * Returns each candidate's BM25 lead over its best rival. Fixes for the same message are not rivals of each other, and
+ * a note that quotes the message of a fix is no rival of it.
  */
-function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[], best: number): readonly number[] {
-  const isSame = candidates.map(({ fingerprints }) =>
-    fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
-  )
-  const others = Math.max(0, ...candidates.flatMap(({ score }, at) => (isSame[at] ? [] : [score])))
-  const errors = candidates.map(({ item, meta }) => unpacked(meta).error ?? item)
-  return candidates.map(({ score }, at) => {
-    const rivals = isSame[at]
-      ? [others]
-      : candidates.flatMap((one, nth) => (errors[nth] === errors[at] ? [] : [one.score]))
-    return Math.min(LEAD_MAX, (score - Math.max(0, ...rivals)) / best)
+function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]): readonly number[] {
+  const all = candidates.map(({ fingerprints, meta, score }) => ({
+    ...unpacked(meta),
+    score,
+    isSame: fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
+  }))
+  const byScore = all.toSorted((a, b) => b.score - a.score)
+  return all.map((one) => {
+    const isAlly = (other: typeof one): boolean =>
+      other === one || (one.isSame ? other.isSame : one.error !== undefined && one.error === other.error)
+    const isNote = ({ meta, words }: typeof one): boolean =>
+      !meta.shown && shareIn(one.message, words) >= NOTE_QUOTES_SHARE
+    const best = byScore.find((other) => !isNote(other))?.score ?? 0
+    const rival = byScore.find((other) => !isAlly(other) && !isNote(other))?.score ?? 0
+    return Math.min(LEAD_MAX, (one.score - rival) / Math.max(best, 1e-9))
   })
 }
 

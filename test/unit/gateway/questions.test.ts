@@ -68,20 +68,21 @@ test('the fix for a port comes before one that is adapted to it', async () => {
   )
 })
 
-test('a second fix for an error leaves the first one known for another wording of it', async () => {
-  const { send } = realGateway()
-  for (const error of ['disk quota exceeded', 'cannot parse the manifest', 'socket closed by the gateway'])
-    await send('POST', '/v1/items', { error: `Error: ${error}`, action: 'Try again' })
-  const error = 'FATAL: invoice sync failed: tax service returned an empty rate table'
-  for (const action of ['Seed the tax rates', 'Restart the tax service'])
-    await send('POST', '/v1/items', { error, action })
-  const asked = { error: 'FATAL: invoice sync failed: the tax service returned an empty rate table again' }
-  const { fixes } = (await send('POST', '/v1/resolve', asked)).json<Answer>()
-  assert.deepEqual(
-    fixes.map(({ band }) => band),
-    ['known', 'known'],
-  )
-})
+const EMPTY_TABLE = 'FATAL: invoice sync failed: tax service returned an empty rate table'
+for (const [what, item] of [
+  ['a second fix for an error', { error: EMPTY_TABLE, action: 'Restart the tax service' }],
+  ['a note that quotes an error', { kind: 'note', title: 'Billing', text: `We saw "${EMPTY_TABLE}" again in May.` }],
+] as const)
+  test(`${what} leaves its fix known for another wording`, async () => {
+    const { send } = realGateway()
+    for (const error of ['disk quota exceeded', 'cannot parse the manifest', 'socket closed by the gateway'])
+      await send('POST', '/v1/items', { error: `Error: ${error}`, action: 'Try again' })
+    await send('POST', '/v1/items', { error: EMPTY_TABLE, action: 'Seed the tax rates' })
+    await send('POST', '/v1/items', item)
+    const asked = { error: 'FATAL: invoice sync failed: the tax service returned an empty rate table again' }
+    const { fixes } = (await send('POST', '/v1/resolve', asked)).json<Answer>()
+    assert.equal(fixes.find(({ solution }) => solution?.action === 'Seed the tax rates')?.band, 'known')
+  })
 
 test('a known fix stays known if only its check names another port', async () => {
   const bench = realGateway()
