@@ -238,15 +238,16 @@ const NOTE_QUOTES_SHARE = 0.8
  * a note that quotes the message of a fix is no rival of it.
  */
 function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]): readonly number[] {
-  const all = candidates.map(({ fingerprints, meta, score }) => ({
+  const all = candidates.map(({ fingerprints, item, meta, score }) => ({
     ...unpacked(meta),
+    item,
     score,
     isSame: fingerprints.some((print) => SAME.has(prints.get(print)?.level ?? 'code')),
   }))
   const byScore = all.toSorted((a, b) => b.score - a.score)
   return all.map((one) => {
     const isAlly = (other: typeof one): boolean =>
-      other === one || (one.isSame ? other.isSame : one.error !== undefined && one.error === other.error)
+      one.isSame ? other.isSame : one.item === other.item || (one.error !== undefined && one.error === other.error)
     const isNote = ({ meta, words }: typeof one): boolean =>
       !meta.shown && shareIn(one.message, words) >= NOTE_QUOTES_SHARE
     const best = byScore.find((other) => !isNote(other))?.score ?? 0
