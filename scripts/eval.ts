@@ -6,7 +6,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { KNOWN_MIN } from '../src/resolve/index.ts'
+import { KNOWN_MIN, understand } from '../src/resolve/index.ts'
 
 const project = join(import.meta.dirname, '..')
 const [folder = join(project, '../shared/data/errors'), split = 'dev'] = process.argv.slice(2)
@@ -91,6 +91,7 @@ for (const [items, queries] of [
   await learnt(items, queries)
 await confirmed()
 await smallStores()
+await withMoreItems()
 
 interface Row {
   readonly id: string
@@ -228,4 +229,30 @@ async function smallStores(): Promise<void> {
   process.stdout.write(
     `d7, in stores of ${SMALL_STORE}: the right fix is shown for ${count(stored)} errors, and another fix for ${count(absent)} errors without one\n`,
   )
+}
+
+/** Asks for the second report of each d7 problem, with its fix alone and beside another item about the same error. */
+async function withMoreItems(): Promise<void> {
+  const fixes = fixesOf(read<Thread>(`d7_threads.${split}`))
+  const first = fixes.map((fix) => ({ ...fix, errors: fix.errors.slice(0, 1) }))
+  const quoted = (text = ''): string => `We saw "${understand({ text }).primary?.message}" again.`
+  const stores = {
+    alone: [],
+    'beside a second fix': first.map((fix) => ({ ...fix, id: `${fix.id}.2`, text: 'Ask the team.' })),
+    'beside a note': first.map(({ errors, id, title }) => ({ id: `note.${id}`, title, text: quoted(errors[0]) })),
+  }
+  const asked = fixes.flatMap(({ errors: [, text], id }) => (text === undefined ? [] : [{ id, text }]))
+  const counts: string[] = []
+  for (const [name, more] of Object.entries(stores)) {
+    const { call, end } = startAdapter()
+    await call({ op: 'import', items: [...first, ...more] })
+    let known = 0
+    for (const { id, text } of asked) {
+      const { results: [best] = [] } = await call({ op: 'query', id: 'q', text, k: 1 })
+      known += Number(best?.id.replace(/\.2$/, '') === id && best.confidence >= KNOWN_MIN)
+    }
+    end()
+    counts.push(`${known} ${name}`)
+  }
+  process.stdout.write(`d7, right and known of ${asked.length}: ${counts.join(', ')}\n`)
 }
