@@ -144,12 +144,12 @@ export const removeFile = (root: string, path: string): void => rmSync(absoluteP
 /** Number of replaced or deleted files that are saved, across all folders; the oldest go first. */
 const REPLACED_MAX = 200
 
-/** Saves a file's content before a change from another machine replaces or deletes it. */
-export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): void {
+/** Saves a file's content before a change from another machine replaces or deletes it. Returns the path of the copy. */
+export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const stamp = new Date(at).toISOString().replaceAll(':', '-')
-  writeFileSync(join(folder, `${stamp} ${path === ROOT_PATH ? 'file' : path.replaceAll('/', '_')}`), content, {
-    mode: 0o600,
-  })
+  const file = join(folder, `${stamp} ${path === ROOT_PATH ? 'file' : path.replaceAll('/', '_')}`)
+  writeContent(file, ROOT_PATH, content)
   for (const old of readdirSync(folder).toSorted().slice(0, -REPLACED_MAX)) rmSync(join(folder, old), { force: true })
+  return file
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, sep } from 'node:path'
 import { z } from 'zod'
@@ -22,7 +22,7 @@ import {
 } from './disk.ts'
 import { Answer, ENTRIES_MAX, Question } from './messages.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
-import { copyName, digestOf, mergeVersions, nextVersion, type Version } from './versions.ts'
+import { contentDigest, copyName, digestOf, mergeVersions, nextVersion, type Version } from './versions.ts'
 
 /** Interval between scans of the files. Milliseconds. */
 const SCAN_MS = 2_000
@@ -70,6 +70,7 @@ export const FolderView = z.object({
   path: z.string(),
   files: z.int().min(0),
   machines: z.array(z.string()).describe('Other machines that share it and were reached.'),
+  differing: z.array(z.string()).optional().describe('Those of `machines` that had other files when last reached.'),
   secrets: z.array(z.string()).describe('Files that seem to contain secrets; they are copied too.'),
   problems: z.array(z.string()).describe('Files that are not shared, and other problems.'),
 })
@@ -78,7 +79,8 @@ type FolderView = z.infer<typeof FolderView>
 interface FolderState {
   listing: Listing
   readonly secrets: Set<string>
-  readonly machines: Map<string, string>
+  /** Other machines by id, with the `contentDigest` of their files. */
+  readonly machines: Map<string, { readonly name: string; readonly content: string }>
   /** Messages for the user about conflict copies, by the copy's path. */
   readonly copies: Map<string, string>
   /** True if the folder had files and has disappeared. */
@@ -94,12 +96,15 @@ export class Folders {
   readonly #seen = new Map<string, FolderState>()
   /** When each peer was asked, and whether it may have the key. */
   readonly #peers = new Map<string, { readonly at: number; readonly hasKey: boolean }>()
-  /** Folders with local changes that the peers have not been notified of. */
+  /** Folders with changes, made or fetched here, that the peers have not been notified of. */
   readonly #changed = new WeakSet<SharedFolder>()
   #key: string | undefined
   #timer: NodeJS.Timeout | undefined
   #turn: Promise<void> = Promise.resolve()
   #isLooking = false
+  #isUnsaved = false
+  /** The error of the last look; it is logged once. */
+  #trouble: string | undefined
 
   constructor(parts: FoldersParts) {
     this.#parts = parts
@@ -139,11 +144,13 @@ export class Folders {
   list(): readonly FolderView[] {
     return [...this.#folders.values()].map(({ files, name, path }) => {
       const { copies, isMissing, listing, machines, secrets, unwritten } = this.#stateOf(name)
+      const own = isMissing ? undefined : contentDigest(files)
       return {
         name,
         path,
         files: [...files.values()].filter(({ hash }) => hash !== null).length,
-        machines: [...machines.values()],
+        machines: [...machines.values()].map((one) => one.name),
+        differing: [...machines.values()].filter(({ content }) => content !== own).map((one) => one.name),
         secrets: [...secrets],
         problems: [
           ...(isMissing
@@ -256,7 +263,7 @@ export class Folders {
       this.#isLooking = true
       for (const folder of this.#folders.values()) this.#scan(folder)
       const changed = [...this.#folders.values()].filter((folder) => this.#changed.delete(folder))
-      if (changed.length > 0) this.#save()
+      this.#isUnsaved ||= changed.length > 0
       const now = this.#parts.clock.now()
       for (const peer of this.#parts.peers.list()) {
         const known = this.#peers.get(peer.id)
@@ -268,9 +275,15 @@ export class Folders {
         // A peer that does not answer may have the key, so it is retried at the short interval.
         this.#peers.set(peer.id, { at: now, hasKey: !reached.has(false) })
       }
+      // Saved last, so that a full disk does not stop the exchange. A version that a crash loses is found again.
+      if (this.#isUnsaved) this.#save()
+      this.#trouble = undefined
     }
-    const failed = (error: unknown): void =>
-      this.#parts.remark('warn', `shared folders: ${asSwarmError(error).message}`)
+    const failed = (error: unknown): void => {
+      const { message } = asSwarmError(error)
+      if (message !== this.#trouble) this.#parts.remark('warn', `shared folders: ${message}`)
+      this.#trouble = message
+    }
     const ended = (): void => {
       this.#isLooking = false
     }
@@ -331,9 +344,10 @@ export class Folders {
     folder: SharedFolder,
   ): Promise<boolean | undefined> {
     const { machines } = this.#stateOf(folder.name)
+    const own = contentDigest(folder.files)
     const reply = await this.#ask(id, { ask: 'list', name: folder.name, digest: digestOf(folder.files) })
     if (!reply || reply.isUnknown) machines.delete(id)
-    else machines.set(id, peer)
+    else machines.set(id, { name: peer, content: reply.files ? contentDigest(reply.files) : own })
     const theirs = (reply?.files ?? []).filter(
       ([path, { at, hash }]) =>
         isInside(path) && (hash !== null || folder.files.has(path) || this.#parts.clock.now() - at < TOMBSTONE_MS),
@@ -356,7 +370,6 @@ export class Folders {
     for (const [path, version] of theirs)
       if (!isMissing && !isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
     this.#dropTombstones(folder)
-    if (theirs.length > 0) this.#save()
     return reply === undefined ? undefined : reply !== null
   }
 
@@ -373,6 +386,7 @@ export class Folders {
     const isNew = theirs.hash !== (mine?.hash ?? null)
     // The file changed on the peer during the fetch; the next pull gets it.
     if (isNew && theirs.hash !== null && (!content || hashOf(content) !== theirs.hash)) return
+    let saved: string | undefined
     try {
       const old = isNew ? readContent(folder.path, path) : undefined
       if (old && isCopied && mine) {
@@ -383,11 +397,15 @@ export class Folders {
         const message = `${absolutePath(folder.path, path)} differed on another machine; the text of this one is in "${copy}"`
         this.#stateOf(folder.name).copies.set(absolutePath(place, copy), message)
         remark('warn', message)
-      } else if (old) keepReplaced(replaced, path, old, clock.now())
+      } else if (old) saved = keepReplaced(replaced, path, old, clock.now())
       if (isNew && content && theirs.hash !== null) writeContent(folder.path, path, content)
       else if (isNew) removeFile(folder.path, path)
       folder.files.set(path, theirs)
+      this.#changed.add(folder)
+      this.#isUnsaved = true
     } catch (error) {
+      // Each retry would save the same text again, and push out those of other files.
+      if (saved !== undefined) rmSync(saved, { force: true })
       unwritten.set(path, `${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`)
     }
   }
@@ -442,6 +460,7 @@ export class Folders {
       Buffer.from(JSON.stringify({ key: this.#key, folders })),
       'the list of shared folders',
     )
+    this.#isUnsaved = false
   }
 }
 

@@ -55,9 +55,13 @@ function isPreferred(a: Version, b: Version): boolean {
   return a.at === b.at ? a.id > b.id : a.at > b.at
 }
 
-/** Returns a hash that is equal on machines with equal files. */
+/** Returns a hash that is equal on machines with equal versions. */
 export const digestOf = (files: ReadonlyMap<string, Version>): string =>
   shortHash(JSON.stringify([...files].map(([path, { id }]) => `${path}\n${id}`).toSorted()), 20)
+
+/** Returns a hash that is equal on machines with equal files, whatever their versions and deletions. */
+export const contentDigest = (files: Iterable<readonly [string, Version]>): string =>
+  shortHash(JSON.stringify([...files].flatMap(([path, { hash }]) => (hash ? `${path}\n${hash}` : [])).toSorted()), 20)
 
 /** Returns the name of a conflict copy, which depends only on the losing version. */
 export function copyName(path: string, { hash, node }: Version): string {

@@ -57,8 +57,12 @@ export async function foldersRemove(given: string, flags: Common): Promise<numbe
   return show(flags, reply, () => `${plain(name)} is not shared any more; its files stay on all machines`)
 }
 
-function folderText({ files, machines, name, path, problems, secrets }: Reply<'POST /v1/folders'>): string {
-  const others = machines.length > 0 ? `equal on ${machines.join(', ')}` : 'no other machine has it yet'
+function folderText(folder: Reply<'POST /v1/folders'>): string {
+  const { differing = [], files, machines, name, path, problems, secrets } = folder
+  const on = (how: string, names: readonly string[]) => (names.length > 0 ? [`${how} on ${names.join(', ')}`] : [])
+  const equal = machines.filter((one) => !differing.includes(one))
+  const others =
+    [...on('equal', equal), ...on('different', differing)].join('; ') || 'no other machine with it was reached'
   return [
     `${paint('bold', plain(name))}  ${counted(files, 'file')}, ${plain(others)}`,
     paint('dim', `  ${plain(path)}`),

@@ -18,6 +18,7 @@ import { Folders } from '../../../../src/agents/folders/index.ts'
 import { newKey, seal, unseal } from '../../../../src/agents/folders/seal.ts'
 import { redact } from '../../../../src/safety/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
+import { smallDisk } from '../../../support/small-disk.ts'
 
 interface Machine {
   readonly folders: Folders
@@ -215,10 +216,35 @@ test('a file that cannot be written is named until it arrives', async (t) => {
   for (const one of [ana, ben]) await one.look()
   await ben.folders.look()
   assert.match(ben.folders.list()[0]?.problems.join() ?? '', /^c\.md cannot be written/)
+  const differing = () => [ana, ben].map((one) => one.folders.list()[0]?.differing)
+  assert.deepEqual(differing(), [['desktop'], ['laptop']])
   rmSync(ben.file('c.md'), { recursive: true })
   await ben.look()
   assert.deepEqual([ben.read('c.md'), ben.folders.list()[0]?.problems], ['c', []])
+  for (const one of [ben, ana]) await one.folders.look()
+  assert.deepEqual(differing(), [[], []], 'the sender learns it without waiting for its next pull')
 })
+
+for (const full of ['the folder', 'the node'])
+  test(`retries while the disk of ${full} is full leave no copies, and the file arrives afterwards`, async (t) => {
+    const disk = smallDisk(t, '64k')
+    if (!disk) return
+    const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+    const replaced = ben.file('../replaced')
+    const path = full === 'the folder' ? join(disk, 'memory') : ben.file('.')
+    if (full === 'the node') symlinkSync(disk, replaced)
+    else mkdirSync(replaced)
+    ana.write('a.md', 'old')
+    await ana.folders.add({ name: 'memory', path: ana.file('.') })
+    await ben.folders.add({ name: 'memory', path, key: ana.folders.key })
+    assert.throws(() => writeFileSync(join(disk, 'fill'), Buffer.alloc(100_000)), /ENOSPC/)
+    ana.write('a.md', 'new')
+    for (const one of [ana, ben, ben]) await one.look()
+    rmSync(join(disk, 'fill'))
+    await ben.look()
+    assert.equal(readFileSync(join(path, 'a.md'), 'utf8'), 'new')
+    assert.equal(readdirSync(replaced).length, 1)
+  })
 
 test('sealed text passes the redaction of messages unchanged, and only the key opens it', () => {
   const key = newKey()
