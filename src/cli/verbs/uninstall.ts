@@ -6,7 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { namesIn, nodeFlags, temporaryFolder } from '../../common/files/index.ts'
 import { call, type Common, knownNodes, type LocalNode, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { counted, paint, say, show, wrongUsage } from '../print.ts'
+import { counted, paint, plain, say, show, wrongUsage } from '../print.ts'
+import type { Status } from './status.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
@@ -29,14 +30,35 @@ function ownFiles(root: string): readonly string[] {
 /** Longest wait until another node has this one's changes; nodes report what they hold about once a second. */
 const HANDOVER = { tries: 10, pauseMs: 500 }
 
-/** Returns how many revisions of a running node its most complete peer still lacks; 0 without a peer. */
-async function unsent(node: LocalNode): Promise<number> {
+/** Says which changes of a running node would be lost to its swarm; undefined if none. `local`: all nodes that go. */
+async function unsent(node: LocalNode, local: readonly string[]): Promise<string | undefined> {
   for (let tried = 1; ; tried++) {
-    const lag = (await call(node, 'GET /v1/status').catch(() => undefined))?.knowledge.lag ?? []
-    const least = lag.length === 0 ? 0 : Math.min(...lag.map(({ ahead }) => ahead))
-    if (least === 0 || tried === HANDOVER.tries) return least
+    const status = await call(node, 'GET /v1/status').catch(() => undefined)
+    if (!status) return undefined
+    const lag = status.knowledge.lag.filter((peer) => !local.includes(peer.node))
+    if (lag.length === 0) return writtenAlone(node, status, local.length)
+    const least = Math.min(...lag.map(({ ahead }) => ahead))
+    if (least === 0) return undefined
+    if (tried === HANDOVER.tries)
+      return `other nodes still lack ${counted(least, 'change')} of ${node.name}: wait until \`mcp-swarm nodes\` shows no lag`
     await sleep(HANDOVER.pauseMs)
   }
+}
+
+/** Names an item that a node without a connection has shared since another machine last held the same knowledge. */
+async function writtenAlone(node: LocalNode, status: Status, localNodes: number): Promise<string | undefined> {
+  const { coordination, knowledge } = status
+  // A node that has heard from no leader yet counts 0 members.
+  if (coordination.members > 0 && coordination.members <= localNodes) return undefined
+  // The time is unknown after a restart, and may be that of another node of this machine.
+  const since = (localNodes === 1 && knowledge.equal_at) || undefined
+  for (const visibility of ['swarm', 'project']) {
+    const query = { node: status.node.id, since, visibility, limit: 1 }
+    const [item] = (await call(node, 'GET /v1/items', { query })).items
+    if (item)
+      return `${node.name} reaches no other machine, so its swarm may lack items such as "${plain(item.title).slice(0, 60)}": connect it first, or keep them with \`mcp-swarm export FILE\``
+  }
+  return undefined
 }
 
 /** Removes everything except the program itself. Without `--yes` it only lists what would be removed, and returns 1. */
@@ -50,11 +72,9 @@ export async function uninstall(flags: Common & { readonly yes?: boolean }): Pro
   let files = ownFiles(root)
   const nodes = knownNodes(stateOf(flags)).map(({ name }) => name)
   for (const node of knownNodes(stateOf(flags)).filter(({ holder }) => holder)) {
-    const left = await unsent(node)
-    if (left === 0) continue
-    say(
-      `other nodes still lack ${counted(left, 'change')} of ${node.name}: wait until \`mcp-swarm nodes\` shows no lag`,
-    )
+    const lost = await unsent(node, nodes)
+    if (lost === undefined) continue
+    say(lost)
     if (!flags.yes) continue
     say(`nothing was removed; to give up these changes, first run: mcp-swarm stop ${nodeFlags(node)}`)
     return 1
