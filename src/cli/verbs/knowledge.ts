@@ -5,7 +5,7 @@ import { copiesText, itemForTerminal, itemMarks } from '../../render/index.ts'
 import { type CallOptions, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
-import { sayLag } from '../lag.ts'
+import { lagText, sayLag } from '../lag.ts'
 import {
   ago,
   columns,
@@ -52,16 +52,28 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
     return 0
   }
   const rows: string[][] = []
-  let next: string | null = null
+  let last: Page | undefined
   for await (const page of pages) {
     rows.push(...page.items.map(rowOf))
-    next = page.next
+    last = page
   }
   if (rows.length > 0) out(columns(['ID', 'KIND', 'FROM', 'AGE', 'TITLE'], rows))
-  else if (isFiltered) out('no matching items')
-  else out('no items yet; save the first fix with: mcp-swarm share --error "…" --action "…"')
-  if (next !== null) say(`next page: --cursor ${next}, or --all`)
+  else {
+    const isNoted = searchText(last ?? {}).length > 0
+    const reason = isNoted ? undefined : await whyIncomplete(flags)
+    if (isFiltered) out('no matching items')
+    else out(isNoted || reason ? 'no items here so far' : NO_ITEMS)
+    if (reason) say(reason)
+  }
+  if (last?.next) say(`next page: --cursor ${last.next}, or --all`)
   return 0
+}
+
+const NO_ITEMS = 'no items yet; save the first fix with: mcp-swarm share --error "…" --action "…"'
+
+async function whyIncomplete(flags: Common): Promise<string | undefined> {
+  const status = await call(flags, 'GET /v1/status')
+  return status.knowledge.indexing ? 'this node is still indexing: try again in a moment' : lagText(status)
 }
 
 /** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */

@@ -267,6 +267,44 @@ test('uninstall removes nothing while the other nodes lack changes of this one',
   assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
 })
 
+test('uninstall removes nothing while a node that is cut off has items that it shared since', async (t) => {
+  const status = { node: { id: 'me' }, coordination: { members: 3 }, knowledge: { lag: [], equal_at: '2026-01-01' } }
+  const answer: RequestListener = ({ url = '' }, reply) => {
+    const items = /node=me&since=2026-01-01&visibility=project/.test(url) ? [{ title: 'Only here' }] : []
+    reply.end(JSON.stringify(url === '/v1/status' ? status : { items }))
+  }
+  const home = await homeWith(t, answer, { pid: keptAlive(t) })
+  const uninstall = (...flags: string[]) =>
+    home.cli(['uninstall', ...flags, '--state-dir', 'state'], {
+      env: { HOME: home.dir, TMPDIR: home.dir, XDG_CONFIG_HOME: home.dir },
+    })
+  const { code, stderr } = await uninstall('--yes')
+  assert.match(stderr, /atlas reaches no other machine.*"Only here"[^]*nothing was removed/)
+  assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
+  status.coordination.members = 1
+  assert.equal((await uninstall()).stderr, '', 'the last node of a swarm waits for nobody')
+})
+
+test('an empty list says that the node has no items only if it is complete', async (t) => {
+  const complete = { lag: [{}], caught_up: true, missing: 0, indexing: false }
+  let status = {}
+  const home = await homeWith(t, ({ url }, reply) =>
+    reply.end(JSON.stringify(url === '/v1/status' ? status : { items: [], next: null })),
+  )
+  for (const [knowledge, waiting, text] of [
+    [{}, null, /^no items yet; save/],
+    [{ missing: 900, caught_up: false }, null, /^no items here so far\n.*lacks 900 changes/],
+    [{ caught_up: false }, null, /^no items here so far\n.*still comparing/],
+    [{ indexing: true }, null, /^no items here so far\n.*still indexing/],
+    [{ lag: [] }, null, /^no items here so far\n.*no other node is connected/],
+    [{ lag: [] }, {}, /^no items here so far\n.*waits to join/],
+  ] as const) {
+    status = { knowledge: { ...complete, ...knowledge }, swarm: { waiting }, coordination: { members: 2 } }
+    const { stderr, stdout } = await home.cli(['knowledge', ...NODE])
+    assert.match(stdout + stderr, text)
+  }
+})
+
 /** Returns the id of a process that a command may stop in place of a node. */
 function keptAlive(t: TestContext): number | undefined {
   const child = spawn('sleep', ['60'])
