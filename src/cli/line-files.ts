@@ -16,7 +16,7 @@ import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
 import { isBinary } from './input.ts'
-import { itemsOfPage } from './markdown-items.ts'
+import { itemsOfPage, type PageItem } from './markdown-items.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */
 
@@ -214,8 +214,8 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
 
 const MARKDOWN = /\.(?:md|markdown)$/i
 
-/** Returns the JSON lines for a Markdown file. */
-function pageLines(file: string): readonly string[] {
+/** Returns the items of a Markdown file. */
+export function pageItems(file: string): readonly PageItem[] {
   const page = decodeConsole(readFileSync(file))
   if (isBinary(page))
     throw new SwarmError(
@@ -223,7 +223,7 @@ function pageLines(file: string): readonly string[] {
       `${file} is binary data, not text`,
       'Save it as text, or move it away. Nothing was imported.',
     )
-  return itemsOfPage(basename(file).replace(MARKDOWN, ''), page).map((item) => JSON.stringify(item))
+  return itemsOfPage(basename(file).replace(MARKDOWN, ''), page)
 }
 
 /** Converts an entity of the reference memory server. */
@@ -251,14 +251,9 @@ function unit({ domains, insight }: Fields): object {
   }
 }
 
-/** Returns the lines for `import` of a file, a folder of Markdown notes, or standard input. */
-export function itemsIn(file: string | undefined): Readable {
-  const notes = file === undefined ? undefined : markdownFiles(file)
-  const lines = notes
-    ? [notes.flatMap(pageLines).join('\n')]
-    : withForeignItems(linesIn(file, { from: 'export', to: 'import' }))
-  return Readable.from(lines, { objectMode: false })
-}
+/** Returns the lines for `import` of a JSON file or standard input. */
+export const itemsIn = (file: string | undefined): Readable =>
+  Readable.from(withForeignItems(linesIn(file, { from: 'export', to: 'import' })), { objectMode: false })
 
 /** Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. */
 export function markdownFiles(path: string): readonly string[] | undefined {

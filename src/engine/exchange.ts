@@ -67,6 +67,8 @@ export interface ExportMetadata {
   /** Time of that version, milliseconds since 1970. */
   readonly at?: number | undefined
   readonly scope?: Item['scope']
+  /** Key of a section of a page. Its `id` is of an import with the same visibility. */
+  readonly section?: string | undefined
 }
 
 /** Input for a guide. The goal is the title by default, and steps without an id get one. */

@@ -50,7 +50,7 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   const { body, item } = checkedItem(drafted.item)
   const id = newItemId(item, drafted.problem)
   // An item keeps its id when its text is corrected, so an imported one may be here under either id.
-  const known = imported?.id !== undefined && hasSameScope(item, imported) ? imported.id : id
+  const known = imported?.id !== undefined && (imported.section || hasSameScope(item, imported)) ? imported.id : id
   const { redacted, shortened } = drafted
   return {
     draft: { item: known, body, deleted: false, isPrivate: visibilityOf(item) === 'private' },
@@ -96,7 +96,11 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
     ? compared !== 'same'
     : present && NAMED.has(present.kind) && !hasSameContent(present, item)
   if (present && isOther) {
-    if (isWider(present, item)) throw narrower(visibilityOf(present))
+    if (isWider(present, item)) {
+      if (!imported?.section || draft.item === given.id) throw narrower(visibilityOf(present))
+      // The section's item was published, and the new text must not be.
+      return yield* write(node, { ...given, draft: { ...draft, item: given.id } })
+    }
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
     return isOwn
       ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
+import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, type ItemId, SwarmError } from '../common/index.ts'
 import type { ListInput } from '../engine/index.ts'
 import { covers } from './access/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
@@ -68,18 +68,20 @@ async function imported(
     ...(project === undefined ? {} : { project }),
     ...(visibility === undefined ? {} : { visibility }),
   }
+  const sections = new Map<string, ItemId>()
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
     const given = isObject(value) ? asShared(value) : value
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
     const item = { ...body, source: 'import' as const, imported: { ...exportedOf(value), restore } }
-    const { duplicate, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
+    const { duplicate, id, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
+    if (item.imported.section) sections.set(item.imported.section, id)
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'
   })
   if (taken.lines === 0) throw new SwarmError('SWARM_EMPTY_INPUT', 'there are no items in it', NEXT)
   if (taken.failed === taken.lines) throw new WrongFields('no line could be imported', taken.errors, NEXT)
-  return taken
+  return sections.size > 0 ? { ...taken, sections: Object.fromEntries(sections) } : taken
 }
 
 /** Retries while the node is overloaded. */

@@ -391,8 +391,15 @@ const ExportedLine = z.object({
     .catch(undefined),
 })
 
+/** A section of a page, with the id of the item that it became at an earlier import. */
+const SectionLine = ExportedLine.pick({ id: true }).extend({
+  provenance: z.object({ section: z.string().regex(/^[a-z\d]{1,32}$/), at: z.int().nonnegative().optional() }),
+})
+
 /** Returns the metadata of an exported line; {} if it has none or it is invalid. */
 export function exportedOf(line: unknown): ExportMetadata {
+  const { data: section } = SectionLine.safeParse(line)
+  if (section) return { id: section.id, ...section.provenance }
   const { data } = ExportedLine.safeParse(line)
   if (!data) return {}
   const { provenance, ...exported } = data

@@ -6,7 +6,7 @@ import { text as readText } from 'node:stream/consumers'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { CLIENTS, connecting, Connections } from '../../src/agents/connect/index.ts'
-import { itemsIn, jsonLines } from '../../src/cli/line-files.ts'
+import { itemsIn, jsonLines, pageItems } from '../../src/cli/line-files.ts'
 import { SwarmError } from '../../src/common/index.ts'
 import { checkSettings, SettingsFile } from '../../src/node/config/index.ts'
 import { effort } from '../support/effort.ts'
@@ -127,7 +127,7 @@ test('notes of other programs can be imported, whatever they contain', async (t)
     fc.asyncProperty(damaged(NOTES), fc.constantFrom('md', 'json'), async (text, ending) => {
       const file = join(folder, `notes.${ending}`)
       writeFileSync(file, text)
-      const lines = (await readText(itemsIn(file))).split('\n')
+      const lines = ending === 'md' ? pageItems(file) : (await readText(itemsIn(file))).split('\n')
       assert.ok(lines.length <= (ending === 'md' ? 1 : text.split('\n').length + text.split('{').length))
     }),
     RUNS,

@@ -14,12 +14,14 @@ import {
   requireProject,
   stateOf,
 } from '../client.ts'
+import { PageImport } from '../imported-pages.ts'
 import { sayLag } from '../lag.ts'
 import {
   countLines,
   itemsIn,
   linesIn,
   markdownFiles,
+  pageItems,
   progress,
   SILENCE_MS,
   whileWaiting,
@@ -61,13 +63,25 @@ export async function importItems(
   const { visibility = flags.project ? 'project' : undefined } = flags
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
-  const taken = await sendLines('POST /v1/knowledge', query, itemsIn(file), flags)
+  const { imports } = pickNode(flags).paths
+  const pages = (file === undefined ? undefined : markdownFiles(file))?.map(
+    (page) => new PageImport(imports, page, pageItems(page), [visibility, project]),
+  )
+  const lines = pages ? Readable.from([Buffer.from(pages.flatMap((page) => page.lines).join('\n'))]) : itemsIn(file)
+  const { sections = {}, ...taken } = await sendLines('POST /v1/knowledge', query, lines, flags)
   await sayLag(flags)
   const code = showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
-  if (taken.added > 0 && taken.known > 0 && !flags.json && file !== undefined && markdownFiles(file))
-    say(
-      '  the earlier text of a changed section is still offered: find it with `mcp-swarm knowledge search`, and delete it',
-    )
+  const used = new Set<unknown>(Object.values(sections))
+  for (const { id } of pages?.flatMap(({ gone }) => gone) ?? [])
+    if (!used.has(id))
+      say(`  the item of a removed or renamed section stays; to delete it: mcp-swarm knowledge delete ${id}`)
+  if (taken.added > 0 && taken.known > 0 && !flags.json && pages?.every(({ isNew }) => isNew))
+    say('  if a section has changed, its earlier text is still offered: see `mcp-swarm knowledge search`')
+  try {
+    for (const page of pages ?? []) page.save(sections)
+  } catch (error) {
+    say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
+  }
   return code
 }
 

@@ -97,6 +97,8 @@ export function nodePaths(state: StatePaths, name: string) {
      */
     folders: join(dir, 'folders.json'),
     replaced: join(dir, 'replaced'),
+    /** Which item each section of an imported Markdown page became. */
+    imports: join(dir, 'imports'),
     /** Automatic backups. */
     backups: join(dir, 'backups'),
     /** A backup to be restored at the next start. */

@@ -140,13 +140,25 @@ export const knowledgeContracts = {
     content: { type: NDJSON, what: 'One `Item` per line.' },
     errors: ['SWARM_BEHIND', 'SWARM_INDEXING'],
   },
-  'POST /v1/knowledge': returns('Import items from JSON lines.', imported, {
-    body: {
-      type: NDJSON,
-      what: 'Each line has the format of `POST /v1/items`, or is an item from `GET /v1/knowledge`.',
+  'POST /v1/knowledge': returns(
+    'Import items from JSON lines.',
+    {
+      ...imported,
+      sections: z
+        .record(z.string(), itemId)
+        .optional()
+        .describe(
+          'The item of each line with a `provenance.section`, by that key. A later line with this `id` and a `provenance.at` updates it.',
+        ),
     },
-    errors: ['SWARM_DISK_FULL'],
-  }),
+    {
+      body: {
+        type: NDJSON,
+        what: 'Each line has the format of `POST /v1/items`, or is an item from `GET /v1/knowledge`.',
+      },
+      errors: ['SWARM_DISK_FULL'],
+    },
+  ),
   'GET /v1/conflicts': returns(
     'List items with conflicting versions.',
     {
