@@ -291,7 +291,9 @@ export const COMMANDS: readonly CommandRow[] = [
       '--week': 'the last 7 days',
     },
   ),
-  nodeCommand('doctor', 'find problems, and say how to solve them', doctor('doctor')),
+  nodeCommand('doctor', 'find problems, and say how to solve them', doctor('doctor'), {
+    '--secrets': 'search all stored items for secrets, however long it takes, and name all that have one',
+  }),
   nodeCommand('keys', 'manage API keys', keys('keysList')),
   sub('keys list', 'list API keys', keys('keysList')),
   sub('keys new', 'create an API key; it is printed once', keys('keysNew'), {

@@ -146,9 +146,9 @@ $ mcp-swarm backup /backups/alpha.backup`,
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing; a note that was edited in its file becomes another item, and the old one stays until you delete it. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
-On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note.
+On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note. When you import the same file again, a changed section updates its item; the item of a removed or renamed section is named, and stays until you delete it.
 $ mcp-swarm import items.ndjson
 $ mcp-swarm import notes/
 $ mcp-swarm import --project TROUBLESHOOTING.md`,
@@ -211,7 +211,7 @@ repaired with a known fix: 4, mostly within 40 s; without: 3, mostly within 11 m
 time saved: 41 min
 without a known fix: 1 error, 41 min lost
 your fixes helped 3 people this week, most of all "Cannot find module 'left-pad'"`,
-  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, the settings of your agents, and the project of this folder. Exit code 10: problems were found.`,
+  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, secrets in stored items, the settings of your agents, and the project of this folder. Exit code 10: problems were found.`,
   keys: `Keys are for agents and programs. Commands on this machine need none.`,
   'keys new': `Only the key goes to standard output. --same accepts a key of another node, so that one key works on both.
 $ mcp-swarm keys new --label "build server" --scope read --ttl 90d`,
@@ -274,7 +274,7 @@ $ mcp-swarm config set --swarm voters.max 3`,
   bugreport: `$ mcp-swarm bugreport
 wrote /home/you/mcp-swarm-report-2026-12-22.txt
   without secrets, addresses and your name. It has names of nodes: read it before you send it`,
-  uninstall: `Knowledge that no other node has is lost. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. The program itself stays. So does a system service; remove it with: sudo mcp-swarm service uninstall --system. Exit code 1 without --yes.
+  uninstall: `Knowledge that no other node has is lost. It refuses while a running node has shared items that its swarm may lack; to give them up, stop the node first. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. The program itself stays. So does a system service; remove it with: sudo mcp-swarm service uninstall --system. Exit code 1 without --yes.
 $ mcp-swarm uninstall
 $ mcp-swarm uninstall --yes`,
   recover: `Without --yes it shows what may be lost, and exits with 1. Exit code 6: there is a leader, or enough voters to elect one.`,

@@ -1,7 +1,7 @@
 export { modeOf } from './capture.ts'
 export { openKeyring } from './keys.ts'
 export { noLanKey } from './lan.ts'
-export { moveMemory, restoreLater } from './stopped-node.ts'
+export { itemsWithSecrets, moveMemory, restoreLater } from './stopped-node.ts'
 export { renewIdentity } from './membership.ts'
 export { type NodeOptions, type RunningNode, startNode } from './node.ts'
 export { isTokenSpent, tokenOf } from './swarm-entry.ts'

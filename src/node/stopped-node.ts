@@ -1,10 +1,11 @@
 import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs'
-import { SwarmError } from '../common/index.ts'
+import { readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import { lockNode, makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
 import { type MemoryStore, type MoveCounts, moveMemories } from '../memory/index.ts'
 import { memoryUrl } from './memory.ts'
-import { type Manifest, readBackup } from '../storage/index.ts'
+import { holdsSecret, redactDeep } from '../safety/index.ts'
+import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
 import { ofAnotherSwarm } from './backups.ts'
 import { currentSwarm } from './membership.ts'
@@ -111,4 +112,20 @@ export async function restoreLater(
     throw stateError(paths.restore, thrown)
   }
   return manifest
+}
+
+/**
+ * Returns the items of which a stored version contains a secret by this release's rules. Reads the oldest versions
+ * first, and stops after `msMax`; `isComplete` is false then. The node may be running.
+ */
+export function itemsWithSecrets({ knowledge }: NodePaths, msMax: number) {
+  const until = performance.now() + msMax
+  const found = new Set<string>()
+  let versions = 0
+  for (const { body, item } of existsSync(knowledge) ? storedTexts(knowledge) : []) {
+    if (performance.now() > until) return { items: [...found], versions, isComplete: false }
+    versions += 1
+    if (holdsSecret(redactDeep(readJson(body) ?? body).found)) found.add(item)
+  }
+  return { items: [...found], versions, isComplete: true }
 }

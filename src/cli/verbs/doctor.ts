@@ -10,7 +10,7 @@ import {
   nodeFlags,
   PROJECT_SETTING,
 } from '../../common/files/index.ts'
-import { asSwarmError, DAY_MS, projectName } from '../../common/index.ts'
+import { asSwarmError, DAY_MS, messageOf, projectName } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
@@ -57,7 +57,7 @@ const DOCTOR_EMBEDS_MS = 5_000
 /** Below this a store will soon refuse writes. Bytes. */
 const FREE_BYTES_MIN = 200 * 1024 * 1024
 
-export async function doctor(flags: Common): Promise<number> {
+export async function doctor(flags: Common & { readonly secrets?: boolean }): Promise<number> {
   const node = pickNode(flags)
   const checks = [
     // Always passes: with an older version no command would start.
@@ -67,6 +67,7 @@ export async function doctor(flags: Common): Promise<number> {
     ...(await embeddings()),
     ...folder(stateOf(flags).root),
     ...(await running(node)),
+    ...(node.holder ? [await storedSecrets(node, flags.secrets)] : []),
     ...agentChecks(node, flags),
     ...(await projectChecks()),
   ]
@@ -189,6 +190,28 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
     ]
   } catch (error) {
     return [problem('node', asSwarmError(error).message, `mcp-swarm logs ${nodeFlags(node)}`)]
+  }
+}
+
+/** Limits without `--secrets`: time for about 10,000 versions, and items that are named. */
+const SECRETS = { msMax: 2_000, namedMax: 10 }
+
+/** Names the items in which an earlier release stored what this one would have redacted. */
+async function storedSecrets(node: LocalNode, isThorough = false): Promise<Check> {
+  const name = 'secrets'
+  try {
+    const { itemsWithSecrets } = await import('../../node/index.ts')
+    const { isComplete, items, versions } = itemsWithSecrets(node.paths, isThorough ? Infinity : SECRETS.msMax)
+    const named = items.slice(0, isThorough ? Infinity : SECRETS.namedMax)
+    const rest = isComplete && named.length === items.length ? '' : '; for the rest: mcp-swarm doctor --secrets'
+    if (items.length === 0) return ok(name, `none found in ${counted(versions, 'version')} of items${rest}`)
+    return warning(
+      name,
+      `hidden when shown, but stored in ${counted(items.length, 'item')}: ${named.join(', ')}${rest}`,
+      'replace each secret (mcp-swarm knowledge get ID shows its place), then on the node that wrote the item: mcp-swarm knowledge delete ID',
+    )
+  } catch (error) {
+    return warning(name, `the items cannot be read: ${messageOf(error)}`)
   }
 }
 

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { makeDirectory } from '../../src/common/files/index.ts'
+import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { Home } from '../support/cli.ts'
+import { commit, revision, someItem } from '../support/storage.ts'
+
+const TOKEN = `npm_${'a1B2'.repeat(9)}`
+const note = (text: string): string =>
+  JSON.stringify({ v: 1, kind: 'note', title: 'Registry', text, provenance: { node: 'old', source: 'cli', at: 0 } })
+
+test('doctor names the items in which a secret is stored, until they are deleted', async (t) => {
+  const home = new Home(t)
+  makeDirectory(join(home.dir, 'nodes/alpha'))
+  const store = openKnowledgeStore({ file: join(home.dir, 'nodes/alpha/knowledge.db'), clock: Date })
+  await store.open()
+  const [current, edited] = [someItem(1), someItem(2)]
+  await commit(store, [
+    revision({ seq: 1, item: current, body: note(`use ${TOKEN}`) }),
+    revision({ seq: 2, item: edited, body: note(`or ${TOKEN}`) }),
+    revision({ seq: 3, item: edited, body: note('clean') }),
+    revision({ seq: 4, body: note('ask ana@shop.example') }),
+  ])
+  await store.close()
+  await home.start('alpha')
+  assert.equal((await home.cli(['share', '--text', `redacted on write: ${TOKEN}`])).code, 0)
+  const doctor = async (): Promise<string> => (await home.cli(['doctor'])).stdout
+  const before = await doctor()
+  assert.match(before, new RegExp(`! secrets .*2 items: ${current}, ${edited}\\n.*knowledge delete ID`))
+  assert.ok(!before.includes(TOKEN))
+  for (const id of [current, edited]) await home.cli(['knowledge', 'delete', id, '--yes'])
+  assert.match(await doctor(), /✓ secrets +none found in 2 versions of items\n/)
+})
