@@ -214,11 +214,16 @@ export class Folders {
     const folder: SharedFolder = { name, path, files: new Map() }
     // Time 0 makes the files of machines that already share it win; differing local files become conflict copies.
     this.#scan(folder, isShared ? 0 : undefined)
+    try {
+      this.#save([...this.#folders.values(), folder])
+    } catch (error) {
+      this.#seen.delete(name)
+      throw error
+    }
     this.#folders.set(name, folder)
     this.#peers.clear()
     this.start()
     await this.look()
-    this.#save()
     return this.list().find((one) => one.name === name) as FolderView
   }
 
@@ -227,9 +232,9 @@ export class Folders {
     if (!this.#folders.has(name))
       throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${name}"`, 'See `mcp-swarm folders`.')
     await this.#turn
+    this.#save([...this.#folders.values()].filter((one) => one.name !== name))
     this.#folders.delete(name)
     this.#seen.delete(name)
-    this.#save()
     if (this.#folders.size === 0) await this.stop()
   }
 
@@ -453,8 +458,9 @@ export class Folders {
     return seen
   }
 
-  #save(): void {
-    const folders = [...this.#folders.values()].map((one) => ({ ...one, files: Object.fromEntries(one.files) }))
+  /** A folder is added or removed only after this has succeeded. */
+  #save(all = [...this.#folders.values()]): void {
+    const folders = all.map((one) => ({ ...one, files: Object.fromEntries(one.files) }))
     replaceSecret(
       this.#parts.file,
       Buffer.from(JSON.stringify({ key: this.#key, folders })),

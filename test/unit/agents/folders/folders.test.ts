@@ -305,3 +305,15 @@ test('files beyond the limit are counted, and not deleted elsewhere', async (t) 
   assert.deepEqual([problems.length, problems.at(-1)], [21, 'and 81 more: the folder has more than 500 files'])
   assert.equal(ben.read('z/last.md'), 'stays')
 })
+
+test('a folder is neither added nor removed if the list cannot be saved', async (t) => {
+  const [ana] = await sharing(t)
+  rmSync(ana.file('../folders.json'))
+  mkdirSync(ana.file('../folders.json'))
+  await assert.rejects(ana.folders.add({ name: 'other', path: ana.file('../other') }), /list of shared folders/)
+  await assert.rejects(ana.folders.remove('memory'), /list of shared folders/)
+  assert.deepEqual(
+    ana.folders.list().map(({ name }) => name),
+    ['memory'],
+  )
+})
