@@ -212,7 +212,7 @@ function replace(file: string, text: string): void {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `${file} cannot be written: ${fileReason(error)}`,
-      'Check its permissions.',
+      codeOf(error) === 'ENOSPC' ? 'Free some space on that disk.' : 'Check its permissions.',
     )
   }
 }

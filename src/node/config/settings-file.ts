@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
-import { nearest, SwarmError } from '../../common/index.ts'
+import { codeOf, messageOf, nearest, SwarmError } from '../../common/index.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */
@@ -87,19 +87,26 @@ export class SettingsFile {
     await checkSettings(this.path, text)
     const before = this.text
     if (text === before) return
-    mkdirSync(this.#history, { recursive: true, mode: 0o700 })
-    if (before !== '') {
-      const name = `${new Date().toISOString().replaceAll(':', '_')}.yaml`
-      writeFileSync(join(this.#history, name), before, { mode: 0o600 })
-      for (const { file } of this.versions.slice(VERSIONS_MAX)) rmSync(file)
-    }
     // Dotfile managers make the file a symbolic link, which a rename would replace.
     const target = existsSync(this.path) ? realpathSync(this.path) : this.path
     const draft = `${target}.new`
-    writeFileSync(draft, text, { mode: 0o600 })
-    // Settings may include secrets.
-    chmodSync(draft, 0o600)
-    renameSync(draft, target)
+    const earlier = join(this.#history, `${new Date().toISOString().replaceAll(':', '_')}.yaml`)
+    try {
+      mkdirSync(this.#history, { recursive: true, mode: 0o700 })
+      if (before !== '') writeFileSync(earlier, before, { mode: 0o600 })
+      writeFileSync(draft, text, { mode: 0o600 })
+      // Settings may include secrets.
+      chmodSync(draft, 0o600)
+      renameSync(draft, target)
+    } catch (error) {
+      // A rollback to a half-written version would lose settings.
+      for (const file of [earlier, draft]) if (existsSync(file)) rmSync(file)
+      const why = `${this.path} cannot be written: ${messageOf(error)}`
+      throw codeOf(error) === 'ENOSPC'
+        ? new SwarmError('SWARM_DISK_FULL', why, 'Free some space on that disk.')
+        : new SwarmError('SWARM_BAD_CONFIG', why, 'Check the permissions of its folder.')
+    }
+    for (const { file } of this.versions.slice(VERSIONS_MAX)) rmSync(file)
   }
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { SettingsFile } from '../../../../src/node/config/index.ts'
+import { smallDisk } from '../../../support/small-disk.ts'
 
 function fileWith(t: TestContext, text?: string): SettingsFile {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-config-'))
@@ -72,4 +73,13 @@ test('a settings file that is a symbolic link is changed at its target', async (
   symlinkSync(target.path, link.path)
   await link.set('role', 'backup')
   assert.equal(target.text, 'role: backup\n')
+})
+
+test('a change on a full disk says so, and leaves no empty version to roll back to', async (t) => {
+  const disk = smallDisk(t, '4k')
+  if (!disk) return
+  const file = new SettingsFile(join(disk, 'config.yaml'))
+  await file.set('role', 'backup')
+  await assert.rejects(file.set('role', 'worker'), { code: 'SWARM_DISK_FULL' })
+  assert.deepEqual([file.text, file.versions], ['role: backup\n', []])
 })
