@@ -100,7 +100,10 @@ const REPAIRS_MIN = 3
  * Lists the nodes that answered, and all other members as missing; offline and outdated nodes are not even asked. A
  * departed member with the name of a node that answered is that machine's old identity, and is left out.
  */
-export function nodesOf(all: readonly NodeReport<'log' | 'week'>[], { members, roster }: StatusFacts): object {
+export function nodesOf(
+  all: readonly (Omit<NodeReport<'log'>, 'reply'> & { readonly reply: unknown })[],
+  { members, roster }: StatusFacts,
+): { readonly nodes: readonly string[]; readonly missing: readonly string[] } {
   const answered = all.filter(({ reply }) => reply)
   const staying = members.filter(({ health }) => health !== 'left')
   const others = new Map<string, string>([...roster, ...staying].map(({ id, name }) => [id, name]))
@@ -164,4 +167,11 @@ type LogEntry = ReplyOf<'GET /v1/logs'>['entries'][number]
 function parsed(line: string): readonly LogEntry[] {
   const entry = (readJson(line) ?? {}) as Partial<LogEntry>
   return typeof entry.time === 'string' && typeof entry.msg === 'string' ? [entry as LogEntry] : []
+}
+
+/** Adds the members that are offline to the names of the nodes that were asked and did not answer. */
+export function withOffline(silent: readonly string[], facts: StatusFacts): readonly string[] {
+  const connected = [facts.node, ...facts.members.filter(({ health }) => health === 'healthy')]
+  const all = connected.map(({ id, name }) => ({ node: id, name, reply: !silent.includes(name) }))
+  return nodesOf(all, facts).missing
 }

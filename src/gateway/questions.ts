@@ -17,6 +17,7 @@ import {
 } from '../engine/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import { brief } from '../render/index.ts'
+import { withOffline } from './activity.ts'
 import { badInput, folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
@@ -51,7 +52,10 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Person
   })
   mount('POST /v1/compare', async ({ body: { command }, request }) => {
     const place = placeOf(request, command)
-    if (place) return { command, ...(await comparison.compare(place)) }
+    if (place) {
+      const compared = await comparison.compare(place)
+      return { command, ...compared, missing: withOffline(compared.missing, await parts.facts()) }
+    }
     if (request.caller === OWNER)
       throw badInput(
         'the folder or the environment of the command is missing (headers mcp-swarm-folder, mcp-swarm-environment)',
@@ -187,7 +191,7 @@ type KnownFix = ReplyOf<'POST /v1/forecast'>['packages'][number]['fixes'][number
 
 /** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
-  { ask, comparison }: GatewayParts,
+  { ask, comparison, facts }: GatewayParts,
   changes: Changes,
   projects: readonly string[],
   language: string | undefined,
@@ -223,5 +227,8 @@ async function forecast(
       return { name, from: change[0], to: change[1], broke, projects: of, fixes }
     }),
   )
-  return { packages: found.filter(({ broke, fixes }) => broke + fixes.length > 0), missing }
+  return {
+    packages: found.filter(({ broke, fixes }) => broke + fixes.length > 0),
+    missing: withOffline(missing, await facts()),
+  }
 }

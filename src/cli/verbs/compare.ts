@@ -27,7 +27,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
       !recorded
         ? `${title} cannot be compared: commands such as ls, git and curl are not recorded`
         : fails + passes === 0
-          ? `${title} has not run on any machine\n${hint('Run it through mcp-swarm')}`
+          ? `${title} has not run on any machine${missing.length > 0 ? ' that answered' : ''}\n${hint('Run it through mcp-swarm')}`
           : lines.join('\n'),
     await unansweredText(flags, missing),
   )

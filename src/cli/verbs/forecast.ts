@@ -7,7 +7,7 @@ import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
-import { counted, joinLines, paint, plain, show, wrongUsage } from '../print.ts'
+import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from '../print.ts'
 import { unansweredText } from './nodes.ts'
 
 type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
@@ -50,7 +50,10 @@ export async function forecast(from: string | undefined, to: string | undefined,
       ...one.fixes.map(({ id, title }) => `    known fix: ${plain(title)} (${id})`),
     ]),
   )
-  show(flags, { ...reply, changed: count }, () => text, await unansweredText(flags, reply.missing))
+  // With --node, no node may run on this machine.
+  const unanswered =
+    flags.node === undefined ? await unansweredText(flags, reply.missing) : missingText(reply.missing)
+  show(flags, { ...reply, changed: count }, () => text, unanswered)
   const issues = found.map(({ fixes, ...one }) => ({ ...one, texts: [one.text, ...fixes.map(fixText)] }))
   // GitHub reads both streams, and standard output must stay valid JSON.
   const stream = flags.json ? process.stderr : process.stdout

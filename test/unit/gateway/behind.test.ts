@@ -100,3 +100,10 @@ test('while far behind, a fix is unconfirmed until the record of how its author 
   world.node('a').engine?.expectRestored(0)
   assert.equal(world.run(60).resolve('a', FIX.error).fixes[0]?.band, 'known')
 })
+
+test('a forecast names the members that are offline', async () => {
+  const bench = realGateway({ nodes: 3 })
+  bench.world.cut(['a']).run(300)
+  const reply = await bench.send('POST', '/v1/forecast', { packages: { mixer: { from: '2.1.0', to: '5.0.0' } } })
+  assert.deepEqual(reply.json<{ missing: string[] }>().missing.toSorted(), ['b', 'c'])
+})
