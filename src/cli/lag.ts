@@ -3,14 +3,17 @@ import { counted, say } from './print.ts'
 
 type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge' | 'swarm'>
 
+/** A node that has heard from no leader yet counts 0 members. */
+const isCutOff = ({ coordination, knowledge }: Status): boolean =>
+  knowledge.lag.length === 0 && coordination.members !== 1
+
 /** Returns why a result may lack items; undefined if there is no reason. */
-export function lagText({ coordination, knowledge, swarm }: Status): string | undefined {
+export function lagText(status: Status): string | undefined {
+  const { knowledge, swarm } = status
   if (swarm.waiting) return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
   if (knowledge.missing > 0)
     return `this node still lacks ${counted(knowledge.missing, 'change')}, so items may be missing: try again when \`mcp-swarm status\` shows "serving"`
-  // A node that has heard from no leader yet counts 0 members.
-  if (knowledge.lag.length === 0 && coordination.members !== 1)
-    return 'no other node is connected, so their newest changes may be missing here'
+  if (isCutOff(status)) return 'no other node is connected, so their newest changes may be missing here'
   return knowledge.caught_up
     ? undefined
     : 'this node is still comparing its items with other nodes: try again in a moment'
@@ -20,4 +23,10 @@ export function lagText({ coordination, knowledge, swarm }: Status): string | un
 export async function sayLag(flags: Common): Promise<void> {
   const text = lagText(await call(flags, 'GET /v1/status'))
   if (text !== undefined) say(text)
+}
+
+/** Warns, before a decision for the whole swarm, if no other node will hear of it. */
+export async function sayUnheard(flags: Common): Promise<void> {
+  if (isCutOff(await call(flags, 'GET /v1/status')))
+    say('the other nodes apply this only when this one reaches them; if it is urgent, run it on one of them too')
 }

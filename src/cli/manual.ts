@@ -66,7 +66,7 @@ Exit code 4: no difference explains it.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too. A failure after the code was edited counts only if its message names the package. Other machines do not answer a guest.
+  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too. A failure after the code was edited counts only if its message names the package. Members that are offline are named. Other machines do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
@@ -109,7 +109,7 @@ Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
   'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
-  'knowledge fold': `The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. Both must be visible to the whole swarm.
+  'knowledge fold': `The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. Both must be visible to the whole swarm, and the second must be offered in answers.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
   'knowledge split': `The original item stops being offered for that error, unless it is the item's own.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
@@ -152,7 +152,7 @@ On a Markdown page, each section that quotes an error message before its advice 
 $ mcp-swarm import items.ndjson
 $ mcp-swarm import notes/
 $ mcp-swarm import --project TROUBLESHOOTING.md`,
-  purge: `Withdraws the author's items and everything derived from them, and lists who has seen them. Without flags it lists past purges.
+  purge: `Withdraws the author's items and everything derived from them, and lists who has seen them. Without flags it lists past purges. The purge of a guest applies only on its own nodes, and so does the undoing of another user's purge.
 $ mcp-swarm purge --author mallory --dry-run
 $ mcp-swarm purge --author mallory --reason "it steals keys"`,
   block: `Applies to your own nodes: the author's items are not offered, and its reports do not count.
@@ -238,7 +238,7 @@ NAME  WORDS                 ROLE  FROM                      WAITS  VERSION  ID
 beta  bullet talk few wrap  auto  /ip4/10.0.0.7/tcp/58482   4 s    0.1.0    12D3Ko…4wPy2W`,
   'nodes approve': `Compare the four words first. Edits and deletions of a member apply on every node. Exit code 5: this node may not admit machines.
 $ mcp-swarm nodes approve beta`,
-  'nodes trust': `Also applies to the node's earlier items: its proposed changes and deletions take effect. See them first with "knowledge conflicts".
+  'nodes trust': `Also applies to the node's earlier items: its proposed changes, deletions and purges take effect. See them first with "knowledge conflicts" and "purge".
 $ mcp-swarm nodes trust beta`,
   'nodes guest': `Also applies to the node's earlier items.
 $ mcp-swarm nodes guest beta`,

@@ -205,7 +205,8 @@ interface PurgedItem {
 
 /** A purge; `id` is undefined for a dry run. */
 type Purge = Omit<Withdrawal, 'id'> & { readonly id: RecordId | undefined }
-export type PurgeView = ReturnType<typeof purgeView>
+/** `note` says where a purge or its undoing has no effect. */
+export type PurgeView = ReturnType<typeof purgeView> & { readonly note?: string }
 
 /** Withdraws everything an author wrote, and everything derived from it. `dryRun` only lists those items. */
 export function* purge(
@@ -217,17 +218,31 @@ export function* purge(
   }: { readonly author: string; readonly dryRun: boolean; readonly reason?: string | undefined },
 ): Steps<PurgeView> {
   const author = findAuthor(node, nameOrId)
-  if (dryRun)
-    return yield* showPurge(node, { by: node.self, author, hlc: 0, reason, undoes: undefined, id: undefined })
+  const { authors, now } = node.trust
+  const isLocal = authors.isGuest(node.self, now) && author !== node.self && author !== authors.owner(now)
+  const note = isLocal && {
+    note: 'this node is a guest, so this applies only on your own nodes; ask a member to purge',
+  }
+  if (dryRun) {
+    const planned = { by: node.self, author, hlc: 0, reason, undoes: undefined, id: undefined }
+    return { ...(yield* showPurge(node, planned)), ...note }
+  }
   const why = reason === undefined ? {} : redactDeep({ reason }).value
   const id = yield* writeRecord(node, { v: 1, kind: 'withdrawal', author, ...why })
-  return yield* showPurge(node, purgeOf(node, id))
+  return { ...(yield* showPurge(node, purgeOf(node, id))), ...note }
 }
 
 export function* undoPurge(node: RequestContext, id: RecordId): Steps<PurgeView> {
-  const { author } = purgeOf(node, id)
+  const { author, by } = purgeOf(node, id)
   yield* writeRecord(node, { v: 1, kind: 'withdrawal', author, undoes: id })
-  return yield* showPurge(node, purgeOf(node, id))
+  const view = yield* showPurge(node, purgeOf(node, id))
+  const { authors, now } = node.trust
+  const [other] = authors.withdrawals(now).get(author) ?? []
+  const notes = [
+    !authors.isOwn(by, now) && `this applies only on your own nodes; for all others, run it on ${view.by.name ?? by}`,
+    other && `the items stay withdrawn by another purge: mcp-swarm purge --undo ${other.id}`,
+  ].filter(Boolean)
+  return notes.length > 0 ? { ...view, note: notes.join('; ') } : view
 }
 
 export const getPurge = (node: RequestContext, id: RecordId): Steps<PurgeView> => showPurge(node, purgeOf(node, id))
@@ -352,7 +367,7 @@ function purgeOf(node: RequestContext, id: RecordId): Withdrawal {
 }
 
 /** findAuthor returns the one author with this name or id. */
-function findAuthor({ name, self, trust }: RequestContext, nameOrId: string): string {
+function findAuthor({ members, name, self, trust }: RequestContext, nameOrId: string): string {
   const { authors, ledger, now } = trust
   const own = nameOrId === name ? [self] : []
   const found = [...new Set([...own, ...authorsCalled(ledger, authors, nameOrId, now)])]
@@ -364,11 +379,9 @@ function findAuthor({ name, self, trust }: RequestContext, nameOrId: string): st
       'Use the name or id of a node from `mcp-swarm knowledge get`.',
     )
   if (others.length === 0) return author
-  throw new SwarmError(
-    'SWARM_CONFLICT',
-    `several nodes have this name: ${found.slice(0, 5).join(', ')}`,
-    'Use the id instead.',
-  )
+  const running = new Set<string>([self, ...members().flatMap(({ health, id }) => (health === 'healthy' ? id : []))])
+  const named = found.slice(0, 5).map((id) => (running.has(id) ? `${id} (running)` : id))
+  throw new SwarmError('SWARM_CONFLICT', `several nodes have this name: ${named.join(', ')}`, 'Use the id instead.')
 }
 
 function authorView({ name, self, trust }: RequestContext, author: string): Author {

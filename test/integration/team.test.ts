@@ -134,6 +134,7 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     const { id: other } = await ana.json<{ id: string }>(['share', '--text', 'Soon outdated.'])
     await until('cem has it', async () => (await cem.cli(['knowledge', 'delete', other, '--yes'])).code === 0)
     await until('ana has the proposal', async () => (await done(ana, ['knowledge', 'conflicts'])).includes(other))
+    assert.match(await done(cem, ['purge', '--author', 'ana', '--dry-run']), /is a guest, so this applies only/)
     assert.match(
       await done(ana, ['nodes', 'trust', 'ben', 'cem']),
       new RegExp(`^ben is a full member.*\\ncem is .*\\n.*0 changes, 1 deletion\\n  ${other}  deleted`),

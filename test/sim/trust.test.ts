@@ -447,6 +447,18 @@ test('without admission all nodes are members, and their items are offered at on
   assert.deepEqual([fix?.band, fix?.evidence.text], ['known', null])
 })
 
+test('a purge and its undoing say where they have no effect', () => {
+  const world = simulate({ seed: 10, nodes: 4, trust: trust((node) => node === 'd') })
+  world.run(20)
+  share(world, 'c', GOOD, 'rotate the logs')
+  const purge = (by: string) => settle(world).wait(by, 'purge', { author: 'c', dryRun: false })
+  const [{ id, note }, second] = [purge('a'), purge('a')]
+  assert.ok(id && second.id && note === undefined)
+  assert.match(world.wait('a', 'undo-purge', second.id).note ?? '', new RegExp(`^the items stay withdrawn.*${id}$`))
+  assert.match(settle(world).wait('b', 'undo-purge', id).note ?? '', /^this applies only on your own nodes.* on a$/)
+  assert.equal(settle(world).wait('a', 'undo-purge', id).note, undefined)
+})
+
 test('ambiguous and unknown names of authors are refused', () => {
   const elsewhere = new Elsewhere()
   const note = (by: string, text: string): string =>

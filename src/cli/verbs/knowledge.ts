@@ -251,18 +251,24 @@ export async function knowledgeFold(id: string, flags: Common & { readonly into:
       `${stays} is not visible to the whole swarm, so others would lose the fix of ${id}`,
       `Publish it first: mcp-swarm knowledge publish ${stays}`,
     )
+  if (into.trust.state !== 'offered')
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      `${stays} is not offered (${into.trust.why}), so the error of ${id} would have no fix`,
+      'Name another item with --into.',
+    )
   const body = { item: stays, result: 'worked', error: sample }
   await call(flags, 'POST /v1/outcomes', { body, query: { folded: id } }).catch((error: unknown) => {
     // A running node of an earlier release refuses `folded`.
     if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
     return call(flags, 'POST /v1/outcomes', { body })
   })
-  const { version } = await change(flags, 'DELETE /v1/items/:id', id)
+  const { counts, follows, note, version } = await change(flags, 'DELETE /v1/items/:id', id)
   return show(
     flags,
-    { schema: 1, id: stays, folded: id, version },
-    () => `merged ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
-    [`  undo: mcp-swarm knowledge history ${id}`],
+    { schema: 1, id: stays, folded: id, version, counts },
+    () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
+    [note !== null && `  ${plain(note)}`, `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`],
   )
 }
 

@@ -1,6 +1,7 @@
 import { lockNode, nodeFlags } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, runningNode, stateOf } from '../client.ts'
+import { sayUnheard } from '../lag.ts'
 import {
   ageText,
   columns,
@@ -9,6 +10,7 @@ import {
   missingText,
   paint,
   plain,
+  say,
   shortId,
   show,
   since,
@@ -116,18 +118,25 @@ export async function nodesTrust(nodes: readonly string[], flags: Common): Promi
 
 export const nodesGuest = (node: string, flags: Common): Promise<number> => setGuest(node, true, flags)
 
-const setGuest = async (node: string, guest: boolean, flags: Common): Promise<number> =>
-  show(
-    flags,
-    await call(flags, 'PUT /v1/nodes/:node/guest', { params: { node }, body: { on: guest } }),
-    ({ applied = [], name }) =>
-      guest
-        ? `${plain(name)} is a guest: its items are unconfirmed, and its edits of others' items are proposals`
-        : joinLines(
-            `${plain(name)} is a full member: its edits and deletions apply on every node`,
-            ...appliedLines(applied),
-          ),
+async function setGuest(node: string, guest: boolean, flags: Common): Promise<number> {
+  await sayUnheard(flags)
+  const purges = async () => (await call(flags, 'GET /v1/purges')).purges
+  const before = new Map((await purges()).map(({ counts, id }) => [id, counts]))
+  const reply = await call(flags, 'PUT /v1/nodes/:node/guest', { params: { node }, body: { on: guest } })
+  for (const { author, counts, id } of await purges())
+    if (before.get(id) === !counts)
+      say(
+        `its purge of ${plain(author.name ?? author.author)} ${counts ? 'takes effect' : 'ends'}: mcp-swarm purge --show ${id}`,
+      )
+  return show(flags, reply, ({ applied = [], name }) =>
+    guest
+      ? `${plain(name)} is a guest: its items are unconfirmed, and its edits of others' items are proposals`
+      : joinLines(
+          `${plain(name)} is a full member: its edits and deletions apply on every node`,
+          ...appliedLines(applied),
+        ),
   )
+}
 
 /** Most items that `nodes trust` lists. */
 const APPLIED_MAX = 20
@@ -151,6 +160,7 @@ export async function nodesRemove(
   const params = { node }
   if (!revoke)
     return show(flags, await call(flags, 'DELETE /v1/nodes/:node', { params }), () => `removed ${plain(node)}`)
+  await sayUnheard(flags)
   const body = { with_admitted: withAdmitted }
   return show(flags, await call(flags, 'POST /v1/nodes/:node/revoke', { params, body }), ({ admitted, name }) => {
     const others = plain(admitted.join(', '))

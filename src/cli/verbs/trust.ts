@@ -1,6 +1,6 @@
 import { call, type Common, type Reply } from '../client.ts'
 import { readInput } from '../input.ts'
-import { sayLag } from '../lag.ts'
+import { sayLag, sayUnheard } from '../lag.ts'
 import { columns, counted, joinLines, plain, shortId, show, table, wrongUsage } from '../print.ts'
 
 interface OutcomeFlags extends Common {
@@ -37,6 +37,7 @@ export async function purge(flags: PurgeFlags): Promise<number> {
   if ([author, shown, undo].filter((one) => one !== undefined).length > 1)
     throw wrongUsage('--author, --show and --undo cannot be combined', 'Use one of them.')
   await sayLag(flags)
+  if ((author ?? undo) !== undefined && !dryRun) await sayUnheard(flags)
   if (author !== undefined) {
     const body = { author, dry_run: dryRun, reason: reason || undefined }
     return show(flags, await call(flags, 'POST /v1/purges', { body }), purgeText)
@@ -65,7 +66,7 @@ export async function purge(flags: PurgeFlags): Promise<number> {
 
 /** Renders a purge. `inactive` is the label for one that is not in effect. */
 function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not apply here'): string {
-  const { author, by, counts, derived, edited = [], id, more, reason, shown, written } = purged
+  const { author, by, counts, derived, edited = [], id, more, note, reason, shown, written } = purged
   const what = counts
     ? `withdrawn: everything by ${called(author)}`
     : id === null
@@ -84,9 +85,12 @@ function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not app
   ])
   return joinLines(
     `${what}${id === null ? '' : ` (${id}, by ${called(by)})`}`,
+    note !== undefined && `  ${plain(note)}`,
     reason !== null && `  reason: ${plain(reason)}`,
     `  ${counted(items.length + more.items, 'item')}`,
-    ...items.map(({ how, id: item, title }) => `    ${item}  ${how}  ${plain(title ?? '').slice(0, 80)}`),
+    ...items.map(
+      ({ how, id: item, title }) => `    ${item}  ${how}  ${plain(title ?? '(deleted or unreadable)').slice(0, 80)}`,
+    ),
     more.items > 0 && `    and ${more.items} more`,
     edited.length > 0 && "  these stay, because others changed them later; check them for the author's advice:",
     ...edited.map(({ id: item, title }) => `    ${item}  ${plain(title ?? '').slice(0, 80)}`),

@@ -50,6 +50,7 @@ const Purge = replyShape({
     items: z.array(itemId),
   }),
   more: z.object({ items: count, shown: count }),
+  note: z.string().optional().describe('Where the purge, or its undoing, has no effect.'),
 })
 
 /** Routes for questions and items. */

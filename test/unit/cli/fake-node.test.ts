@@ -3,6 +3,7 @@ import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
@@ -232,6 +233,59 @@ test('an item of the swarm is not folded into a private one', async (t) => {
   })
   const { code } = await home.cli(['knowledge', 'fold', shared, '--into', own, ...NODE])
   assert.deepEqual([code, [...methods]], [2, ['GET']])
+})
+
+test('an item is not folded into one that is not offered, and the fold of a guest is a proposal', async (t) => {
+  const item = { title: 'Zork', error: { sample: 'zork' }, trust: { state: 'withdrawn', why: 'purged' } }
+  const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
+  const home = await homeWith(t, ({ method }, reply) => reply.end(JSON.stringify(method === 'GET' ? item : deletion)))
+  const fold = () => home.cli(['knowledge', 'fold', 'k_aaaaaaaaaaaaaaaa', '--into', 'k_bbbbbbbbbbbbbbbb', ...NODE])
+  assert.match((await fold()).stderr, /k_b+ is not offered \(purged\)/)
+  item.trust.state = 'offered'
+  const { stderr, stdout } = await fold()
+  assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest\n.*restore k_a+ abcd\n$/)
+})
+
+test('decisions on a node that is cut off say that the others do not apply them yet', async (t) => {
+  const status = { knowledge: { lag: [] }, coordination: { members: 3 }, swarm: {} }
+  const decided = { name: 'eve', admitted: [], purges: [], id: 'w_a', written: [], derived: [], shown: [], more: {} }
+  const eve = { name: 'eve', author: 'id' }
+  const home = await homeWith(t, (_request, reply) =>
+    reply.end(JSON.stringify({ ...status, ...decided, author: eve, by: eve })),
+  )
+  for (const line of ['nodes remove eve --revoke', 'nodes guest eve', 'purge --author eve']) {
+    const { code, stderr } = await home.cli([...line.split(' '), ...NODE])
+    assert.deepEqual([code, /apply this only when this one reaches them/.test(stderr)], [0, true], line)
+  }
+})
+
+test('nodes trust names the purges of the guest that take effect', async (t) => {
+  let counts = false
+  const home = await homeWith(t, ({ method }, reply) => {
+    counts ||= method === 'PUT'
+    const purges = [
+      { id: 'w_a', author: { name: 'ana' }, counts },
+      { id: 'w_b', author: { name: 'ben' }, counts: true },
+    ]
+    reply.end(JSON.stringify({ name: 'eve', purges, knowledge: { lag: [{}] } }))
+  })
+  const { stderr } = await home.cli(['nodes', 'trust', 'eve', ...NODE])
+  assert.equal(stderr, 'its purge of ana takes effect: mcp-swarm purge --show w_a\n')
+})
+
+test('forecast with --node names the missing nodes without a node on this machine', async (t) => {
+  const server = createServer((_request, reply) => reply.end('{"packages":[],"missing":["ben"]}')).listen(
+    0,
+    '127.0.0.1',
+  )
+  t.after(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  const home = new Home(t)
+  writeFileSync(join(home.dir, 'old'), 'zod@^3:\n  version "3.0.0"\n')
+  writeFileSync(join(home.dir, 'yarn.lock'), 'zod@^4:\n  version "4.0.0"\n')
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const { code, stderr } = await home.cli(['forecast', 'old', 'yarn.lock', '--node', address])
+  assert.deepEqual([code, stderr], [0, 'no answer from ben\n'])
 })
 
 test('keys new prints the key for a user without an entry in /etc/passwd, as in containers', async (t) => {
