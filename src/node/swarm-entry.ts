@@ -245,12 +245,9 @@ export class SwarmEntry {
       clock.now(),
     )
     if (plan.waits === null) this.#setWaiting(null)
-    else
-      this.#setWaiting(
-        { waits: plan.waits, words: this.#waiting?.words ?? null, answer: this.#waiting?.answer ?? null },
-        // Nothing more happens without the user.
-        plan.targets.length === 0 ? 'warn' : 'info',
-      )
+    // It has stopped asking, so an approval has no effect, and nothing more happens without the user.
+    else if (plan.targets.length === 0) this.#setWaiting({ waits: plan.waits, words: null, answer: null }, 'warn')
+    else this.#setWaiting({ words: null, answer: null, ...this.#waiting, waits: plan.waits })
     const isNamed = token !== null || config.admission === 'open' || bootstrap.length > 0
     this.#isAskingDiscovered = !isNamed && plan.targets.length > 0
     if (plan.targets.length === 0 || this.#open.answering > 0) return false

@@ -221,7 +221,12 @@ export async function approve(names: readonly string[], flags: ApproveFlags): Pr
   for (const name of listed) {
     const reply = await call(flags, 'POST /v1/newcomers/:name/approve', { params: { name }, body: { role, guest } })
     const how = guest ? ' as a guest' : ''
-    show(flags, reply, (one) => `${plain(one.name)} (${one.words}) is approved${how} and joins within seconds`)
+    show(
+      flags,
+      reply,
+      (one) =>
+        `${plain(one.name)} (${one.words}) is approved${how} and joins within seconds; if not, \`mcp-swarm status\` there says why`,
+    )
   }
   return 0
 }

@@ -210,3 +210,22 @@ test('a node stops asking an address that leads to its own swarm', async (t) => 
   assert.equal(entering.waiting, null)
   assert.equal(pod.asked, 1)
 })
+
+test('a node that gets knowledge while it waits stops showing the words for an approval', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const door = new Door()
+  const { entering, founded } = joining({ door })
+  const authority = { swarm: founded, judge: () => ({ ok: true }) }
+  const own = { authority, certificate: { roles: ['auto'] }, founded: 0, isAlone: true } as unknown as Admission
+  entering.heard({ tag: 'team', id: door.admission.certificate.node, addresses: ['door'], founded: 0, alone: false })
+  let isFresh = true
+  const node = { isFresh: () => isFresh, addresses: async () => [], unreached: async () => undefined }
+  t.after(entering.start(own, node, () => assert.fail('it joined')))
+  for (const isAsking of [true, false]) {
+    isFresh = isAsking
+    t.mock.timers.tick(3_000)
+    await setImmediate()
+    assert.deepEqual([Boolean(entering.waiting?.words), Boolean(entering.waiting?.answer)], [isAsking, isAsking])
+  }
+  assert.match(entering.waiting?.waits ?? '', /does not join automatically/)
+})
