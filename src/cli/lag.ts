@@ -10,7 +10,8 @@ const isCutOff = ({ coordination, knowledge }: Status): boolean =>
 /** Returns why a result may lack items; undefined if there is no reason. */
 export function lagText(status: Status): string | undefined {
   const { knowledge, swarm } = status
-  if (swarm.waiting) return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
+  if (swarm.waiting?.words)
+    return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
   if (knowledge.missing > 0)
     return `this node still lacks ${counted(knowledge.missing, 'change')}, so items may be missing: try again when \`mcp-swarm status\` shows "serving"`
   if (isCutOff(status)) return 'no other node is connected, so their newest changes may be missing here'

@@ -7,6 +7,7 @@ import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
+import { sayLag } from '../lag.ts'
 import { counted, joinLines, missingText, paint, plain, show, wrongUsage } from '../print.ts'
 import { unansweredText } from './nodes.ts'
 
@@ -51,6 +52,7 @@ export async function forecast(from: string | undefined, to: string | undefined,
     ]),
   )
   // With --node, no node may run on this machine.
+  if (flags.node === undefined && count > 0) await sayLag(flags)
   const unanswered =
     flags.node === undefined ? await unansweredText(flags, reply.missing) : missingText(reply.missing)
   show(flags, { ...reply, changed: count }, () => text, unanswered)

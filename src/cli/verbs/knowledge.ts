@@ -71,9 +71,10 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
 
 const NO_ITEMS = 'no items yet; save the first fix with: mcp-swarm share --error "…" --action "…"'
 
-async function whyIncomplete(flags: Common): Promise<string | undefined> {
+async function whyIncomplete(flags: Common): Promise<string> {
   const status = await call(flags, 'GET /v1/status')
-  return status.knowledge.indexing ? 'this node is still indexing: try again in a moment' : lagText(status)
+  if (status.knowledge.indexing) return 'this node is still indexing: try again in a moment'
+  return lagText(status) ?? plain(status.swarm.waiting?.waits ?? '')
 }
 
 /** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */

@@ -23,6 +23,7 @@ async function homeWith(t: TestContext, answer: RequestListener, lock: object = 
   return home
 }
 const NODE = ['--state-dir', 'state', '--name', 'atlas']
+const BEHIND = '{"swarm":{},"knowledge":{"missing":500}}'
 
 /** Runs `learn --yes` in a repository with one fix, beside a node that refuses to save it. */
 async function learnt(t: TestContext, settings: string) {
@@ -45,6 +46,7 @@ async function learnt(t: TestContext, settings: string) {
 test('forecast asks about every changed package, also across a change of the package manager', async (t) => {
   const sizes: number[] = []
   const home = await homeWith(t, (request, reply) => {
+    if (request.url === '/v1/status') return void reply.end(BEHIND)
     void json(request).then((body) => {
       sizes.push(Object.keys((body as { packages: object }).packages).length)
       return reply.end('{"packages":[],"missing":[]}')
@@ -60,13 +62,15 @@ test('forecast asks about every changed package, also across a change of the pac
   rmSync(join(home.dir, 'yarn.lock'))
   writeFileSync(join(home.dir, 'bun.lock'), names.map((name) => `    "${name}": ["${name}@2.0.0"],\n`).join(''))
   git('add', 'bun.lock')
-  assert.match((await home.cli(['forecast', ...NODE])).stdout, /^310 packages changed/)
+  const { stderr, stdout } = await home.cli(['forecast', ...NODE])
+  assert.match(stdout + stderr, /^310 packages changed.*\n.*still lacks 500 changes/)
   assert.deepEqual(sizes, [300, 10])
 })
 
 test('forecast asks about each language, and about nested copies; an earlier node is asked without the language', async (t) => {
   const asked: unknown[] = []
   const home = await homeWith(t, (request, reply) => {
+    if (request.url === '/v1/status') return void reply.end(BEHIND)
     void json(request).then((body) => {
       asked.push(body)
       if ((body as { language?: string }).language !== 'python') return reply.end('{"packages":[],"missing":[]}')
@@ -351,7 +355,8 @@ test('an empty list says that the node has no items only if it is complete', asy
     [{ caught_up: false }, null, /^no items here so far\n.*still comparing/],
     [{ indexing: true }, null, /^no items here so far\n.*still indexing/],
     [{ lag: [] }, null, /^no items here so far\n.*no other node is connected/],
-    [{ lag: [] }, {}, /^no items here so far\n.*waits to join/],
+    [{ lag: [] }, { words: 'four' }, /^no items here so far\n.*waits to join/],
+    [{}, { waits: 'asks a host' }, /^no items here so far\nasks a host/],
   ] as const) {
     status = { knowledge: { ...complete, ...knowledge }, swarm: { waiting }, coordination: { members: 2 } }
     const { stderr, stdout } = await home.cli(['knowledge', ...NODE])
