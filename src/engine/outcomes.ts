@@ -294,13 +294,15 @@ export function reportPurges(node: RequestContext, stored: readonly Revision[]):
     const { counts, derived, more, shown, written } = purgeView(node, withdrawal)
     const count = written.length + derived.length + more.items
     const nameOf = (author: string): string => authorView(node, author).name ?? author
-    const what = record.undoes ? 'undid the withdrawal of' : 'withdrew'
+    if (record.undoes) {
+      const here = counts ? `it still applies here; see mcp-swarm purge --show ${id}` : `back: ${count}`
+      node.note('warn', `${nameOf(by)} undid the withdrawal of everything by ${nameOf(record.author)}: ${here}`)
+      continue
+    }
     const here = counts
       ? `removed here: ${count}, shown ${shown.length + more.shown} times; see mcp-swarm purge --show ${id}`
-      : record.undoes
-        ? `back: ${count}`
-        : 'this node does not accept that from it'
-    node.note('warn', `${nameOf(by)} ${what} everything by ${nameOf(record.author)}: ${here}`)
+      : 'this node does not accept that from it'
+    node.note('warn', `${nameOf(by)} withdrew everything by ${nameOf(record.author)}: ${here}`)
     if (counts) node.audit({ action: 'item-purged', actor: `node ${by}`, subject: record.author, detail: item })
   }
 }

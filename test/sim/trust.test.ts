@@ -456,7 +456,8 @@ test('a purge and its undoing say where they have no effect', () => {
   assert.ok(id && second.id && note === undefined)
   assert.match(world.wait('a', 'undo-purge', second.id).note ?? '', new RegExp(`^the items stay withdrawn.*${id}$`))
   assert.match(settle(world).wait('b', 'undo-purge', id).note ?? '', /^this applies only on your own nodes.* on a$/)
-  assert.equal(settle(world).wait('a', 'undo-purge', id).note, undefined)
+  assert.ok(settle(world).transcript.some((line) => /a notes: b undid .*: it still applies here/.test(line)))
+  assert.equal(world.wait('a', 'undo-purge', id).note, undefined)
 })
 
 test('ambiguous and unknown names of authors are refused', () => {

@@ -60,7 +60,7 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
   if (rows.length > 0) out(columns(['ID', 'KIND', 'FROM', 'AGE', 'TITLE'], rows))
   else {
     const isNoted = searchText(last ?? {}).length > 0
-    const reason = isNoted ? undefined : await whyIncomplete(flags)
+    const reason = isNoted ? undefined : await whyEmpty(flags, isFiltered)
     if (isFiltered) out('no matching items')
     else out(isNoted || reason ? 'no items here so far' : NO_ITEMS)
     if (reason) say(reason)
@@ -71,10 +71,13 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
 
 const NO_ITEMS = 'no items yet; save the first fix with: mcp-swarm share --error "…" --action "…"'
 
-async function whyIncomplete(flags: Common): Promise<string> {
+/** Returns why a list may be empty although the swarm has items; empty if there is no reason. */
+async function whyEmpty(flags: Common, isFiltered: boolean): Promise<string> {
   const status = await call(flags, 'GET /v1/status')
   if (status.knowledge.indexing) return 'this node is still indexing: try again in a moment'
-  return lagText(status) ?? plain(status.swarm.waiting?.waits ?? '')
+  const isHidden = !isFiltered && status.knowledge.items > 0
+  const hidden = 'all items are hidden because of their authors: see `mcp-swarm purge` and `mcp-swarm block`'
+  return lagText(status) ?? (isHidden ? hidden : plain(status.swarm.waiting?.waits ?? ''))
 }
 
 /** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */

@@ -352,6 +352,7 @@ test('an empty list says that the node has no items only if it is complete', asy
   for (const [knowledge, waiting, text] of [
     [{}, null, /^no items yet; save/],
     [{ missing: 900, caught_up: false }, null, /^no items here so far\n.*lacks 900 changes/],
+    [{ items: 5 }, null, /^no items here so far\nall items are hidden/],
     [{ caught_up: false }, null, /^no items here so far\n.*still comparing/],
     [{ indexing: true }, null, /^no items here so far\n.*still indexing/],
     [{ lag: [] }, null, /^no items here so far\n.*no other node is connected/],
