@@ -287,7 +287,7 @@ $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,
   'personality delete': `$ mcp-swarm personality delete captain`,
-  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. The last 200 files that another machine replaced or deleted are kept in "replaced" in the node's folder.
+  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. The last 500 files that another machine replaced or deleted are kept in "replaced" in the node's folder.
 
 Limits: 500 files per folder, 256 KiB per file; symbolic links are skipped. With "questions: local" nothing is shared.
 $ mcp-swarm folders

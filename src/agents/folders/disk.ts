@@ -141,14 +141,20 @@ export function writeContent(root: string, path: string, content: Uint8Array): v
 
 export const removeFile = (root: string, path: string): void => rmSync(absolutePath(root, path), { force: true })
 
-/** Number of replaced or deleted files that are saved, across all folders; the oldest go first. */
-const REPLACED_MAX = 200
+/** Number of replaced or deleted files that are saved, across all folders; the oldest go first. A whole folder fits. */
+const REPLACED_MAX = FILES_MAX
+/** A file name has 255 bytes; a time and the ending of a draft take 48. */
+const NAME = { bytesMax: 200, shortChars: 64 }
 
 /** Saves a file's content before a change from another machine replaces or deletes it. Returns the path of the copy. */
 export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const stamp = new Date(at).toISOString().replaceAll(':', '-')
-  const file = join(folder, `${stamp} ${path === ROOT_PATH ? 'file' : path.replaceAll('/', '_')}`)
+  const name = path === ROOT_PATH ? 'file' : path.replaceAll('/', '_')
+  const file = join(
+    folder,
+    `${stamp} ${Buffer.byteLength(name) > NAME.bytesMax ? name.slice(-NAME.shortChars) : name}`,
+  )
   writeContent(file, ROOT_PATH, content)
   for (const old of readdirSync(folder).toSorted().slice(0, -REPLACED_MAX)) rmSync(join(folder, old), { force: true })
   return file

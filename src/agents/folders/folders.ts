@@ -270,7 +270,10 @@ export class Folders {
       const changed = [...this.#folders.values()].filter((folder) => this.#changed.delete(folder))
       this.#isUnsaved ||= changed.length > 0
       const now = this.#parts.clock.now()
-      for (const peer of this.#parts.peers.list()) {
+      const peers = this.#parts.peers.list()
+      // A peer that returns is asked at once: it could not report its changes while it was away.
+      for (const id of this.#peers.keys()) if (!peers.some((peer) => peer.id === id)) this.#peers.delete(id)
+      for (const peer of peers) {
         const known = this.#peers.get(peer.id)
         if (known?.hasKey !== false)
           for (const { name } of changed) await this.#ask(peer.id, { ask: 'changed', name })

@@ -30,7 +30,8 @@ interface Machine {
   look(): Promise<void>
 }
 
-const network = { isCut: false }
+/** `isCut`: peers do not answer. `isDown`: they are known to be away. */
+const network = { isCut: false, isDown: false }
 
 /** Connected machines, each with a folder `memory`. */
 function machines(t: TestContext, names: readonly string[]): readonly Machine[] {
@@ -49,7 +50,10 @@ function machines(t: TestContext, names: readonly string[]): readonly Machine[] 
       isSharing: true,
       remark: (_level, text) => said.push(text),
       peers: {
-        list: () => [...all.keys()].filter((other) => other !== name).map((other) => ({ id: other, name: other })),
+        list: () =>
+          [...all.keys()]
+            .filter((other) => other !== name && !network.isDown)
+            .map((other) => ({ id: other, name: other })),
         ask: async (other, box) => (network.isCut ? undefined : all.get(other)?.answer(name, box)),
       },
     })
@@ -316,4 +320,20 @@ test('a folder is neither added nor removed if the list cannot be saved', async 
     ana.folders.list().map(({ name }) => name),
     ['memory'],
   )
+})
+
+test('a folder that was emptied while away is seen at once, and all its files are kept in `replaced`', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  const names = Array.from({ length: 250 }, (_, at) => `${at}.md`)
+  for (const name of [...names, `${'d'.repeat(140)}/${'f'.repeat(140)}`]) ana.write(name, name)
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  for (const one of [ben, ana, ben, ana]) await one.folders.look()
+  network.isDown = true
+  rmSync(ben.file('.'), { recursive: true })
+  mkdirSync(ben.file('.'))
+  for (const one of [ben, ana]) await one.folders.look()
+  network.isDown = false
+  await ana.folders.look()
+  assert.deepEqual([ana.folders.list()[0]?.files, readdirSync(ana.file('../replaced')).length], [0, 251])
 })
