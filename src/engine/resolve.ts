@@ -74,11 +74,9 @@ interface BestMatches {
   readonly held: number
   readonly heads: readonly StoredRevision[]
   readonly matched: number
-  /** Number of conflicting versions, by item. */
-  readonly others: ReadonlyMap<ItemId, number>
   /** The fit of each item to the environment of the question. */
   readonly fits: ReadonlyMap<ItemId, Fit>
-  /** Show only known fixes; `matches` then holds all matches. */
+  /** Show only known fixes. */
   readonly strict?: boolean | undefined
   readonly limit?: number
 }
@@ -116,7 +114,20 @@ function withPassage(fix: Fix, problem: Problem): Fix {
   return passage ? { ...fix, passage } : fix
 }
 
-/** answerOf builds the answer to a problem from its best matches, without a receipt. */
+/**
+ * surestFirst puts known fixes first, then unconfirmed ones that are adapted to the error. Without a fix for this very
+ * port or name, a known fix that is adapted to it comes before those for other ones.
+ */
+function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
+  const hasExact = fixes.some(({ band, differs }) => band === 'known' && differs.length === 0)
+  const place = ({ adapted: by, band, doubt }: Fix): number => {
+    if (band === 'known') return by && !hasExact && !doubt ? 0 : 1
+    return by && band === 'unconfirmed' ? 2 : 3
+  }
+  return fixes.toSorted((a, b) => place(a) - place(b))
+}
+
+/** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
 export function answerOf(
   problem: Problem,
   {
@@ -127,7 +138,6 @@ export function answerOf(
     limit,
     matched = 0,
     matches = [],
-    others,
     strict,
   }: Partial<BestMatches> = {},
 ): Answer {
@@ -170,13 +180,11 @@ export function answerOf(
           ? { adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text } }
           : {}),
         ...(text ? { text } : {}),
-        copies: others?.get(match.item) ?? 0,
+        copies: 0,
       },
     ]
   })
-  // An adapted fix that is as good as a known one comes before fixes that are only possible.
-  const isSure = ({ adapted: by, band }: Fix): boolean => band === 'known' || (by !== undefined && band !== 'similar')
-  const best = all.toSorted((a, b) => Number(isSure(b)) - Number(isSure(a)))
+  const best = surestFirst(all)
   const known = best.filter(({ band }) => band === 'known')
   const fixes = (strict ? known : best).slice(0, limit).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
@@ -205,6 +213,8 @@ export function answerOf(
 export const CANDIDATES = 30
 /** Fixes in an answer, unless the caller asks for another number. */
 const LIMIT = 3
+/** Matches that are screened and adapted besides the known ones. An answer has at most this many fixes. */
+const SCREENED_MAX = 10
 /** Weight of an item that is meant for another environment. */
 const MISFIT_WEIGHT = 0.6
 /** Added for each condition of an item that is met: of two equal items the more specific one comes first. */
@@ -231,23 +241,22 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   const fits = fitsOf(heads, input, problem)
   const ranked = inOrder(offered, fits)
   const { limit = LIMIT, strict = false } = input
-  // A match is certain to be a known fix only once its item is screened, so `strict` keeps all of them.
-  const shown = strict ? ranked : ranked.slice(0, limit)
-  const ids = shown.map(({ match }) => match.item)
-  const others = yield* countCopies(node, ids)
   const answer = answerOf(problem, {
-    matches: shown,
+    // Screening and adapting can change the band of a match, so the limit applies after them.
+    matches: ranked.filter(({ band }, at) => strict || at < SCREENED_MAX || band === 'known'),
     failing,
     held: held.length,
     heads,
     matched: ranked.length,
-    others,
     fits,
     strict,
     limit,
   })
+  const ids = answer.fixes.map(({ id }) => id)
+  const copies = yield* countCopies(node, ids)
+  const fixes = answer.fixes.map((fix) => ({ ...fix, copies: copies.get(fix.id) ?? 0 }))
   return {
-    answer: { ...answer, ...nodesOf(by, node) },
+    answer: { ...answer, fixes, ...nodesOf(by, node) },
     met: areSwarmWide(heads, ids) ? sampleOf(problem) : undefined,
     missing: by.some(({ node: id }) => id !== node.self) ? missing : 0,
   }

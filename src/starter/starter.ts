@@ -93,9 +93,7 @@ export class Starter {
   answer(problem: Problem, limit: number, strict = false): Answer {
     const matches = this.#matcher.matches(problem)
     const heads = matches.flatMap(({ item }) => this.#head(item, problem.detail.excerpt) ?? [])
-    const nothing = { failing: [], held: 0, others: new Map(), fits: new Map() }
     const answer = answerOf(problem, {
-      ...nothing,
       matches: matches.map((one) => ({ ...weighed(one), isForAnyName: this.#matcher.verified.has(one.item) })),
       heads,
       matched: matches.length,

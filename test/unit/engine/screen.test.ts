@@ -56,7 +56,6 @@ function asked(stored: StoredRevision): Answer {
     matched: 1,
     failing: [],
     held: 0,
-    others: new Map(),
     fits: new Map(),
   }
   return { ...answerOf(understand({ text: 'error: x' }), found), receipt: 'r_' }
