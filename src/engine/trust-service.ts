@@ -214,8 +214,6 @@ const HELPED_KEPT_MS = 10_000
 
 /** Most that outcomes add to or take from the weight of a match, as a share of it. */
 const OUTCOMES_SHARE = 0.15
-/** Matches of each group that are read for an answer. */
-const JUDGED_MAX = 20
 
 /** A match with the judgement of its item. */
 export interface WeightedMatch {
@@ -447,7 +445,7 @@ export class TrustService {
 }
 
 const inState = (all: readonly WeightedMatch[], state: Verdict['state']): readonly WeightedMatch[] =>
-  all.filter(({ verdict }) => verdict.state === state).slice(0, JUDGED_MAX)
+  all.filter(({ verdict }) => verdict.state === state)
 
 const byBandThenWeight = (a: WeightedMatch, b: WeightedMatch): number =>
   Number(b.band === 'known') - Number(a.band === 'known') || b.weight - a.weight

@@ -39,3 +39,10 @@ test('a fix that is adapted to a port comes before the fixes for other ports', (
   const world = swarmWith(services, [{ error: error(3000), action: 'Run `npx kill-port 3000`' }])
   assert.equal(firstFix(world, { text: error(4000) }), 'known: Run `npx kill-port 4000`')
 })
+
+test('many fixes for another system do not hide the one that fits', () => {
+  const forMac = times(25, (at) => ({ error: ERROR, action: `Use script ${at}`, applies: { os: ['darwin'] } }))
+  const world = swarmWith(forMac, [{ error: ERROR, action: 'Seed the rates' }])
+  assert.equal(firstFix(world, { text: ERROR, env: { os: 'linux' } }), 'known: Seed the rates')
+  assert.equal(world.resolve('a', ERROR).more, 23)
+})
