@@ -1,5 +1,6 @@
-import type { Steps } from '../common/index.ts'
+import { isPrivateOrigin, type ItemId, type Steps } from '../common/index.ts'
 import { type Candidate, levelOf, type SearchQuery } from '../resolve/index.ts'
+import type { Audience } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Fewer doubtful candidates leave room for the others. */
@@ -43,8 +44,18 @@ export function* findCandidates(
 const isExact = (candidate: Candidate | undefined): boolean =>
   candidate?.fingerprints.some((one) => levelOf(one) === 'exact') ?? false
 
-export const offeredOf = ({ trust }: RequestContext, candidates: readonly Candidate[]): readonly Candidate[] =>
-  candidates.filter(({ item }) => trust.verdict(item).state === 'offered')
+/** offeredOf returns the candidates that trust allows, without private ones if the answer goes to other nodes. */
+export function offeredOf(
+  { trust }: RequestContext,
+  candidates: readonly Candidate[],
+  { others }: Audience,
+): readonly Candidate[] {
+  const isPrivate = (item: ItemId): boolean => {
+    const claim = trust.judge.standingClaim(item, trust.now)
+    return claim !== undefined && isPrivateOrigin(claim.origin)
+  }
+  return candidates.filter(({ item }) => trust.verdict(item).state === 'offered' && !(others && isPrivate(item)))
+}
 
 /**
  * scoredApart scores the offered candidates among themselves, and then the others. A score includes the lead over the

@@ -121,7 +121,7 @@ function* findGuides(
 ): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
   // A hidden guide must not tie with an offered one, or take its place.
-  const offered = offeredOf(node, candidates).map(({ item }) => item)
+  const offered = offeredOf(node, candidates, audience).map(({ item }) => item)
   const { guides } = yield* readGuides(node, offered, audience)
   return match(goal, guides)
 }

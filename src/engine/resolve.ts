@@ -130,16 +130,7 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
 /** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
 export function answerOf(
   problem: Problem,
-  {
-    failing = [],
-    fits,
-    heads = [],
-    held = 0,
-    limit,
-    matched = 0,
-    matches = [],
-    strict,
-  }: Partial<BestMatches> = {},
+  { failing = [], fits, heads = [], held = 0, limit, matched = 0, matches = [], strict }: Partial<BestMatches> = {},
 ): Answer {
   const stored = byItem(heads)
   const { primary: asked } = problem.detail
@@ -233,7 +224,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   if (isEmpty(problem)) return { answer: answerOf(problem), met: undefined, missing: 0 }
 
   const audience = node.scopes.audience(input)
-  const question = errorLookUp(input, problem, audience.projects)
+  const question = errorLookUp(input, problem, audience)
   const { by, matches } = yield* node.lookUp(question, () => findMatches(node, problem, audience))
   // A peer returns only item ids. Text and trust always come from this node.
   const { failing, heads, held, missing, offered } = yield* readMatches(node, problem, audience, matches)
@@ -265,7 +256,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
 export const TOPIC = /^[a-z0-9][a-z0-9.+#-]{0,39}$/
 
 /** errorLookUp builds the question for the router. */
-function errorLookUp(input: ResolveInput, problem: Problem, projects: readonly string[]): LookUp {
+function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }: Audience): LookUp {
   const { command, exitCode, isLocal = false, report, text, trace } = input
   const isSmall = (text?.length ?? 0) + (report ? JSON.stringify(report).length : 0) <= TEXT_CHARS_MAX
   const tool = problem.primary?.tool
@@ -284,7 +275,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, projects: readonly s
             }).value
         : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
-    key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects]),
+    key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects, others]),
   }
 }
 
@@ -326,14 +317,14 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
 
 /** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
-function* findMatches(node: RequestContext, problem: Problem, { projects }: Audience): Steps<readonly Finding[]> {
+function* findMatches(node: RequestContext, problem: Problem, audience: Audience): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(
     node,
-    { ...problem.query, projects, limit: CANDIDATES },
+    { ...problem.query, projects: audience.projects, limit: CANDIDATES },
     askedText(problem),
   )
   // The best matches may all be hidden, so they are cut only after their items were judged.
-  return scoredApart(candidates, offeredOf(node, candidates), (some) => rank(problem, some, Infinity))
+  return scoredApart(candidates, offeredOf(node, candidates, audience), (some) => rank(problem, some, Infinity))
 }
 
 /** Reads the items that may be shown, or named as failing or held for review. */
@@ -409,7 +400,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   // Items of other projects are listed too, with the reason why they are not offered.
   const others = (yield* node.find(query)).filter(({ item }) => !own.some((one) => one.item === item))
   const candidates = [...own, ...others]
-  const scores = scoredApart(candidates, offeredOf(node, own), (some) => scoreEach(problem, some))
+  const scores = scoredApart(candidates, offeredOf(node, own, audience), (some) => scoreEach(problem, some))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
   const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
   return {

@@ -46,3 +46,17 @@ test('many fixes for another system do not hide the one that fits', () => {
   assert.equal(firstFix(world, { text: ERROR, env: { os: 'linux' } }), 'known: Seed the rates')
   assert.equal(world.resolve('a', ERROR).more, 23)
 })
+
+test('a private fix does not lower the confidence in an answer for other nodes', () => {
+  const asked = 'FATAL: invoice sync failed: the tax service returned an empty rate table again'
+  const unrelated = ['disk quota exceeded', 'cannot parse the manifest', 'socket closed by the gateway']
+  const world = swarmWith(
+    [{ error: asked, action: 'Use my script', visibility: 'private' }],
+    [
+      ...unrelated.map((error) => ({ error: `Error: ${error}`, action: 'Try again' })),
+      { error: ERROR, action: 'Seed the rates' },
+    ],
+  )
+  assert.equal(firstFix(world, { text: asked, forOthers: true }), 'known: Seed the rates')
+  assert.equal(firstFix(world, { text: asked }), 'known: Use my script')
+})
