@@ -60,3 +60,32 @@ test('a private fix does not lower the confidence in an answer for other nodes',
   assert.equal(firstFix(world, { text: asked, forOthers: true }), 'known: Seed the rates')
   assert.equal(firstFix(world, { text: asked }), 'known: Use my script')
 })
+
+const KEYS = 'Rotate the signing keys of the shop'
+const KEYS_GOAL = 'rotate signing keys in the shop'
+
+const guide = (title: string, step: string, slug?: string): Items[number] => ({
+  title,
+  slug,
+  guide: { goal: title, steps: [{ do: step }] },
+})
+
+function shownGuide(world: World, goal: string): string {
+  const { guide: shown } = world.wait('a', 'guide', { goal })
+  return `${shown?.band}: ${shown?.steps[0]?.do}`
+}
+
+test('a second guide for the same goal leaves it known', () => {
+  for (const title of [KEYS, 'Rotate the shop signing keys']) {
+    const world = swarmWith([guide(title, 'Use my script', 'mine')], [guide(KEYS, 'Run the script')])
+    assert.equal(shownGuide(world, KEYS_GOAL), 'known: Use my script')
+  }
+})
+
+test('of two guides for different goals that fit equally well, neither is known', () => {
+  for (const [one, other, goal] of [
+    ['Upgrade the shop to Node 20', 'Upgrade the shop to Node 22', 'upgrade node in the shop'],
+    ['Copy invoices from archive to ledger', 'Copy invoices from ledger to archive', 'copy invoices archive ledger'],
+  ] as const)
+    assert.equal(shownGuide(swarmWith([guide(one, 'One')], [guide(other, 'Other')]), goal), 'similar: One')
+})

@@ -23,7 +23,7 @@ const MATCHES_MAX = 20
 /** Minimum weight of a word that says what a goal is about; verbs such as `add` weigh less. */
 const SUBJECT_MIN = 0.3
 const SHOWN_MAX = 6
-/** Guides whose confidences are this close are tied, and neither is called known. */
+/** Guides for different goals whose confidences are this close are tied, and neither is called known. */
 const TIED = 0.005
 
 export interface ReadGoal {
@@ -118,16 +118,19 @@ const sigmoid = (x: number): number => 1 / (1 + Math.exp(-x))
 export function match(goal: ReadGoal, guides: readonly GuideCandidate[], similarMin = SIMILAR_MIN): readonly Match[] {
   const found = guides
     .filter(({ item }) => item.kind === 'guide')
-    .map(({ also, id, item }) => ({ id, judged: judge(goal, item, also) }))
+    .map(({ also, id, item }) => ({ id, judged: judge(goal, item, also), words: guideWords(item, also ?? []) }))
     .filter(({ judged }) => judged.confidence >= similarMin)
     .sort((a, b) => b.judged.confidence - a.judged.confidence || (a.id < b.id ? -1 : 1))
     .slice(0, MATCHES_MAX)
+  const [first] = found
+  if (!first) return []
+  // Guides for one goal leave no doubt about which goal is meant.
+  const rivals = found.filter(({ words }) => !hasSameGoal(words, first.words)).map(({ judged }) => judged.confidence)
   // One word, such as `tests` or `docker`, is the subject of several guides, and does not say which one is meant.
   const isSubject =
     goal.words.filter(({ weight }) => weight >= SUBJECT_MIN).length === 1 &&
-    found.filter(({ judged }) => judged.confidence >= HINT_MAX).length > 1
-  const best = found[0]?.judged.confidence ?? 0
-  const isTied = found.filter(({ judged }) => judged.confidence > best - TIED).length > 1
+    rivals.some((confidence) => confidence >= HINT_MAX)
+  const isTied = rivals.some((confidence) => confidence > first.judged.confidence - TIED)
   return found.map(({ id, judged }) => ({
     item: id,
     row: 0,
@@ -154,6 +157,13 @@ interface GuideWords {
   readonly sequences: readonly (readonly string[])[]
   readonly task: Task
 }
+
+/** Returns whether two guides have the same words in their titles, the same direction and the same stack. */
+const hasSameGoal = (a: GuideWords, b: GuideWords): boolean =>
+  a.title.symmetricDifference(b.title).size + a.stack.symmetricDifference(b.stack).size === 0 &&
+  a.against === b.against &&
+  a.task.numbers.join() === b.task.numbers.join() &&
+  !isReversed(a.sequences[0] ?? [], b.sequences[0] ?? [])
 
 /** Cache: all built-in guides are compared with every goal. */
 const cache = new WeakMap<Item, GuideWords>()
