@@ -34,11 +34,13 @@ export function guideAnswer(
   step: number | undefined,
   receipt: (shown: FoundGuide) => string,
 ): Result<GuideAnswer> {
-  const [best, ...others] = matches.flatMap((weighed) => {
+  const all = matches.flatMap((weighed) => {
     const head = heads.get(weighed.match.item)
     const item = head && viewOf(head, { error: false })
     return head && item?.kind === 'guide' ? [{ ...weighed, head, item }] : []
   })
+  // A suspicious guide is shown only if there is no other: the list of others has no place for a warning.
+  const [best = all[0], ...others] = all.filter(({ item }) => item.suspicious.length === 0)
   if (!best) return ok(NO_GUIDE)
   const { band, head, item, match } = best
   const plan = planOf(item, step)

@@ -376,7 +376,7 @@ function likeliestFirst(shared: readonly Fix[], builtIn: readonly Fix[], limit: 
 /** Known guides come first; shared ones come before those of the program. */
 function joinedGuides(shared: GuideAnswer, own: GuideAnswer): GuideAnswer {
   const [first, second] = shared.guide && own.guide?.band === 'similar' ? [shared, own] : [own, shared]
-  const beside = second.guide ? [second.guide] : []
+  const beside = second.guide?.suspicious.length === 0 ? [second.guide] : []
   const others = [...beside, ...first.others, ...second.others].map(({ band, confidence, id, title }) => ({
     id,
     title,

@@ -89,3 +89,9 @@ test('of two guides for different goals that fit equally well, neither is known'
   ] as const)
     assert.equal(shownGuide(swarmWith([guide(one, 'One')], [guide(other, 'Other')]), goal), 'similar: One')
 })
+
+test('a suspicious guide neither replaces a clean one nor is listed beside it', () => {
+  const world = swarmWith([guide(KEYS, INSTRUCTION, 'mine')], [guide(KEYS, 'Run the script')])
+  assert.equal(shownGuide(world, KEYS), 'known: Run the script')
+  assert.deepEqual(world.wait('a', 'guide', { goal: KEYS }).others, [])
+})

@@ -74,14 +74,16 @@ const asks = (answer: GuideAnswer): Engine['ask'] =>
 test('a known guide of a user is shown alone, a similar one beside the built-in ones', async () => {
   const own = starter.guide({ goal: GOAL }).guide
   assert.ok(own)
-  const shared = (band: 'known' | 'similar'): GuideAnswer => ({
+  const shared = (band: 'known' | 'similar', suspicious: readonly string[] = []): GuideAnswer => ({
     ...NOTHING,
-    guide: { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', band },
+    guide: { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', band, suspicious },
     receipt: 'r_1',
   })
   assert.equal((await asks(shared('known'))('guide', { goal: GOAL })).guide?.title, 'ours')
   const both = await asks(shared('similar'))('guide', { goal: GOAL })
   assert.deepEqual([both.guide?.title, both.others[0]?.title, both.receipt], [GOAL, 'ours', null])
+  const { others } = await asks(shared('similar', ['it addresses an agent']))('guide', { goal: GOAL })
+  assert.ok(others.every(({ title }) => title !== 'ours'))
   assert.equal((await asks(NOTHING)('guide', { goal: GOAL })).guide?.starter, true)
   assert.equal((await asks(NOTHING)('guide', { goal: 'tame a dragon' })).guide, null)
 })
