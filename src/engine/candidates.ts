@@ -58,14 +58,14 @@ export function offeredOf(
 }
 
 /**
- * scoredApart scores the offered candidates among themselves, and then the others. A score includes the lead over the
- * next candidate, which an item that is never shown must not take away.
+ * scoredApart scores the preferred candidates among themselves, and then the others. A score depends on the lead over
+ * the next candidate, which the others must not take away.
  */
 export function scoredApart<Scored extends Pick<Candidate, 'item'>>(
   all: readonly Candidate[],
-  offered: readonly Candidate[],
+  preferred: readonly Candidate[],
   score: (candidates: readonly Candidate[]) => readonly Scored[],
 ): readonly Scored[] {
-  if (offered.length === all.length) return score(all)
-  return [...score(offered), ...score(all).filter(({ item }) => !offered.some((one) => one.item === item))]
+  if (preferred.length === all.length) return score(all)
+  return [...score(preferred), ...score(all).filter(({ item }) => !preferred.some((one) => one.item === item))]
 }

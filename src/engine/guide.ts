@@ -9,7 +9,7 @@ import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
 import { nodesOf, shownFields, TOPIC, withLag } from './resolve.ts'
-import { findCandidates, offeredOf } from './candidates.ts'
+import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Maximum number of other guides listed in an answer. */
@@ -122,10 +122,20 @@ function* findGuides(
   audience: Audience,
 ): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
-  // A hidden guide must not tie with an offered one, or take its place.
-  const offered = offeredOf(node, candidates, audience).map(({ item }) => item)
-  const { guides } = yield* readGuides(node, offered, audience)
-  return match(goal, guides)
+  const offered = offeredOf(node, candidates, audience)
+  const { guides } = yield* readGuides(
+    node,
+    offered.map(({ item }) => item),
+    audience,
+  )
+  // An unconfirmed guide must not tie with a confirmed one, or take its place.
+  const confirmed = offered.filter(({ item }) => node.trust.verdict(item).confirmed)
+  return scoredApart(offered, confirmed, (some) =>
+    match(
+      goal,
+      guides.filter(({ id }) => some.some(({ item }) => item === id)),
+    ),
+  )
 }
 
 /** Reads items, and picks the guides that this audience may see. */

@@ -364,7 +364,7 @@ export class TrustService {
     const { all, good } = verdict.tally.known
     const factor = isSame ? 1 + (OUTCOMES_SHARE * (2 * good - all)) / (all + 1) : 1
     const weight = Math.round(match.confidence * verdict.belief * factor * 1000) / 1000
-    return { match, verdict, weight, band: isSame && !verdict.confirmed ? 'unconfirmed' : match.band }
+    return { match, verdict, weight, band: match.band === 'known' && !verdict.confirmed ? 'unconfirmed' : match.band }
   }
 
   /** Returns the errors that an item was tried against. */

@@ -546,3 +546,20 @@ test('an anonymous outcome counts as one of an unknown person', () => {
   const { newcomers, people } = seen(world, 'a', of).evidence
   assert.deepEqual([people, newcomers.people], [0, 1])
 })
+
+test("a guest's guides neither displace a confirmed one, nor count for more than a member's", () => {
+  const world = simulate({ seed: 12, nodes: 2, trust: trust((node) => node === 'b') })
+  world.run(20)
+  const add = (node: string, title: string, slug?: string): ItemId =>
+    world.share(node, { title, slug, guide: { goal: title, steps: [{ do: 'Run the script' }] } }).id
+  const shown = (): readonly unknown[] => {
+    const { guide } = settle(world).wait('a', 'guide', { goal: 'upgrade node in the shop' })
+    return [guide?.from.node, guide?.band]
+  }
+  for (const version of [20, 22]) add('b', `Upgrade the shop to Node ${version}`)
+  assert.deepEqual(shown(), ['b', 'similar'], 'they are tied')
+  add('a', 'Upgrade the shop to Node 24')
+  assert.deepEqual(shown(), ['a', 'known'])
+  for (let copy = 0; copy < 25; copy++) add('b', 'Upgrade Node in the shop', `copy-${copy}`)
+  assert.deepEqual(shown(), ['a', 'known'])
+})
