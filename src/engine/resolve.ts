@@ -115,13 +115,15 @@ function withPassage(fix: Fix, problem: Problem): Fix {
 }
 
 /**
- * surestFirst puts known fixes first, then unconfirmed ones that are adapted to the error. Without a fix for this very
- * port or name, a known fix that is adapted to it comes before those for other ones.
+ * surestFirst sorts fixes: known ones, unconfirmed ones that are adapted to the error, others, those that did not help
+ * against it, suspicious ones. Without a fix for this very port or name, a known fix that is adapted to it comes first.
  */
 function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
   const hasExact = fixes.some(({ band, differs }) => band === 'known' && differs.length === 0)
-  const place = ({ adapted: by, band, doubt }: Fix): number => {
+  const place = ({ adapted: by, band, differs, doubt, suspicious }: Fix): number => {
     if (band === 'known') return by && !hasExact && !doubt ? 0 : 1
+    if (suspicious.length > 0) return 5
+    if (differs.includes(FAILED_BEFORE)) return 4
     return by && band === 'unconfirmed' ? 2 : 3
   }
   return fixes.toSorted((a, b) => place(a) - place(b))

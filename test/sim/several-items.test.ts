@@ -95,3 +95,19 @@ test('a suspicious guide neither replaces a clean one nor is listed beside it', 
   assert.equal(shownGuide(world, KEYS), 'known: Run the script')
   assert.deepEqual(world.wait('a', 'guide', { goal: KEYS }).others, [])
 })
+
+test('a possible match that is suspicious or did not help comes after the others', () => {
+  const asked = 'FATAL: invoice sync failed: tax service certificate has expired'
+  const own = [INSTRUCTION, 'Restart the service'].map((action) => ({ error: ERROR, action }))
+  const world = swarmWith(own, [{ error: ERROR, action: 'Seed the rates' }])
+  const { fixes, receipt } = world.resolve('a', asked)
+  assert.equal(fixes[0]?.solution?.action, 'Restart the service')
+  world.wait('a', 'outcome', { of: receipt ?? '', item: fixes[0].id, result: 'failed', verified: true })
+  assert.deepEqual(
+    world
+      .run(20)
+      .resolve('a', asked)
+      .fixes.map(({ solution }) => solution?.action),
+    ['Seed the rates', 'Restart the service', INSTRUCTION],
+  )
+})
