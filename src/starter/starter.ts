@@ -35,7 +35,7 @@ import {
 } from '../engine/index.ts'
 import { match, readGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
-import { type Match, type Problem, understand, withoutOtherNames } from '../resolve/index.ts'
+import { FAILED_BEFORE, type Match, type Problem, understand, withoutOtherNames } from '../resolve/index.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { fittedTo, loadPack, type Pack } from './pack.ts'
 
@@ -366,11 +366,16 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
 /** A colleague's possible match counts as this many times as likely as a built-in one: it knows the project. */
 const SHARED_FACTOR = 2
 
-/** Orders possible matches. Built-in ones that are much likelier come first, but leave a place for the best shared one. */
-function likeliestFirst(shared: readonly Fix[], builtIn: readonly Fix[], limit: number): readonly Fix[] {
+/**
+ * Orders possible matches. Built-in ones that are much likelier come first, but leave a place for the best shared one.
+ * Shared ones that did not help against this error, or are suspicious, come last.
+ */
+function likeliestFirst(all: readonly Fix[], builtIn: readonly Fix[], limit: number): readonly Fix[] {
+  const last = all.filter(({ differs, suspicious }) => differs.includes(FAILED_BEFORE) || suspicious.length > 0)
+  const shared = all.filter((one) => !last.includes(one))
   const least = SHARED_FACTOR * (shared[0]?.confidence ?? 1)
   const ahead = builtIn.filter(({ confidence }) => confidence > least).slice(0, limit - 1)
-  return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one))]
+  return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one)), ...last]
 }
 
 /** Known guides come first; shared ones come before those of the program. */

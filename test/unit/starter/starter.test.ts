@@ -528,3 +528,16 @@ test('of several fixes whose messages begin alike, the one with the same reason 
   assert.match(fix?.title ?? '', /locked provider/)
   assert.equal(fix?.band, 'known')
 })
+
+test('a shared possible match that did not help or is suspicious comes after a built-in one', async () => {
+  const text = 'ValueError: buffer source array is read-only'
+  const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
+  for (const doubt of [{ differs: ['it did not help before'] }, { suspicious: ['it addresses an agent'] }]) {
+    const ours = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'ours', ...doubt }
+    const { fixes } = await asks({ ...NOTHING, fixes: [ours], verdict: 'possible' })('resolve', { text })
+    assert.deepEqual(
+      fixes.map(({ title }) => title),
+      [own.title, 'ours'],
+    )
+  }
+})
