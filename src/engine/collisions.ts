@@ -72,7 +72,9 @@ export class Collisions {
     const { judge, now } = this.#trust
     const { max, min, perMs } = RECHECK_TICKS
     try {
-      for (const item of [...itemsOfGuests(judge, now)]) if (this.#mayCollide(item)) yield* checkItem(node, item)
+      // A copy, because items arrive while the check waits for the store.
+      const items = [...itemsOfGuests(judge, now)]
+      for (const item of items) if (this.#mayCollide(item)) yield* checkItem(node, item)
     } finally {
       this.#pauseTicks = Math.min(max, Math.max(min, (this.#trust.now - now) * perMs))
     }
