@@ -570,5 +570,5 @@ const noNode = (needs: string | undefined): SwarmError =>
     : new SwarmError(
         'SWARM_NO_NODE',
         `no node with the module ${needs} can be reached`,
-        `Start one: mcp-swarm start --with ${needs}`,
+        `See \`mcp-swarm nodes\` for one that is offline, or start one: mcp-swarm start --with ${needs}`,
       )
