@@ -3,6 +3,7 @@ import { folded, following, type Item, millisOf, newItemId, type Revision, revis
 import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
+import { findCandidates } from './candidates.ts'
 import { catchUp } from './catch-up.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from './exchange.ts'
@@ -165,7 +166,9 @@ interface Similar {
 function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: ItemId): Steps<Similar> {
   const similar: SimilarItem[] = []
   try {
-    const matches = rank(problem, yield* node.find({ ...problem.query, limit: CANDIDATES }))
+    const projects = item.scope?.project === undefined ? [] : [item.scope.project]
+    const candidates = yield* findCandidates(node, { ...problem.query, projects, limit: CANDIDATES })
+    const matches = rank(problem, candidates, Infinity)
       .filter((match) => match.item !== id && match.band === 'known' && match.level !== 'lexical')
       .filter((match) => node.trust.verdict(match.item).state === 'offered')
     const heads = yield* node.heads(matches.map((match) => match.item))

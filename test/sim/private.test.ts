@@ -136,6 +136,14 @@ test('fixes of other projects take no place in an answer', () => {
   assert.equal(answer.fixes[0]?.solution?.action, 'ours')
 })
 
+test('a new fix is compared with the known one, whatever other projects have', () => {
+  const world = simulate({ seed: 8, nodes: 1 })
+  const known = world.share('a', { error: ERROR, action: 'for all' })
+  for (let at = 0; at < 40; at++)
+    world.share('a', { error: ERROR, action: `theirs ${at}`, visibility: 'project', project: THERE })
+  assert.equal(world.share('a', { error: ERROR, action: 'another' }).near?.[0]?.id, known.id)
+})
+
 test('publishing moves an item from one project to another, and leaves one for all as it is', () => {
   const world = simulate({ seed: 6, nodes: 2 })
   const { id } = world.run(20).share('a', { error: ERROR, action: 'only here', visibility: 'project', project: HERE })
