@@ -12,6 +12,8 @@ export const FRAME_BYTES_MAX = 1024 * 1024
 export const GOSSIP_BYTES_MAX = 64 * 1024
 /** Maximum terminal text that is read in full. Longer text keeps its start (the cause) and end (the result). */
 export const INPUT_BYTES_MAX = 8 * 1024 * 1024
+/** Most fixes that a caller can ask for in one answer. */
+export const FIXES_MAX = 10
 
 /**
  * Limits of an item's fields, in characters unless the name says otherwise. A longer value is rejected, never

@@ -1,4 +1,4 @@
-import { type ItemId, nodeOf, type Steps } from '../common/index.ts'
+import { FIXES_MAX, type ItemId, nodeOf, type Steps } from '../common/index.ts'
 import { outbound, plain, redact } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -206,8 +206,6 @@ export function answerOf(
 export const CANDIDATES = 30
 /** Fixes in an answer, unless the caller asks for another number. */
 const LIMIT = 3
-/** Matches that are screened and adapted besides the known ones. An answer has at most this many fixes. */
-const SCREENED_MAX = 10
 /** Weight of an item that is meant for another environment. */
 const MISFIT_WEIGHT = 0.6
 /** Added for each condition of an item that is met: of two equal items the more specific one comes first. */
@@ -234,9 +232,11 @@ function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswe
   const fits = fitsOf(heads, input, problem)
   const ranked = inOrder(offered, fits)
   const { limit = LIMIT, strict = false } = input
+  // Screening and adapting can change the band of a match, so the limit applies after them.
+  const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
+  const screened = strict ? Infinity : isSettled ? limit : FIXES_MAX
   const answer = answerOf(problem, {
-    // Screening and adapting can change the band of a match, so the limit applies after them.
-    matches: ranked.filter(({ band }, at) => strict || at < SCREENED_MAX || band === 'known'),
+    matches: ranked.filter(({ band }, at) => at < screened || band === 'known'),
     failing,
     held: held.length,
     heads,

@@ -3,6 +3,7 @@ import { HOOK_CLIENTS } from '../agents/capture/index.ts'
 import {
   AUDIT_FILTERS,
   DAY_MS,
+  FIXES_MAX,
   INPUT_BYTES_MAX,
   isItemId,
   ITEM_LIMITS as MAX,
@@ -79,7 +80,7 @@ export const ResolveBody = z
     command: line(4000).optional().describe('The command that failed, e.g. `npm test`.'),
     exit_code: int(-1, 255).optional(),
     env: Env.optional(),
-    max_fixes: int(1, 10).default(3).describe('Maximum number of fixes.'),
+    max_fixes: int(1, FIXES_MAX).default(3).describe('Maximum number of fixes.'),
     strict: z.boolean().optional().describe('Only known fixes, no possible matches.'),
     max_tokens: maxTokens.optional(),
     project,

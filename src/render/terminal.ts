@@ -1,4 +1,4 @@
-import { ago, counted, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
+import { ago, counted, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, ItemView } from '../engine/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
@@ -53,7 +53,8 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
   if (fixes.length === 0 && about === '')
     return `${paint('yellow', 'no error found in this text')}\nPipe in all output of the failed command, stderr included: npm test 2>&1 | mcp-swarm resolve`
   const hints = [
-    more > 0 && `${more} more: --limit ${fixes.length + more}`,
+    more > 0 &&
+      `${more} more${fixes.length < FIXES_MAX ? `: --limit ${Math.min(FIXES_MAX, fixes.length + more)}` : ''}`,
     omitted && omittedText(omitted),
     ...recalled.map(
       ({ question, question_id: id }) => `asked before: ${firstLine(question, 100)} (mcp-swarm memory show ${id})`,

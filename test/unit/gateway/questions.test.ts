@@ -68,6 +68,17 @@ test('the fix for a port comes before one that is adapted to it', async () => {
   )
 })
 
+test('the terminal suggests no limit that the command refuses', async () => {
+  const { send } = realGateway()
+  const error = 'Error: the ledger is closed for posting'
+  for (let period = 1; period <= 12; period++)
+    await send('POST', '/v1/items', { error, action: `Open period ${period}` })
+  const shown = async (limit: number): Promise<string> =>
+    answerForTerminal((await send('POST', '/v1/resolve', { error, max_fixes: limit })).json<Answer>(), terminal())
+  assert.match(await shown(3), /^9 more: --limit 10$/m)
+  assert.match(await shown(10), /^2 more$/m)
+})
+
 const EMPTY_TABLE = 'FATAL: invoice sync failed: tax service returned an empty rate table'
 for (const [what, item] of [
   ['a second fix for an error', { error: EMPTY_TABLE, action: 'Restart the tax service' }],
