@@ -1,6 +1,13 @@
 import type { z } from 'zod'
 import { iso, isObject, reach, SwarmError } from '../common/index.ts'
-import { contentOf, type GivenMemory, type MemoryReplies, type MemoryView, questionIdOf } from '../memory/index.ts'
+import {
+  contentOf,
+  type GivenMemory,
+  isStoredByCaller,
+  type MemoryReplies,
+  type MemoryView,
+  questionIdOf,
+} from '../memory/index.ts'
 import { inbound } from '../safety/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import { type GatewayParts, type MemoryPort, UnknownQuestion } from './parts.ts'
@@ -137,7 +144,7 @@ export async function givenOf(
   }
 }
 
-/** A new answer keeps the visibility of the earlier one, unless the caller sets it. */
+/** Returns the visibility that a new answer inherits: that of the earlier one, if a caller stored it. */
 async function visibilityNow(
   memory: MemoryPort,
   questionId: string,
@@ -146,7 +153,7 @@ async function visibilityNow(
   try {
     // Uses `history`, because `get` searches for similar questions when there is none.
     const [known] = (await memory.ask({ op: 'history', questionId, projects, limit: 1 })).memories
-    return known && !known.forgotten ? known.visibility : undefined
+    return known && isStoredByCaller(known) ? known.visibility : undefined
   } catch {
     // The store cannot be reached: the memory is queued, and inherits when it is stored.
     return undefined

@@ -18,6 +18,9 @@ export interface QuestionRecorder {
 
 /** Longest wait for past questions before an answer is sent without them. Milliseconds. */
 const RECALL_MS = 50
+/** Past questions that are named in an answer, and characters of each. */
+const RECALLED_MAX = 3
+const RECALLED_CHARS = 160
 const QUESTION_CHARS = 2_000
 const RESPONSE_CHARS = 8_000
 
@@ -79,9 +82,10 @@ async function recalled(
 function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNullable<Answer['recalled']> {
   const items = 'guide' in answer ? [answer.guide, ...answer.others] : answer.fixes
   const shown = items.flatMap((item) => (item ? [`(${item.id})`] : []))
-  return past.flatMap(({ node: _node, response, source: _source, ...named }) =>
-    shown.some((id) => response.includes(id)) ? [] : [named],
-  )
+  return past
+    .filter(({ response }) => !shown.some((id) => response.includes(id)))
+    .slice(0, RECALLED_MAX)
+    .map(({ question, question_id, score }) => ({ question_id, question: question.slice(0, RECALLED_CHARS), score }))
 }
 
 /** Uses the end of a log, where a command says why it failed. */

@@ -12,7 +12,7 @@ export {
   type SimilarMemoryView,
   type MemoryView,
 } from './operations.ts'
-export { contentOf, type Memory, questionIdOf } from './record.ts'
+export { contentOf, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 export type {
   Audience,
   Draft,

@@ -26,6 +26,10 @@ export interface Memory {
   readonly forgotten: boolean
 }
 
+/** Returns false for a deleted memory, and for an answer that a node remembered automatically. */
+export const isStoredByCaller = ({ forgotten, source }: Pick<Memory, 'forgotten' | 'source'>): boolean =>
+  !forgotten && source !== 'request'
+
 /** Normalises letter case, spaces and final punctuation, so that equal questions match. */
 export const questionKey = (question: string): string =>
   question

@@ -11,7 +11,7 @@ import type {
   MemoryView,
   SimilarMemoryView,
 } from './operations.ts'
-import { contentOf, type Memory, questionIdOf, questionKey } from './record.ts'
+import { contentOf, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
 
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
@@ -29,10 +29,10 @@ const SIMILAR_MAX = 5
 const SIMILAR_MIN = 0.3
 /** Minimum similarity of a search result without a common word; below it n-grams match by chance. */
 const FOUND_MIN = 0.2
-/** Minimum similarity, and greatest number, of past questions shown with an answer. */
+/** Minimum similarity of past questions that are shown with an answer. */
 const RECALL_MIN = 0.6
-const RECALL_MAX = 3
-const RECALLED_CHARS = 160
+/** Fewest candidates that a search ranks, by words and by each vector. */
+const RANKED_MIN = 20
 /** A guest's version of another node's memory gets the id `<start of that id>@<end of the guest's node id>`. */
 const PROPOSED_CHARS = 100
 const NODE_CHARS = 8
@@ -76,16 +76,8 @@ export interface Asker {
   readonly isGuest?: boolean
 }
 
-/** A past question similar to the current one. */
-export interface Recalled extends Pick<Memory, 'node' | 'source'> {
-  readonly question_id: string
-  /** The beginning of the question. */
-  readonly question: string
-  /** 0 to 1. */
-  readonly score: number
-  /** The complete answer that it got. */
-  readonly response: string
-}
+/** A past question similar to the current one. `score`: 0 to 1. */
+export type Recalled = MemoryReplies['search']['hits'][number]
 
 /** The memory of a node: questions and answers. Without its store it finds nothing, and queues new ones. */
 export class MemoryService {
@@ -197,17 +189,8 @@ export class MemoryService {
 
   /** Returns similar past questions, best first. Rejects with the store's errors. */
   async recall(question: string, projects: readonly string[], asker: Asker): Promise<readonly Recalled[]> {
-    const hits = await this.#search(question, 'hybrid', RECALL_MAX, audienceOf(projects, asker), {})
-    return hits
-      .filter(({ score }) => score >= RECALL_MIN)
-      .map(({ memory, score }) => ({
-        question_id: memory.questionId,
-        question: memory.question.slice(0, RECALLED_CHARS),
-        score: rounded(score),
-        response: memory.response,
-        node: memory.node,
-        source: memory.source,
-      }))
+    const hits = await this.#search(question, 'hybrid', RANKED_MIN, audienceOf(projects, asker), {})
+    return hits.filter(({ score }) => score >= RECALL_MIN).map(hitReply)
   }
 
   /** Stores a question and its answer for a caller that does not wait. A failure is counted and logged, not thrown. */
@@ -237,7 +220,7 @@ export class MemoryService {
       }
       case 'search': {
         const hits = await this.#search(op.text, op.mode, op.limit, audience, filterOf(op))
-        return { hits: hits.map((hit) => ({ ...memoryReply(hit.memory), score: rounded(hit.score) })) }
+        return { hits: hits.map(hitReply) }
       }
       case 'list': {
         const { after, limit } = op
@@ -341,7 +324,13 @@ export class MemoryService {
     const vectors = [lettersOf(key), ...(mode === 'exact' ? [] : await this.#vectorsOf(text))]
     const words = mode !== 'semantic' ? outbound('database', 'private', wordsOf(text, 32)).value : undefined
     const hits = await this.#timed('read', (store) =>
-      store.search({ ...audience, ...filter, vectors, ...(words ? { words } : {}), limit: Math.max(limit, 20) }),
+      store.search({
+        ...audience,
+        ...filter,
+        vectors,
+        ...(words ? { words } : {}),
+        limit: Math.max(limit, RANKED_MIN),
+      }),
     )
     const matches = (hit: Scored): boolean =>
       mode === 'exact' ? questionKey(hit.memory.question) === key : hit.text > 0 || hit.score >= FOUND_MIN
@@ -534,7 +523,7 @@ async function inherited(store: MemoryStore, draft: Draft): Promise<Draft> {
   const { inherits, node, project, questionId, visibility } = draft
   const audience = { projects: project === null ? [] : [project], seesPrivate: true, node }
   const known = inherits ? await store.get(questionId, audience) : undefined
-  return known && !known.forgotten && reach(known.visibility) < reach(visibility)
+  return known && isStoredByCaller(known) && reach(known.visibility) < reach(visibility)
     ? Object.assign(structuredClone(draft), { visibility: known.visibility })
     : draft
 }
@@ -557,6 +546,8 @@ const memoryReply = (memory: Memory): MemoryView => ({
   created: memory.created,
   updated: memory.updated,
 })
+
+const hitReply = ({ memory, score }: Scored): Recalled => ({ ...memoryReply(memory), score: rounded(score) })
 
 const letterVector = ({
   question,

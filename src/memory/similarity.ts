@@ -1,5 +1,5 @@
 import { cosineOf, isReversed, stem, terms } from '../common/index.ts'
-import { questionKey } from './record.ts'
+import { isStoredByCaller, questionKey } from './record.ts'
 import type { MemoryHit, MemoryVector } from './store.ts'
 
 /** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
@@ -38,15 +38,17 @@ export function ranked(question: string, hits: readonly MemoryHit[]): readonly S
       sums.set(memory.questionId, (sums.get(memory.questionId) ?? 0) + 1 / (RANK_CONSTANT + at + 1))
   const sum = ({ memory }: Scored): number => sums.get(memory.questionId) ?? 0
   const key = questionKey(question)
-  const same = new Set(scored.filter(({ memory }) => questionKey(memory.question) === key))
-  return scored.toSorted(
-    (a, b) =>
-      Number(same.has(b)) - Number(same.has(a)) ||
-      sum(b) - sum(a) ||
-      b.score - a.score ||
-      (a.memory.questionId < b.memory.questionId ? -1 : 1),
+  const sorted = scored.toSorted(
+    (a, b) => sum(b) - sum(a) || b.score - a.score || (a.memory.questionId < b.memory.questionId ? -1 : 1),
   )
+  return [...Map.groupBy(sorted, ({ memory }) => questionKey(memory.question))]
+    .toSorted(([a], [b]) => Number(b === key) - Number(a === key))
+    .flatMap(([, answers]) => answers.toSorted(byCurrency))
 }
+
+/** Orders the answers to one question: those that a caller stored first, then the newest. */
+const byCurrency = ({ memory: a }: Scored, { memory: b }: Scored): number =>
+  Number(isStoredByCaller(b)) - Number(isStoredByCaller(a)) || b.updated - a.updated
 
 /** Highest score of a question that resembles the asked one, but may have another answer. */
 const OTHER_MAX = 0.8

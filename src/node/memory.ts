@@ -32,6 +32,8 @@ import {
   MemoryService,
   type MemoryView,
   questionIdOf,
+  questionKey,
+  type Recalled,
 } from '../memory/index.ts'
 import type { Embedder } from '../resolve/index.ts'
 
@@ -161,7 +163,8 @@ export function memoryFor(
     item: (id) => engine.ask('get', id).catch(() => undefined),
   }
   const access = { ...parts, own, projects, trust }
-  return { memory: trustedMemories(memoryPort(access), trust), remembered: rememberingBy(access) }
+  const port = memoryPort(access)
+  return { memory: trustedMemories(port, trust), remembered: rememberingBy(access, port) }
 }
 
 /** Returns this node's module, or access to one on another node. */
@@ -240,13 +243,15 @@ async function importOnPeer(
 }
 
 /** Remembers questions asked at this node; undefined when disabled. */
-function rememberingBy({ config: { memory }, own, projects, service, trust }: Access): QuestionRecorder | undefined {
+function rememberingBy(
+  { config: { memory }, own, projects, service, trust }: Access,
+  port: MemoryPort,
+): QuestionRecorder | undefined {
   const { requests } = memory
   if (!service || requests === 'off') return undefined
   const chosen = new Set(memory.projects.flatMap((url) => projects(url).slice(0, 1)))
   return {
-    recall: async (question, keys) =>
-      (await service.recall(question, keys, own)).filter((one) => !isHidden(trust, one)),
+    recall: async (question, keys) => usable(trust, port, await service.recall(question, keys, own), keys),
     keep: (given) => service.keep(given, own),
     projects,
     visibilityFor: (url) =>
@@ -300,8 +305,8 @@ interface Trust extends Pick<Engine, 'guestSince' | 'isShutOut'> {
 }
 type Written = Pick<MemoryView, 'node' | 'response' | 'source'>
 
-/** Versions examined when the author of the newest one is excluded. */
-const HISTORY_MAX = 100
+/** Versions, or search results, that are examined when the first ones are hidden. */
+const EXAMINED_MAX = 100
 /** Matches the id of the item that a remembered answer came from. */
 const ITEM = /\((k_\w{1,40})\)/g
 
@@ -312,49 +317,97 @@ const itemsIn = ({ response, source }: Written): readonly ItemId[] =>
 const isHidden = (trust: Trust, memory: Written): boolean =>
   (isNodeId(memory.node) && trust.isShutOut(memory.node)) || itemsIn(memory).some((id) => trust.isGone(id))
 
-/** Returns true if a memory repeats text that has since been edited in its item. */
-async function isReplaced(trust: Trust, memory: MemoryView): Promise<boolean> {
-  const items = await Promise.all(itemsIn(memory).map((id) => trust.item(id)))
-  return items.some((item) => item && isOutdated(memory, item))
+/** Returns the versions that are shown here, with those of guests marked. */
+const judged = <One extends MemoryView>(trust: Trust, memories: readonly One[]): One[] =>
+  memories
+    .filter((one) => !isHidden(trust, one))
+    .map(({ by_guest: _theirs, ...one }) =>
+      isNodeId(one.node) && trust.guestSince(one.node) !== undefined ? { ...one, by_guest: true } : one,
+    ) as One[]
+
+/** Returns the newest version that is shown here. */
+async function newest(trust: Trust, port: MemoryPort, questionId: string, projects: readonly string[]) {
+  const { memories } = await port.ask({ op: 'history', questionId, projects: [...projects], limit: EXAMINED_MAX })
+  return judged(trust, memories).find(({ forgotten }) => !forgotten)
+}
+
+/**
+ * Returns the memories that are shown here. The version of an excluded author gives way to the one that it replaced, if
+ * that has the same question and audience: the score and project of the result then apply to it too.
+ */
+async function current<One extends MemoryView>(
+  trust: Trust,
+  port: MemoryPort,
+  memories: readonly One[],
+  projects: readonly string[],
+): Promise<One[]> {
+  const all: One[] = []
+  for (const one of memories) {
+    const isReplacing = one.rev > 1 && isNodeId(one.node) && trust.isShutOut(one.node)
+    const earlier = isReplacing && (await newest(trust, port, one.question_id, projects))
+    const fits =
+      earlier && earlier.visibility === one.visibility && questionKey(earlier.question) === questionKey(one.question)
+    all.push(fits ? { ...one, ...earlier } : one)
+  }
+  return judged(trust, all)
+}
+
+/**
+ * Returns the search results that are shown here, without those that repeat text which has since been edited in its
+ * item. A guest's answer comes last if a member has answered the same question.
+ */
+async function usable(
+  trust: Trust,
+  port: MemoryPort,
+  found: readonly Recalled[],
+  projects: readonly string[],
+): Promise<Recalled[]> {
+  const hits = await current(trust, port, found, projects)
+  const items = await Promise.all([...new Set(hits.flatMap(itemsIn))].map((id) => trust.item(id)))
+  const fresh = hits.filter(
+    (one) => !items.some((item) => item && itemsIn(one).includes(item.id) && isOutdated(one, item)),
+  )
+  const answered = new Set(fresh.flatMap((one) => (one.by_guest ? [] : questionKey(one.question))))
+  const isRival = (one: Recalled): number => Number(one.by_guest === true && answered.has(questionKey(one.question)))
+  return fresh.toSorted((a, b) => isRival(a) - isRival(b))
 }
 
 /** trustedMemories filters and marks a port's memories by this node's trust, wherever they are stored. */
 export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
-  const isVisible = (memory: Written): boolean => !isHidden(trust, memory)
-  const marked = ({ by_guest: _theirs, ...memory }: MemoryView): MemoryView =>
-    isNodeId(memory.node) && trust.guestSince(memory.node) !== undefined ? { ...memory, by_guest: true } : memory
-  const all = <One extends MemoryView>(memories: readonly One[]): One[] =>
-    memories.filter(isVisible).map((one) => marked(one) as One)
-
-  /** The newest version by an author who is not excluded, or null. */
-  const newest = async (questionId: string, projects: readonly string[]): Promise<MemoryView | null> => {
-    const { memories } = await port.ask({ op: 'history', questionId, projects: [...projects], limit: HISTORY_MAX })
-    return all(memories).find(({ forgotten }) => !forgotten) ?? null
+  const hasTag = (tag: string | undefined) => (one: MemoryView) => tag === undefined || one.tags.includes(tag)
+  /** The store knows nothing of trust, so the search is widened if hidden or guests' memories took places. */
+  const search = async (op: Extract<MemoryOp, { op: 'search' }>): Promise<readonly Recalled[]> => {
+    const found = (await port.ask(op)).hits
+    const hits = (await usable(trust, port, found, op.projects)).filter(hasTag(op.tag))
+    const isComplete = found.length < op.limit || hits.filter((one) => !one.by_guest).length === op.limit
+    return isComplete || op.limit >= EXAMINED_MAX ? hits : search({ ...op, limit: EXAMINED_MAX })
   }
-  const judged = async (op: MemoryOp, reply: object): Promise<object> => {
+  const ask = async (op: MemoryOp): Promise<object> => {
     switch (op.op) {
       case 'get': {
-        const { memory, similar } = reply as MemoryReplies['get']
-        if (memory && isVisible(memory)) return { memory: marked(memory), similar }
-        const { projects, questionId } = op
+        const { memory, similar } = await port.ask(op)
+        const { projects, questionId, rev } = op
         if (!memory) {
-          const shown = await Promise.all(similar.map((one) => newest(one.question_id, projects)))
+          const shown = await Promise.all(similar.map((one) => newest(trust, port, one.question_id, projects)))
           return { memory, similar: similar.filter((_, at) => shown[at]) }
         }
-        return { memory: op.rev === undefined ? await newest(questionId, projects) : null, similar }
+        const [shown] = judged(trust, [memory])
+        return {
+          memory: shown ?? ((rev === undefined && (await newest(trust, port, questionId, projects))) || null),
+          similar,
+        }
       }
       case 'history':
-        return { memories: all((reply as MemoryReplies['history']).memories) }
-      case 'list':
-        return { ...reply, memories: all((reply as MemoryReplies['list']).memories) }
-      case 'search': {
-        const hits = all((reply as MemoryReplies['search']).hits)
-        const replaced = await Promise.all(hits.map((one) => isReplaced(trust, one)))
-        return { hits: hits.filter((_, at) => !replaced[at]) }
+        return { memories: judged(trust, (await port.ask(op)).memories) }
+      case 'list': {
+        const { memories, next } = await port.ask(op)
+        return { memories: (await current(trust, port, memories, op.projects)).filter(hasTag(op.tag)), next }
       }
+      case 'search':
+        return { hits: (await search(op)).slice(0, op.limit) }
       default:
-        return reply
+        return port.ask(op)
     }
   }
-  return { ...port, ask: async (op) => (await judged(op, await port.ask(op))) as never }
+  return { ...port, ask: ask as MemoryPort['ask'] }
 }

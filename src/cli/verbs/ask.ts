@@ -21,7 +21,9 @@ interface Answers {
 /** A longer text is the output of a program, not a goal or a question. */
 const QUESTION_CHARS_MAX = 500
 const QUESTION_LINES_MAX = 3
+/** Memories that are shown, and those that they are chosen from. */
 const MEMORIES_MAX = 2
+const SEARCHED_MAX = 20
 const MEMORY_CHARS = 300
 /** Minimum similarity of a remembered question. At `MEMORY_SAME` or above it counts as the same question. */
 const MEMORY_LIKE = 0.6
@@ -93,6 +95,7 @@ async function answersTo(node: LocalNode, text: string): Promise<Answers> {
   // A remembered answer names its item, and is skipped if that item is already shown.
   const shown = [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].map(({ id }) => `(${id})`)
   const others = memories.filter(({ response }) => !shown.some((id) => response.includes(id)))
+  others.sort((a, b) => Number(isKnown(b)) - Number(isKnown(a)))
   const { recalled: _recalled, ...answer } = resolve
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
@@ -102,7 +105,7 @@ async function recall(node: LocalNode, text: string, project: string | undefined
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []
   try {
-    const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: 5, project } })
+    const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: SEARCHED_MAX, project } })
     return memories.filter(({ score = 0 }) => score >= MEMORY_LIKE)
   } catch (error) {
     if (asSwarmError(error).code === 'SWARM_NO_NODE') return []

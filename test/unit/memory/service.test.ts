@@ -438,3 +438,30 @@ test('queued memories survive a store that is full or closing', async (t) => {
     assert.deepEqual([outbox.size, (await store.facts()).memories], [0, 2])
   }
 })
+
+test('of several answers to one question the newest comes first, and one remembered automatically last', async (t) => {
+  const world = await bench(t)
+  const question = 'which port does the shop use'
+  for (const [questionId, response, source] of [
+    ['a-old', 'the shop does use port 3000, which port is the port of the shop', 'api'],
+    ['b-new', '8080', 'api'],
+    ['a-recorded', 'the port of the shop is taken', 'request'],
+  ] as const) {
+    world.now += 1_000
+    await world.service.answer({ op: 'store', memory: given(question, response, { questionId, source }) }, OWN)
+  }
+  for (const text of [question, 'port of the shop']) {
+    const { hits } = await world.service.answer({ op: 'search', text, mode: 'hybrid', projects: [], limit: 3 }, OWN)
+    assert.deepEqual(
+      hits.map(({ question_id: id }) => id),
+      ['b-new', 'a-old', 'a-recorded'],
+    )
+  }
+})
+
+test('past questions are not cut before the node has judged them', async (t) => {
+  const { service } = await bench(t)
+  for (const name of ['a', 'b', 'c', 'd', 'e'])
+    await service.answer({ op: 'store', memory: given(`cannot find the module ${name}`, 'install it') }, OWN)
+  assert.equal((await service.recall('cannot find the module a', [], OWN)).length, 5)
+})

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { MemoryPort } from '../../../src/gateway/index.ts'
 import { remembering } from '../../../src/gateway/question-recorder.ts'
+import type { MemoryReplies } from '../../../src/memory/index.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
 import { SWARM_WIDE } from '../../../src/engine/item-view.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
@@ -62,8 +63,10 @@ test('memories of withdrawn and blocked authors are not shown', async (t) => {
     '/v1/memories',
     '/v1/memories?q=disk',
     '/v1/memory/export',
-  ])
+  ]) {
     assert.doesNotMatch(await get(url), /by Eve/, url)
+    assert.match(await get(url), /by Anna/, url)
+  }
 })
 
 test('similar questions are named, except those of such authors', async (t) => {
@@ -94,19 +97,28 @@ test('memories have the marks of items: by a guest, destructive, suspicious', as
 const [GOOD, DELETED, BUILT_IN] = ['k_aaaaaaaaaaaaaaaa', 'k_bbbbbbbbbbbbbbbb', 'k_cccccccccccccccc'] as const
 
 /** Returns the memory of a node whose only confirmed item is `GOOD`. */
-async function nodeMemory(t: TestContext, settings: object = {}): Promise<ReturnType<typeof memoryFor>> {
+async function nodeMemory(
+  t: TestContext,
+  settings: object = {},
+  item?: object,
+): Promise<ReturnType<typeof memoryFor>> {
   const store = await realMemory(t)
   const parts = {
-    service: { answer: store.ask, noteProject: () => {} },
+    service: {
+      answer: store.ask,
+      noteProject: () => {},
+      recall: async (text: string) =>
+        (await store.ask({ op: 'search', text, mode: 'hybrid', projects: [], limit: 20 })).hits,
+    },
     engine: {
       guestSince: () => undefined,
       isShutOut: () => false,
-      isConfirmed: (item: string) => item === GOOD,
-      ask: async () => undefined,
+      isConfirmed: (id: string) => id === GOOD,
+      ask: async () => item,
     },
     config: { share: { visibility: 'swarm' }, memory: { requests: 'private', projects: [], ...settings } },
   }
-  return memoryFor(ANNA as never, SWARM_WIDE, parts as never, (item) => item === BUILT_IN)
+  return memoryFor(ANNA as never, SWARM_WIDE, parts as never, (id) => id === BUILT_IN)
 }
 
 test('a remembered fix is hidden when its item was deleted or does not help; a built-in one stays', async (t) => {
@@ -166,4 +178,50 @@ test('only questions of `memory.projects` are remembered, also if no entry is th
     (await nodeMemory(t, { projects })).remembered?.visibilityFor(asked)
   assert.equal(await visibility([shop], 'git@git.example:acme/shop.git'), 'private')
   assert.equal(await visibility(['shop'], 'https://git.example/acme/payroll'), null)
+})
+
+const DISK = { question: 'the disk is full', projects: [], visibility: 'swarm', source: 'api' } as const
+
+test('hidden memories and those of guests do not take the place of an answer', async (t) => {
+  const store = await realMemory(t)
+  for (const questionId of ['right', ...Array.from({ length: 30 }, (_, at) => `eve-${at}`)])
+    await store.ask({
+      op: 'store',
+      memory: { ...DISK, projects: [], questionId, response: 'the disk is full of logs' },
+    })
+  const ask = async (op: never): Promise<object> => {
+    const { hits } = (await store.ask(op)) as MemoryReplies['search']
+    return { hits: hits.map((one) => ({ ...one, node: one.question_id === 'right' ? ANNA : EVE })) }
+  }
+  for (const eve of [
+    { isShutOut: (node: string) => node === EVE, guestSince: () => undefined },
+    { isShutOut: () => false, guestSince: (node: string) => (node === EVE ? 1 : undefined) },
+  ]) {
+    const memory = trustedMemories({ ...store, ask: ask as never }, { ...NO_ITEMS, ...eve })
+    const { hits } = await memory.ask({ op: 'search', text: DISK.question, mode: 'hybrid', projects: [], limit: 1 })
+    assert.deepEqual(
+      hits.map(({ question_id: id }) => id),
+      ['right'],
+    )
+  }
+})
+
+test('a past question is not named with an answer if its fix was edited since', async (t) => {
+  const item = { id: GOOD, kind: 'fix', solution: { action: 'remove the logs' }, provenance: { at: Infinity } }
+  const { memory, remembered } = await nodeMemory(t, {}, item)
+  const namedAfter = async (action: string): Promise<number | undefined> => {
+    const response = `${action}\n(${GOOD})`
+    await memory.ask({ op: 'store', memory: { ...DISK, projects: [], response, source: 'request' } })
+    return (await remembered?.recall(DISK.question, []))?.length
+  }
+  assert.equal(await namedAfter('remove the logs'), 1)
+  assert.equal(await namedAfter('remove everything'), 0)
+})
+
+test('an answer does not inherit the visibility of one that was remembered automatically', async (t) => {
+  const memory = { ...(await realMemory(t)), visibility: 'private' } as const
+  await memory.ask({ op: 'store', memory: { ...DISK, projects: [], response: 'remove logs', source: 'request' } })
+  const { send } = realGateway({ behind: { memory } })
+  await send('POST', '/v1/memories', { question: DISK.question, response: 'remove the payroll dumps' })
+  assert.match((await send('GET', '/v1/memories')).body, /payroll dumps".*"visibility":"private"/)
 })
