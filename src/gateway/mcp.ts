@@ -20,7 +20,6 @@ import {
   conditionsShown,
   GUIDE_TOKENS,
   guideWithinBudget,
-  type ItemView,
   proseOf,
   withinBudget,
 } from '../engine/index.ts'
@@ -54,7 +53,7 @@ import {
 import { givenOf, shown } from './memories.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
 import { DETAILS_LOGGED, logFault } from './problem.ts'
-import { budgetedGuide, budgetedView, guideInput, isSuggested, resolveError, resolveInput } from './questions.ts'
+import { budgetedGuide, budgetedView, guideInput, resolveError, resolveInput, suggestedItems } from './questions.ts'
 import { type ToolName, toolScopes } from './routes.ts'
 import {
   ForgetInput,
@@ -369,17 +368,15 @@ function offerContext(
   request: FastifyRequest,
   take: () => void,
 ): void {
-  const suggested = async (kind?: 'guide'): Promise<readonly ItemView[]> => {
-    const { items } = await ask('list', { kind, limit: COMPLETIONS_MAX })
-    const projects = memory.projects(projectIn(request.headers))
-    return items.filter((item) => isSuggested(item, projects))
+  const completions = async (start: string, field: 'id' | 'title', kind?: 'guide'): Promise<string[]> => {
+    const found: string[] = []
+    for await (const item of suggestedItems(ask, { kind }, memory.projects(projectIn(request.headers))))
+      if (item[field].toLowerCase().startsWith(start.toLowerCase()) && found.push(item[field]) === COMPLETIONS_MAX)
+        break
+    return found
   }
-  const guides = async (start: string): Promise<string[]> =>
-    (await suggested('guide'))
-      .map(({ title }) => title)
-      .filter((title) => title.toLowerCase().startsWith(start.toLowerCase()))
-  const ids = async (start: string): Promise<string[]> =>
-    (await suggested()).map(({ id }) => id).filter((id) => id.startsWith(start))
+  const guides = (start: string): Promise<string[]> => completions(start, 'title', 'guide')
+  const ids = (start: string): Promise<string[]> => completions(start, 'id')
 
   server.registerResource('status', RESOURCES.status.uri, described(RESOURCES.status), async (uri) => {
     take()

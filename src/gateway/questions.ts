@@ -10,6 +10,7 @@ import {
   guideWithinBudget,
   isForOtherLanguage,
   isOffered,
+  type ItemPage,
   type ItemView,
   type ListInput,
   type ResolveInput,
@@ -20,7 +21,6 @@ import { brief } from '../render/index.ts'
 import { withOffline } from './activity.ts'
 import { badInput, folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
-import type { ReplyOf } from './contract/all.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Mount } from './routes.ts'
 import type { GuideBody, ResolveBody } from './schema.ts'
@@ -180,14 +180,29 @@ export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object
   within(answer, tokensMax, guideWithinBudget)
 
 /** Returns true if an item may be suggested, unprompted, to a caller in these projects. */
-export const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
+const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
   !item.newer && item.trust.state === 'offered' && isOffered(item, { projects, others: false })
+
+/** Pages of a list that are read for suggestions. */
+const PAGES_MAX = 10
+
+/** Yields the newest items of a list that may be suggested in these projects. */
+export async function* suggestedItems(
+  ask: GatewayParts['ask'],
+  query: Omit<ListInput, 'limit'>,
+  projects: readonly string[],
+): AsyncGenerator<ItemView> {
+  let cursor: string | null | undefined
+  for (let pages = 0; pages < PAGES_MAX && cursor !== null; pages++) {
+    const page: ItemPage = await ask('list', { ...query, limit: 100, cursor })
+    yield* page.items.filter((item) => isSuggested(item, projects))
+    cursor = page.next
+  }
+}
 
 /** Changed packages for which fixes are searched, the largest steps first. */
 const SEARCHED_MAX = 50
 const FIXES_MAX = 3
-
-type KnownFix = ReplyOf<'POST /v1/forecast'>['packages'][number]['fixes'][number]
 
 /** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
@@ -196,24 +211,22 @@ async function forecast(
   projects: readonly string[],
   language: string | undefined,
 ): Promise<object> {
-  const offered = (item: ItemView | undefined): readonly KnownFix[] =>
-    item && isSuggested(item, projects) ? [{ id: item.id, title: item.title }] : []
-  const list = async (query: Partial<ListInput>): Promise<readonly KnownFix[]> => {
-    // `list` fails for a package that no item names.
-    const { items } = await ask('list', { kind: 'fix', limit: 10, ...query }).catch(() => ({ items: [] }))
-    return items.filter((item) => !isForOtherLanguage(item, language)).flatMap(offered)
-  }
-  /** Returns fixes for the version after the upgrade that do not apply to the one before. */
-  const fixesFor = async (name: string, [from, to]: Changes[string] & object): Promise<readonly KnownFix[]> => {
-    const after = await list({ package: [`${name}@${to}`] })
+  // `list` fails for a package that no item names.
+  const list = (version: string): Promise<readonly ItemView[]> =>
+    Array.fromAsync(suggestedItems(ask, { kind: 'fix', package: [version] }, projects)).catch(() => [])
+  /** Returns fixes for the version after the upgrade that do not apply to the one before, the most proven first. */
+  const fixesFor = async (name: string, [from, to]: Changes[string] & object): Promise<readonly ItemView[]> => {
+    const after = (await list(`${name}@${to}`)).filter((item) => !isForOtherLanguage(item, language))
     if (after.length === 0) return []
-    const before = new Set((await list({ package: [`${name}@${from}`], limit: 100 })).map(({ id }) => id))
-    return after.filter(({ id }) => !before.has(id))
+    const before = new Set((await list(`${name}@${from}`)).map(({ id }) => id))
+    const proof = ({ trust: { confirmed, evidence } }: ItemView): number =>
+      confirmed ? 2 * evidence.worked - evidence.tried : -Infinity
+    return after.filter(({ id }) => !before.has(id)).toSorted((a, b) => proof(b) - proof(a) || 0)
   }
   /** Leaves out items that this node does not have or offer. */
-  const named = async (items: readonly string[]): Promise<readonly KnownFix[]> => {
+  const named = async (items: readonly string[]): Promise<readonly ItemView[]> => {
     const found = items.filter(isItemId).map((id) => ask('get', id).catch(() => undefined))
-    return (await Promise.all(found)).flatMap(offered)
+    return (await Promise.all(found)).flatMap((item) => (item && isSuggested(item, projects) ? [item] : []))
   }
   const { missing, packages: broken } = await comparison.forecast(changes, language)
   const byName = new Map<string, Pick<Forecast, 'broke' | 'items' | 'of'>>(broken.map((one) => [one.name, one]))
@@ -223,7 +236,7 @@ async function forecast(
       const { broke, items, of } = byName.get(name) ?? { broke: 0, items: [], of: 0 }
       const change = changes[name] ?? ['', '']
       const all = [...(await named(items)), ...(await fixesFor(name, change))]
-      const fixes = [...new Map(all.map((fix) => [fix.id, fix])).values()].slice(0, FIXES_MAX)
+      const fixes = [...new Map(all.map(({ id, title }) => [id, { id, title }])).values()].slice(0, FIXES_MAX)
       return { name, from: change[0], to: change[1], broke, projects: of, fixes }
     }),
   )

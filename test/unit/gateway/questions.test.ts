@@ -130,3 +130,20 @@ test('a forecast names no fix for a package of the same name for another languag
   assert.match(await forecast('python'), /mixer is gone/)
   assert.match(await forecast('javascript'), /"packages":\[\]/)
 })
+
+test('a forecast names the fix that worked, behind newer ones of other projects, for all versions, or untried', async () => {
+  const { send } = realGateway()
+  const share = async (action: string, mixer: string, more: object = {}): Promise<string> => {
+    const fix = { error: `Error: the mixer needs ${action}`, action, applies: { packages: { mixer } }, ...more }
+    return (await send('POST', '/v1/items', fix)).json<{ readonly id: string }>().id
+  }
+  const item = await share('oil', '^5')
+  await send('POST', '/v1/outcomes', { item, result: 'worked' })
+  for (const letter of 'abcdef') {
+    await share(`screw ${letter}`, '^5')
+    await share(`belt ${letter}`, '>=1')
+    await share(`fuse ${letter}`, '^5', { visibility: 'project', project: 'https://git.example/acme/other' })
+  }
+  const { body } = await send('POST', '/v1/forecast', { packages: { mixer: { from: '2.1.0', to: '5.0.0' } } })
+  assert.match(body, new RegExp(`"fixes":\\[{"id":"${item}"`))
+})
