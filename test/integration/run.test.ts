@@ -188,4 +188,10 @@ test('ci reports that a known fix worked only on the branch that failed', async 
   writeFileSync(join(cwd, 'open'), '')
   assert.doesNotMatch(await build('b'), /reported/)
   assert.match(await build('a'), /reported that k_\w+ worked/)
+
+  await home.cli(['share', '--error', error, '--action', 'Ask the accountant to unseal it'])
+  rmSync(join(cwd, 'open'))
+  assert.match(await build('a'), /accountant/)
+  writeFileSync(join(cwd, 'open'), '')
+  assert.doesNotMatch(await build('a'), /reported/, 'either fix may have been applied')
 })

@@ -43,10 +43,12 @@ export async function ci(words: readonly string[], flags: CiFlags): Promise<numb
     if (output.trim() === '') return code
     const answer = await resolved(output, command, code, post)
     say(`\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1))}`)
-    const [fix] = answer.fixes
+    const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code
     issues.push(issueOf(fix, annotateFix(fix), output))
-    if (answer.receipt !== null) keepShown(note, answer.receipt, fix)
+    // A later success does not say which of several known fixes was applied.
+    if (others.some(({ band, starter }) => band === 'known' && !starter)) rmSync(note, { force: true })
+    else if (answer.receipt !== null) keepShown(note, answer.receipt, fix)
   } catch (error) {
     warn(error)
   } finally {
