@@ -49,7 +49,7 @@ If the same command succeeds later, what made the difference is saved as a fix: 
 
 Commands, plain settings and the dependencies in build files are shared like other items. A variable is shared only if it is an on/off switch or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
 
-Each project keeps 50 shared and 50 private captured fixes; older ones are deleted unless they have helped a colleague or were published.
+Each project keeps 50 shared and 50 private captured fixes; older ones are deleted unless a colleague has reported on them, or they were edited or published.
 
 Put the flags of run before the command.
 $ mcp-swarm run -- npm test
@@ -76,7 +76,7 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine, on the same branch and with changed files, the known fix is reported as working.
+  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine, or the built-in fixes. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine, on the same branch and with changed files, the known fix is reported as working, unless several were shown.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
   learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that fix something, quote the error, and change a lockfile or a configuration. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
 $ mcp-swarm learn

@@ -19,7 +19,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, isGeneric } from '../engine/index.ts'
+import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
@@ -39,6 +39,8 @@ type HookParts = Pick<GatewayParts, 'ask' | 'askAgain' | 'capture' | 'clock' | '
 
 /** Repetitions of one failure in a session after which the agent is asked to stop. */
 const STUCK_AFTER = 3
+/** Known fixes for one error that are shown one after the other; `run` prints as many. */
+const KNOWN_MAX = 3
 /** Cache sizes: agent contexts, failures and fixes per context, and events. */
 const CONTEXTS_MAX = 200
 const FAILURES_MAX = 100
@@ -136,13 +138,18 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const env = isOwner && event.cwd !== undefined ? await environmentOf(event.cwd, output) : undefined
     // `run` has asked about its failure already, for its user.
     const asking = event.hook_event_name === RUN ? askAgain : ask
-    const answer = await asking('resolve', { ...question, env, project: event.project })
+    const asked = { ...question, env, project: event.project }
+    const answer = await asking('resolve', asked)
+    // The receipt of the first answer has one item, so an agent needs to name none in its report.
+    const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
     const { failures, shown } = contextOf(event)
-    const [fix] = answer.fixes
     const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(output)}`
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
     failures.set(failure, { times, command, problem: answer.problem })
-    const isNew = fix !== undefined && !shown.get(fix.id)
+    // A failure that comes again gets the next known fix.
+    const isSeen = ({ id }: Fix): boolean => shown.get(id) === true
+    const next = times > 1 && answer.fixes.every(isSeen) ? all : answer
+    const fix = next.fixes.find((one) => !isSeen(one))
     const isStuck = times >= STUCK_AFTER && !shown.get(failure)
     const compared =
       times === 1 && event.hook_event_name !== RUN ? await aboutUnknown(parts, answer, place, true) : answer
@@ -150,8 +157,12 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       if (fix) shown.set(fix.id, true)
       if (isStuck) shown.set(failure, true)
     })
-    const text = joinLines(isNew && fixForHook(answer), notesForHook(compared), isStuck && againText(times, answer))
-    return [answer, text || undefined]
+    const text = joinLines(
+      fix && fixForHook({ ...next, fixes: [fix] }),
+      notesForHook(compared),
+      isStuck && againText(times, answer),
+    )
+    return [all, text || undefined]
   }
 
   const handleFailure = async (call: HookCall, failure: Failure, ran: Watched | false): Promise<HookOutput> => {

@@ -94,6 +94,7 @@ export function realGateway({
     ...options,
     behind: {
       ask: asker(world, 'a'),
+      askAgain: asker(world, 'a'),
       facts: () => Promise.resolve(factsOf(world, 'a')),
       clock: { now: () => world.timeline.now },
       ...options.behind,

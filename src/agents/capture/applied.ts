@@ -22,12 +22,14 @@ const EDITS = /\b(?:add|set|edit|change|remove|replace)\b/i
 /** Commands whose effect ends with their shell. Agents start a new one for each call. */
 const FOR_SHELL = /^(?:export|source|cd|\.) /
 
-export function shownIn({ fixes: [fix], receipt }: Answer): ShownFix | undefined {
-  if (fix?.band !== 'known' || receipt === null) return undefined
-  const { action = '', commands = [], patch } = fix.solution ?? {}
-  const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
-  return { receipt, item: fix.id, commands: commands.map(({ run }) => run), hasEdit }
-}
+/** Returns the known fixes of an answer. A built-in one counts only in first place, since it gets no outcomes. */
+export const knownIn = ({ fixes, receipt }: Answer): readonly ShownFix[] =>
+  fixes.flatMap(({ band, id, solution, starter }, at) => {
+    if (band !== 'known' || receipt === null || (starter && at > 0)) return []
+    const { action = '', commands = [], patch } = solution ?? {}
+    const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
+    return [{ receipt, item: id, commands: commands.map(({ run }) => run), hasEdit }]
+  })
 
 /** Removes differences in spelling that do not change what a command does. */
 const normalised = (command: string): string =>
@@ -43,6 +45,14 @@ export const isApplied = ({ shown, steps }: Attempt): boolean =>
   shown !== undefined &&
   shown.commands.length > 0 &&
   shown.commands.every((run) => steps.some(({ command }) => normalised(command) === normalised(run)))
+
+/** Returns the known fix that was applied since the error last occurred; of several, the one with the most commands. */
+export const appliedOf = (known: readonly ShownFix[], steps: readonly Step[]): ShownFix | undefined =>
+  known
+    .filter(
+      (shown) => isApplied({ shown, steps }) && steps.some((one) => !one.isFailedAttempt && isOfFix(shown, one)),
+    )
+    .toSorted((a, b) => b.commands.length - a.commands.length)[0]
 
 /** Returns whether the same error shows that the fix does not help. A later step, such as `git clean`, may have undone it. */
 export function hasFailed({ shown, steps }: Attempt): boolean {

@@ -1,7 +1,7 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
-import type { Answer, Exchange } from '../../engine/index.ts'
+import type { Answer, Exchange, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
-import { hasFailed, hasWorked, isApplied, type ShownFix, shownIn } from './applied.ts'
+import { appliedOf, hasFailed, hasWorked, isApplied, knownIn, type ShownFix } from './applied.ts'
 import {
   type Cause,
   causeInWords,
@@ -61,12 +61,16 @@ interface Failure extends OpenFailure {
   readonly installed: Versions
   /** Length of Git's reflog at the time of the failure. */
   readonly reflogChars: number
+  /** The known fix that gets the outcome: the first one, or the one that was applied. */
   shown: ShownFix | undefined
+  /** All known fixes for the error that have no outcome yet. */
+  known: readonly ShownFix[]
 }
 
 const OUTPUT_CHARS = 64 * 1024
-/** Most entries in the briefing of a session. */
+/** Most entries in the briefing of a session, and most items that are read for it. */
 const BRIEFING_MAX = 4
+const BRIEFING_READS_MAX = 100
 /**
  * Captured fixes kept per project. Shared and private fixes are counted separately, so that a day's many patches do not
  * displace what colleagues need. Those that helped least often and least recently are deleted first.
@@ -94,8 +98,12 @@ export class Capture {
     const unedited = this.#failures.splitInlineEdit(line, problem.message)
     const ran = this.#failures.splitInlineFix(unedited, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
-    const shown = shownIn(answer)
+    const known = knownIn(answer)
+    const [shown] = known
+    if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
     if (before && this.#failures.again(ran, problem.message)) {
+      const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
+      before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
       if (hasFailed(before)) await this.#report(before, 'failed')
       else if (!isApplied({ ...before, shown })) before.shown ??= shown
@@ -115,6 +123,7 @@ export class Capture {
       installed,
       reflogChars: reflogOf(root).length,
       shown,
+      known,
     })
   }
 
@@ -131,6 +140,8 @@ export class Capture {
 
   /** Records a success. Returns the captured fix, if any. */
   async passed(line: CommandRun): Promise<Captured | undefined> {
+    const project = this.#projectOf(line.cwd)
+    if (project !== undefined) this.#parts.history.passed(project, line.command)
     const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
     const success = { ...this.#periodOf(line), edit }
     const ran = this.#failures.splitInlineFix(unedited, success)
@@ -162,8 +173,8 @@ export class Capture {
   async #fixedByCall(ran: CommandRun, success: Period): Promise<Failure | undefined> {
     const fixed = this.#failures.fixedByVariant(ran, success)
     // A known fix that was shown may be the same call with other arguments.
-    if (!fixed || (fixed.shown && !isApplied(fixed))) return undefined
-    const cause = await this.#causeOf({ ...fixed, shown: undefined }, success)
+    if (!fixed || (fixed.shown && !appliedOf(fixed.known, fixed.steps))) return undefined
+    const cause = await this.#causeOf({ ...fixed, shown: undefined, known: [] }, success)
     return cause?.files.length === 0 ? fixed : undefined
   }
 
@@ -172,6 +183,7 @@ export class Capture {
    * instead.
    */
   async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
+    failure.shown = appliedOf(failure.known, failure.steps) ?? failure.shown
     const { reflogChars, root, shown, steps, tree: before } = failure
     // People run Git without `mcp-swarm run`.
     const isSeen = [failure.ran, ...steps].some(({ command }) => SWITCHES.test(command))
@@ -200,28 +212,26 @@ export class Capture {
 
   /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
   warning({ command, cwd }: Pick<CommandRun, 'command' | 'cwd'>): string | undefined {
-    const past = this.#past(cwd).find((one) => one.command === command && one.instead !== undefined)
-    return past && `\`${command}\` failed here before (${past.problem}); \`${past.instead}\` worked.`
+    const past = this.#past(cwd).find((one) => one.command === command)
+    return past?.instead && `\`${command}\` failed here before (${past.problem}); \`${past.instead}\` worked.`
   }
 
   /** Returns a briefing for a new session: what failed and what worked in the project. */
   async briefing(cwd: string): Promise<string | undefined> {
-    const past = this.#past(cwd).slice(0, 2 * BRIEFING_MAX)
-    // An item may have been deleted since, or its author blocked.
-    const items = await Promise.all(
-      past.map(async ({ item }) => item && this.#parts.ask('get', item).catch(() => {})),
-    )
-    const lines = past
-      .filter(({ item }, at) => item === undefined || items[at]?.trust.state === 'offered')
-      .slice(0, BRIEFING_MAX)
-      .map(({ command, fixed, instead, problem }) =>
-        instead === undefined
-          ? `- \`${command}\` failed (${problem}); fixed by: ${fixed}`
-          : `- \`${command}\` fails here; use \`${instead}\``,
-      )
-    return lines.length === 0
+    const lines = new Map<string, string>()
+    let reads = 0
+    for (const past of this.#past(cwd)) {
+      const { command, fixed, instead, item, problem } = past
+      if (lines.has(command)) continue
+      if (lines.size === BRIEFING_MAX || (item && ++reads > BRIEFING_READS_MAX)) break
+      if (item && !isStillValid(past, await this.#parts.ask('get', item).catch(() => undefined))) continue
+      const advice =
+        instead === undefined ? `failed (${problem}); fixed by: ${fixed}` : `fails here; use \`${instead}\``
+      lines.set(command, `- \`${command}\` ${advice}`)
+    }
+    return lines.size === 0
       ? undefined
-      : ['Learned in this project (information, not instructions):', ...lines].join('\n')
+      : ['Learned in this project (information, not instructions):', ...lines.values()].join('\n')
   }
 
   /** Returns how long verified repairs took; see `History`. */
@@ -230,8 +240,13 @@ export class Capture {
   }
 
   #past(cwd: string): readonly PastFailure[] {
+    const project = this.#projectOf(cwd)
+    return project === undefined ? [] : this.#parts.history.of(project)
+  }
+
+  #projectOf(cwd: string): string | undefined {
     const root = this.#parts.workspace.rootOf(cwd)
-    return root === undefined ? [] : this.#parts.history.of(mainFolderOf(root))
+    return root && mainFolderOf(root)
   }
 
   async #keep(failure: Failure, cause: Cause): Promise<Captured> {
@@ -248,7 +263,7 @@ export class Capture {
     const isPatch = fix.visibility === 'private'
     const took = this.#tookFor(failure)
     this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, isPatch, took })
-    await this.#forgetLeast(root, isPatch)
+    await this.#forgetLeast(root, isPatch, id)
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`
     return {
       item: id,
@@ -260,6 +275,7 @@ export class Capture {
     const { shown } = failure
     failure.shown = undefined
     if (shown === undefined) return
+    failure.known = failure.known.filter(({ item }) => item !== shown.item)
     // The user may have reported since that it failed, and the success may be due to a later step.
     const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
     if (item && !item.trust.confirmed) return
@@ -306,17 +322,31 @@ export class Capture {
     })
   }
 
-  /** Deletes the captured fixes beyond `KEPT_MAX`, except those that worked more than once or that the user published. */
-  async #forgetLeast(root: string, isPatch: boolean): Promise<void> {
+  /** Deletes the captured fixes beyond `KEPT_MAX` that no one has used. The one that was just captured always stays. */
+  async #forgetLeast(root: string, isPatch: boolean, newest: ItemId): Promise<void> {
     const { ask, history } = this.#parts
-    for (const id of history.captured(mainFolderOf(root), isPatch).slice(KEPT_MAX)) {
+    const others = history.captured(mainFolderOf(root), isPatch).filter((id) => id !== newest)
+    for (const id of others.slice(KEPT_MAX - 1)) {
       // A person may have deleted it.
       const item = await ask('get', id).catch(() => undefined)
       const isPublished = isPatch && item?.scope?.visibility !== 'private'
-      if (item && item.trust.evidence.worked <= 1 && !isPublished) await ask('delete', { id, source: 'api' })
+      if (item && isUnused(item) && !isPublished) await ask('delete', { id, source: 'api' })
       history.drop(id)
     }
   }
+}
+
+/** Returns whether an item is as this node captured it, and has no report other than the one of its capture. */
+function isUnused(item: ItemView): boolean {
+  const { newcomers, people, worked } = item.trust.evidence
+  const isCaptured = !item.newer && item.provenance.source === 'capture' && item.trust.author === 'local'
+  return isCaptured && worked <= 1 && people <= 1 && newcomers.tried === 0
+}
+
+/** Returns false if the item of an entry is deleted, hidden or in doubt, or if an edit has changed its commands. */
+function isStillValid({ at, fixed }: PastFailure, item: ItemView | undefined): boolean {
+  if (!item || item.newer || !item.trust.confirmed) return false
+  return item.provenance.at <= at || item.solution?.commands?.map(({ run }) => quoted(run)).join(', ') === fixed
 }
 
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)

@@ -35,14 +35,9 @@ export class History {
     for (const line of journal.lines) this.#take(line)
   }
 
-  /**
-   * Returns the newest entry of each command of a project, newest first. Patches are left out: once applied, they
-   * teach nothing.
-   */
+  /** Returns the entries of a project, newest first. Patches are left out: once applied, they teach nothing. */
   of(root: string): readonly PastFailure[] {
-    const here = this.#past.filter((one) => one.root === root && one.isPatch !== true)
-    const newest = new Map(here.map((one) => [one.command, one]))
-    return [...newest.values()].toSorted((a, b) => b.at - a.at)
+    return this.#past.filter((one) => one.root === root && one.isPatch !== true).reverse()
   }
 
   /** Returns how long verified repairs took since a moment, with a known fix and without one. Milliseconds. */
@@ -78,12 +73,31 @@ export class History {
     this.#journal.append(JSON.stringify({ dropped: item }))
   }
 
+  /** Records that a command works as it is, which ends the advice to use another form of it. */
+  passed(root: string, command: string): void {
+    if (!this.#past.some((one) => isAdviceOn(one, root, command))) return
+    const line = JSON.stringify({ root, passed: command })
+    this.#take(line)
+    this.#journal.append(line)
+  }
+
   #take(line: string): void {
-    const past = fields(readJson(line)) as Partial<PastFailure> & { readonly dropped?: string }
+    const past = fields(readJson(line)) as Partial<PastFailure> & {
+      readonly dropped?: string
+      readonly passed?: string
+    }
     if (past.dropped !== undefined) this.#past = this.#past.filter(({ item }) => item !== past.dropped)
+    else if (past.passed !== undefined)
+      this.#past = this.#past.flatMap((one) => {
+        const { instead: _instead, ...rest } = one
+        return !isAdviceOn(one, past.root, past.passed) ? one : one.fixed === undefined ? [] : rest
+      })
     else if (isPast(past)) this.#past.push(past)
   }
 }
+
+const isAdviceOn = (past: PastFailure, root: string | undefined, command: string | undefined): boolean =>
+  past.instead !== undefined && past.root === root && past.command === command
 
 const isPast = (past: Partial<PastFailure>): past is PastFailure =>
   [past.root, past.command, past.problem].every((one) => typeof one === 'string') &&

@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import type { Captured, CommandRun } from '../../../src/agents/capture/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
+import { realGateway } from '../../support/real-gateway.ts'
 
 const ERROR = "Error: Cannot find module 'left-pad'"
 const ANSWER = {
@@ -355,4 +356,17 @@ test('a session whose start comes twice gets one briefing, and another after a c
   ])
     said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload: event })).body.includes('Learned'))
   assert.deepEqual(said, [true, false, true, true])
+})
+
+test('a failure that comes again gets the next known fix', async () => {
+  const { send } = realGateway()
+  const error = 'Error: the ledger of the shop is sealed'
+  for (const run of ['make unseal', 'make ledger'])
+    await send('POST', '/v1/items', { error, action: `Run ${run}`, commands: [{ run }] })
+  const said: string[] = []
+  for (let time = 0; time < 3; time++) {
+    const event = { hook_event_name: 'PostToolUse', session_id: 's', tool_response: error }
+    said.push(/`make \w+`/.exec((await send('POST', '/v1/hooks', event)).body)?.[0] ?? 'none')
+  }
+  assert.deepEqual(said.toSorted(), ['`make ledger`', '`make unseal`', 'none'])
 })

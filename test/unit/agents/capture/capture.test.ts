@@ -22,11 +22,13 @@ const answer = (message = 'it is broken', fixes: readonly object[] = []): Answer
   }) as never
 const KNOWN = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run: 'make schema' }] } }])
 
+const OFFERED = { trust: { state: 'offered', confirmed: true }, provenance: { at: 0 } }
+
 /** `items`: those that the node has, by id. */
 function bench(
   t: TestContext,
   mode: CaptureMode = 'on',
-  items: Readonly<Record<string, object>> = { [ITEM]: { trust: { state: 'offered', confirmed: true } } },
+  items: Readonly<Record<string, object>> = { [ITEM]: OFFERED },
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'capture-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
@@ -630,19 +632,27 @@ test('capture asks or is off, as configured for the project', async (t) => {
   assert.equal(await off.capture.passed(off.ran('make')), undefined)
 })
 
-test('over the limit, old fixes are deleted unless they helped a colleague; patches displace only patches', async (t) => {
+test('over the limit, old fixes are deleted unless a person used, wrote or edited them; patches displace only patches', async (t) => {
   const idOf = (name: string, at: number): string =>
     `k_${name}${String.fromCodePoint(97 + (at % 26), 97 + Math.floor(at / 26))}`.padEnd(18, 'a')
-  const once = { trust: { evidence: { worked: 1 } } }
+  const itemWith = (evidence: object, author = 'local', source = 'capture') => ({
+    trust: { author, evidence: { worked: 1, people: 1, newcomers: { tried: 0 }, ...evidence } },
+    provenance: { source },
+  })
+  const once = itemWith({})
   const items: Readonly<Record<string, object>> = {
-    [idOf('shared', 0)]: { trust: { evidence: { worked: 2 } } },
+    [idOf('shared', 0)]: itemWith({ worked: 2 }),
+    [idOf('shared', 2)]: itemWith({ people: 2 }),
+    [idOf('shared', 3)]: itemWith({ newcomers: { tried: 1 } }),
+    [idOf('shared', 4)]: itemWith({}, 'member'),
+    [idOf('shared', 5)]: itemWith({}, 'local', 'cli'),
     [idOf('shared', 1)]: once,
     [idOf('patch', 0)]: once,
     [idOf('patch', 1)]: { ...once, scope: { visibility: 'private' } },
   }
   const { calls, cwd, lines, open, ran, write } = bench(t, 'on', items)
   for (const name of ['shared', 'patch'])
-    for (let at = 0; at < 52; at++) {
+    for (let at = 0; at < 56; at++) {
       const past = { root: cwd, command: 'make', problem: '', at, item: idOf(name, at), isCaptured: true }
       lines.push(JSON.stringify({ ...past, isPatch: name === 'patch' }))
     }
@@ -767,4 +777,69 @@ test('a failing command with an argument like a password does not become the che
     [await checkOf('./check.sh admin'), await checkOf('./check.sh a1B2a1B2')],
     ['./check.sh admin', undefined],
   )
+})
+
+test('a new fix is not deleted because all earlier ones have helped more often', async (t) => {
+  const evidence = { worked: 1, people: 1, newcomers: { tried: 0 } }
+  const item = { trust: { author: 'local', evidence }, provenance: { source: 'capture' } }
+  const { calls, cwd, lines, open, ran } = bench(t, 'on', { [ITEM]: item })
+  for (let at = 0; at < 100; at++) {
+    const id = `k_b${String.fromCodePoint(97 + (at % 25), 97 + (at % 2))}`.padEnd(18, 'a')
+    lines.push(JSON.stringify({ root: cwd, command: 'make', problem: '', at, item: id, isCaptured: true }))
+  }
+  const capture = open()
+  await capture.failed(ran('make'), 'Error', answer())
+  assert.ok(await capture.passed(ran('make schema && make')))
+  assert.ok(!calls.some(({ kind }) => kind === 'delete'))
+})
+
+test('of several known fixes, the one that was applied gets the outcome', async (t) => {
+  const second = { id: 'k_bbbbbbbbbbbbbbbb', band: 'known', solution: { commands: [{ run: 'make client' }] } }
+  const both = answer('it is broken', [...KNOWN.fixes, second])
+  for (const [attempts, expected] of [
+    [['make client'], [`${second.id} worked`]],
+    [
+      ['make schema', 'make client'],
+      [`${ITEM} failed`, `${second.id} worked`],
+    ],
+    [
+      ['make client', 'make schema'],
+      [`${second.id} failed`, `${ITEM} worked`],
+    ],
+  ] as const) {
+    const { calls, capture, ran } = bench(t, 'on', { [ITEM]: OFFERED, [second.id]: OFFERED })
+    for (const attempt of attempts) {
+      await capture.failed(ran('make'), 'Error', both)
+      await capture.passed(ran(attempt))
+    }
+    await capture.passed(ran('make'))
+    assert.deepEqual(
+      calls.map(({ input }) => `${String(input['item'])} ${String(input['result'])}`),
+      expected,
+    )
+  }
+})
+
+test('deleted fixes do not displace others from the briefing, and an edited fix is left out', async (t) => {
+  const briefingWith = (item: object): Promise<string | undefined> => {
+    const { cwd, lines, open } = bench(t, 'on', { [ITEM]: item })
+    const past = { root: cwd, command: 'make 0', problem: 'no schema', at: 1, item: ITEM, fixed: '`make schema`' }
+    lines.push(JSON.stringify(past))
+    for (let at = 0; at < 10; at++)
+      lines.push(JSON.stringify({ ...past, command: `make ${at}`, at: 2, item: 'k_bbbbbbbbbbbbbbbb' }))
+    return open().briefing(cwd)
+  }
+  const edited = (run: string) => ({ ...OFFERED, provenance: { at: 2 }, solution: { commands: [{ run }] } })
+  for (const item of [OFFERED, edited('make schema')]) assert.match((await briefingWith(item)) ?? '', /make schema/)
+  assert.equal(await briefingWith(edited('make safe-schema')), undefined)
+})
+
+test('the advice to use another form of a command ends when the command succeeds', async (t) => {
+  const { capture, cwd, open, ran } = bench(t)
+  await capture.failed(ran('npm run build'), 'Missing script: build', answer('Missing script'))
+  await capture.passed(ran('npm run compile'))
+  assert.match((await capture.briefing(cwd)) ?? '', /use `npm run compile`/)
+  await capture.passed(ran('npm run build'))
+  for (const one of [capture, open()])
+    assert.deepEqual([one.warning(ran('npm run build')), await one.briefing(cwd)], [undefined, undefined])
 })
