@@ -232,7 +232,7 @@ function Review(): JSX.Element {
       </ul>
       {data?.more && (
         <p>
-          More items wait, and appear as you decide. To accept all:{' '}
+          More items wait, and appear as you decide. To accept all, including any that contradict a confirmed fix:{' '}
           <code>mcp-swarm knowledge review accept --all</code>
         </p>
       )}

@@ -77,8 +77,7 @@ export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
       const briefs = briefsWithin(possible, (tried) => joinLines(possibleText(tried, isAlone), ...hints), tokensMax)
       return possibleText(briefs, isAlone)
     },
-    held: (count) =>
-      `(${counted(count, 'item')} of guests on this error wait for a person's review: mcp-swarm knowledge review)`,
+    held: "(Items of guests on this error wait for a person's review: mcp-swarm knowledge review)",
     end: [...recalled, joinSentences(...hints)],
   })
 }

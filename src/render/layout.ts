@@ -35,7 +35,7 @@ interface AnswerParts {
   readonly fix: (fix: Fix) => string
   /** `isAlone`: the answer has no fix for the same problem. */
   readonly possible: (fixes: readonly Fix[], isAlone: boolean) => string
-  readonly held: (count: number) => string
+  readonly held: string
   /** The paragraphs at the end of an answer with fixes. */
   readonly end: readonly Part[]
 }
@@ -45,7 +45,7 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
   const { fixes } = answer
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
-  const held = answer.held !== undefined && parts.held(answer.held)
+  const held = answer.held !== undefined && parts.held
   if (fixes.length === 0) return joinLines(...parts.nothing.head, ...notes, held, ...avoid, ...parts.nothing.end)
   const same = fixes.filter(({ band }) => band !== 'similar')
   const possible = fixes.filter(({ band }) => band === 'similar')

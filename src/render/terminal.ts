@@ -78,7 +78,7 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
     },
     fix: (fix) => fixText(fix, terminal),
     possible: (possible, isAlone) => possibleText(possible, isAlone, terminal),
-    held: (count) => paint('yellow', heldText(count)),
+    held: paint('yellow', HELD),
     end: hints.map((hint) => hint && paint('dim', hint)),
   })
 }
@@ -225,8 +225,8 @@ const suspiciousText = (reason: string): string => `! suspicious: it ${reason}`
 
 const omittedText = (parts: readonly string[]): string => `left out to fit --max-tokens: ${parts.join(', ')}`
 
-const heldText = (held: number): string =>
-  `waiting for review: ${counted(held, 'item')} of guests about this error\n  show them: mcp-swarm knowledge review; accept all: mcp-swarm knowledge review accept --all`
+const HELD =
+  'waiting for review: what guests have shared about this error\n  see why, and decide: mcp-swarm knowledge review'
 
 /** Says that an item has concurrent versions. */
 export const copiesText = (id: string, copies: number): string =>

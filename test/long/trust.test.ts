@@ -139,7 +139,7 @@ test('imported items of a guest wait for review, and are accepted in one go', as
   await until('alpha holds them', async () => (await resolved(ours, 'alpha')).held === 1)
   const held = await ours.cli(['resolve'], { input: THERE })
   assert.equal(held.code, 4)
-  assert.match(held.stdout, /waiting for review: 1 item of guests about this error\n.*accept --all/)
+  assert.match(held.stdout, /waiting for review: what guests have shared about this error\n.*knowledge review$/m)
   assert.equal((await ours.cli(['knowledge', 'review', 'accept'])).code, 2)
   assert.match((await ours.cli(['knowledge', 'review', 'accept', '--author', 'gus'])).stdout, /^accepted: \d+ items/)
   assert.equal((await resolved(ours, 'alpha')).fixes[0]?.band, 'known')
