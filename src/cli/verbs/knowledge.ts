@@ -6,6 +6,7 @@ import { type CallOptions, call, type Common, type Reply, requireProject, runnin
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
 import { lagText, sayLag } from '../lag.ts'
+import { progress } from '../line-files.ts'
 import {
   ago,
   columns,
@@ -175,7 +176,7 @@ export async function reviewList(flags: Common): Promise<number> {
           ),
           more && 'and more',
           'show one: mcp-swarm knowledge get <id>; decide: mcp-swarm knowledge review accept|reject <id>',
-          'accept all: mcp-swarm knowledge review accept --all, or --author <name>',
+          'accept all, including any that contradict a confirmed fix: mcp-swarm knowledge review accept --all, or --author <name>',
         ),
   )
 }
@@ -209,9 +210,23 @@ export async function reviewAccept(
   )
 }
 
+/** Number of fixes from which comparing their errors takes seconds. */
+const MANY_FIXES = 5_000
+
 /** Lists items with similar errors: each pair may be one problem. */
 export async function knowledgeAlike(flags: Common & { readonly tool?: string }): Promise<number> {
-  const items = await allItems(flags, { kind: 'fix', tool: flags.tool })
+  const items: ItemView[] = []
+  const shown = progress((count) => `${counted(count, 'fix', 'fixes')} read`)
+  try {
+    for await (const page of pagesOf(flags, { kind: 'fix', tool: flags.tool })) {
+      items.push(...page.items)
+      shown.add(page.items.length)
+    }
+  } finally {
+    shown.end()
+  }
+  if (items.length >= MANY_FIXES && process.stderr.isTTY)
+    say(`comparing ${items.length} errors${flags.tool ? '' : '; to compare fewer, add --tool NAME'} …`)
   const { similarGroups } = await import('../../engine/index.ts')
   const byId = new Map(items.map((item) => [item.id, item]))
   return show(flags, { schema: 1, groups: similarGroups(items) }, ({ groups }) =>
