@@ -167,10 +167,16 @@ function FixCard({ fix, receipt }: { readonly fix: Fix; readonly receipt: string
 }
 
 function Feedback({ item, receipt }: { readonly item: string; readonly receipt: string }): JSX.Element {
-  const [result, setResult] = useState<string>()
-  if (result) return <small role="status">Recorded: it {result}.</small>
+  const [reply, setReply] = useState<{ readonly result: string; readonly note?: string }>()
+  if (reply)
+    return (
+      <small role="status">
+        Recorded: it {reply.result}
+        {reply.note && `; ${reply.note}`}.
+      </small>
+    )
   const report = (result: string) => () =>
-    api('POST', '/v1/outcomes', { body: { receipt, item, result } }).then(() => setResult(result))
+    api<typeof reply>('POST', '/v1/outcomes', { body: { receipt, item, result } }).then(setReply)
   return (
     <>
       <Action run={report('worked')}>It worked</Action>

@@ -79,6 +79,16 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
     await page.getByText('Known fix').waitFor()
     await page.getByRole('button', { name: 'It worked' }).click()
     await page.getByText('Recorded: it worked').waitFor()
+    const other = ['--error', 'Error: the pelican hoist has a torn cable', '--action', 'Replace the cable']
+    await home.json(['share', '--name', seen, ...other])
+    await page.locator('#question').fill('Error: the pelican hoist cable is too short for the mast')
+    await page.getByRole('button', { name: 'Ask', exact: true }).click()
+    await page
+      .getByRole('article')
+      .filter({ hasText: 'Replace the cable' })
+      .getByRole('button', { name: 'It failed' })
+      .click()
+    await page.getByText('Recorded: it failed; it was only a possible match').waitFor()
     await page.locator('#question').fill('Error: the wombat crane is stuck')
     await page.getByRole('button', { name: 'Ask', exact: true }).click()
     await page.getByText('does not search the fixes of a project').waitFor()
