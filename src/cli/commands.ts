@@ -292,7 +292,8 @@ export const COMMANDS: readonly CommandRow[] = [
     },
   ),
   nodeCommand('doctor', 'find problems, and say how to solve them', doctor('doctor'), {
-    '--secrets': 'search all stored items for secrets, however long it takes, and name all that have one',
+    '--secrets':
+      'search all stored items and memories for secrets, however long it takes, and name all that have one',
   }),
   nodeCommand('keys', 'manage API keys', keys('keysList')),
   sub('keys list', 'list API keys', keys('keysList')),

@@ -1,5 +1,5 @@
 import { asSwarmError, type Clock, errorTable, projectName, reach, SwarmError, wordsOf } from '../common/index.ts'
-import { outbound, plainDeep } from '../safety/index.ts'
+import { outbound, plainDeep, redactDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { LETTERS, lettersOf, ranked, type Scored } from './similarity.ts'
 import type {
@@ -528,13 +528,11 @@ async function inherited(store: MemoryStore, draft: Draft): Promise<Draft> {
     : draft
 }
 
-const memoryReply = (memory: Memory): MemoryView => ({
+/** Redacts the texts again: an earlier release may have stored a secret that it did not recognise. */
+const memoryReply = ({ context, question, response, tags, ...memory }: Memory): MemoryView => ({
   question_id: memory.questionId,
   rev: memory.rev,
-  question: memory.question,
-  response: memory.response,
-  context: memory.context,
-  tags: [...memory.tags],
+  ...redactDeep({ question, response, context, tags: [...tags] }).value,
   visibility: memory.visibility,
   model: memory.model,
   tokens: memory.tokens,
@@ -561,7 +559,7 @@ const letterVector = ({
 
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
   question_id: memory.questionId,
-  question: memory.question.slice(0, 500),
+  question: memoryReply(memory).question.slice(0, 500),
   score: rounded(score),
 })
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN

@@ -115,14 +115,15 @@ export async function restoreLater(
 }
 
 /**
- * Returns the items of which a stored version contains a secret by this release's rules. Reads the oldest versions
+ * Returns the items, or memories, of which a stored version contains a secret by this release's rules. Reads the oldest versions
  * first, and stops after `msMax`; `isComplete` is false then. The node may be running.
  */
-export function itemsWithSecrets({ knowledge }: NodePaths, msMax: number) {
+export async function itemsWithSecrets(paths: NodePaths, store: 'knowledge' | 'memory', msMax: number) {
+  const read = store === 'memory' ? (await import('../storage/memory/index.ts')).storedMemories : storedTexts
   const until = performance.now() + msMax
   const found = new Set<string>()
   let versions = 0
-  for (const { body, item } of existsSync(knowledge) ? storedTexts(knowledge) : []) {
+  for (const { body, item } of existsSync(paths[store]) ? read(paths[store]) : []) {
     if (performance.now() > until) return { items: [...found], versions, isComplete: false }
     versions += 1
     if (holdsSecret(redactDeep(readJson(body) ?? body).found)) found.add(item)

@@ -1,8 +1,8 @@
 import Database from 'better-sqlite3'
-import { checkHeader } from './connection.ts'
+import { checkHeader, type Layout } from './connection.ts'
 import { knowledgeLayout } from './knowledge-schema.ts'
 
-interface StoredText {
+export interface StoredText {
   readonly row: number
   readonly item: string
   readonly body: string
@@ -12,14 +12,20 @@ interface StoredText {
 const PAGE_ROWS = 500
 
 /** Yields the text of every version of the items that are not deleted, oldest first. The node may be running. */
-export function* storedTexts(file: string): Generator<StoredText> {
-  checkHeader(file, knowledgeLayout)
+export const storedTexts = (file: string): Generator<StoredText> =>
+  pagedTexts(
+    file,
+    knowledgeLayout,
+    `SELECT revisions.row, item, body FROM revisions CROSS JOIN heads USING (item)
+     WHERE revisions.row > ? AND live = 1 AND deleted = 0 ORDER BY revisions.row`,
+  )
+
+/** Yields the rows of a query, whose parameter is the last row that was read. */
+export function* pagedTexts(file: string, layout: Layout, query: string): Generator<StoredText> {
+  checkHeader(file, layout)
   const db = new Database(file, { readonly: true, fileMustExist: true })
   try {
-    const after = db.prepare<[number], StoredText>(
-      `SELECT revisions.row, item, body FROM revisions CROSS JOIN heads USING (item)
-       WHERE revisions.row > ? AND live = 1 AND deleted = 0 ORDER BY revisions.row LIMIT ${PAGE_ROWS}`,
-    )
+    const after = db.prepare<[number], StoredText>(`${query} LIMIT ${PAGE_ROWS}`)
     for (let page = after.all(0); page.length > 0; page = after.all(page.at(-1)?.row ?? Infinity)) yield* page
   } finally {
     db.close()

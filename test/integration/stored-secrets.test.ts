@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { makeDirectory } from '../../src/common/files/index.ts'
 import { openKnowledgeStore } from '../../src/storage/index.ts'
 import { Home } from '../support/cli.ts'
+import { draft, openRawStore } from '../support/memories.ts'
 import { commit, revision, someItem } from '../support/storage.ts'
 
 const TOKEN = `npm_${'a1B2'.repeat(9)}`
@@ -31,4 +32,20 @@ test('doctor names the items in which a secret is stored, until they are deleted
   assert.ok(!before.includes(TOKEN))
   for (const id of [current, edited]) await home.cli(['knowledge', 'delete', id, '--yes'])
   assert.match(await doctor(), /✓ secrets +none found in 2 versions of items\n/)
+})
+
+test('doctor names the memories in which a secret is stored, and no export has it', async (t) => {
+  const home = new Home(t)
+  makeDirectory(join(home.dir, 'nodes/alpha'))
+  const store = await openRawStore({ url: '', file: join(home.dir, 'nodes/alpha/memory.db') })
+  await store.put(draft({ questionId: 'login', question: `does ${TOKEN} work` }))
+  await store.put(draft({ questionId: 'clean', question: 'which port' }))
+  await store.close()
+  await home.start('alpha', '--with', 'memory')
+  const doctor = async (): Promise<string> => (await home.cli(['doctor'])).stdout
+  assert.match(await doctor(), /! memory secrets .*1 memory: login\n.*memory forget ID/)
+  const { stdout } = await home.cli(['memory', 'export'])
+  assert.ok(stdout.includes('login') && !stdout.includes(TOKEN))
+  await home.cli(['memory', 'forget', 'login'])
+  assert.match(await doctor(), /✓ memory secrets +none found in 1 version of memories\n/)
 })

@@ -67,7 +67,8 @@ export async function doctor(flags: Common & { readonly secrets?: boolean }): Pr
     ...(await embeddings()),
     ...folder(stateOf(flags).root),
     ...(await running(node)),
-    ...(node.holder ? [await storedSecrets(node, flags.secrets)] : []),
+    ...(node.holder ? [await storedSecrets(node, 'knowledge', flags.secrets)] : []),
+    ...(node.holder && existsSync(node.paths.memory) ? [await storedSecrets(node, 'memory', flags.secrets)] : []),
     ...agentChecks(node, flags),
     ...(await projectChecks()),
   ]
@@ -183,10 +184,12 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })
     const { nodes } = await call(node, 'GET /v1/nodes')
     const keyWarning = await keyWarningOf(node, status)
+    const { memory } = await memoryOf(node)
     return [
       ...describe(status, nodes),
       ...(keyWarning ? [warning('API keys', keyWarning, newKeyCommand(node))] : []),
-      ...memoryChecks((await memoryOf(node)).memory),
+      ...memoryChecks(memory),
+      ...(memory?.facts?.backend === 'sqlite' ? separateMemories(status) : []),
     ]
   } catch (error) {
     return [problem('node', asSwarmError(error).message, `mcp-swarm logs ${nodeFlags(node)}`)]
@@ -196,22 +199,43 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
 /** Limits without `--secrets`: time for about 10,000 versions, and items that are named. */
 const SECRETS = { msMax: 2_000, namedMax: 10 }
 
-/** Names the items in which an earlier release stored what this one would have redacted. */
-async function storedSecrets(node: LocalNode, isThorough = false): Promise<Check> {
-  const name = 'secrets'
+const STORES = {
+  knowledge: {
+    name: 'secrets',
+    nouns: ['item', 'items'],
+    next: 'replace each secret (mcp-swarm knowledge get ID shows its place), then on the node that wrote the item: mcp-swarm knowledge delete ID',
+  },
+  memory: {
+    name: 'memory secrets',
+    nouns: ['memory', 'memories'],
+    next: 'replace each secret (mcp-swarm memory show ID --history shows its place), then, in its project if it has one: mcp-swarm memory forget ID',
+  },
+} as const
+
+/** Names the items or memories in which an earlier release stored what this one would have redacted. */
+async function storedSecrets(node: LocalNode, store: keyof typeof STORES, isThorough = false): Promise<Check> {
+  const {
+    name,
+    next,
+    nouns: [one, many],
+  } = STORES[store]
   try {
     const { itemsWithSecrets } = await import('../../node/index.ts')
-    const { isComplete, items, versions } = itemsWithSecrets(node.paths, isThorough ? Infinity : SECRETS.msMax)
+    const { isComplete, items, versions } = await itemsWithSecrets(
+      node.paths,
+      store,
+      isThorough ? Infinity : SECRETS.msMax,
+    )
     const named = items.slice(0, isThorough ? Infinity : SECRETS.namedMax)
     const rest = isComplete && named.length === items.length ? '' : '; for the rest: mcp-swarm doctor --secrets'
-    if (items.length === 0) return ok(name, `none found in ${counted(versions, 'version')} of items${rest}`)
+    if (items.length === 0) return ok(name, `none found in ${counted(versions, 'version')} of ${many}${rest}`)
     return warning(
       name,
-      `hidden when shown, but stored in ${counted(items.length, 'item')}: ${named.join(', ')}${rest}`,
-      'replace each secret (mcp-swarm knowledge get ID shows its place), then on the node that wrote the item: mcp-swarm knowledge delete ID',
+      `hidden when shown, but stored in ${counted(items.length, one, many)}: ${named.join(', ')}${rest}`,
+      next,
     )
   } catch (error) {
-    return warning(name, `the items cannot be read: ${messageOf(error)}`)
+    return warning(name, `the ${many} cannot be read: ${messageOf(error)}`)
   }
 }
 
@@ -243,6 +267,19 @@ function describe(status: Status, nodes: Members): readonly Check[] {
 
 /** Above this, people notice the wait for past questions. Milliseconds. */
 const MEMORY_SLOW_MS = 500
+
+/** Warns if other nodes have a memory too, which this node's file is not synchronised with. */
+export function separateMemories({ routing }: Pick<Status, 'routing'>): readonly Check[] {
+  const names = routing.nodes.flatMap(({ modules, name }) => (modules?.includes('memory') ? name : []))
+  if (names.length === 0) return []
+  return [
+    warning(
+      'memory nodes',
+      `the memories of this node are separate from those of ${names.join(', ')}; a node without a memory sees only one of them`,
+      'to share memories, keep the module on one node, or use one PostgreSQL server: mcp-swarm memory migrate --help',
+    ),
+  ]
+}
 
 /** Checks the memory module; returns nothing if it is not enabled. */
 export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {

@@ -96,7 +96,15 @@ const Status = replyShape({
       hedges: count,
       widened: count,
       shared: count,
-      nodes: list({ id: text, name: text, open: count, asked: count, failed: count, breaker: text }),
+      nodes: list({
+        id: text,
+        name: text,
+        open: count,
+        asked: count,
+        failed: count,
+        breaker: text,
+        modules: z.array(text).readonly().optional(),
+      }),
     })
     .describe('Where questions were looked up since the start, and how the other nodes performed.'),
   memory: z

@@ -1,1 +1,2 @@
 export { openMemoryStore } from './open.ts'
+export { storedMemories } from './stored-texts.ts'

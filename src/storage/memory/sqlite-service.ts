@@ -14,7 +14,7 @@ import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
 
 /** Empty migrations: `openLite` runs the real ones. Their count in the header makes older releases refuse the file. */
-const layout: Layout = {
+export const layout: Layout = {
   name: 'the memory of this node',
   /** "mswy" */
   applicationId: 0x6d737779,

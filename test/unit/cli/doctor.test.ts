@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { connections, memoryChecks, projectChecks } from '../../../src/cli/verbs/doctor.ts'
+import { connections, memoryChecks, projectChecks, separateMemories } from '../../../src/cli/verbs/doctor.ts'
 import { generateNodeKey } from '../../../src/network/index.ts'
 import { realMemory } from '../../support/real-memory.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
@@ -55,4 +55,10 @@ test('doctor warns of a fork and an SSH alias until the project is chosen, and n
   assert.match(await after('remote', 'add', 'upstream', 'https://github.com/acme/shop'), /fork.*project upstream/)
   assert.match(await after('config', 'mcp-swarm.project', 'upstraem'), /neither a remote nor/)
   assert.equal(await after('config', 'mcp-swarm.project', 'upstream'), '')
+})
+
+test('doctor names the other nodes that have a memory of their own', () => {
+  const beside = (...nodes: object[]): string => JSON.stringify(separateMemories({ routing: { nodes } } as never))
+  assert.equal(beside({ name: 'bob', modules: [] }, { name: 'old' }), '[]')
+  assert.match(beside({ name: 'anna', modules: ['memory'] }), /separate from those of anna;/)
 })
