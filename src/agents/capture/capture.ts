@@ -352,7 +352,7 @@ function isStillValid({ at, fixed }: PastFailure, item: ItemView | undefined): b
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
-function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
+export function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
   const objects = new Set(known.map(lastArgumentOf))
   return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
 }

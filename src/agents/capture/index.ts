@@ -1,4 +1,4 @@
-export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
+export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix } from './capture.ts'
 export { causeInWords, fixOf } from './cause.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX } from './history.ts'

@@ -3,6 +3,7 @@ import {
   causeInWords,
   fixOf,
   gitFixes,
+  isOtherFix,
   LEARN_AGENT,
   type PastFix,
   pastFixes,
@@ -23,9 +24,9 @@ interface LearnFlags extends Common {
 interface LearnedFix {
   readonly agent: string
   readonly command: string
-  readonly cwd: string
   readonly problem: string
-  readonly project: string | undefined
+  /** A folder of each project in which it was found, by the project. */
+  readonly folders: Map<string | undefined, string>
   readonly fix: ReturnType<typeof fixOf>
   readonly words: string
 }
@@ -40,10 +41,9 @@ async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> 
 export async function learn(flags: LearnFlags): Promise<number> {
   const node = runningNode(flags)
   const seen = new Set<string>()
-  const found: LearnedFix[] = []
+  const unknown = new Map<string, LearnedFix>()
   const folders = new Map<string, { readonly isOff: boolean; readonly project: string | undefined }>()
   const skipped = new Set<string>()
-  let known = 0
   for await (const { agent, cause, failure } of allPast()) {
     const { command, cwd, output } = failure
     const folder = folders.get(cwd) ?? { isOff: (await modeOf(cwd)) === 'off', project: await projectHere(cwd) }
@@ -53,28 +53,37 @@ export async function learn(flags: LearnFlags): Promise<number> {
       skipped.add(`${cwd}: capture is off there, or its settings are not valid`)
       continue
     }
-    const asked = { strict: true, max_fixes: 1, agent: LEARN_AGENT, project }
+    const asked = { strict: true, max_fixes: KNOWN_MAX, agent: LEARN_AGENT, project }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
-    const { problem, verdict } = await call(node, 'POST /v1/resolve', { body })
+    const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', { body })
     const words = causeInWords(cause)
     // A failure that occurs in several sessions is listed once.
     const key = `${problem?.message}\n${words}`
-    if (problem === null || seen.has(key)) continue
+    if (problem === null) continue
     seen.add(key)
-    if (verdict === 'known') known += 1
-    else found.push({ agent, command, cwd, problem: problem.message, project, fix: fixOf(cause, failure), words })
+    if (!shown.every(({ solution }) => isOtherFix(cause, solution?.commands?.map(({ run }) => run) ?? []))) continue
+    const first = { agent, command, problem: problem.message, folders: new Map(), fix: fixOf(cause, failure), words }
+    const one = unknown.get(key) ?? first
+    one.folders.set(project, cwd)
+    unknown.set(key, one)
   }
+  const found = [...unknown.values()]
+  const known = seen.size - found.length
   // Most are patches, which stay on this machine. The few fixes that colleagues get come first.
   found.sort((a, b) => Number(isPatch(a)) - Number(isPatch(b)))
   if (!flags.json) printFound(found, known)
   const wanted = flags.yes ? found : isAtTerminal() && !flags.json ? await chosen(found) : []
   const kept: string[] = []
-  for (const { agent, cwd, fix, project } of wanted) {
+  // With `share.visibility: project` each project gets an item. Otherwise the node answers with the same id.
+  for (const [{ agent, fix }, project, cwd] of wanted.flatMap((one) =>
+    [...one.folders].map((place) => [one, ...place] as const),
+  )) {
     const body = { ...fix, source: 'import', agent, project }
     try {
-      const { id, kept: staysDeleted } = await call(node, 'POST /v1/items', { body })
+      const { duplicate, id, kept: staysDeleted } = await call(node, 'POST /v1/items', { body })
       if (staysDeleted) skipped.add(`${id}: it was deleted; see \`mcp-swarm knowledge history ${id}\``)
-      else kept.push(id)
+      else if (!duplicate) kept.push(id)
+      else if (!kept.includes(id)) skipped.add(`${id}: it is saved already`)
     } catch (error) {
       // With `share.visibility: project`, the node refuses the fixes of a folder without a project.
       const { code, why } = asSwarmError(error)
@@ -92,6 +101,8 @@ export async function learn(flags: LearnFlags): Promise<number> {
 }
 
 const COMMAND_CHARS = 60
+/** Known fixes for an error that a past fix is compared with. */
+const KNOWN_MAX = 10
 
 const isPatch = ({ fix }: LearnedFix): boolean => fix.visibility === 'private'
 

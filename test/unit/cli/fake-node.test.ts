@@ -10,6 +10,7 @@ import { test, type TestContext } from 'node:test'
 import { promisify } from 'node:util'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
+import { cloneOf } from '../../support/projects.ts'
 
 /** Returns a home in which a function answers in place of a node. */
 async function homeWith(t: TestContext, answer: RequestListener, lock: object = { pid: process.pid }): Promise<Home> {
@@ -28,7 +29,7 @@ const BEHIND = '{"swarm":{},"knowledge":{"missing":500}}'
 /** Runs `learn --yes` in a repository with one fix, beside a node that refuses to save it. */
 async function learnt(t: TestContext, settings: string) {
   const home = await homeWith(t, ({ url }, reply) => {
-    if (url === '/v1/resolve') return reply.end('{"verdict":"nothing","problem":{"message":"zork"}}')
+    if (url === '/v1/resolve') return reply.end('{"verdict":"nothing","fixes":[],"problem":{"message":"zork"}}')
     return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"no project is given"}')
   })
   const git = (...args: string[]) =>
@@ -133,6 +134,54 @@ test('learn names a folder whose fix cannot be saved, and goes on', async (t) =>
   const { code, stderr } = await learnt(t, '')
   assert.equal(code, 0)
   assert.match(stderr, /^skipped .*: no project is given/)
+})
+
+test('learn saves a fix for each project in which it was found, also beside another known fix', async (t) => {
+  const known = ['make unseal']
+  const saved: unknown[] = []
+  const home = await homeWith(t, (request, reply) => {
+    void json(request).then((body) => {
+      const fixes = known.map((run) => ({ solution: { commands: [{ run }] } }))
+      if (request.url === '/v1/items') saved.push((body as { project: string }).project.split('/').at(-1))
+      return reply.end(
+        JSON.stringify({
+          id: 'k_1',
+          duplicate: saved.length > 1,
+          verdict: 'known',
+          fixes,
+          problem: { message: 'sealed' },
+        }),
+      )
+    })
+  })
+  makeDirectory(join(home.dir, '.claude/projects/a'))
+  for (const name of ['shop', 'blog']) {
+    const cwd = cloneOf(name, home)
+    const lines = ['make', 'make ledger', 'make'].flatMap((command, id) =>
+      [
+        { type: 'tool_use', id, name: 'Bash', input: { command } },
+        { type: 'tool_result', tool_use_id: id, content: id ? '' : 'Exit code 2\nError: sealed', is_error: !id },
+      ].map((part) => JSON.stringify({ cwd, timestamp: `2026-12-22T05:0${id}:00Z`, message: { content: [part] } })),
+    )
+    writeFileSync(join(home.dir, `.claude/projects/a/${name}.jsonl`), `${lines.join('\n')}\n`)
+  }
+  const learn = async (): Promise<string> =>
+    (await home.cli(['learn', '--yes', ...NODE], { env: { HOME: home.dir } })).stdout
+  assert.match(await learn(), /^1 fix found[^]*kept 1 fix: k_1\n/)
+  assert.equal(new Set(saved).size, 2)
+  assert.match(await learn(), /nothing was saved/)
+  known.push('make ledger')
+  assert.match(await learn(), /^0 fixes found.*; 1 known already/)
+})
+
+test('ask shows the answer to the same question, also behind those to similar ones', async (t) => {
+  const memories = [0.7, 0.7, 0.3, 0.3, 0.3, 0.9].map((score) => ({ score, response: `scored ${score}` }))
+  const home = await homeWith(t, ({ url = '' }, reply) => {
+    const limit = Number(/limit=(\d+)/.exec(url)?.[1])
+    reply.end(JSON.stringify({ verdict: 'nothing', fixes: [], memories: memories.slice(0, limit) }))
+  })
+  const { stdout } = await home.cli(['ask', 'which port', '--json', ...NODE])
+  assert.match(stdout, /^{"schema":1,"verdict":"known".*scored 0.9/)
 })
 
 test('the bridge uses a node of another container, and starts none', async (t) => {
