@@ -313,9 +313,11 @@ const ITEM = /\((k_\w{1,40})\)/g
 const itemsIn = ({ response, source }: Written): readonly ItemId[] =>
   source === 'request' ? Array.from(response.matchAll(ITEM), ([, id = '']) => id).filter(isItemId) : []
 
+const isByExcluded = (trust: Trust, { node }: Written): boolean => isNodeId(node) && trust.isShutOut(node)
+
 /** isHidden returns true if a memory's author is excluded here, or the item that it repeats is gone. */
 const isHidden = (trust: Trust, memory: Written): boolean =>
-  (isNodeId(memory.node) && trust.isShutOut(memory.node)) || itemsIn(memory).some((id) => trust.isGone(id))
+  isByExcluded(trust, memory) || itemsIn(memory).some((id) => trust.isGone(id))
 
 /** Returns the versions that are shown here, with those of guests marked. */
 const judged = <One extends MemoryView>(trust: Trust, memories: readonly One[]): One[] =>
@@ -343,7 +345,7 @@ async function current<One extends MemoryView>(
 ): Promise<One[]> {
   const all: One[] = []
   for (const one of memories) {
-    const isReplacing = one.rev > 1 && isNodeId(one.node) && trust.isShutOut(one.node)
+    const isReplacing = one.rev > 1 && isByExcluded(trust, one)
     const earlier = isReplacing && (await newest(trust, port, one.question_id, projects))
     const fits =
       earlier && earlier.visibility === one.visibility && questionKey(earlier.question) === questionKey(one.question)
@@ -405,6 +407,17 @@ export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
       }
       case 'search':
         return { hits: (await search(op)).slice(0, op.limit) }
+      case 'store': {
+        const stored = await port.ask(op)
+        const { is, question_id: questionId } = stored
+        const same = is === 'same' && (await port.ask({ op: 'get', questionId, projects: op.memory.projects })).memory
+        if (!same || same.forgotten || same.rev !== stored.rev || !isByExcluded(trust, same)) return stored
+        throw new SwarmError(
+          'SWARM_CONFLICT',
+          `the same text is stored as ${questionId}, and stays hidden because its author is purged or blocked`,
+          `Run \`mcp-swarm memory forget ${questionId}\`, and store it again.`,
+        )
+      }
       default:
         return port.ask(op)
     }

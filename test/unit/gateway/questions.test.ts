@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { terminal } from '../../../src/cli/print.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import { answerForAgent, answerForTerminal } from '../../../src/render/index.ts'
+import { suggestedItems } from '../../../src/gateway/questions.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
 /**
@@ -146,4 +147,12 @@ test('a forecast names the fix that worked, behind newer ones of other projects,
   }
   const { body } = await send('POST', '/v1/forecast', { packages: { mixer: { from: '2.1.0', to: '5.0.0' } } })
   assert.match(body, new RegExp(`"fixes":\\[{"id":"${item}"`))
+})
+
+test('suggestions continue behind a page of items of other projects', async () => {
+  const item = { id: 'k_1', trust: { state: 'offered' } }
+  const foreign = { ...item, id: 'k_2', scope: { visibility: 'project', project: 'p_other' } }
+  const ask = async (_kind: string, { cursor }: { cursor?: string }) =>
+    cursor ? { items: [item], next: null } : { items: [foreign], next: 'more' }
+  assert.deepEqual(await Array.fromAsync(suggestedItems(ask as never, {}, ['p_1'])), [item])
 })

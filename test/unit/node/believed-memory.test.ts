@@ -225,3 +225,11 @@ test('an answer does not inherit the visibility of one that was remembered autom
   await send('POST', '/v1/memories', { question: DISK.question, response: 'remove the payroll dumps' })
   assert.match((await send('GET', '/v1/memories')).body, /payroll dumps".*"visibility":"private"/)
 })
+
+test('a text that stays hidden because of its first author is not reported as known', async (t) => {
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: (node: string) => node === EVE }
+  const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
+  const store = () => send('POST', '/v1/memories', { question: 'Which port?', response: 'by Eve: 8080' })
+  await store()
+  assert.match((await store()).body, /SWARM_CONFLICT.*memory forget q_|memory forget q_.*SWARM_CONFLICT/)
+})
