@@ -133,14 +133,14 @@ export class ErrorCounts {
     if (this.#add(line)) this.#journal.append(JSON.stringify(line))
   }
 
-  /** Errors since a day, the most frequent first. */
-  since(day: number, max: number, forOthers = false): readonly CountedError[] {
-    const countOf = ({ days }: CountedError): number =>
-      Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= day ? count : 0), 0)
+  /** Errors since a day. The most frequent ones since the day `current` come first. */
+  since(day: number, max: number, forOthers = false, current = day): readonly CountedError[] {
+    const countOf = ({ days }: CountedError, from: number): number =>
+      Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= from ? count : 0), 0)
     return [...this.#errors.values()]
-      .map((one) => ({ one, asked: countOf(one) }))
+      .map((one) => ({ one, asked: countOf(one, day), lately: countOf(one, current) }))
       .filter(({ asked, one }) => asked > 0 && !(forOthers && one.isPrivate))
-      .toSorted((a, b) => b.asked - a.asked)
+      .toSorted((a, b) => b.lately - a.lately || b.asked - a.asked)
       .slice(0, max)
       .map(({ one: { days, items, known, lost, message, tool } }) => {
         const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))

@@ -307,7 +307,7 @@ export class Reports {
     const { capture, clock, errors } = this.#parts
     const today = dayOf(clock.now())
     // Includes the previous period, which shows whether an error is rising.
-    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers)
+    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers, today - days + 1)
     const { known, own } = capture.repairs(clock.now() - days * DAY_MS)
     return {
       errors: counted.map((one) => ({ ...one, days: { ...one.days }, lost: { ...one.lost } })),

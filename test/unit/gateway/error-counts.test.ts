@@ -260,3 +260,15 @@ test('a clock that is set back between a failure and its success gives no negati
   errors.solved(formOf(answer('it broke').problem))
   assert.deepEqual(Object.values(errors.since(0, 1)[0]?.lost ?? {}), [0])
 })
+
+test("the many errors of the week before do not displace this week's from the report", () => {
+  const { clock, join, swarm } = reportingNodes()
+  const errors = join('a')
+  for (let at = 0; at < 400; at++) {
+    errors.count(answer(`no ${String.fromCodePoint(97 + (at % 20), 97 + Math.floor((at % 200) / 20))}`))
+    clock.pass(1_000)
+  }
+  clock.pass(8 * DAY)
+  errors.count(answer('the disk is full'))
+  assert.equal(swarm.get('a')?.own('week', { days: 7 }).errors[0]?.message, 'the disk is full')
+})
