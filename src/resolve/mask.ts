@@ -83,7 +83,7 @@ function quoted(inside: string, before: string, add: (kind: Param['kind'], value
     add('name', inside)
     return "'vtable for <q>'"
   }
-  const bare = inside.replaceAll(/^["'`]|["'`]$/g, '')
+  const bare = inside.replaceAll(/^["'`]|["'`]$/g, '') || inside
   const kind = /(?:host(?: ?name| header)?|server at)[=: (]{1,2}$/i.test(before) ? 'host' : kindOf(bare)
   add(kind, bare)
   return kind === 'path' ? '<path>' : kind === 'url' ? '<url>' : '<q>'

@@ -7,7 +7,7 @@ import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { differ, endInSameReason, isDistinctive, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
-import { decidingParams, hasNames, namesChecksum, namesDiffer } from './names.ts'
+import { decidingParams, hasNames, namesChecksum, namesDiffer, symbolsDiffer } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
 import { hashesOf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
@@ -16,6 +16,8 @@ export interface Comparison {
   readonly variant: Variant
   /** The variant is the item's own error, and the item has a sample of it. */
   readonly isSample: boolean
+  /** The error code that the item explains, if it is a page without a sample. */
+  readonly explains: string | undefined
   /** The title of the item only repeats its error. */
   readonly isUntitled: boolean
   /**
@@ -116,7 +118,10 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
       // A page about `Vec::retain` is not about `str::repeat`, unless its code or its message identifies the problem.
       const isOtherName =
-        key === undefined && !isDistinctiveMessage && hasNames(variant.params) && namesDiffer(params, variant.params)
+        key === undefined &&
+        !isDistinctiveMessage &&
+        ((hasNames(variant.params) && namesDiffer(params, variant.params)) ||
+          symbolsDiffer(primary, params, variant.params))
       const isLookAlike =
         hasFailed ||
         (shown === undefined && nth === 0 && isSameTemplate && (isOtherName || asksOtherNumber(params, variant))) ||
@@ -141,6 +146,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         ...hits,
         variant,
         isSample,
+        explains: shown ? undefined : code,
         isUntitled,
         isSameTemplate,
         isUnlike: templateSimilarity === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
@@ -279,7 +285,7 @@ function conflicts(primary: Occurrence | null, { template: theirs }: Variant): b
   return quoted(ours) !== quoted(theirs) || bare(ours) === bare(theirs)
 }
 /** A version of two parts, `8.0`, is read as a number. */
-const numbered = (template: string): string => template.replaceAll('<version>', '<n>')
+const numbered = (template: string): string => template.replaceAll('<version>', '<n>').toLowerCase()
 /** Returns quoted words that identify the problem, in order. */
 const quoted = (template: string): string => (template.match(/'\w+'/g) ?? []).join(' ')
 const bare = (template: string): string => template.replaceAll(/<[a-z]+>/g, '').toLowerCase()

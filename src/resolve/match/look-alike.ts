@@ -12,8 +12,9 @@ import {
   phrasesDiffer,
   sharesName,
   stageOf,
+  symbolsDiffer,
 } from './names.ts'
-import { comparisonOf, highestVersion, UNREACHED, unreachedService } from './numbers.ts'
+import { amountOf, comparisonOf, highestVersion, reportingService, UNREACHED, unreachedService } from './numbers.ts'
 import {
   hashesOf,
   hasWord,
@@ -46,7 +47,7 @@ const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
@@ -116,7 +117,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const text = `${message}\n${excerpt}`.toLowerCase()
   const asked = templateWords(template)
   const deciding = decidingParams(primary)
-  const version = highestVersion(detail)
+  const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const service = unreachedService({ params, template })
   const target = REFUSAL.test(template) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
@@ -172,7 +173,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (!isConfirmed && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&
-        (namesDiffer(deciding, variant.params) || phrasesDiffer(deciding, variant.params))) ||
+        (namesDiffer(deciding, variant.params) ||
+          phrasesDiffer(deciding, variant.params) ||
+          symbolsDiffer(primary, deciding, variant.params))) ||
       (!hasNames(params) && notes.length > 0 && theirNotes.length > 0 && shareIn(theirNotes, withNotes) < NOTES_MIN)
     )
   }
@@ -184,6 +187,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     return (
       isSummary ||
       differ(version, compared.shown.version) ||
+      amount >= (compared.shown.limit ?? Infinity) ||
+      differ(reporter, compared.shown.service) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
       differ(mark, markOf(compared.variant.template)) ||
       hasOtherSubject(compared) ||
@@ -191,7 +196,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherValues(compared) ||
       (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
       differInReason(asked, theirs) ||
-      differInOneWord(asked, theirs, vocabulary, compared.words)
+      differInOneWord(template, compared.variant.template, vocabulary, compared.words)
     )
   }
 }

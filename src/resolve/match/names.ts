@@ -46,6 +46,31 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
   return known.size > 0 && namesOf(ours).some((name) => !known.has(name))
 }
 
+/** Code that is no plain name: a token, a macro, or a type such as `&str`, `char*`, `u8`, `string[]` and `Box<T>`. */
+const SYMBOL =
+  /^(?:[^\p{L}\p{N}\s]{1,8}|operator\W+|&(?:mut )?\w+|[iuf](?:8|16|32|64|128)|[\w:. ]+(?:<.+>|\[\]|[!*&]))$/u
+/** Messages in which a single letter is an option, and not a variable or data. */
+const ABOUT_LETTER = /\b(?:option|switch|flag|format (?:code|character))\W+<q>/i
+/** Returns a type without its arguments, which are mostly the user's own types: `vec<` for `Vec<Order>`. */
+const outerType = (value: string): string => unversioned(value).replace(/(?<=\w<).+>$|^\w+(?=\[\]$)/, '')
+
+/** Returns whether two messages with one template have other code in one place: `expected ';'` and `expected ')'`. */
+export function symbolsDiffer(
+  error: Occurrence | null,
+  deciding: readonly Param[],
+  theirs: readonly Param[],
+): boolean {
+  if (error?.params.length !== theirs.length) return false
+  const isSymbol = (value: string): boolean =>
+    SYMBOL.test(value) || (value.length === 1 && ABOUT_LETTER.test(error.template))
+  return error.params.some((param, at) => {
+    const [ours, other] = [param.value, theirs[at]?.value ?? '']
+    const isCode = [ours, other].some(isSymbol) && [ours, other].every((value) => isSymbol(value) || isName(value))
+    if (!isCode || !deciding.includes(param)) return false
+    return ours.length === 1 ? ours !== other : outerType(ours) !== outerType(other)
+  })
+}
+
 /** Returns whether two messages have a name in common, or one has none. */
 export function sharesName(ours: readonly Param[], theirs: readonly Param[] | undefined): boolean {
   const [asked, known] = [namesOf(ours), new Set(namesOf(theirs))]
@@ -74,6 +99,7 @@ export function phrasesDiffer(ours: readonly Param[], theirs: readonly Param[]):
 const ACCOUNTS_AND_BRANCHES = 'user|role|account|login|owner|branch|tag'
 const RESOURCES =
   'database|table|view|index|topic|queue|slot|bucket|stack|network|volume|namespace|workspace|migration|extend file|collection'
+const VARIABLES = '(?:immutable|local|unused) variable|moved value'
 const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
 
 /** Returns a pattern for the text before a name of one of these kinds: `branch named '`. */
@@ -87,6 +113,7 @@ const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|kill
 /** The text before each kind of name, and the messages in which that name decides. */
 const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] = [
   [labelled(ACCOUNTS_AND_BRANCHES), [MISSING]],
+  [labelled(VARIABLES), [MISSING]],
   [labelled(RESOURCES), [MISSING, FORBIDDEN]],
   [labelled(WORKLOADS), [MISSING, FORBIDDEN, FAILING]],
 ]

@@ -1,8 +1,12 @@
 import { matchesIn } from '../../common/index.ts'
+import { MESSAGE_CHARS_MAX } from '../limits.ts'
 import type { Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
 
-/* Numbers differ on every machine, so matching ignores them, except for required versions, standard ports, which of two is greater, and those in a question. */
+/*
+ * Numbers differ on every machine, so matching ignores them, except for required versions, standard ports, which of two
+ * is greater, amounts above the limit that a fix sets, and those in a question.
+ */
 
 /** Messages about a version that does not fit. */
 const ABOUT_VERSION = /\b(?:version|engine|incompatible)\b/i
@@ -32,7 +36,7 @@ export function highestVersion({ context, primary }: Detail): string | undefined
 export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/.test(fix)
 
 /** Messages that compare an actual number with a wanted one. */
-const COMPARES = /\b(?:expect|want|need|requir|instead|should)/i
+const COMPARES = /\b(?:expect|want|need|requir|instead|should|number of|takes)/i
 
 /** Returns whether the first of a message's two numbers is above or below the second: too many, or too few. */
 export function comparisonOf({
@@ -45,6 +49,29 @@ export function comparisonOf({
   const [first = 0, second = 0] = numbers
   if (numbers.length !== 2 || first === second || !COMPARES.test(template)) return undefined
   return first > second ? 'above' : 'below'
+}
+
+/** Messages about an amount that is too large, or a limit that is too low. */
+const ABOUT_LIMIT = /exceed|exhaust|too (?:large|long|many|big)|\bmax|limit|allocate|timed? ?out/i
+/** A number by itself, with the prefix of its unit: `8 MB`, `512M`, `16k`, `2000ms`. */
+const AMOUNT = /(?<![\w.,/:-])(\d[\d,]{0,20}(?:\.\d{1,6})?)(?: ?([kmgt])(?:i?b?)|m?s)?(?![\w/:-]|\.\d)/gi
+const largestAmount = (text: string): number =>
+  Math.max(
+    0,
+    ...matchesIn(text, AMOUNT).map(
+      ([, number = '', prefix = ' ']) =>
+        Number(number.replaceAll(',', '')) * 1024 ** ' kmgt'.indexOf(prefix.toLowerCase()),
+    ),
+  )
+
+/** Returns the largest amount in an error about a limit; 0 for other errors. */
+export const amountOf = ({ primary }: Detail): number =>
+  primary && ABOUT_LIMIT.test(primary.message) ? largestAmount(primary.message.slice(0, MESSAGE_CHARS_MAX)) : 0
+
+/** Returns the new limit that a fix sets: its largest amount, if that is above the one in its error. */
+export function raisedLimit(detail: Detail, fix: string): number | undefined {
+  const [before, after] = [amountOf(detail), largestAmount(fix)]
+  return before > 0 && after > before ? after : undefined
 }
 
 const QUESTION = /^(?:how|what|which|when|where|who|why|is|are|can|should|do|does) /i
@@ -79,6 +106,19 @@ const SERVICES: ReadonlyMap<string, string> = new Map(
   }).flatMap(([service, ports]) => ports.map((port) => [String(port), service] as const)),
 )
 export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
+
+/** Databases and brokers by the names that they and their clients have; one group for each. */
+const PRODUCTS =
+  /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
+
+/** Returns a key for the database or broker named before a message: `MySQL Error: …`, `redis.TimeoutError: …`. */
+export function reportingService({ ownLines, primary }: Detail): string | undefined {
+  const at = ownLines.indexOf(primary?.message.slice(0, 40) ?? '')
+  const before = ownLines.slice(ownLines.lastIndexOf('\n', at) + 1, Math.max(at, 0))
+  // A path says only where the program is.
+  const hit = PRODUCTS.exec(before.slice(-200).replaceAll(/\S*[/\\]\S*/g, ''))
+  return hit?.lastIndexOf(hit[0]).toString()
+}
 
 /** Returns the service that usually has a port. */
 export const serviceAt = (port: string): string | undefined => SERVICES.get(port)

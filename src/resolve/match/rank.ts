@@ -6,6 +6,7 @@ import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
 import { compared, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
+import { differ } from './look-alike.ts'
 import { fileName } from './names.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
 import { unpackWords } from './words.ts'
@@ -84,7 +85,10 @@ export function judged(problem: Problem, candidates: readonly Candidate[]): read
   )
   const cap = bestSample >= SAMPLE_MIN ? bestSample - 0.001 : 1
   return all
-    .map((one) => (one.best.isSample ? one : { ...one, confidence: Math.min(one.confidence, cap) }))
+    .map((one) => {
+      if (one.best.isSample) return one
+      return { ...one, confidence: Math.min(one.confidence * (isDisputed(one, all) ? LOOK_ALIKE_FACTOR : 1), cap) }
+    })
     .sort(
       (a, b) =>
         sortedConfidence(b) - sortedConfidence(a) ||
@@ -93,6 +97,21 @@ export function judged(problem: Problem, candidates: readonly Candidate[]): read
     )
 }
 const SAMPLE_MIN = 0.5
+
+/** Confidence from which the page of another error code is a rival. */
+const RIVAL_MIN = 0.4
+
+/** Returns whether a page only quotes the message, and the page of another code quotes it too or has it as title. */
+const isDisputed = ({ best: page }: ScoredCandidate, all: readonly ScoredCandidate[]): boolean =>
+  page.variant.code === undefined &&
+  !page.isConfirmed &&
+  !page.levels.has('code') &&
+  all.some(
+    ({ best, confidence }) =>
+      confidence >= RIVAL_MIN &&
+      differ(page.explains, best.explains) &&
+      (best.isSameTemplate || best.variant.code !== undefined),
+  )
 
 /** Items below this confidence are ordered by the words and libraries that they share with the question. */
 const ORDERED_MIN = 0.003

@@ -110,21 +110,40 @@ export function differInReason(a: readonly number[], b: readonly number[]): bool
   return least > REASON_MIN && weightOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
 }
 
+/** A word, or a name of several: "Visual Studio". */
+const WORD = /\p{Lu}[\p{L}\p{N}]*(?: \p{Lu}[\p{L}\p{N}]*)*|[\p{L}\p{N}_]+/gu
+/** An identifier in the user's code: `OrderList`, `order_list`, but not `MySQL`. */
+const IDENTIFIER = /_|^[A-Za-z][a-z]+(?:[A-Z][a-z]+)+$/
+
+/** Returns the words of a template with their terms: `MySQL` has three. */
+const spelledWords = remembering(
+  (template) =>
+    (template.replaceAll(/<[a-z]+>/g, ' ').match(WORD) ?? [])
+      .map((word) => ({ word, terms: hashesOf(distinctTerms(word)) }))
+      .filter(({ terms }) => terms.length > 0),
+  { charsMax: 1_000, totalMax: 50_000 },
+)
+
 /**
- * Returns whether two messages differ in exactly one word, and neither text has the other's word anywhere. Such a
- * word is an unquoted name, as in "Insufficient memory" and "Insufficient cpu".
+ * Returns whether two templates differ in exactly one word, and one text lacks the other's word. Such a word is an
+ * unquoted name: "Insufficient memory" and "Insufficient cpu", "Redis is down" and "MySQL is down". An identifier
+ * counts only as the first word, where it may be a product too: "ClickHouse is down".
  */
 export function differInOneWord(
-  a: readonly number[],
-  b: readonly number[],
-  aText: ReadonlySet<number>,
-  bText: ReadonlySet<number>,
+  ourTemplate: string,
+  theirTemplate: string,
+  ourText: ReadonlySet<number>,
+  theirText: ReadonlySet<number>,
 ): boolean {
+  const [a, b] = [spelledWords(ourTemplate), spelledWords(theirTemplate)]
   if (a.length !== b.length) return false
-  const at = a.findIndex((word, place) => word !== b[place])
-  const [ours, theirs] = [a[at], b[at]]
-  if (ours === undefined || theirs === undefined) return false
-  return !bText.has(ours) && !aText.has(theirs) && a.every((word, place) => place === at || word === b[place])
+  const places = [...a.keys()].filter((at) => a[at]?.terms[0] !== b[at]?.terms[0])
+  const [first = -1] = places
+  const [ours, theirs] = [a[first], b[first]]
+  // A message may repeat the word.
+  if (!ours || !theirs || places.some((at) => a[at]?.word !== ours.word)) return false
+  if (first > 0 && (IDENTIFIER.test(ours.word) || IDENTIFIER.test(theirs.word))) return false
+  return ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term))
 }
 
 /** Returns whether a text contains a value that is not part of a longer word. */

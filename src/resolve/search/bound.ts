@@ -1,7 +1,7 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { NAMING } from '../match/names.ts'
-import { highestVersion, namesVersion } from '../match/numbers.ts'
+import { highestVersion, namesVersion, raisedLimit } from '../match/numbers.ts'
 import { hasWord } from '../match/words.ts'
 import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
@@ -48,9 +48,10 @@ const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
 
 /**
  * Returns the values of an error that its solution is specific to: those that it names or acts on, all names if it
- * installs something missing, the conflicting packages unless it resolves any conflict, and the version in the error.
+ * installs something missing, the conflicting packages unless it resolves any conflict, the version in the error, and
+ * the limit that it sets.
  */
-export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'version'> {
+export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'limit' | 'version'> {
   const { context, primary } = detail
   const fixText = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n').toLowerCase()
   const installs = MISSING.test(primary?.message ?? '') && INSTALLS.test(fixText)
@@ -91,6 +92,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
       ]),
     ],
     version: namesVersion(fixText) ? highestVersion(detail) : undefined,
+    limit: raisedLimit(detail, fixText),
   }
 }
 

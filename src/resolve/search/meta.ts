@@ -52,10 +52,14 @@ export interface Shown {
   readonly bound: readonly string[]
   /** The version that its error is about, if the solution names one: see `highestVersion`. */
   readonly version?: string | undefined
+  /** The limit that the solution sets: see `raisedLimit`. */
+  readonly limit?: number | undefined
+  /** The database or broker that reported the error: see `reportingService`. */
+  readonly service?: string | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.34`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.35`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -210,6 +210,66 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'f64: Ord',
     'Enable the feature serde',
   ],
+  ['a token', (token) => `main.c:3:5: error: expected '${token}' before 'return'`, ';', ')', 'End the statement'],
+  [
+    'a quotation mark as token',
+    (token) => `run.sh: line 3: unexpected EOF while looking for matching \`${token}'`,
+    '"',
+    ')',
+    'Close the string',
+  ],
+  ['a macro', (name) => `error: cannot find macro \`${name}\` in this scope`, 'info!', 'json!', 'Import it from log'],
+  [
+    'a generic type',
+    (type) => `a.ts(1,7): error TS2322: Type '${type}' is not assignable to type 'string'.`,
+    'Promise<string>',
+    'string[]',
+    'Await it',
+  ],
+  ['the letter of an option', (letter) => `stat: invalid option -- '${letter}'`, 'x', 'Z', 'Install the BSD tools'],
+  [
+    'a product at the start of a long message',
+    (name) => `RuntimeError: ${name} connection pool is exhausted, too many connections are open at the same time`,
+    'Redis',
+    'MySQL',
+    'Raise maxclients',
+  ],
+  [
+    'a product of two words',
+    (name) => `error: the ${name} toolchain is required to build native extensions but was not detected`,
+    'Rust',
+    'Visual Studio',
+    'Install it with rustup',
+  ],
+  [
+    'the database named before the message',
+    (name) => `${name} Error: replica is lagging too far behind the primary to serve consistent reads`,
+    'MySQL',
+    'Redis',
+    'Restart the replication thread',
+  ],
+  [
+    'a word that the message has twice',
+    (type) => `jq: error (at <stdin>:1): Cannot index ${type} with string "name"`,
+    'array',
+    'string',
+    'Begin the filter with .[]',
+  ],
+  [
+    'the target that make lacks',
+    (file) => `make: *** No rule to make target '${file}', needed by 'all'.  Stop.`,
+    'vendor/lib.c',
+    'main.o',
+    'git submodule update --init',
+  ],
+  [
+    'too many or too few values',
+    (count) =>
+      `ProgrammingError: Incorrect number of bindings. The statement uses 2, and there are ${count} supplied.`,
+    '5',
+    '1',
+    'Pass a tuple instead of a string',
+  ],
 ]
 for (const [what, errorWith, own, other, action] of CASES)
   test(`${what} decides whether a fix without a title is known`, () => {
@@ -682,4 +742,59 @@ test('an answer is known only for the number in its question', () => {
   const question = (number: number): string => `Is it safe to run migration ${number} during business hours?`
   const shared = { qa: { question: question(118), response: 'Yes, it takes no lock.' } }
   assert.deepEqual([bandOf(shared, question(118)), bandOf(shared, question(131))], ['known', 'similar'])
+})
+
+test('a fix that raises a limit is known only for amounts below the new limit', () => {
+  for (const [errorWith, action, own, below, above] of [
+    [
+      (bytes: string) => `Error: upload of ${bytes} bytes exceeds the maximum size of 1048576 bytes`,
+      'Set client_max_body_size to 8M',
+      '1400000',
+      '7000000',
+      '98000000',
+    ],
+    [
+      (ms: string) => `Error: Timeout of ${ms}ms exceeded while the browser was starting`,
+      'Pass --timeout 10000',
+      '2000',
+      '5000',
+      '10000',
+    ],
+  ] as const) {
+    const bands = [below, above].map((amount) => bandOf({ error: errorWith(own), action }, errorWith(amount)))
+    assert.deepEqual(bands, ['known', 'similar'], action)
+    assert.equal(bandOf({ error: errorWith(own), action: 'Remove the loop' }, errorWith(above)), 'known')
+  }
+})
+
+test("a fix is known for the same message about another of the user's variables, classes or type arguments", () => {
+  for (const [errorWith, own, other] of [
+    [(name: string) => `error[E0384]: cannot assign twice to immutable variable \`${name}\``, 'sum', 'total'],
+    [
+      (name: string) =>
+        `Error: Hydration failed in ${name} because the initial UI does not match what was rendered on the server`,
+      'Header',
+      'ProductPage',
+    ],
+    [
+      (name: string) => `error: future cannot be sent between threads safely, since it holds \`${name}\``,
+      'Rc<Cart>',
+      'Rc<Order>',
+    ],
+  ] as const)
+    assert.equal(
+      bandOf({ error: errorWith(own), action: 'Change the declaration' }, errorWith(other)),
+      'known',
+      other,
+    )
+})
+
+test('the location below an error of rustc is no detail of the problem', () => {
+  const failed = (file: string): string =>
+    `error[E0277]: the type \`[{integer}]\` cannot be indexed by \`i32\`\n --> ${file}:1:27\n  |\n1 | v[i];`
+  assert.equal(bandOf({ error: failed('cart.rs'), action: 'Cast it to usize' }, failed('orders.rs')), 'known')
+})
+
+test('the same message in other capitals is known', () => {
+  assert.equal(bandOf({ error: 'rm: out: is a directory', action: 'Add -r' }, 'rm: `out`: Is a directory'), 'known')
 })

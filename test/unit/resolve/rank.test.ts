@@ -275,6 +275,25 @@ test('a page about a message with another name is no known fix, unless the name 
   assert.equal(page('manual implementation of `str::repeat`')({ text })[0]?.band, 'similar')
 })
 
+test('a page about a message with other code in quotes is no known fix', () => {
+  const ask = knowing({ page: note({ code: 'clippy::x', tool: 'clippy' }, 'Remove it.', 'needless use of `dbg!`') })
+  const bands = ['dbg!', 'vec!'].map((name) => ask({ text: `error: needless use of \`${name}\`` })[0]?.band)
+  assert.deepEqual(bands, ['known', 'similar'])
+})
+
+test('a message that the pages of two codes quote is known only with its code', () => {
+  const message = 'the handle `a` was closed before its last reader finished'
+  const page = (code: string) => note({ code, tool: 'rustc' }, `read(a); // error: ${message}`, `About ${code}`)
+  const known = (items: Parameters<typeof knowing>[0], label: string): readonly string[] =>
+    knowing(items)({ text: `${label}: ${message}\n --> src/main.rs:5:3` }).flatMap(({ band, item }) =>
+      band === 'known' ? item : [],
+    )
+  const both = { first: page('E0901'), second: page('E0902') }
+  assert.deepEqual(known({ first: both.first }, 'error'), ['first'])
+  assert.deepEqual(known(both, 'error'), [])
+  assert.equal(known(both, 'error[E0902]')[0], 'second')
+})
+
 test("Maven's warnings are not the cause of failed tests, and its summary identifies no problem", () => {
   const log = (project: string): string =>
     [
