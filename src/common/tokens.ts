@@ -49,17 +49,22 @@ export function terms(text: string, max = Infinity): string[] {
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}ーｰﾞﾟ\u3099\u309a]+/gu
 /** Japanese writes its endings and particles in Hiragana, so such pairs are in every sentence. */
 const GRAMMAR = /^\p{sc=Hiragana}+$/u
+/** The end of a sentence, which stands alone after a Latin name: `make できませんでした`. */
+const POLITE_ENDING = /(?:でき|あり|され|してい|し)?ま(?:せんでした|せん|した|す)$|(?:して)?ください$|です$/
 
 /**
  * Replaces Chinese and Japanese text, which has no spaces, by its overlapping pairs of characters. A dictionary such as
- * that of `Intl.Segmenter` would give other words on nodes with another version.
+ * that of `Intl.Segmenter` would give other words on nodes with another version. Pairs of Hiragana within a sentence are
+ * left out, unless `keepsHiragana`: an index needs them to find a word such as ふりがな.
  */
-export function withBigrams(text: string): string {
+export function withBigrams(text: string, keepsHiragana = false): string {
   if (ASCII.test(text)) return text
   return text.replaceAll(UNSPACED, (run) => {
-    const chars = Array.from(run.normalize('NFKC'))
+    const letters = run.normalize('NFKC')
+    const isWord = !keepsHiragana && GRAMMAR.test(letters)
+    const chars = Array.from(isWord ? letters.replace(POLITE_ENDING, '') : letters)
     const pairs = chars.slice(1).map((char, at) => chars[at] + char)
-    return ` ${(GRAMMAR.test(run) ? pairs : pairs.filter((pair) => !GRAMMAR.test(pair))).join(' ')} `
+    return ` ${(keepsHiragana || isWord ? pairs : pairs.filter((pair) => !GRAMMAR.test(pair))).join(' ')} `
   })
 }
 

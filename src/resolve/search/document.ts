@@ -81,6 +81,7 @@ export function toDocument(
   ]
   const runs = (solution?.commands ?? []).map(({ run }) => run)
   const fields = [title, question, ...tags, solution?.action, solution?.cause, ...runs]
+  const prose = [...fields, text].filter(isGiven).join('\n')
   return {
     item: id,
     row,
@@ -101,7 +102,7 @@ export function toDocument(
       v: 3,
       faces: [...variants, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
       words: packWords(
-        [...detail.hashes, ...hashesOf(distinctTerms([...fields, text].filter(isGiven).join('\n')))],
+        [...detail.hashes, ...hashesOf([...distinctTerms(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)])],
         ITEM_WORDS_MAX,
       ),
       ...(failed.length === 0 ? {} : { failed: otherErrors(failed, own) }),
@@ -161,7 +162,11 @@ function otherErrors(failed: readonly ConfirmedSample[], { params, template }: V
 const isGiven = (part: string | undefined): part is string => part !== undefined
 
 const column = (parts: readonly (string | undefined)[]): string =>
-  terms(withBigrams(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX)), COLUMN_TERMS_MAX).join(' ')
+  terms(withBigrams(parts.filter(isGiven).join('\n').slice(0, TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).join(' ')
+
+/** Returns the pairs of Hiragana in a text, which `distinctTerms` leaves out of sentences. */
+const hiraganaPairs = (text: string): readonly string[] =>
+  terms(withBigrams(text.match(/\p{sc=Hiragana}+/gu)?.join(' ') ?? ''), ITEM_WORDS_MAX)
 
 const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
 /** Files that configure a whole project, and so fix an error wherever it is reported. */

@@ -11,6 +11,7 @@ const ERRORS = {
   settings: 'エラー: 設定ファイルを読み込めませんでした。権限を確認してください',
   certificate: 'エラー: サーバー証明書を検証できませんでした。有効期限を確認してください',
   disk: 'エラー: ディスクの空き容量が不足しているため保存できませんでした',
+  reading: 'エラー: 氏名のふりがなに使えない文字が含まれています',
 }
 const ask = knowing(
   Object.fromEntries(Object.entries(ERRORS).map(([name, error]) => [name, fix(error, 'restart', { title: error })])),
@@ -30,6 +31,7 @@ test('a part of a Chinese or Japanese sentence finds its fix', () => {
     ['設定ファイルを読み込めません', 'settings'],
     ['証明書', 'certificate'],
     ['ディスクの空き容量が不足しています', 'disk'],
+    ['ふりがな', 'reading'],
   ] as const)
     assert.equal(ask({ text })[0]?.item, item, text)
 })
@@ -38,6 +40,8 @@ test('sentences that share only their grammar do not match', () => {
   for (const text of [
     'エラー: メールを送信できませんでした。宛先を確認してください',
     '错误：无法解析模板，请检查语法',
+    'エラー: nginx をリロードできませんでした',
+    'エラー: make できませんでした',
   ])
     assert.deepEqual(ask({ text }), [], text)
 })
@@ -57,11 +61,13 @@ test('items and guides are found by a word within a sentence', () => {
     title: '如何升级生产环境的消息队列',
     guide: { steps },
   })
-  const { items } = world.run(20).wait('a', 'list', { q: '数据库', limit: 5 })
-  assert.deepEqual(
-    items.map((item) => item.id),
-    [id],
-  )
+  const reading = world.wait('a', 'share', { source: 'cli', error: ERRORS.reading, action: '全角で入力する' })
+  const listed = (q: string) =>
+    world
+      .run(20)
+      .wait('a', 'list', { q, limit: 5 })
+      .items.map((item) => item.id)
+  assert.deepEqual([listed('数据库'), listed('ふりがな')], [[id], [reading.id]])
   assert.match(JSON.stringify(world.wait('a', 'guide', { goal: '升级消息队列' })), new RegExp(guide.id))
 })
 
