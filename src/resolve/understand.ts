@@ -1,7 +1,8 @@
 import { distinctTerms, remembering } from '../common/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { hashesOf } from './match/words.ts'
+import { outerType } from './match/names.ts'
+import { hashesOf, isDistinctive } from './match/words.ts'
 import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import type { Draft, Occurrence } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
@@ -235,6 +236,9 @@ const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
 const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |\d+\s*\||\||\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
+const CARET = /^\s*[~^]+$/
+/** The label with which rustc says which types are mismatched. */
+const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
 const NOTES_MAX = 4
 
 const indent = (line: string): number => line.length - line.trimStart().length
@@ -242,6 +246,12 @@ const indent = (line: string): number => line.length - line.trimStart().length
 /** Returns the words of the detail lines below an error, without its stack. */
 function notesOf(lines: readonly string[], primary: Occurrence | null): readonly string[] {
   if (primary === null) return []
+  const [, expected, found] = TYPES.exec(lines.slice(primary.start, primary.end).slice(0, 20).join('\n')) ?? []
+  // Both types are one word, so that both must be the same.
+  if (expected !== undefined) return [`${outerType(expected)} ${outerType(found ?? '')}`]
+  // A line of source code differs in every project. It counts only below a vague message such as "invalid syntax".
+  const hasSource = FRAME.test(lines[primary.start] ?? '') || CARET.test(lines[primary.start + 2] ?? '')
+  if (hasSource && isDistinctive(primary.template)) return []
   const depth = indent(lines[primary.start] ?? '')
   const notes: string[] = []
   const hasBlankLine = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')

@@ -6,10 +6,10 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
-import { differ, endInSameReason, isDistinctive, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
+import { differ, endInSameReason, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
 import { decidingParams, hasNames, namesChecksum, namesDiffer, symbolsDiffer } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
-import { hashesOf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
+import { hashesOf, isDistinctive, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {

@@ -16,8 +16,11 @@ import {
 } from './names.ts'
 import { amountOf, comparisonOf, highestVersion, reportingService, UNREACHED, unreachedService } from './numbers.ts'
 import {
+  DISTINCTIVE_WEIGHT_MIN,
   hashesOf,
   hasWord,
+  isDistinctive,
+  REASON,
   isRare,
   weightOf,
   differInReason,
@@ -42,9 +45,6 @@ export interface Compared {
   readonly isConfirmed: boolean
 }
 
-/** Headings, and reasons of the operating system: each has many causes. */
-const REASON =
-  /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
@@ -63,13 +63,6 @@ const TITLED_MIN = 0.4
 const SUMMARY = /^(?:some enforcer rules have failed|there \w+ test failures)/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
-
-/** Minimum weight of a template that identifies its problem without names. */
-const DISTINCTIVE_WEIGHT_MIN = 12
-
-/** Returns whether a message identifies its problem without its names. */
-export const isDistinctive = (template: string): boolean =>
-  !REASON.test(template) && weightOf(templateWords(template)) >= DISTINCTIVE_WEIGHT_MIN
 
 /** Minimum weight of a reason that identifies a problem whatever the program was doing: about four rare words. */
 const SHARED_REASON_WEIGHT_MIN = 20
@@ -201,9 +194,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   }
 }
 
-/** Tokens that are not words but identify the problem: an HTTP status, an operator, a carriage return after `#!`, the first byte of a file format. */
+/** Tokens that are not words but identify the problem: an HTTP status, an operator, a missing semicolon, a carriage return after `#!`, the first byte of a file format. */
 const MARK =
-  /\b[45]\d\d\b|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
+  /\b[45]\d\d\b|^expected (?:semicolon|<q>)|^<q> expected|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
 
 /** Returns whether two values are both known, and not equal. */

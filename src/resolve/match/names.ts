@@ -52,7 +52,7 @@ const SYMBOL =
 /** Messages in which a single letter is an option, and not a variable or data. */
 const ABOUT_LETTER = /\b(?:option|switch|flag|format (?:code|character))\W+<q>/i
 /** Returns a type without its arguments, which are mostly the user's own types: `vec<` for `Vec<Order>`. */
-const outerType = (value: string): string => unversioned(value).replace(/(?<=\w<).+>$|^\w+(?=\[\]$)/, '')
+export const outerType = (value: string): string => unversioned(value).replace(/(?<=\w<).+>$|^\w+(?=\[\]$)/, '')
 
 /** Returns whether two messages with one template have other code in one place: `expected ';'` and `expected ')'`. */
 export function symbolsDiffer(

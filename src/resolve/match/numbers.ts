@@ -36,7 +36,7 @@ export function highestVersion({ context, primary }: Detail): string | undefined
 export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/.test(fix)
 
 /** Messages that compare an actual number with a wanted one. */
-const COMPARES = /\b(?:expect|want|need|requir|instead|should|number of|takes)/i
+const COMPARES = /\b(?:expect|want|need|requir|instead|should|number of|but\b)/i
 
 /** Returns whether the first of a message's two numbers is above or below the second: too many, or too few. */
 export function comparisonOf({

@@ -98,6 +98,16 @@ export const templateWords = remembering(
   { charsMax: 1_000, totalMax: 50_000 },
 )
 
+/** Headings, and reasons of the operating system: each has many causes. */
+export const REASON =
+  /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i
+/** Minimum weight of a template that identifies its problem without names. */
+export const DISTINCTIVE_WEIGHT_MIN = 12
+
+/** Returns whether a message identifies its problem without its names. */
+export const isDistinctive = (template: string): boolean =>
+  !REASON.test(template) && weightOf(templateWords(template)) >= DISTINCTIVE_WEIGHT_MIN
+
 /** Minimum weight of a reason, and the share of the lighter one below which two reasons count as different. */
 const REASON_MIN = 5
 const REASON_SHARE = 0.4
@@ -125,9 +135,9 @@ const spelledWords = remembering(
 )
 
 /**
- * Returns whether two templates differ in exactly one word, and one text lacks the other's word. Such a word is an
- * unquoted name: "Insufficient memory" and "Insufficient cpu", "Redis is down" and "MySQL is down". An identifier
- * counts only as the first word, where it may be a product too: "ClickHouse is down".
+ * Returns whether one template has a word where the other has one or more others, and a text lacks what the other has
+ * there. Such a word is an unquoted name: "Insufficient memory" and "Insufficient cpu", "Received undefined" and
+ * "Received an instance of Object". An identifier counts only as the first word, where it may be a product.
  */
 export function differInOneWord(
   ourTemplate: string,
@@ -136,14 +146,20 @@ export function differInOneWord(
   theirText: ReadonlySet<number>,
 ): boolean {
   const [a, b] = [spelledWords(ourTemplate), spelledWords(theirTemplate)]
-  if (a.length !== b.length) return false
-  const places = [...a.keys()].filter((at) => a[at]?.terms[0] !== b[at]?.terms[0])
-  const [first = -1] = places
+  const first = a.findIndex(({ terms }, at) => terms[0] !== b[at]?.terms[0])
   const [ours, theirs] = [a[first], b[first]]
-  // A message may repeat the word.
-  if (!ours || !theirs || places.some((at) => a[at]?.word !== ours.word)) return false
+  if (!ours || !theirs) return false
   if (first > 0 && (IDENTIFIER.test(ours.word) || IDENTIFIER.test(theirs.word))) return false
-  return ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term))
+  const [ourKeys, theirKeys] = [a, b].map((words) => words.slice(first).map(({ terms }) => terms[0]))
+  const [short = [], long = []] = a.length < b.length ? [ourKeys, theirKeys] : [theirKeys, ourKeys]
+  const isOne =
+    a.length === b.length
+      ? // A message may repeat the word.
+        short.every((key, at) => key === long[at] || key === short[0])
+      : first > 0 &&
+        !long.includes(short[0]) &&
+        short.slice(1).every((key, at) => key === long.at(at + 1 - short.length))
+  return isOne && (ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term)))
 }
 
 /** Returns whether a text contains a value that is not part of a longer word. */

@@ -1,8 +1,7 @@
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { namesChecksum } from '../match/names.ts'
-import { isDistinctive } from '../match/look-alike.ts'
-import { hashOf } from '../match/words.ts'
+import { hashOf, isDistinctive } from '../match/words.ts'
 import type { Variant } from './meta.ts'
 import { isRecognised, isVague, type Problem } from '../understand.ts'
 

@@ -85,7 +85,7 @@ const C_WORDING: readonly Wording[] = [
     /^(?:no member named '([^'\n]{1,300})' in '([^'\n]{1,300})'|'(?:struct |class |union |const )?([^'\n]{1,300})' has no member named '([^'\n]{1,300})').*$/,
     "no member named '$1$4' in '$2$3'",
   ],
-  [/^expected (?=[^\n]{0,60}';').*$/, 'expected semicolon'],
+  [/^expected (?=(?:(?! before )[^\n]){0,60}';').*$/, 'expected semicolon'],
   [/^undefined (?:symbol: (.{1,300})|reference to '([^'\n]{1,300})')$/, "undefined reference to '$1$2'"],
   [/^(?:multiple definition of|duplicate symbol:?) '?(.{1,300}?)'?(?:;.*)?$/, "multiple definition of '$1'"],
   [/^(?:cannot find|unable to find library|library not found for) (-l[^\s:]{1,100}).*$/, "cannot find library '$1'"],

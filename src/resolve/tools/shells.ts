@@ -95,7 +95,7 @@ export const shells: readonly Tool[] = [
     language: 'shell',
     errors: [
       [
-        /^\s*(?!node: \S*\.env)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
+        /^\s*(?!node: \S*\.env)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
         "command not found: '$<name>'",
       ],
       [

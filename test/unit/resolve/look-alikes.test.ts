@@ -218,6 +218,37 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     ')',
     'Close the string',
   ],
+  ['a semicolon', (token) => `Cart.java:3: error: '${token}' expected`, ';', ')', 'End the statement'],
+  [
+    'the token before a semicolon',
+    (token) => `main.c:3:5: error: expected '${token}' before ';' token`,
+    ';',
+    ')',
+    'End the statement',
+  ],
+  [
+    'a word in place of several',
+    (value) => `TypeError: The "path" argument must be of type string. Received ${value}`,
+    'undefined',
+    'an instance of Object',
+    'Load .env first',
+  ],
+  ['a command with a bracket', (name) => `run.sh: line 1: ${name}: command not found`, '[1', 'pyhton', 'Add spaces'],
+  [
+    'the pair of mismatched types',
+    (type) =>
+      `error[E0308]: mismatched types\n --> src/main.rs:2:5\n  |\n2 |     sum\n  |     ^^^ expected \`i32\`, found \`${type}\``,
+    '()',
+    '&str',
+    'Remove the last semicolon',
+  ],
+  [
+    'the number of values',
+    (count) => `Parse error near line 1: table items has 2 columns but ${count} values were supplied`,
+    '1',
+    '3',
+    'Name the columns',
+  ],
   ['a macro', (name) => `error: cannot find macro \`${name}\` in this scope`, 'info!', 'json!', 'Import it from log'],
   [
     'a generic type',
@@ -797,4 +828,24 @@ test('the location below an error of rustc is no detail of the problem', () => {
 
 test('the same message in other capitals is known', () => {
   assert.equal(bandOf({ error: 'rm: out: is a directory', action: 'Add -r' }, 'rm: `out`: Is a directory'), 'known')
+})
+
+test('the line of source code below an error decides only if the message is vague', () => {
+  const bandFor = (message: string): Match['band'] | undefined => {
+    const failed = (source: string): string =>
+      `  File "/srv/a.py", line 1\n    ${source}\n    ^\nSyntaxError: ${message}`
+    return bandOf(
+      { error: failed('sorted(key=len, names)'), action: 'Swap them' },
+      failed('render(theme=dark, page)'),
+    )
+  }
+  assert.deepEqual(['positional argument follows keyword argument', 'invalid syntax'].map(bandFor), [
+    'known',
+    'similar',
+  ])
+})
+
+test("rustc's location is not joined to a message that fills the width of a terminal", () => {
+  const message = 'cannot borrow `items` as mutable, as it is not declared as mutable'
+  assert.equal(understand({ text: `error[E0596]: ${message}\n --> orders.rs:1:35\n  |` }).primary?.message, message)
 })

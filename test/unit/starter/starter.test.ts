@@ -541,3 +541,17 @@ test('a shared possible match that did not help or is suspicious comes after a b
     )
   }
 })
+
+test('a fix for one missing token is not known for another', () => {
+  for (const [errorWith, own, other] of [
+    [
+      (token: string) => `  File "/srv/b.py", line 4\n    def f\n         ^\nSyntaxError: expected '${token}'`,
+      ':',
+      '(',
+    ],
+    [(token: string) => `b.c:4:9: error: expected '${token}' before '{' token`, ';', ')'],
+  ] as const) {
+    const isKnown = (token: string): boolean => firstOf(errorWith(token))?.band === 'known'
+    assert.deepEqual([isKnown(own), isKnown(other)], [true, false], own)
+  }
+})
