@@ -193,10 +193,23 @@ export function searchFinder(
         return meaning === undefined ? match : { ...match, meaning }
       })
       .sort(byFingerprintsThenScore)
-    return (near ? fused(matches) : matches)
-      .slice(0, limit)
-      .flatMap(({ id, rarity: _rarity, ...match }) => shownOf.all(id).map((shown) => Object.assign(match, shown)))
+    return firstOf(near ? fused(matches) : matches, limit).flatMap(({ id, rarity: _rarity, ...match }) =>
+      shownOf.all(id).map((shown) => Object.assign(match, shown)),
+    )
   }
+}
+
+/** Share of the candidates that is reserved for the best scores. */
+const BY_SCORE_SHARE = 0.1
+
+/**
+ * Returns the first matches, and always those with the best scores. Many documents may share a fingerprint, as for "No
+ * module named …", while the only one about this module has another message.
+ */
+function firstOf(matches: readonly Match[], limit: number): readonly Match[] {
+  const best = matches.toSorted((a, b) => b.score - a.score).slice(0, Math.floor(limit * BY_SCORE_SHARE))
+  const kept = new Set([...new Set([...best, ...matches])].slice(0, limit))
+  return matches.filter((match) => kept.has(match))
 }
 
 /** Returns the query for documents that have a token of each group. */

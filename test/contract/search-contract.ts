@@ -210,6 +210,13 @@ export function searchContract(name: string, open: () => Promise<SearchIndex>): 
     assert.deepEqual(await found(index, { terms: ['word'], projects: [] }), [])
   })
 
+  contract('the best by words is a candidate, however many have the fingerprint', async (index) => {
+    const others = Array.from({ length: 40 }, (_, at) => document(`k_${at}`, 'module', [print('1')]))
+    await indexed(index, [document('k_own', 'billing'), ...others])
+    const hits = await found(index, { fingerprints: [print('1')], terms: ['module', 'billing'], limit: 30 })
+    assert.deepEqual([hits.length, hits.at(-1)?.item], [30, 'k_own'])
+  })
+
   contract('indexing an item again replaces it', async (index) => {
     await indexed(index, [document('k_a', 'alpha', [print('1')])])
     await indexed(index, [document('k_a', 'beta', [print('2')], { row: 2 })], [], 2)

@@ -114,8 +114,8 @@ export interface SearchIndex {
    */
   index(documents: readonly SearchDocument[], gone: readonly ItemId[], row: number, done: Done<void>): void
   /**
-   * Finds items with the fingerprints first, more and rarer ones before others, then the best by BM25. A vector
-   * adds the nearest items, fused with the latter by rank.
+   * Finds items with the fingerprints first, more and rarer ones before others, then the best by BM25, for which a
+   * tenth of the places is reserved. A vector adds the nearest items, fused with the latter by rank.
    */
   find(query: SearchQuery, done: Done<readonly Candidate[]>): void
   /**
