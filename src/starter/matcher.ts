@@ -96,9 +96,7 @@ export class Matcher {
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
       const floor = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
-      const tool = problem.detail.primary?.tool
-      const isOwn = tool !== undefined && this.#items.get(id)?.error?.tool === tool
-      const confidence = Math.max(found.confidence, floor + (isOwn ? 0.01 : 0))
+      const confidence = Math.max(found.confidence, floor)
       const differs = named.includes(id) ? [] : found.differs
       best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })
     }
@@ -210,10 +208,7 @@ export class Matcher {
     }
     const weights = new Map(matches.map((match) => [match, weightOf(match)]))
     const weight = (match: Match): number => weights.get(match) ?? 0
-    const verifiedRank = ({ item }: Match): number => Number(this.verified.has(item))
-    return matches.toSorted(
-      (a, b) => weight(b) - weight(a) || b.confidence - a.confidence || verifiedRank(b) - verifiedRank(a),
-    )
+    return matches.toSorted((a, b) => weight(b) - weight(a) || b.confidence - a.confidence)
   }
 }
 

@@ -127,12 +127,11 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         (shown === undefined && nth === 0 && isSameTemplate && (isOtherName || asksOtherNumber(params, variant))) ||
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed }))
-      const hasSameNames = isSpecific && !namesDiffer(isDistinctiveMessage ? deciding : params, variant.params)
       const hasSameReason =
         endInSameReason(primary?.template ?? '', variant.template) &&
         !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
       const isSame =
-        isExact || (!isLookAlike && (isSameTemplate ? isConfirmed || hasSameNames : isSample && hasSameReason))
+        isExact || (!isLookAlike && (isSameTemplate ? isConfirmed || isSpecific : isSample && hasSameReason))
       const stated = isSame ? 1 : shareIn(message, vocabulary)
       // Among few items one always has the best score, so another error that the item solved counts only if it
       // resembles this one.

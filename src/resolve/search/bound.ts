@@ -22,8 +22,6 @@ const INSTALLS = new RegExp(
   'i',
 )
 
-/** A name with a capital letter within a sentence: "any Python installation", "`User: Serialize`". */
-const PROPER_NAME = /(?<=[a-z] |[`'][A-Z]\w{0,80}: )[A-Z][a-z]\w{1,80}/g
 /** The name of a file, without folder and extension. */
 const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
@@ -70,7 +68,6 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
   const isSpecific = !ANY_CONFLICT.test(fixText) || conflicting.some((name) => hasWord(fixText, name))
   const isIpv6 = primary?.params.some(({ value }) => /^\[?::1\b/.test(value)) === true && USES_IPV4.test(fixText)
   const candidates = [
-    ...(primary?.message.split('. ', 1)[0]?.match(PROPER_NAME) ?? []),
     ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
     ...(context.match(PACKAGE_FOLDER) ?? []),
     ...(context.match(GIT_HOST) ?? []),

@@ -249,6 +249,21 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     '3',
     'Name the columns',
   ],
+  [
+    'a member that the fix names',
+    (member) =>
+      `org.hibernate.LazyInitializationException: failed to lazily initialize a collection of role: com.shop.${member}: could not initialize proxy - no Session`,
+    'Order.items',
+    'User.roles',
+    'Fetch Order.items with a join',
+  ],
+  [
+    'a file that the fix names without its extension',
+    (name) => `error: failed to load plugin /opt/plugins/${name}.so: wrong ELF class`,
+    'sqlite',
+    'geoip',
+    'Install the 64-bit build of sqlite',
+  ],
   ['a macro', (name) => `error: cannot find macro \`${name}\` in this scope`, 'info!', 'json!', 'Import it from log'],
   [
     'a generic type',
@@ -848,4 +863,12 @@ test('the line of source code below an error decides only if the message is vagu
 test("rustc's location is not joined to a message that fills the width of a terminal", () => {
   const message = 'cannot borrow `items` as mutable, as it is not declared as mutable'
   assert.equal(understand({ text: `error[E0596]: ${message}\n --> orders.rs:1:35\n  |` }).primary?.message, message)
+})
+
+test('a fix for a refused file below /usr is known for any other there, and not for another call', () => {
+  const refused = (call: string, name: string): string =>
+    `Error: EACCES: permission denied, ${call} '/usr/lib/node_modules/${name}'`
+  const shared = { error: refused('mkdir', 'pm2'), action: 'Set the prefix of npm to your home folder' }
+  assert.equal(bandOf(shared, refused('mkdir', 'serve')), 'known')
+  assert.ok((matchOf(shared, refused('open', 'pm2'))?.confidence ?? 0) < 0.5)
 })
