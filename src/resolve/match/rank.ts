@@ -84,11 +84,9 @@ export function judged(problem: Problem, candidates: readonly Candidate[]): read
     ...all.map(({ best, confidence }) => (best.isSample && best.features.code ? confidence : 0)),
   )
   const cap = bestSample >= SAMPLE_MIN ? bestSample - 0.001 : 1
+  const factor = isDisputed(all) ? LOOK_ALIKE_FACTOR : 1
   return all
-    .map((one) => {
-      if (one.best.isSample) return one
-      return { ...one, confidence: Math.min(one.confidence * (isDisputed(one, all) ? LOOK_ALIKE_FACTOR : 1), cap) }
-    })
+    .map((one) => (one.best.isSample ? one : { ...one, confidence: Math.min(one.confidence * factor, cap) }))
     .sort(
       (a, b) =>
         sortedConfidence(b) - sortedConfidence(a) ||
@@ -101,17 +99,18 @@ const SAMPLE_MIN = 0.5
 /** Confidence from which the page of another error code is a rival. */
 const RIVAL_MIN = 0.4
 
-/** Returns whether a page only quotes the message, and the page of another code quotes it too or has it as title. */
-const isDisputed = ({ best: page }: ScoredCandidate, all: readonly ScoredCandidate[]): boolean =>
-  page.variant.code === undefined &&
-  !page.isConfirmed &&
-  !page.levels.has('code') &&
-  all.some(
-    ({ best, confidence }) =>
-      confidence >= RIVAL_MIN &&
-      differ(page.explains, best.explains) &&
-      (best.isSameTemplate || best.variant.code !== undefined),
+/** Returns whether the best page only quotes the message, and that of another code quotes it too or has it as title. */
+function isDisputed(all: readonly ScoredCandidate[]): boolean {
+  const [page, ...rivals] = all
+    .filter(({ confidence }) => confidence >= RIVAL_MIN)
+    .sort((a, b) => b.confidence - a.confidence)
+    .map(({ best }) => best)
+  if (!page || page.variant.code !== undefined || page.isConfirmed || page.levels.has('code')) return false
+  return rivals.some(
+    ({ explains, isSameTemplate, variant }) =>
+      differ(page.explains, explains) && (isSameTemplate || variant.code !== undefined),
   )
+}
 
 /** Items below this confidence are ordered by the words and libraries that they share with the question. */
 const ORDERED_MIN = 0.003
