@@ -28,21 +28,25 @@ export function* findCandidates(
   const first = yield* node.find(query, text)
   const doubtful = first.filter((one) => !isSound(one)).length
   const isCrowded = doubtful >= CROWD_MIN && doubtful > first.length / 2
-  if (!isCrowded && !isExact(first[query.limit - 1])) return first
+  if (!isCrowded && !isFullOfExact(first, query.limit)) return first
 
   const except = first.map(({ item }) => item)
   const more: Candidate[] = []
   for (let searches = 0; searches < MORE.searches && more.length < query.limit / 2; searches++) {
     const next = yield* node.find({ ...query, limit: MORE.limit, except })
     more.push(...next.filter(isCrowded ? isSound : hasWorked))
-    if (next.length < MORE.limit || (!isCrowded && !isExact(next.at(-1)))) break
+    if (next.length < MORE.limit || (!isCrowded && !isFullOfExact(next, MORE.limit))) break
     except.push(...next.map(({ item }) => item))
   }
   return [...first, ...more.slice(0, query.limit)]
 }
 
-const isExact = (candidate: Candidate | undefined): boolean =>
-  candidate?.fingerprints.some((one) => levelOf(one) === 'exact') ?? false
+/** The index gives the last tenth of the places to the best matches by words. */
+const EXACT_SHARE = 0.9
+
+const isFullOfExact = (candidates: readonly Candidate[], limit: number): boolean =>
+  candidates.filter(({ fingerprints }) => fingerprints.some((one) => levelOf(one) === 'exact')).length >=
+  EXACT_SHARE * limit
 
 /** offeredOf returns the candidates that trust allows, without private ones if the answer goes to other nodes. */
 export function offeredOf(
