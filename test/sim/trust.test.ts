@@ -374,10 +374,9 @@ test('the fix that has worked comes before many newer ones for its error', () =>
   const item = share(world, 'a', GOOD, 'rotate the logs')
   settle(world).wait('b', 'outcome', { of: item, result: 'worked', verified: true })
   for (let days = 1; days <= 40; days++) share(world, 'a', GOOD, `delete the logs of ${days} days`)
-  // Notes with the rarest words take the last places among the candidates.
-  for (const title of ['ENOSPC in writeSync', 'No space left for writeSync', 'writeSync in log.js'])
-    world.wait('a', 'share', { source: 'cli', kind: 'note', title, text: title })
-  assert.equal(shownTo(settle(world), 'b', GOOD)[0], 'known: rotate the logs')
+  // A note with the rarest word of the question takes the last place among the candidates.
+  world.wait('a', 'share', { source: 'cli', kind: 'note', title: 'Payroll', text: 'The payroll runs at night.' })
+  assert.equal(shownTo(settle(world), 'b', `Starting payroll\n${GOOD}`)[0], 'known: rotate the logs')
 })
 
 test('of several fixes for one error, those that worked come first and those that failed last', () => {

@@ -136,7 +136,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       // Among few items one always has the best score, so another error that the item solved counts only if it
       // resembles this one.
       const isOther = shown !== undefined && nth > 0 && templateSimilarity === 0 && !isSameTemplate
-      const lead = ahead[at] ?? 0
+      // An item for exactly this error does not trail one that has a rare word of the text around it.
+      const lead = Math.max(ahead[at] ?? 0, isExact && isSample ? 0 : -1)
       const hasOtherCode =
         differ(primary?.code, variant.code) || (differ(key, theirKey) && !(isSameTemplate && isDistinctiveMessage))
       // Each client has its own code for a message of a server: 1146 and ER_NO_SUCH_TABLE.
