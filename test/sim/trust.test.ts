@@ -373,7 +373,7 @@ test('the fix that has worked comes before many newer ones for its error', () =>
   world.run(20)
   const item = share(world, 'a', GOOD, 'rotate the logs')
   settle(world).wait('b', 'outcome', { of: item, result: 'worked', verified: true })
-  for (let days = 1; days <= 40; days++) share(world, 'a', GOOD, `delete the logs of ${days} days`)
+  for (let days = 1; days <= 40; days++) share(world, 'a', GOOD, `delete ${days}`)
   // A note with the rarest word of the question takes the last place among the candidates.
   world.wait('a', 'share', { source: 'cli', kind: 'note', title: 'Payroll', text: 'The payroll runs at night.' })
   assert.equal(shownTo(settle(world), 'b', `Starting payroll\n${GOOD}`)[0], 'known: rotate the logs')
