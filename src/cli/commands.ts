@@ -1,4 +1,4 @@
-import { VISIBILITIES } from '../common/index.ts'
+import { FIXES_MAX, VISIBILITIES } from '../common/index.ts'
 import {
   choices,
   between,
@@ -321,7 +321,7 @@ export const COMMANDS: readonly CommandRow[] = [
   everyday('resolve', 'find the known fix for an error (text, file or pipe)', resolve('resolve'), {
     '[text...]': 'the error',
     '-f, --file <file>': 'read the output of the command from a file (- is standard input)',
-    '--limit <count>': ['number of fixes, 1 to 10', read(between(1, 10))],
+    '--limit <count>': [`number of fixes, 1 to ${FIXES_MAX}`, read(between(1, FIXES_MAX))],
     '--strict': 'only known fixes; exit code 4 if there is none',
     '--command <command>': 'the command that failed',
     '--max-tokens <count>': ['limit the output, 50 to 100000 tokens', read(between(50, 100_000))],

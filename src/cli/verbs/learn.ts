@@ -10,7 +10,7 @@ import {
   transcripts,
 } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError, oneLine } from '../../common/index.ts'
+import { asSwarmError, FIXES_MAX, oneLine } from '../../common/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
@@ -53,7 +53,7 @@ export async function learn(flags: LearnFlags): Promise<number> {
       skipped.add(`${cwd}: capture is off there, or its settings are not valid`)
       continue
     }
-    const asked = { strict: true, max_fixes: KNOWN_MAX, agent: LEARN_AGENT, project }
+    const asked = { strict: true, max_fixes: FIXES_MAX, agent: LEARN_AGENT, project }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', { body })
     const words = causeInWords(cause)
@@ -101,8 +101,6 @@ export async function learn(flags: LearnFlags): Promise<number> {
 }
 
 const COMMAND_CHARS = 60
-/** Known fixes for an error that a past fix is compared with. */
-const KNOWN_MAX = 10
 
 const isPatch = ({ fix }: LearnedFix): boolean => fix.visibility === 'private'
 
