@@ -14,7 +14,17 @@ import { basename, dirname, join } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
-import { hasFormatOf, withEntry, withFile, withHook, withoutEntry, withoutFile, withoutHook } from './entry.ts'
+import {
+  hasFormatOf,
+  hasHook,
+  withEntry,
+  withFile,
+  withHook,
+  withoutEntry,
+  withoutFile,
+  withoutHook,
+} from './entry.ts'
+import { hiddenBy } from './hidden-instructions.ts'
 import { withBlock, withoutBlock } from './instructions.ts'
 
 /** A planned change to one of an agent's files. */
@@ -25,6 +35,8 @@ export interface Change {
   readonly before: string | undefined
   /** Undefined if the file is deleted. */
   readonly after: string | undefined
+  /** A step that is left to the user. */
+  readonly next?: string
 }
 
 /** The record of one written file, kept so that `disconnect` can undo it. */
@@ -75,7 +87,16 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
     edit(hook.file, (text) =>
       'text' in hook ? withFile(text, hook.text) : withHook(text === '' ? (hook.start ?? '') : text, hook),
     )
-  if (notes !== undefined) edit(notes, (text) => withBlock(text, target !== undefined))
+  for (const hook of hooks) {
+    const change = changes.get(hook.file)
+    if (!change || !('text' in hook) || hasHook(change.after ?? '')) continue
+    const next = `${hook.file} is your own script, so it has no hook. Let it pass its input to this command, and print the output:\n  ${hook.text.split('\n').find(hasHook)}`
+    changes.set(hook.file, { ...change, next })
+  }
+  if (notes !== undefined) {
+    const hidden = existsSync(notes) ? undefined : hiddenBy(notes, place)
+    edit(hidden?.file ?? notes, (text) => withBlock(text, target !== undefined))
+  }
   return [...changes.values()]
 }
 

@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs'
 import { asSwarmError, shellWord } from '../../common/index.ts'
-import { type Client, NO_SERVER, type Place } from './clients.ts'
+import { type Client, NO_SERVER, type Place, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook } from './entry.ts'
 import { textOf } from './files.ts'
+import { hasUserText, hiddenBy, textIn } from './hidden-instructions.ts'
 
 /* Reads back what `connect` wrote. Agents do not report a broken server or hook, so `doctor` does. */
 
@@ -33,18 +35,26 @@ export function inspect(client: Client, place: Place, written: readonly string[]
   const userFiles = [target, ...(client.hooks?.('user', place, () => '') ?? [])].flatMap((one) => one?.file ?? [])
   const faults: Fault[] = []
   let hasServer = false
-  let hasHooks = false
+  let isHooked = false
   for (const file of new Set([...userFiles, ...written])) {
-    if (file.endsWith('.md')) continue
     // Settings that the user wrote may be meant for another state directory.
     const fault = (why: string, next?: string): unknown =>
       written.includes(file) && faults.push({ why, isUserScope: userFiles.includes(file), next })
+    if (file.endsWith('.md')) {
+      const hidden = existsSync(file) && !hasUserText(file) ? hiddenBy(file, place) : undefined
+      if (hidden)
+        fault(
+          `${hidden.reader.title} reads ${file} instead of ${hidden.file}`,
+          `delete ${file}, which has only the lines of mcp-swarm, and connect again`,
+        )
+      continue
+    }
     try {
       const text = textOf(file) ?? ''
       const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
       const command = commandOf(entry)
       hasServer ||= entry !== undefined
-      hasHooks ||= hasHook(text)
+      isHooked ||= hasHook(text)
       if (userFiles.includes(file) && entry === undefined && (file === target?.file || !hasHook(text)))
         fault(`${file} has no entry of mcp-swarm any more`, `mcp-swarm connect ${client.id}, or disconnect it`)
       else if (command !== undefined && !available.isProgram(command))
@@ -54,8 +64,12 @@ export function inspect(client: Client, place: Place, written: readonly string[]
       fault(asSwarmError(error).why, 'correct the file')
     }
   }
-  return { hasServer, hasHooks, faults }
+  return { hasServer, hasHooks: isHooked, faults }
 }
+
+/** Returns true if a client's settings call the hooks of mcp-swarm. */
+export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
+  (client.hooks?.(scope, place, () => '') ?? []).some(({ file }) => hasHook(textIn(file)))
 
 /** Returns the program that an entry starts, in any client's format. */
 function commandOf(entry: unknown): string | undefined {

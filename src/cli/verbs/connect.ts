@@ -8,6 +8,7 @@ import {
   clientsNamed,
   connecting,
   Connections,
+  hasHooks,
   type HookCommand,
   isChanged,
   isInstalled,
@@ -96,6 +97,11 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
       ...(tried instanceof Error ? { error: tried.message } : tried ? { test: tried } : {}),
     })
   else report(done, tried, flags)
+  const hooked = flags.hooks ? [] : clients.filter((client) => hasHooks(client, flags.scope, place))
+  if (hooked.length > 0)
+    say(
+      `Hooks that were installed earlier stay. To remove them, first run: mcp-swarm disconnect ${hooked.map(({ id }) => id).join(' ')}`,
+    )
   return exit
 }
 
@@ -118,6 +124,8 @@ const listFound = (found: readonly Client[], flags: ConnectFlags): number =>
         ),
   )
 
+const titleOf = (id: string): string => CLIENTS.find((client) => client.id === id)?.title ?? id
+
 const changeView = (change: Change): object => ({
   client: change.client,
   file: change.file,
@@ -137,7 +145,6 @@ function report(
     return
   }
   if (changes.length === 0) return
-  const titleOf = (id: string): string => CLIENTS.find((client) => client.id === id)?.title ?? id
   out(table(changes.map((one) => [titleOf(one.client), isChanged(one) ? 'written' : 'unchanged', one.file])))
   if (tried instanceof Error) {
     say(`${paint('red', 'error', process.stderr)}: the server does not answer: ${plain(tried.message)}`)
@@ -149,6 +156,7 @@ function report(
     for (const line of plain(tried.answer).split('\n').slice(0, 4)) out(`  ${line}`)
     if (tried.hook !== '') out(`after a failed command the agent sees:\n  ${plain(tried.hook).split('\n')[0]}`)
   }
+  for (const { next } of changes) if (next) out(next)
   for (const { afterHooks, id } of hooks ? CLIENTS : [])
     if (afterHooks && changes.some((one) => one.client === id && isChanged(one))) out(afterHooks)
   if (changes.some(isChanged)) out('Restart agents that are running. To undo: mcp-swarm disconnect')
@@ -182,7 +190,13 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
   show(flags, { schema: 1, changes: done.map(changeView) }, () => {
     if (done.length === 0) return 'no agent is connected'
     if (flags.dryRun) return joinLines(...done.filter(isChanged).map(diffText))
-    return table(done.map((one) => [one.client, isChanged(one) ? 'cleaned' : 'unchanged', one.file]))
+    return table(
+      done.map((one) => [
+        titleOf(one.client),
+        !isChanged(one) ? 'unchanged' : one.after === undefined ? 'deleted' : 'cleaned',
+        one.file,
+      ]),
+    )
   })
   return exit
 }

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { clientsNamed, connecting, Connections, inspect, type Scope } from '../../../../src/agents/connect/index.ts'
+
+const RULES = 'Never push to main.\n'
+const SERVER = { command: 'mcp-swarm', args: ['mcp'], env: {}, hook: undefined }
+const OPENCODE = { '.config/opencode/opencode.json': '{}' }
+const CODEX = { '.codex/config.toml': 'project_doc_fallback_filenames = [\n  "CLAUDE.md",\n]\n' }
+
+/** Creates a home folder with these files; its project is `shop`. */
+function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent: string) {
+  const home = mkdtempSync(join(tmpdir(), 'mcp-swarm-agents-'))
+  t.after(() => rmSync(home, { recursive: true }))
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(home, name)), { recursive: true })
+    writeFileSync(join(home, name), text)
+  }
+  for (const [name, text] of Object.entries(files)) write(name, text)
+  const place = { home, project: join(home, 'shop'), env: {}, platform: 'linux' } as const
+  const connections = new Connections(home)
+  const [client] = clientsNamed([agent])
+  assert.ok(client)
+  return {
+    write,
+    read: (name: string) => (existsSync(join(home, name)) ? readFileSync(join(home, name), 'utf8') : undefined),
+    connect(scope: Scope) {
+      for (const change of connecting(client, scope, place, SERVER)) connections.apply(change)
+    },
+    disconnect() {
+      for (const change of connections.disconnecting(client, place)) connections.release(change)
+    },
+    faults: () =>
+      inspect(client, place, connections.filesOf(client), { sockets: [], isProgram: () => true }).faults.map(
+        ({ why }) => why.replaceAll(`${home}/`, ''),
+      ),
+  }
+}
+
+/** Connected agent, scope, settings that show the installed agents, the user's file, and the file that would hide it. */
+const CASES = [
+  ['claude', 'project', { '.claude.json': '{}' }, 'shop/AGENTS.md', 'shop/CLAUDE.md'],
+  ['opencode', 'user', OPENCODE, '.claude/CLAUDE.md', '.config/opencode/AGENTS.md'],
+  ['opencode', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
+  ['cursor', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
+  ['codex', 'project', CODEX, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
+] as const
+
+for (const [agent, scope, installed, own, hiding] of CASES) {
+  test(`connecting ${agent} does not create ${hiding}, which would hide ${own}`, (t) => {
+    const home = homeWith(t, { ...installed, [own]: RULES }, agent)
+    home.connect(scope)
+    home.connect(scope)
+    assert.equal(home.read(hiding), undefined)
+    assert.match(
+      home.read(own) ?? '',
+      /^Never push to main\.\n\n<!-- mcp-swarm: begin[^<]*<!-- mcp-swarm: end -->\n$/,
+    )
+    assert.deepEqual(home.faults(), [])
+    home.disconnect()
+    assert.equal(home.read(own), RULES)
+  })
+
+  test(`${own}, written after connecting ${agent}, is reported as hidden`, (t) => {
+    const home = homeWith(t, installed, agent)
+    home.connect(scope)
+    assert.deepEqual(home.faults(), [])
+    home.write(own, RULES)
+    assert.match(home.faults().join('\n'), new RegExp(`^[\\w ]+ reads ${hiding} instead of ${own}$`))
+    home.write(hiding, `${home.read(hiding)}@${own}\n`)
+    assert.deepEqual(home.faults(), [], 'a file that the user has edited is their choice')
+  })
+}
+
+test("an agent gets its own file if no installed agent reads the user's", (t) => {
+  const cases = [
+    ['codex', { '.codex/config.toml': '', 'shop/CLAUDE.md': RULES }, 'shop/AGENTS.md'],
+    ['claude', { 'shop/AGENTS.md': RULES, 'shop/CLAUDE.local.md': RULES, '.claude.json': '{}' }, 'shop/CLAUDE.md'],
+  ] as const
+  for (const [agent, files, created] of cases) {
+    const home = homeWith(t, files, agent)
+    home.connect('project')
+    assert.match(home.read(created) ?? '', /resolve_error/)
+  }
+})
