@@ -196,7 +196,7 @@ $ mcp-swarm status
   dashboard: `Shows problems, machines that ask to join, nodes, questions, knowledge, settings and charts. No password is needed on this machine. The address is always on 127.0.0.1; --print says how to use it from another machine, through SSH or "api.listen".`,
   logs: `Works without a running node, except for --all.
 $ mcp-swarm logs --follow --level warn`,
-  bench: `Asks the node about the errors of fixes that everyone can see, and writes the setting x.bench, which is deleted again. Its questions are counted like any others, also by "report".
+  bench: `Asks the node about the errors of fixes that everyone can see, and writes the setting x.bench, which is deleted again. Its questions appear in the metrics, but not in "report" or the memory.
 $ mcp-swarm bench
 A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.

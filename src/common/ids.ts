@@ -45,3 +45,9 @@ export const NODE_NAME_RULE = 'use 1 to 63 characters of a-z 0-9 . _ -, starting
 
 /** The `agent` of questions from `mcp-swarm ask`, which may be goals rather than errors. */
 export const ASK_AGENT = 'mcp-swarm ask'
+/** The `agent` of the past errors that `learn` looks up, and of the sample questions of `connect` and `bench`. */
+export const LEARN_AGENT = 'mcp-swarm learn'
+export const TEST_AGENT = 'mcp-swarm test'
+
+/** Returns false for questions that no user is waiting on. Reports and the memory leave them out. */
+export const isUserQuestion = (agent: string | undefined): boolean => agent !== LEARN_AGENT && agent !== TEST_AGENT

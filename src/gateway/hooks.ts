@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { joinLines, RecentMap, sha256 } from '../common/index.ts'
+import { joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
 import {
   bareCommand,
   endByOutput,
@@ -137,7 +137,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
     const env = isOwner && event.cwd !== undefined ? await environmentOf(event.cwd, output) : undefined
     // `run` has asked about its failure already, for its user.
-    const asking = event.hook_event_name === RUN ? askAgain : ask
+    const asking = event.hook_event_name === RUN || event['agent'] === TEST_AGENT ? askAgain : ask
     const asked = { ...question, env, project: event.project }
     const answer = await asking('resolve', asked)
     // The receipt of the first answer has one item, so an agent needs to name none in its report.

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
-import { LEARN_AGENT } from '../agents/capture/index.ts'
-import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, type ItemId, shortHash } from '../common/index.ts'
+import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, isUserQuestion, type ItemId, shortHash } from '../common/index.ts'
 import {
   type Answer,
   isComplaint,
@@ -253,9 +252,9 @@ const normalise = (message: string): string =>
 export const formOf = ({ message, tool }: NonNullable<Answer['problem']>): string =>
   shortHash(`${tool ?? ''}\n${normalise(redact(message).text)}`, FORM_CHARS)
 
-/** Returns false for a past error that `learn` looks up, and for a goal or a question typed into `ask`. */
+/** Returns false for the product's own questions, and for a goal or a question typed into `ask`. */
 function isFailure({ agent, text = '' }: ResolveInput, { problem }: Answer): boolean {
-  if (agent !== ASK_AGENT) return agent !== LEARN_AGENT
+  if (agent !== ASK_AGENT) return isUserQuestion(agent)
   return Boolean(problem?.tool ?? problem?.type ?? problem?.code) || text.includes('\n') || isComplaint(text)
 }
 
@@ -303,7 +302,7 @@ export class AwaitedFixes {
     (ask: Ask): Ask =>
     async (kind, input) => {
       const reply = await ask(kind, input)
-      if (kind === 'resolve' && (input as ResolveInput).agent !== LEARN_AGENT)
+      if (kind === 'resolve' && isUserQuestion((input as ResolveInput).agent))
         this.#note(input as ResolveInput, reply as Answer)
       return reply
     }

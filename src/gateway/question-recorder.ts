@@ -1,4 +1,4 @@
-import { LEARN_AGENT } from '../agents/capture/index.ts'
+import { isUserQuestion } from '../common/index.ts'
 import { type Answer, type Exchange, type Fix, type GuideAnswer, type ItemView, proseOf } from '../engine/index.ts'
 import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
 import type { Ask } from './traffic.ts'
@@ -31,7 +31,7 @@ const RESPONSE_CHARS = 8_000
 export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
   const around = async (kind: 'resolve' | 'guide', asked: AskedQuestion): Promise<Answer | GuideAnswer> => {
     const visibility = memory.visibilityFor(asked.project)
-    if (visibility === null || asked.agent === LEARN_AGENT) return ask(kind, asked)
+    if (visibility === null || !isUserQuestion(asked.agent)) return ask(kind, asked)
     const projects = memory.projects(asked.project)
     const question = questionIn(asked)
     const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)

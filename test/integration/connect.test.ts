@@ -69,6 +69,14 @@ test('one command connects agents, and disconnect restores their files', async (
   for (const file of ['.cursor/hooks.json', '.cline/hooks/PreToolUse', '.config/opencode/plugins/mcp-swarm.js'])
     assert.match(readFileSync(join(user, file), 'utf8'), /\/v1\/hooks/, file)
   assert.doesNotMatch(readFileSync(join(user, '.cline/hooks/PostToolUse'), 'utf8'), /v1/, "a user's own script stays")
+  assert.match(connected.stdout, /PostToolUse is your own script, so it has no hook.*\n {2}.*hook/)
+  assert.match(connected.stdout, /Known fix/i)
+  assert.doesNotMatch(
+    (await run('report')).stdout,
+    /EADDRINUSE|in use/,
+    'the sample question is no error of the user',
+  )
+  assert.match((await run('connect', 'codex', '--no-hooks', '--no-test')).stderr, /stay.*mcp-swarm disconnect codex/)
   assert.match((await run('doctor')).stdout, /✓ Codex +connected, with hooks/)
   const once = contents(user)
   assert.doesNotMatch((await run('connect', '--all', '--no-test')).stdout, /written/)

@@ -27,4 +27,4 @@ export {
   type Versions,
 } from './installed.ts'
 export { bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'
-export { LEARN_AGENT, type PastFix, pastFixes, transcripts } from './transcripts.ts'
+export { type PastFix, pastFixes, transcripts } from './transcripts.ts'

@@ -14,9 +14,6 @@ import { type FileChange, repositoryOf } from './workspace.ts'
 
 /* Reads the session transcripts of coding agents on this machine as lists of commands and edits. */
 
-/** The `agent` of questions about past errors, which the error statistics leave out. */
-export const LEARN_AGENT = 'mcp-swarm learn'
-
 export interface PastCommand extends Command {
   readonly output: string
   readonly hasFailed: boolean

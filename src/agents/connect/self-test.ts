@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
+import { TEST_AGENT } from '../../common/index.ts'
 import type { Server } from './clients.ts'
 
 export interface SelfTestResult {
@@ -13,11 +14,18 @@ export interface SelfTestResult {
 }
 
 const WAIT_MS = 20_000
-const SAMPLE = "Error: Cannot find module 'left-pad'\nRequire stack:\n- /app/index.js"
+/** An error with a built-in fix, so that the test shows a real answer on the first day. */
+const SAMPLE =
+  'Error: listen EADDRINUSE: address already in use :::3000\n    at Server.setupListenHandle [as _listen2] (node:net:1872:16)'
 
 /** Sends a sample failure to the hook. Throws if the hook fails or prints invalid JSON. */
 function tryHook(command: string, project: string): string {
-  const event = { hook_event_name: 'PostToolUseFailure', tool_input: { command: 'node index.js' }, error: SAMPLE }
+  const event = {
+    hook_event_name: 'PostToolUseFailure',
+    tool_input: { command: 'node index.js' },
+    error: SAMPLE,
+    agent: TEST_AGENT,
+  }
   const output = execFileSync('/bin/sh', ['-c', command], {
     cwd: project,
     input: JSON.stringify(event),
@@ -74,7 +82,10 @@ export async function tryServer({ args, command, env, hook }: Server, project: s
     const startMs = Math.round(performance.now() - begun)
     child.stdin.write(`${JSON.stringify({ jsonrpc: '2.0', method: 'notifications/initialized' })}\n`)
     const { tools = [] } = await ask('tools/list', {})
-    const { content = [] } = await ask('tools/call', { name: 'resolve_error', arguments: { error: SAMPLE } })
+    const { content = [] } = await ask('tools/call', {
+      name: 'resolve_error',
+      arguments: { error: SAMPLE, agent: TEST_AGENT },
+    })
     const answer = content.map(({ text = '' }) => text).join('\n')
     return {
       startMs,

@@ -1,4 +1,4 @@
-import { asSwarmError } from '../../common/index.ts'
+import { asSwarmError, TEST_AGENT } from '../../common/index.ts'
 import { call, type Common, runningNode } from '../client.ts'
 import { plain, say, show } from '../print.ts'
 
@@ -37,7 +37,7 @@ export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<num
     const times: number[] = []
     for (let at = 0; performance.now() < until; at++) {
       const begun = performance.now()
-      await call(node, 'POST /v1/resolve', { body: { error: errors[at % errors.length] } })
+      await call(node, 'POST /v1/resolve', { body: { error: errors[at % errors.length], agent: TEST_AGENT } })
       times.push(performance.now() - begun)
     }
     return times

@@ -4,13 +4,12 @@ import {
   fixOf,
   gitFixes,
   isOtherFix,
-  LEARN_AGENT,
   type PastFix,
   pastFixes,
   transcripts,
 } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError, FIXES_MAX, oneLine } from '../../common/index.ts'
+import { asSwarmError, FIXES_MAX, LEARN_AGENT, oneLine } from '../../common/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
 import { call, type Common, runningNode } from '../client.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LEARN_AGENT } from '../../../src/agents/capture/index.ts'
+import { LEARN_AGENT } from '../../../src/common/index.ts'
 import type { NodeEvent } from '../../../src/engine/index.ts'
 import { AwaitedFixes } from '../../../src/gateway/open-errors.ts'
 import type { Ask } from '../../../src/gateway/traffic.ts'

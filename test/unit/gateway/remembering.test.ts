@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LEARN_AGENT } from '../../../src/agents/capture/index.ts'
+import { LEARN_AGENT } from '../../../src/common/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import type { GatewayParts } from '../../../src/gateway/parts.ts'
 import { remembering } from '../../../src/gateway/question-recorder.ts'
