@@ -6,6 +6,8 @@ const args = process.argv.slice(2)
 // Arguments after -- belong to the command of `run`.
 const own = args.slice(0, args.includes('--') ? args.indexOf('--') : args.length)
 const verbose = own.includes('--verbose')
+/** Commands that may print for a long time, or for ever. */
+const STREAMING = /^(?:dev|export|knowledge|logs|mcp|memory|simulate|start|top)$/
 let unwritable = false
 
 /** Waits for output in the pipe, but not for timers of libraries. */
@@ -18,8 +20,11 @@ function leave(code: number): void {
 }
 
 function lost(error: NodeJS.ErrnoException): void {
-  // A reader that stopped (`| head`) is no error.
-  if (error.code === 'EPIPE') process.exit(0)
+  // A reader that stopped (`| head`) is no error. Other commands finish their work, and keep their exit code.
+  if (error.code === 'EPIPE') {
+    if (STREAMING.test(own.find((arg) => !arg.startsWith('-')) ?? '')) process.exit()
+    return
+  }
   if (unwritable) return
   unwritable = true
   const full = error.code === 'ENOSPC'

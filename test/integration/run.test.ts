@@ -56,6 +56,23 @@ test('run ends with its command, and a process in the background goes on writing
   await until('the later line has arrived', () => child.output() === 'started\nlate\n')
 })
 
+test('a reader that stops early changes no exit code, and does not make run or ci wait', async (t) => {
+  const home = new Home(t)
+  /** Returns the exit code of a command whose output goes to a pipe without a reader. */
+  const exitOf = async (name: 'stderr' | 'stdout', ...args: string[]): Promise<unknown> => {
+    const child = home.spawn(args)
+    child[name]?.destroy()
+    await until('the command has ended', () => child.exitCode !== null)
+    return child.exitCode
+  }
+  const failing = ['sh', '-c', "trap '' PIPE; echo Error: broken; exit 3"]
+  assert.equal(await exitOf('stdout', 'run', '--', ...failing), 3)
+  assert.equal(await exitOf('stdout', 'ci', '--', ...failing), 3)
+  assert.equal(await exitOf('stdout', 'run', '--', 'yes'), 141)
+  assert.equal(await exitOf('stderr', 'run', '--', 'sh', '-c', 'exec yes >&2'), 141)
+  assert.equal(await exitOf('stdout', 'status', '--json'), 3)
+})
+
 test('run looks up no fix when it is told to stop', async (t) => {
   const stopped = await new Home(t).cli(['run', '--', 'sh', '-c', 'echo Error: half done; kill $PPID; exec sleep 60'])
   assert.deepEqual(stopped, { code: 143, stdout: 'Error: half done\n', stderr: '' })

@@ -126,6 +126,13 @@ export async function runBare(
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
     return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
   }
+  // If the reader has stopped (`| head`), the command meets a closed pipe, as it would without this process.
+  for (const name of ['stdout', 'stderr'] as const)
+    process[name].once('error', ({ code }: NodeJS.ErrnoException) => {
+      if (code !== 'EPIPE') return
+      pass('SIGPIPE')
+      child[name]?.destroy()
+    })
   const { promise, resolve } = Promise.withResolvers<number>()
   let first = true
   /** The stream whose last line is not complete. An error from the other one must start on a line of its own. */
@@ -164,7 +171,7 @@ function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoExcept
   const missing = command === '' || code === 'ENOENT' || (code === 'EACCES' && isNowhere(command))
   const why = missing ? 'command not found' : code === 'EACCES' ? 'permission denied' : message
   say(`mcp-swarm: ${command}: ${why}`)
-  if (missing && /\s/.test(command)) say(`  next: To run a shell command line: mcp-swarm run -- sh -c '…'`)
+  if (missing && /[\s=]/.test(command)) say(`  next: To run a shell command line: mcp-swarm run -- sh -c '…'`)
   // The error is looked up in the wording of bash, in which others will have shared it.
   else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
   return missing ? NOT_FOUND : NOT_EXECUTABLE
