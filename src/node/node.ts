@@ -460,6 +460,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const folders: Folders = new Folders({
     file: paths.folders,
     replaced: paths.replaced,
+    nodes: state.nodes,
     self: name,
     clock,
     isSharing: config.questions !== 'local',

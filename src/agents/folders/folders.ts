@@ -57,6 +57,8 @@ interface FoldersParts {
   readonly file: string
   /** Folder for files that other machines replaced or deleted. */
   readonly replaced: string
+  /** Folder with the files of all nodes; it cannot be shared. */
+  readonly nodes: string
   readonly self: string
   readonly clock: Clock
   readonly peers: FolderPeers
@@ -192,16 +194,18 @@ export class Folders {
       )
     const path = checkedPath(given.path)
     for (const other of this.#folders.values())
-      if (
-        other.name === name ||
-        `${path}${sep}`.startsWith(`${other.path}${sep}`) ||
-        `${other.path}${sep}`.startsWith(`${path}${sep}`)
-      )
+      if (other.name === name || overlap(path, other.path))
         throw new SwarmError(
           'SWARM_CONFLICT',
           `${other.path} is shared already as "${other.name}"`,
           'See `mcp-swarm folders`.',
         )
+    if (overlap(path, realpathSync(this.#parts.nodes)))
+      throw new SwarmError(
+        'SWARM_BAD_INPUT',
+        `${path} has files of mcp-swarm itself, whose keys and databases belong to one machine`,
+        'Share another folder. Nodes exchange their knowledge by themselves.',
+      )
     if (this.#folders.size >= FOLDERS_MAX)
       throw new SwarmError(
         'SWARM_CONFLICT',
@@ -479,6 +483,9 @@ const skippedIn = (root: string, { skipped }: Listing): readonly string[] =>
     ...files.slice(0, NAMED_MAX).map(([file]) => `${file === ROOT_PATH ? root : file} is not shared: ${why}`),
     ...(files.length > NAMED_MAX ? [`and ${files.length - NAMED_MAX} more: ${why}`] : []),
   ])
+
+/** Returns true if one path is the other, or lies inside it. */
+const overlap = (a: string, b: string): boolean => (a + sep).startsWith(b + sep) || (b + sep).startsWith(a + sep)
 
 /** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
 function checkedPath(given: string): string {

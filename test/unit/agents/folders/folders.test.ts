@@ -41,10 +41,12 @@ function machines(t: TestContext, names: readonly string[]): readonly Machine[] 
     const home = mkdtempSync(join(tmpdir(), `${name}-`))
     const file = (path: string): string => join(home, 'memory', path)
     mkdirSync(file('.'), { recursive: true })
+    mkdirSync(join(home, 'state/nodes'), { recursive: true })
     const said: string[] = []
     const folders = new Folders({
       file: join(home, 'folders.json'),
       replaced: join(home, 'replaced'),
+      nodes: join(home, 'state/nodes'),
       self: name,
       clock,
       isSharing: true,
@@ -163,6 +165,8 @@ test('a missing folder deletes nothing, secrets are named, and a shared file wor
   await ana.folders.look()
   assert.deepEqual(ana.folders.list()[1]?.machines, ['desktop'], 'at the next look, not half a minute later')
   await assert.rejects(ana.folders.add({ name: 'more', path: dirname(one) }), /is shared already/)
+  for (const path of ['../state', '../state/nodes/laptop'])
+    await assert.rejects(ana.folders.add({ name: 'state', path: ana.file(path) }), /files of mcp-swarm itself/)
   await assert.rejects(ana.folders.add({ name: 'all', path: '/' }), /too large/)
   await assert.rejects(ana.folders.add({ name: 'x', path: '/tmp/x', key: 'wrong' }), /not a key/)
 })
