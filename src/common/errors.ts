@@ -32,7 +32,7 @@ export const errorTable = {
   SWARM_LONG_HEADERS: { http: 431, exit: 2, retry: false, title: 'The headers are too large' },
   SWARM_MEDIA_TYPE: { http: 415, exit: 2, retry: false, title: 'This content type is not accepted' },
   SWARM_RATE_LIMITED: { http: 429, exit: 69, retry: true, title: 'Too many requests' },
-  SWARM_CONFLICT: { http: 409, exit: 6, retry: false, title: 'The state has changed' },
+  SWARM_CONFLICT: { http: 409, exit: 6, retry: false, title: 'Conflict' },
   SWARM_IN_PROGRESS: { http: 409, exit: 69, retry: true, title: 'The same request is still running' },
   SWARM_KEY_REUSED: { http: 422, exit: 2, retry: false, title: 'The Idempotency-Key belongs to another request' },
   SWARM_GAVE_UP: { http: 500, exit: 1, retry: false, title: 'It was started too often' },

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, nodeFlags, projectHere } from '../../common/files/index.ts'
-import { asSwarmError, iso } from '../../common/index.ts'
+import { asSwarmError, iso, SwarmError } from '../../common/index.ts'
 import {
   type CallOptions,
   call,
@@ -67,6 +67,12 @@ export async function importItems(
   const pages = (file === undefined ? undefined : markdownFiles(file))?.map(
     (page) => new PageImport(imports, page, pageItems(page), [visibility, project]),
   )
+  if (pages?.length === 0)
+    throw new SwarmError(
+      'SWARM_EMPTY_INPUT',
+      `${file} has no Markdown files`,
+      'To import JSON, name the file itself.',
+    )
   const lines = pages ? Readable.from([Buffer.from(pages.flatMap((page) => page.lines).join('\n'))]) : itemsIn(file)
   const { sections = {}, ...taken } = await sendLines('POST /v1/knowledge', query, lines, flags)
   await sayLag(flags)

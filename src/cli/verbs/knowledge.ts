@@ -65,6 +65,8 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
     if (isFiltered) out('no matching items')
     else out(isNoted || reason ? 'no items here so far' : NO_ITEMS)
     if (reason) say(reason)
+    else if (words.q !== undefined && !('starter' in filters))
+      say('built-in fixes and guides are searched with --starter')
   }
   if (last?.next) say(`next page: --cursor ${last.next}, or --all`)
   return 0
