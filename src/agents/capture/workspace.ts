@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { stat } from 'node:fs/promises'
+import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
@@ -16,6 +16,12 @@ import { GENERATED } from './steps.ts'
 /** Time limit of a Git command. Projects that need more are not captured. Milliseconds. */
 const GIT_MS_MAX = 5_000
 const DIFF_BYTES_MAX = 512 * 1024
+/** Limit for a list of file names: about 200,000. */
+const NAMES_BYTES_MAX = 16 * 1024 * 1024
+/** Larger files are data, such as a database or a model, and are left out of snapshots. */
+const FILE_BYTES_MAX = 4 * 1024 * 1024
+/** Limit for the new and changed files of one snapshot. Projects that have more are not captured. */
+const SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024
 /** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
 const KEPT_MS = 4 * DAY_MS
 /**
@@ -175,11 +181,27 @@ export class Workspace {
 
   async #snapshot(root: string): Promise<string> {
     if (!existsSync(this.#repositoryOf(root))) await this.#create(root)
-    await this.#git(root, 'add', '--all', '--ignore-errors').catch((error: { readonly code?: unknown }) => {
-      // Exit code 1: some files were left out, such as unreadable ones.
-      if (error.code !== 1) throw error
-    })
+    const large = (await this.#largeFiles(root)).map((name) => `:(exclude,literal)${name}`)
+    await this.#git(root, 'add', '--all', '--ignore-errors', '--', ...large).catch(
+      (error: { readonly code?: unknown }) => {
+        // Exit code 1: some files were left out, such as unreadable ones.
+        if (error.code !== 1) throw error
+      },
+    )
     return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
+  }
+
+  /** Returns the new and changed files that are too large to copy. Throws if the others are too large together. */
+  async #largeFiles(root: string): Promise<readonly string[]> {
+    const names = await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard')
+    const large: string[] = []
+    let bytes = 0
+    for (const name of names.match(/[^\0]+/g) ?? []) {
+      const { size } = await lstat(join(root, name)).catch(() => ({ size: 0 }))
+      if (size > FILE_BYTES_MAX) large.push(name)
+      else if ((bytes += size) > SNAPSHOT_BYTES_MAX) throw new Error(`${root} has too much data for a snapshot`)
+    }
+    return large
   }
 
   async #create(root: string): Promise<void> {
@@ -238,6 +260,7 @@ async function projectRepository(
 }
 
 async function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
-  const options = { cwd: root, timeout: GIT_MS_MAX, maxBuffer: DIFF_BYTES_MAX, encoding: 'utf8' } as const
+  const maxBuffer = args.includes('ls-files') ? NAMES_BYTES_MAX : DIFF_BYTES_MAX
+  const options = { cwd: root, timeout: GIT_MS_MAX, maxBuffer, encoding: 'utf8' } as const
   return (await promisify(execFile)('git', args, { ...options, env: { PATH: process.env['PATH'], ...env } })).stdout
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { globSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { globSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -47,6 +48,22 @@ test('files of editors and agents, logs, and what the user ignores are no change
     'a.bak',
   ]
   assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
+})
+
+test('large files are not copied, and edits beside them are found', async (t) => {
+  const { changedBy, git, snapshots, write } = project(t)
+  const data = (): string => randomBytes(4 * 1024 * 1024).toString('base64')
+  write('model.bin', 'small at first')
+  git('add', '--all')
+  write('data/[dev] 1.sqlite', data())
+  const changes = await changedBy(() => {
+    write('model.bin', data())
+    write('a.txt', 'two\n')
+    write('data/d 1.sqlite', 'new\n')
+  })
+  assert.deepEqual(changes, ['a.txt -one +two', 'data/d 1.sqlite - +new'])
+  const sizes = globSync('*/objects/*/*', { cwd: snapshots }).map((name) => statSync(join(snapshots, name)).size)
+  assert.ok(Math.max(...sizes) < 10_000)
 })
 
 test('files that the repository has are not copied, and the snapshots of a project that is not used are removed', async (t) => {
