@@ -5,7 +5,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home, until } from '../support/cli.ts'
+import { Home, LAUNCHER, until } from '../support/cli.ts'
+import { atTerminal } from '../support/edits.ts'
 import { ACTION } from '../support/errors.ts'
 
 test('run passes output, exit code and signals through, and shows the known fix after a failure', async (t) => {
@@ -72,6 +73,15 @@ test('a reader that stops early changes no exit code, and does not make run or c
   assert.equal(await exitOf('stderr', 'run', '--', 'sh', '-c', 'exec yes >&2'), 141)
   assert.equal(await exitOf('stdout', 'status', '--json'), 3)
 })
+
+test(
+  "at a terminal, run does not pass the command through the user's shell",
+  { skip: process.platform !== 'linux' },
+  async (t) => {
+    const command = `SHELL=/bin/false '${LAUNCHER}' run -- sh -c 'printf "[%s]" "$SHELL" "$0"' 'a\\b!'`
+    assert.equal(await atTerminal(new Home(t), command, { SHELL: '/bin/sh' }), '[/bin/false][a\\b!]')
+  },
+)
 
 test('run looks up no fix when it is told to stop', async (t) => {
   const stopped = await new Home(t).cli(['run', '--', 'sh', '-c', 'echo Error: half done; kill $PPID; exec sleep 60'])

@@ -115,9 +115,7 @@ export async function runBare(
   let child: ChildProcess
   try {
     child = script
-      ? spawn(script, ['-qefc', words.map(quote).join(' '), '/dev/null'], {
-          stdio: ['inherit', 'pipe', 'inherit'],
-        })
+      ? spawnAtTerminal(script, words)
       : spawn(command, rest, {
           stdio: ['inherit', 'pipe', 'pipe'],
           env: process.stdout.isTTY ? colourful(process.env) : process.env,
@@ -164,6 +162,18 @@ export async function runBare(
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
+}
+
+/**
+ * Starts a command through `script`, which passes it to $SHELL. The user's shell is not used for that: fish and tcsh
+ * read quotes differently, and their start-up files would change PATH.
+ */
+function spawnAtTerminal(script: string, words: readonly string[]): ChildProcess {
+  const { SHELL: own = '/bin/sh' } = process.env
+  return spawn(script, ['-qefc', `SHELL=${[own, ...words].map(quote).join(' ')}`, '/dev/null'], {
+    stdio: ['inherit', 'pipe', 'inherit'],
+    env: { ...process.env, SHELL: which('bash') ?? '/bin/sh' },
+  })
 }
 
 /** Prints why a command could not be started. Returns the exit code that a shell would. */
