@@ -22,6 +22,8 @@ const ERROR_LINE =
 const SETTINGS =
   /(?:^|\/)(?:[\w.-]*lock[\w.-]*|[\w.-]+\.(?:json|ya?ml|toml|ini|cfg|mod|sum|properties|gradle|xml)|\.\w+rc|Makefile|Dockerfile|Gemfile|requirements[\w.-]*\.txt)$/
 
+/** Overrides the user's settings that change the output. */
+const PLAIN_OUTPUT = ['-c', 'core.quotePath=false', '-c', 'log.showSignature=false', '-c', 'diff.relative=false']
 const PLAIN_DIFF = [
   '--no-color',
   '--no-ext-diff',
@@ -34,7 +36,7 @@ const PLAIN_DIFF = [
 
 const git = async (cwd: string, ...args: readonly string[]): Promise<string> => {
   const options = { cwd, timeout: GIT_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX, encoding: 'utf8' } as const
-  return (await promisify(execFile)('git', ['-c', 'core.quotePath=false', ...args], options)).stdout
+  return (await promisify(execFile)('git', [...PLAIN_OUTPUT, ...args], options)).stdout
 }
 
 /** Returns the fixes in the repository that contains a folder; none outside a repository. */

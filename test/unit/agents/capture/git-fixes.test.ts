@@ -39,7 +39,14 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   git('notes', 'add', '-m', 'error TS7006: Parameter implicitly has an any type')
   assert.match((await gitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
   git('config', 'diff.noprefix', 'true')
-  assert.equal((await gitFixes(folder)).length, 2, "whatever the user's settings for diffs")
+  // Git prints a line about any signature, also an invalid one.
+  const signature = 'gpgsig -----BEGIN SSH SIGNATURE-----\n x\n -----END SSH SIGNATURE-----'
+  writeFileSync(join(folder, '.git/signed'), git('cat-file', 'commit', 'HEAD').replace('\n\n', `\n${signature}\n\n`))
+  const signed = git('hash-object', '-t', 'commit', '-w', '.git/signed').trim()
+  git('notes', 'copy', 'HEAD', signed)
+  git('reset', '-q', signed)
+  git('config', 'log.showSignature', 'true')
+  assert.equal((await gitFixes(folder)).length, 2, "whatever the user's settings for diffs and logs")
   const pin = (version: string): void =>
     commit('Fix CI\n\nError: the cart is empty', { 'requirements.txt': `cart==${version}\n` })
   const newest = async (): Promise<readonly string[]> =>
