@@ -496,7 +496,16 @@ export async function projectChecks(folder?: string): Promise<readonly Check[]> 
     return project === undefined
       ? [warning('project', `${PROJECT_SETTING} is neither a remote nor the URL of one`, choose('URL'))]
       : []
-  if (project === undefined) return []
+  if (project === undefined)
+    return spawnSync('git', ['rev-parse'], { cwd: folder, encoding: 'utf8' }).stderr?.includes('safe.directory')
+      ? [
+          warning(
+            'project',
+            'Git refuses this clone because it belongs to another user, so the items of its project are not offered',
+            'if you trust it, run in its top folder: git config --global --add safe.directory "$PWD"',
+          ),
+        ]
+      : []
   const apart = 'so the clones of colleagues count as another project'
   const upstream = projectName(remotes.get('upstream') ?? '')
   if (upstream !== undefined && upstream !== project)

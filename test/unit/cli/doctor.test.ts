@@ -55,6 +55,10 @@ test('doctor warns of a fork and an SSH alias until the project is chosen, and n
   assert.match(await after('remote', 'add', 'upstream', 'https://github.com/acme/shop'), /fork.*project upstream/)
   assert.match(await after('config', 'mcp-swarm.project', 'upstraem'), /neither a remote nor/)
   assert.equal(await after('config', 'mcp-swarm.project', 'upstream'), '')
+  const foreign = { GIT_TEST_ASSUME_DIFFERENT_OWNER: '1', GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' }
+  Object.assign(process.env, foreign)
+  t.after(() => Object.keys(foreign).forEach((name) => delete process.env[name]))
+  assert.match(await after('version'), /belongs to another user.*safe\.directory/)
 })
 
 test('doctor names the other nodes that have a memory of their own', () => {
