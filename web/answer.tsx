@@ -1,12 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import * as say from '../src/render/words.ts'
 import { api } from './api.ts'
 import { GuideText, OtherVersions, SolutionText, Warnings } from './item-text.tsx'
-import { Action, Badge, duration, Empty, number, Time } from './parts.tsx'
+import { Action, Badge, capitalised, duration, Empty, number, Paragraphs, Time } from './parts.tsx'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './types.ts'
-
-const BANDS = { known: 'Known fix', unconfirmed: 'Not confirmed yet', similar: 'Possible match' }
-const DOUBTS = { failed: 'reported to fail', guest: 'from a guest' }
 
 /** Shows the answer to an error: its fixes, and what else is known about it. */
 export function ErrorAnswer({ answer }: { readonly answer: Answer }): JSX.Element {
@@ -21,42 +19,23 @@ export function ErrorAnswer({ answer }: { readonly answer: Answer }): JSX.Elemen
         </Empty>
       )}
       {fixes.map((fix) => (
-        <Card
-          key={fix.id}
-          found={fix}
-          label={fix.band === 'known' && !fix.solution ? 'Known note' : BANDS[fix.band]}
-          receipt={receipt}
-        >
+        <Card key={fix.id} found={fix} receipt={receipt}>
           {fix.solution && <SolutionText solution={fix.solution} />}
           {fix.text && <p class="text">{fix.passage ?? fix.text}</p>}
-          {fix.adapted && (
-            <p>
-              Adapted: <code>{fix.adapted.to}</code> in place of <code>{fix.adapted.from}</code>
-            </p>
-          )}
         </Card>
       ))}
       {more > 0 && <p>Further matches that are not shown: {number(more)}</p>}
-      {elsewhere && (
-        <p>
-          Other nodes that were asked about this error: {number(elsewhere.nodes)}, last {duration(elsewhere.ago_s)}{' '}
-          ago
-        </p>
-      )}
+      <Paragraphs lines={[elsewhere && say.elsewhereText(elsewhere, duration(elsewhere.ago_s))]} />
       {lease && <p class="notice">{lease.text}</p>}
-      {differences.map((text) => (
-        <p key={text} class="notice">
-          The same command {text}
-        </p>
-      ))}
+      <Paragraphs kind="notice" lines={differences.map(say.differenceText)} />
       {avoid.map(({ evidence, item, tried }) => (
         <p key={item} class="notice warn">
-          Does not help: <a href={`#/knowledge/${item}`}>{tried}</a> {evidence && <small>{evidence}</small>}
+          {capitalised(say.avoidText(tried, evidence))} <a href={`#/knowledge/${item}`}>See the item</a>
         </p>
       ))}
       {held !== undefined && (
         <p class="notice warn">
-          Guests have shared something about this error. It <a href="#/knowledge/review">waits for review</a>.
+          {capitalised(say.HELD)}. <a href="#/knowledge/review">Review</a>
         </p>
       )}
     </>
@@ -70,7 +49,7 @@ export function GoalAnswer({ answer }: { readonly answer: GuideAnswer }): JSX.El
     <>
       <Incomplete {...answer} />
       {guide ? (
-        <Card found={guide} label={guide.band === 'known' ? 'Guide' : BANDS[guide.band]} receipt={receipt}>
+        <Card found={guide} receipt={receipt}>
           {guide.solution && <SolutionText solution={guide.solution} />}
           <GuideText guide={guide} title={guide.title} />
           {guide.text && <p class="text">{guide.text}</p>}
@@ -80,9 +59,7 @@ export function GoalAnswer({ answer }: { readonly answer: GuideAnswer }): JSX.El
       )}
       {draft && (
         <article>
-          <h2>
-            Draft by {draft.model} <Badge kind="warn">Not checked by a person</Badge>
-          </h2>
+          <Paragraphs kind="notice warn" lines={[say.draftText(draft.model)]} />
           <GuideText guide={{ steps: draft.steps }} />
         </article>
       )}
@@ -104,26 +81,24 @@ const Incomplete = ({ behind = 0, unindexed = 0 }: Pick<Answer, 'behind' | 'unin
 function Card({
   children,
   found,
-  label,
   receipt,
 }: {
   readonly found: Fix | FoundGuide
-  readonly label: string
   readonly receipt: string | null
   readonly children: ComponentChildren
 }): JSX.Element {
-  const { band, differs, doubt, evidence, from, id, only_for: conditions, starter, title, visibility, why } = found
+  const { band, doubt, from, id, starter, title, visibility } = found
   return (
     <article>
       <h2>
-        {starter ? title : <a href={`#/knowledge/${id}`}>{title}</a>} <Badge kind={band}>{label}</Badge>{' '}
-        {doubt && <Badge kind="warn">{DOUBTS[doubt]}</Badge>} {visibility && <Badge kind="">{visibility}</Badge>}
+        {starter ? title : <a href={`#/knowledge/${id}`}>{title}</a>}{' '}
+        <Badge kind={band}>{capitalised(say.bandText(found))}</Badge>{' '}
+        {doubt && <Badge kind="warn">{say.DOUBTS[doubt]}</Badge>} {visibility && <Badge kind="">{visibility}</Badge>}
       </h2>
       <Warnings destructive={found.destructive} suspicious={found.suspicious} />
       <OtherVersions copies={found.copies} />
-      {conditions && <p>Only for: {conditions}</p>}
       {children}
-      {differs.length > 0 && <p>Differs: {differs.join('; ')}</p>}
+      <Paragraphs kind="about" lines={say.matchLines(found)} />
       <p class="row">
         <small>
           {starter ? (
@@ -132,9 +107,7 @@ function Card({
             <>
               {from.node}, <Time at={from.at} />
             </>
-          )}{' '}
-          · {why.join(', ')}
-          {evidence.text ? ` · ${evidence.text}` : ''}
+          )}
         </small>
         {receipt !== null && !starter && <Feedback item={id} receipt={receipt} />}
       </p>

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { leavesOf } from '../src/common/item-json.ts'
-import { Badge, Copy } from './parts.tsx'
+import * as say from '../src/render/words.ts'
+import { Badge, capitalised, Copy, Paragraphs } from './parts.tsx'
 import type { Guide, Item, Solution } from './types.ts'
 
 /** Shows the content of an item of any kind. */
@@ -32,29 +33,23 @@ export const ItemText = ({
 
 /** Warns of prompt injection and destructive commands anywhere in an item. */
 export const Warnings = ({ destructive, suspicious }: Pick<Item, 'destructive' | 'suspicious'>): JSX.Element => (
-  <>
-    {[
-      ...suspicious.map((reason) => `Suspicious: ${reason}`),
-      ...destructive.map((run) => `Destructive, check it before you run it: ${run}`),
-    ].map((text) => (
-      <p key={text} class="notice bad">
-        {text}
-      </p>
-    ))}
-  </>
+  <Paragraphs
+    kind="notice bad"
+    lines={[...suspicious.map(say.suspiciousText), destructive.length > 0 && say.destructiveText(destructive)]}
+  />
 )
 
 /** Says that an item has concurrent versions. */
 export const OtherVersions = ({ copies = 0 }: Pick<Item, 'copies'>): JSX.Element | null =>
   copies === 0 ? null : (
     <p class="notice warn">
-      This item was edited on several nodes at once. <a href="#/knowledge/conflicts">Choose a version</a>.
+      {capitalised(say.versionsText(copies))}. <a href="#/knowledge/conflicts">Choose a version</a>.
     </p>
   )
 
 /** Shows the steps of a guide, and its goal unless `title` says the same. */
 export const GuideText = ({
-  guide: { alternatives = [], done_when: conditions = [], goal, steps },
+  guide: { goal, steps, ...guide },
   title,
 }: {
   readonly guide: Guide
@@ -66,23 +61,13 @@ export const GuideText = ({
       {steps.map(({ do: what, files, pitfalls = [], risk, run, verify, why }) => (
         <li key={what}>
           {what} {why && <small>{why}</small>}
-          {files && <p>Files: {files.join(', ')}</p>}
-          {pitfalls.map((pitfall) => (
-            <p key={pitfall}>Pitfall: {pitfall}</p>
-          ))}
+          <Paragraphs lines={[files && say.filesText(files), ...pitfalls.map(say.pitfallText)]} />
           {run && <Command run={run} risk={risk} />}
           {verify && <Check {...verify} />}
         </li>
       ))}
     </ol>
-    {conditions.map((condition) => (
-      <p key={condition}>Done when: {condition}</p>
-    ))}
-    {alternatives.map(({ name, when }) => (
-      <p key={name}>
-        Instead: {name}, when {when}
-      </p>
-    ))}
+    <Paragraphs lines={say.endLines(guide)} />
   </>
 )
 
@@ -99,16 +84,12 @@ export const SolutionText = ({
       <Command key={command.run} {...command} />
     ))}
     {verify && <Check {...verify} />}
-    {avoid.map(({ tried, why }) => (
-      <p key={tried}>
-        Does not help: {tried} {why && <small>{why}</small>}
-      </p>
-    ))}
+    <Paragraphs lines={avoid.map(({ tried, why }) => say.avoidText(tried, why))} />
   </>
 )
 
 const Check = ({ expect, ...command }: NonNullable<Solution['verify']>): JSX.Element => (
-  <Command {...command} why={`checks that it worked${expect ? `; expect: ${expect}` : ''}`} />
+  <Command {...command} why={`checks that it worked${expect ? `; ${say.LABELS.expect}${expect}` : ''}`} />
 )
 
 const Command = ({ risk, run, why }: NonNullable<Solution['commands']>[number]): JSX.Element => (

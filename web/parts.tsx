@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { Lines } from '../src/render/words.ts'
 import { api, hasStatus, READ_MS_MAX, session } from './api.ts'
 import { reconnects } from './live.ts'
 
@@ -186,6 +187,13 @@ export function Copy({ label = 'Copy', text }: { readonly text: string; readonly
     </button>
   )
 }
+
+export const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+/** Shows each line as a paragraph of the class `kind`. */
+export const Paragraphs = ({ kind, lines }: { readonly lines: Lines; readonly kind?: string }): JSX.Element => (
+  <>{lines.map((line) => line && <p class={kind}>{capitalised(line)}</p>)}</>
+)
 
 export const Empty = ({ children }: { readonly children: ComponentChildren }): JSX.Element => (
   <p class="empty">{children}</p>

@@ -1,5 +1,6 @@
 import { counted, oneLine, plain, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
+import { DOUBTS } from './words.ts'
 
 /** The parts of a fix that two lines can show. */
 type Described = Pick<
@@ -31,8 +32,6 @@ const COMMANDS_SHARE = 0.7
 /** Greatest number of characters per token, except blanks. */
 const TOKEN_CHARS_MAX = 6
 
-const DOUBT_MARKS = { failed: ' [reported to fail]', guest: ' [from a guest]' } as const
-
 /** Returns the longest descriptions of possible matches whose rendered text fits the budget, or else the shortest. */
 export function briefsWithin(
   fixes: readonly Fix[],
@@ -63,7 +62,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
-    doubt === undefined ? '' : DOUBT_MARKS[doubt],
+    doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
   ]
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,

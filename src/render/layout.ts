@@ -1,5 +1,6 @@
 import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
+import { avoidText, endLines, filesText, type LABELS, pitfallText } from './words.ts'
 
 /* The parts of an answer, a fix and a guide, and their order. `terminal.ts` and `agent.ts` supply the words. */
 
@@ -12,7 +13,7 @@ export type Guide = Omit<FoundGuide, 'steps'> & { readonly steps: readonly Step[
 
 /** The words for one kind of reader. */
 export interface Wording {
-  readonly labels: Readonly<Record<'cause' | 'check' | 'expect' | 'avoid' | 'goal' | 'doneWhen' | 'instead', string>>
+  readonly labels: typeof LABELS
   /** Prepares prose that another machine wrote. */
   readonly prose: (text: string) => string
   /** Returns the mark after a command of a fix. */
@@ -79,7 +80,7 @@ export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, pros
     ...commands.map(({ risk, run, why }) => `$ ${run}${why ? `   # ${why}` : ''}${fixMark(risk)}`),
     verify && `${labels.check}${verify.run}${fixMark(verify.risk)}`,
     verify?.expect && `${labels.expect}${verify.expect}`,
-    ...avoid.map(({ tried, why }) => `${labels.avoid}${tried}${why ? ` (${why})` : ''}`),
+    ...avoid.map(({ tried, why }) => avoidText(tried, why, labels.avoid)),
     // Skips the text if it contains the action, as in an imported note.
     text?.includes(action) === false && prose(text),
   )
@@ -87,14 +88,13 @@ export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, pros
 
 /** Lays out what stands below the title of a guide. */
 export function layOutGuide(guide: Guide, wording: Wording): string {
-  const { alternatives = [], done_when: conditions, goal, of, solution, steps, text, title } = guide
+  const { goal, of, solution, steps, text, title } = guide
   const { labels, prose } = wording
   return joinLines(
     goal !== title && `${labels.goal}${prose(goal)}`,
     layOutAdvice({ solution }, wording),
     ...steps.map((step) => layOutStep(step, of, wording)),
-    ...conditions.map((condition) => `${labels.doneWhen}${prose(condition)}`),
-    ...alternatives.map(({ name, when }) => `${labels.instead}${name}, when ${when}`),
+    ...endLines(guide, labels, prose),
     text && prose(text),
   )
 }
@@ -103,9 +103,9 @@ function layOutStep(step: Step, of: number, wording: Wording): string {
   const { files, mayBeDone, pitfalls = [], verify } = step
   const details = [
     mayBeDone !== undefined && `may be done: ${mayBeDone}`,
-    files && `files: ${files.join(', ')}`,
+    files && filesText(files),
     verify && `check: ${verify.run}${verify.expect ? ` → ${verify.expect}` : ''}${wording.stepMark(verify.risk)}`,
-    ...pitfalls.map((pitfall) => `beware: ${pitfall}`),
+    ...pitfalls.map(pitfallText),
   ]
   return joinLines(wording.step(step, of), ...details.map((line) => line && `${wording.stepIndent}${line}`))
 }

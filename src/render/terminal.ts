@@ -1,8 +1,9 @@
-import { ago, counted, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
+import { ago, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, ItemView } from '../engine/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
 import { type Guide, layOutAdvice, layOutAnswer, layOutDraft, layOutGuide, nextStep, type Wording } from './layout.ts'
+import * as say from './words.ts'
 
 /* Text for people. It names commands of the command line, and text of other machines cannot control the terminal. */
 
@@ -21,15 +22,7 @@ function riskMark(risk: string | undefined): string {
 }
 
 const WORDING: Wording = {
-  labels: {
-    cause: 'cause: ',
-    check: 'check: ',
-    expect: 'expect: ',
-    avoid: 'does not help: ',
-    goal: '',
-    doneWhen: 'done when: ',
-    instead: 'instead: ',
-  },
+  labels: say.LABELS,
   prose: safeMarkdown,
   fixMark: riskMark,
   stepMark: riskMark,
@@ -37,9 +30,9 @@ const WORDING: Wording = {
   stepIndent: '     ',
   draftStep: ({ do: what, why }, n) => `${n}  ${safeMarkdown(what)}${why ? `  (${safeMarkdown(why)})` : ''}`,
   lease: plain,
-  difference: (text) => plain(`the same command ${text}`),
+  difference: (text) => plain(say.differenceText(text)),
   avoid: ({ evidence, item, tried }) =>
-    indented(`does not help: ${tried} (${evidence === null ? item : `${evidence}, ${item}`})`),
+    indented(say.avoidText(tried, evidence === null ? item : `${evidence}, ${item}`)),
 }
 
 /** A question for a fact. "Why does …" is usually about an error. */
@@ -67,8 +60,7 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
     nothing: {
       head: [
         `${paint('yellow', 'nothing known')} about: ${firstLine(about, 120)}`,
-        elsewhere &&
-          `asked about on ${counted(elsewhere.nodes, 'other node')}, last ${ago(elsewhere.ago_s * 1_000)} ago`,
+        elsewhere && say.elsewhereText(elsewhere, ago(elsewhere.ago_s * 1_000)),
       ],
       end: [
         QUESTION.test(words)
@@ -78,14 +70,14 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
     },
     fix: (fix) => fixText(fix, terminal),
     possible: (possible, isAlone) => possibleText(possible, isAlone, terminal),
-    held: paint('yellow', HELD),
+    held: paint('yellow', `${say.HELD}\n  see why, and decide: mcp-swarm knowledge review`),
     end: hints.map((hint) => hint && paint('dim', hint)),
   })
 }
 
 const fixText = (fix: Fix, terminal: Terminal): string =>
   joinLines(
-    headline(fix, `${fix.band === 'known' ? '✓ known' : '? unconfirmed'} ${fix.solution ? 'fix' : 'note'}`, terminal),
+    headline(fix, terminal),
     indented(layOutAdvice(fix, WORDING)),
     aboutText(fix, terminal, originText(fix, terminal)),
   )
@@ -98,19 +90,13 @@ function possibleText(fixes: readonly Fix[], isAlone: boolean, terminal: Termina
       ...briefs.flatMap(({ fix, id, problem, suspicious }) => [
         `  ${paint('bold', safeMarkdown(problem))}  ${paint('dim', id)}`,
         `    ${safeMarkdown(fix)}`,
-        ...suspicious.map((reason) => paint('yellow', `    ${suspiciousText(reason)}`)),
+        ...suspicious.map((reason) => paint('yellow', `    ! ${say.suspiciousText(reason)}`)),
       ]),
     )
   // Colours do not count towards the budget.
   const briefs = briefsWithin(fixes, (tried) => written(tried, (_style, text) => text))
   return written(briefs, terminal.paint)
 }
-
-const GUIDE_LABELS = {
-  known: '✓ known guide',
-  unconfirmed: '? unconfirmed guide',
-  similar: '~ similar goal',
-} as const
 
 /** Renders the answer to a goal. */
 export function guideForTerminal(
@@ -122,7 +108,7 @@ export function guideForTerminal(
   if (!guide)
     return joinLines(
       `${paint('yellow', 'nothing known')} about how to: ${plain(goal).slice(0, 120)}`,
-      draft && paint('yellow', `draft by ${plain(draft.model)}, not checked by a person:`),
+      draft && paint('yellow', `${say.draftText(plain(draft.model))}:`),
       draft && indented(layOutDraft(draft, WORDING)),
       'When you know how, save it: mcp-swarm share --kind guide --title "…" --step "…" --step "…"',
     )
@@ -145,7 +131,7 @@ export const goalForTerminal = (guide: Guide, terminal: Terminal): string =>
 
 const guideText = (guide: Guide, terminal: Terminal): string =>
   joinLines(
-    headline(guide, GUIDE_LABELS[guide.band], terminal),
+    headline(guide, terminal),
     indented(layOutGuide(guide, WORDING)),
     aboutText(guide, terminal, `${originText(guide, terminal)}${guide.starter ? `, ${guide.id}` : ''}`),
   )
@@ -186,11 +172,12 @@ export const itemMarks = ({ destructive, newer, scope, suspicious, trust }: Item
     .flatMap((mark) => (mark ? [`${mark} `] : []))
     .join('')
 
-/** A fix or a guide. */
-type Found = Omit<Fix, 'copies' | 'solution'> & Pick<Guide, 'copies'>
+type Found = Fix | Guide
 
-const headline = ({ band, title }: Found, label: string, { paint }: Terminal): string =>
-  `${paint(band === 'known' ? 'green' : 'yellow', label)}  ${paint('bold', plain(title).replaceAll(/\s+/g, ' '))}`
+const SIGNS = { known: '✓', unconfirmed: '?', similar: '~' }
+
+const headline = (found: Found, { paint }: Terminal): string =>
+  `${paint(found.band === 'known' ? 'green' : 'yellow', `${SIGNS[found.band]} ${say.bandText(found)}`)}  ${paint('bold', plain(found.title).replaceAll(/\s+/g, ' '))}`
 
 /** Renders the warnings of a fix or guide, and why it matched. */
 const aboutText = (found: Found, terminal: Terminal, origin: string): string =>
@@ -199,11 +186,7 @@ const aboutText = (found: Found, terminal: Terminal, origin: string): string =>
     styled(
       'dim',
       terminal,
-      `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
-      found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
-      found.only_for && `only for: ${found.only_for}`,
-      found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
-      found.evidence.text !== null && `evidence: ${found.evidence.text}`,
+      ...say.matchLines(found),
       origin,
       found.copies ? copiesText(found.id, found.copies) : undefined,
     ),
@@ -217,21 +200,15 @@ type Screened = { readonly [Kind in 'destructive' | 'suspicious']?: readonly str
 /** Renders warnings about text that seems to instruct agents, and about destructive commands. */
 export const warnings = ({ destructive = [], suspicious = [] }: Screened, terminal: Terminal): string =>
   joinLines(
-    styled('yellow', terminal, ...suspicious.map(suspiciousText)),
-    destructive.length > 0 &&
-      styled('red', terminal, `! destructive, check it before you run it: ${destructive.join(' ; ')}`),
+    styled('yellow', terminal, ...suspicious.map((reason) => `! ${say.suspiciousText(reason)}`)),
+    destructive.length > 0 && styled('red', terminal, `! ${say.destructiveText(destructive)}`),
   )
-
-const suspiciousText = (reason: string): string => `! suspicious: it ${reason}`
 
 const omittedText = (parts: readonly string[]): string => `left out to fit --max-tokens: ${parts.join(', ')}`
 
-const HELD =
-  'waiting for review: what guests have shared about this error\n  see why, and decide: mcp-swarm knowledge review'
-
 /** Says that an item has concurrent versions. */
 export const copiesText = (id: string, copies: number): string =>
-  `${copies === 1 ? 'another version exists' : `${copies} other versions exist`}: mcp-swarm knowledge conflicts ${id}`
+  `${say.versionsText(copies)}: mcp-swarm knowledge conflicts ${id}`
 
 /** Returns the beginning of an untrusted text, safe to print. */
 export const firstLine = (text: string, charsMax: number): string =>

@@ -152,7 +152,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
       const applies = { os: ['linux', 'darwin'] }
       const fix = await share({ error: error(4100), action: 'Stop the process on port 4100', applies })
       const text = await answerTo('an error', error(4200))
-      assert.match(text, /Only for: linux or darwin[\s\S]*port 4200[\s\S]*Adapted: 4200 in place of 4100/)
+      assert.match(text, /port 4200[\s\S]*Only for: linux or darwin\s+Adapted: 4200 in place of 4100/)
       await home.json(['outcome', '--name', seen, fix.id, 'partly', '--note', 'a container had the port'])
       await open(`knowledge/${fix.id}`)
       await page.getByText('a container had the port').waitFor()

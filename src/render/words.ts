@@ -1,0 +1,58 @@
+import type { Answer, Fix, FoundGuide } from '../engine/index.ts'
+
+/* Sentences for people, as plain text. The dashboard bundles this file, so it imports no code. */
+
+/** Lines to show; those that are not text are skipped. */
+export type Lines = readonly (string | false | null | undefined)[]
+
+export const LABELS = {
+  cause: 'cause: ',
+  check: 'check: ',
+  expect: 'expect: ',
+  avoid: 'does not help: ',
+  goal: '',
+  doneWhen: 'done when: ',
+  instead: 'instead: ',
+}
+export const DOUBTS = { failed: 'reported to fail', guest: 'from a guest' }
+export const HELD = 'waiting for review: what guests have shared about this error'
+
+/** Says what was found, and how sure it is. */
+export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
+  if (found.band === 'similar') return 'of' in found ? 'similar goal' : 'possible match'
+  return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
+}
+
+/** Says why a fix or guide matched, and what speaks for and against it. */
+export const matchLines = (found: Omit<Fix, 'copies' | 'solution'>): Lines => [
+  `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
+  found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
+  found.only_for && `only for: ${found.only_for}`,
+  found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
+  found.evidence.text && `evidence: ${found.evidence.text}`,
+]
+
+/** Says when a guide is done, and when another way is better. */
+export const endLines = (
+  { alternatives = [], done_when: conditions = [] }: Partial<Pick<FoundGuide, 'alternatives' | 'done_when'>>,
+  labels = LABELS,
+  prose = (text: string) => text,
+): Lines => [
+  ...conditions.map((condition) => `${labels.doneWhen}${prose(condition)}`),
+  ...alternatives.map(({ name, when }) => `${labels.instead}${name}, when ${when}`),
+]
+
+export const avoidText = (tried: string, why?: string | null, label = LABELS.avoid): string =>
+  `${label}${tried}${why ? ` (${why})` : ''}`
+export const filesText = (files: readonly string[]): string => `files: ${files.join(', ')}`
+export const pitfallText = (pitfall: string): string => `beware: ${pitfall}`
+export const suspiciousText = (reason: string): string => `suspicious: it ${reason}`
+export const destructiveText = (commands: readonly string[]): string =>
+  `destructive, check it before you run it: ${commands.join(' ; ')}`
+export const differenceText = (text: string): string => `the same command ${text}`
+export const draftText = (model: string): string => `draft by ${model}, not checked by a person`
+export const versionsText = (copies: number): string =>
+  copies === 1 ? 'another version exists' : `${copies} other versions exist`
+/** `age`: the time since the last question, such as "3 min". */
+export const elsewhereText = ({ nodes }: NonNullable<Answer['elsewhere']>, age: string): string =>
+  `asked about on ${nodes} other ${nodes === 1 ? 'node' : 'nodes'}, last ${age} ago`
