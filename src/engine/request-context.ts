@@ -152,16 +152,21 @@ export class RequestRunner {
       this.#running.delete(request)
       return this.settle(request, failed(asSwarmError(error)))
     }
-    if (!next.done)
-      return next.value(() =>
-        this.#enqueue(() => {
-          // A reply that comes after its time-out is dropped.
-          if (running.call === call && this.#running.has(request))
-            this.#advance(request, running, () => running.steps.next())
-        }),
-      )
-    this.#running.delete(request)
-    this.settle(request, ok(next.value))
+    if (next.done) {
+      this.#running.delete(request)
+      return this.settle(request, ok(next.value))
+    }
+    const resume = (take: typeof step): void =>
+      this.#enqueue(() => {
+        // A reply that comes after its time-out is dropped.
+        if (running.call === call && this.#running.has(request)) this.#advance(request, running, take)
+      })
+    try {
+      next.value(() => resume(() => running.steps.next()))
+    } catch (error) {
+      // Thrown into the request, so that it releases what it holds.
+      resume(() => running.steps.throw(error))
+    }
   }
 }
 

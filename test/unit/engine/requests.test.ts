@@ -175,3 +175,18 @@ test('questions share a search only if they are for the same project', () => {
   assert.equal(keys.length, 6)
   assert.equal(new Set(keys).size, 4)
 })
+
+test('an exception at the start of a call fails only its request, and frees the item', () => {
+  const { run, runner, take } = running()
+  const queue = new ItemQueue()
+  const broken = run(
+    queue.inTurn(A, () =>
+      waitFor(() => {
+        throw new TypeError('the port is broken')
+      }),
+    ),
+  )
+  const next = run(queue.inTurn(A, () => waitFor((done) => done(ok(1)))))
+  take()
+  assert.deepEqual([codeOf(broken), next.result, runner.open], ['SWARM_INTERNAL', ok(1), 0])
+})
