@@ -133,6 +133,12 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
   return fixes.toSorted((a, b) => place(a) - place(b))
 }
 
+/** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
+function firstFixes(all: readonly Fix[], limit = all.length): readonly Fix[] {
+  const at = all.findIndex(isKnownFix)
+  return (at < limit ? all : all.toSpliced(limit - 1, at - limit + 1)).slice(0, limit)
+}
+
 /** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
 export function answerOf(
   problem: Problem,
@@ -183,7 +189,7 @@ export function answerOf(
   })
   const best = surestFirst(all)
   const known = best.filter(({ band }) => band === 'known')
-  const fixes = (strict ? known : best).slice(0, limit).map((fix) => withPassage(fix, problem))
+  const fixes = firstFixes(strict ? known : best, limit).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
     const tried = seen(match.item)?.solution?.action.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
