@@ -1,12 +1,13 @@
 import { counted, oneLine, plain, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
-import { DOUBTS } from './words.ts'
+import { DOUBTS, versionsText } from './words.ts'
 
 /** The parts of a fix that two lines can show. */
 type Described = Pick<
   Fix,
   'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
->
+> &
+  Partial<Pick<Fix, 'copies'>>
 
 /** A possible match in two lines: the reader judges whether it is the same problem. */
 interface Brief {
@@ -49,7 +50,7 @@ export function briefsWithin(
 
 /** Describes a fix in two lines, the second of about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
-  const { adapted, destructive, differs, doubt, passage, solution, text = '', title } = fix
+  const { adapted, copies, destructive, differs, doubt, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const difference = differs
     .filter((one) => !adapted || !one.includes(' instead of '))
@@ -63,6 +64,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
+    copies ? ` [${versionsText(copies)}]` : '',
   ]
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,

@@ -30,6 +30,11 @@ test('a doubt is marked', () => {
   assert.equal(brief({ ...fix('clean up'), doubt: 'failed' }, 40).fix, 'clean up [reported to fail]')
 })
 
+test('a conflict is marked', () => {
+  assert.equal(brief({ ...fix('clean up'), copies: 1 }, 40).fix, 'clean up [another version exists]')
+  assert.equal(brief({ ...fix('clean up'), copies: 0 }, 40).fix, 'clean up')
+})
+
 test('an adapted fix names its differences, except the values that were replaced', () => {
   const adapted = { ...fix('Install it.'), adapted: { from: 'right-pad', to: 'left-pad', action: 'Install it.' } }
   assert.doesNotMatch(brief(adapted, 60).problem, /here/)
