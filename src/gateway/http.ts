@@ -47,7 +47,7 @@ export function readBody<Schema extends z.ZodType>(
   at: readonly string[] = [],
 ): z.output<Schema> {
   if (value === undefined || value === null)
-    throw new SwarmError('SWARM_EMPTY_INPUT', 'the body is empty', 'Send one JSON object.')
+    throw new SwarmError('SWARM_EMPTY_INPUT', 'the request has no body', 'Send one JSON object.')
   if (isDeeper(value, depthMax))
     throw badInput(`the JSON is nested deeper than ${depthMax} levels`, 'Send fewer levels.')
   return checked(schema, value, (path) => ({ pointer: pointerOf([...at, ...path]) }))

@@ -24,7 +24,7 @@ export type Line =
  */
 export async function* linesOf(body: unknown, idleMs = BODY_MS): AsyncGenerator<Line> {
   if (!(body instanceof Readable))
-    throw new SwarmError('SWARM_EMPTY_INPUT', 'the body is empty', 'Send one JSON object per line.')
+    throw new SwarmError('SWARM_EMPTY_INPUT', 'the request has no body', 'Send one JSON object per line.')
   const decoder = new TextDecoder('utf-8', { fatal: true })
   let line = 0
   let pieces: Buffer[] = []

@@ -38,7 +38,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, error:
 /** Fastify's own refusals. */
 const REFUSALS: Readonly<Record<string, readonly [code: ErrorCode, why: string, next: string]>> = {
   FST_ERR_CTP_INVALID_JSON_BODY: ['SWARM_BAD_JSON', 'the body is not JSON', 'Send one JSON object.'],
-  FST_ERR_CTP_EMPTY_JSON_BODY: ['SWARM_EMPTY_INPUT', 'the body is empty', 'Send one JSON object.'],
+  FST_ERR_CTP_EMPTY_JSON_BODY: ['SWARM_EMPTY_INPUT', 'the request has no body', 'Send one JSON object.'],
   FST_ERR_CTP_BODY_TOO_LARGE: [
     'SWARM_TOO_LARGE',
     'the body is too large for this address',

@@ -132,7 +132,7 @@ function textIn(text: string, hasReport: boolean): string {
   if (text.trim() === '' && !hasReport)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
-      text === '' ? 'the text is empty' : 'the text contains only white space',
+      text === '' ? 'no text was sent' : 'the text contains only white space',
       'Send the output of the failed command, including standard error.',
     )
   const sample = text.slice(0, SAMPLE_CHARS)

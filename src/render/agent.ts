@@ -231,7 +231,7 @@ export function sharedForAgent({
 
 export const reportedForAgent = ({ item, note, result, trust: { evidence } }: Reported): string =>
   joinSentences(
-    `Noted: ${item} ${result === 'inapplicable' ? 'did not apply' : result}.`,
+    `Outcome of ${item}: ${result === 'inapplicable' ? 'did not apply' : result}.`,
     note && `Note: ${note}.`,
     evidence.text !== null && `Now: ${evidence.text}.`,
   )

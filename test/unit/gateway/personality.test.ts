@@ -295,6 +295,12 @@ test('over MCP the sentence is the first line; the prompt comes with the module'
     assert.deepEqual(said.rest, silent.rest)
     assert.ok((phrases as readonly string[]).includes(first), first)
   }
+  const { id: item } = (await tool(on, 'share_knowledge', FIX)).rest as Json
+  assert.match(
+    (await tool(on, 'report_outcome', { item, result: 'worked' })).text,
+    /^Noted\.\nOutcome of k_\w+: worked\./,
+  )
+  assert.match((await tool(on, 'resolve_error', { error: '' })).text, /Empty input: no text was sent/)
   const names = async (send: Send): Promise<unknown> => {
     const { result } = await call(send, 'prompts/list', {})
     return (result as { prompts: { name: string }[] } | undefined)?.prompts.map(({ name }) => name)
