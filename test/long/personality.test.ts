@@ -11,7 +11,9 @@ type Json = Record<string, unknown>
 test('a personality created on one node is used on all, also after a restart', async (t) => {
   const home = new Home(t)
   await home.start('alpha')
-  await home.start('beta', '--with', 'personality')
+  await home.startWith({ MCP_SWARM_PERSONALITY_VOICE: 'gardener' }, 'beta', '--with', 'personality')
+  const status = async (): Promise<string> => (await home.cli(['status', '--name', 'beta'])).stdout
+  assert.match(await status(), /personality +gardener \(personality.voice\) does not exist, so neutral is used/)
   const at = (node: string, ...args: string[]): string[] => ['personality', ...args, '--name', node]
   const file = join(home.dir, 'gardener.yaml')
   const { name: _name, ...fields } = gardener
@@ -32,6 +34,7 @@ test('a personality created on one node is used on all, also after a restart', a
     return [name, version, by].join()
   }
   await until('beta has it', async () => (await counts('beta')) === 'gardener,1,swarm')
+  assert.doesNotMatch(await status(), /does not exist/)
   assert.match((await home.cli(at('beta'))).stdout, /^NAME .* DESCRIPTION\n/)
   const said = async (node: string): Promise<unknown> =>
     (await home.json<Json>(['resolve', '--name', node], { input: UNKNOWN }))['message']

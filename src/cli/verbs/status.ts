@@ -128,6 +128,13 @@ async function thanksText(node: LocalNode, helped: Status['helped']): Promise<st
   return `your fixes helped ${counted(people, 'person', 'people')} this week, most of all "${plain(title)}"`
 }
 
+/** Warns if the personality of the node's settings is unknown. A start cannot check that: the swarm may have it. */
+async function personalityText(node: LocalNode): Promise<string | false> {
+  const voices = await call(node, 'GET /v1/voices').catch(() => undefined)
+  if (!voices?.node || voices.counts.by !== 'default') return false
+  return `${voices.node} (personality.voice) does not exist, so ${voices.counts.name} is used: mcp-swarm personality list`
+}
+
 /** Returns warnings if the API is open to other machines, and their keys or its certificate expire. */
 export async function apiWarnings(node: LocalNode, { api: { lan } }: Status): Promise<readonly Warning[]> {
   if (lan === null) return []
@@ -160,11 +167,12 @@ export async function status(flags: Common): Promise<number> {
   const { clock_offset_ms: offset, coordination, knowledge, node, questions, stage, swarm, vectors } = reply
   const { waiting } = swarm
   const { lan } = reply.api
-  const [conflicts, thanks, pending, notes] = [
+  const [conflicts, thanks, pending, notes, personality] = [
     await allConflicts(asked, CONFLICTS_MAX),
     await thanksText(asked, reply.helped),
     await pendingText(asked),
     await updates(asked, node),
+    await personalityText(asked),
   ]
   const aboutApi = await apiWarnings(asked, reply)
   const aboutVectors = vectorsText(vectors)
@@ -194,6 +202,7 @@ export async function status(flags: Common): Promise<number> {
     ['vectors', vectors.trouble && aboutVectors ? paint('yellow', aboutVectors) : aboutVectors],
     ['questions', reply.memory !== null && memoryText(reply.memory)],
     ['questions', questions && QUESTIONS[questions]],
+    ['personality', personality && paint('yellow', personality)],
     ['member', memberText(swarm)],
     ['', expiry && paint('yellow', `${expiry.why}: ${expiry.next}`)],
     ['key', keyText(reply)],
