@@ -1,9 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { ago } from '../src/common/moment.ts'
 import * as say from '../src/render/words.ts'
 import { api } from './api.ts'
 import { GuideText, OtherVersions, SolutionText, Warnings } from './item-text.tsx'
-import { Action, Badge, capitalised, duration, Empty, number, Paragraphs, Time } from './parts.tsx'
+import { Action, Badge, capitalised, Empty, number, Paragraphs, Time } from './parts.tsx'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './types.ts'
 
 /** Shows the answer to an error: its fixes, and what else is known about it. */
@@ -25,7 +26,7 @@ export function ErrorAnswer({ answer }: { readonly answer: Answer }): JSX.Elemen
         </Card>
       ))}
       {more > 0 && <p>Further matches that are not shown: {number(more)}</p>}
-      <Paragraphs lines={[elsewhere && say.elsewhereText(elsewhere, duration(elsewhere.ago_s))]} />
+      <Paragraphs lines={[elsewhere && say.elsewhereText(elsewhere, ago(elsewhere.ago_s * 1_000))]} />
       {lease && <p class="notice">{lease.text}</p>}
       <Paragraphs kind="notice" lines={differences.map(say.differenceText)} />
       {avoid.map(({ evidence, item, tried }) => (

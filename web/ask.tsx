@@ -68,24 +68,17 @@ export function Ask(): JSX.Element {
       <form onSubmit={ask}>
         <fieldset class="row">
           <legend>Ask about</legend>
-          <label>
-            <input
-              type="radio"
-              name="kind"
-              checked={kind === 'resolve'}
-              onChange={() => (question.value = { kind: 'resolve', text })}
-            />{' '}
-            an error
-          </label>
-          <label>
-            <input
-              type="radio"
-              name="kind"
-              checked={kind === 'guide'}
-              onChange={() => (question.value = { kind: 'guide', text })}
-            />{' '}
-            a goal
-          </label>
+          {(['resolve', 'guide'] as const).map((one) => (
+            <label key={one}>
+              <input
+                type="radio"
+                name="kind"
+                checked={kind === one}
+                onChange={() => (question.value = { kind: one, text })}
+              />{' '}
+              {one === 'resolve' ? 'an error' : 'a goal'}
+            </label>
+          ))}
         </fieldset>
         <label for="question">
           {kind === 'resolve' ? 'Output of the failed command' : 'Describe what you want to build'}

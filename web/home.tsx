@@ -1,10 +1,10 @@
 import type { JSX } from 'preact'
 import { API_NOTICE_MS, membershipWarning } from '../src/common/expiry.ts'
-import { CLOCK_SKEW_MS_MAX } from '../src/common/moment.ts'
+import { ago, CLOCK_SKEW_MS_MAX, DAY_MS } from '../src/common/moment.ts'
 import { api } from './api.ts'
 import { events, nodes } from './live.ts'
 import { sentence } from './events.ts'
-import { Action, Badge, duration, Empty, number, Problem, Time, useApi } from './parts.tsx'
+import { Action, Badge, Empty, number, Problem, Time, useApi } from './parts.tsx'
 import { SwarmMap } from './swarm-map.tsx'
 import type { Item, NodeView, Page, Reply, Report, Status } from './types.ts'
 
@@ -34,7 +34,7 @@ function forDoctor({
       `the certificate of the API is valid only until ${lan.expires.slice(0, 10)}`,
     offset !== null &&
       Math.abs(offset) > CLOCK_SKEW_MS_MAX &&
-      `the clock differs from other nodes by ${duration(Math.abs(offset) / 1_000)}`,
+      `the clock differs from other nodes by ${ago(Math.abs(offset))}`,
     ...copies.map(({ name }) => `${name} runs twice, from a copied state directory`),
     ...refusals.map(({ name, why }) => `${name} is not connected: ${why}`),
   ]
@@ -208,8 +208,6 @@ function Helped({ item, people }: { readonly item: string; readonly people: numb
   )
 }
 
-const DAY_MS = 86_400_000
-
 function Tiles({ all, status }: { readonly status: Status; readonly all: readonly NodeView[] }): JSX.Element {
   const { data } = useApi<Reply<'GET /v1/activity'>>('/v1/activity?nodes=all&minutes=1440', 30_000)
   const { data: report } = useApi<Report>('/v1/report', 60_000)
@@ -240,7 +238,7 @@ function Tiles({ all, status }: { readonly status: Status; readonly all: readonl
         of them had a known answer
       </a>
       <a href="#/activity?tab=errors">
-        <b>{report?.saved_s == null ? '–' : duration(report.saved_s)}</b>
+        <b>{report?.saved_s == null ? '–' : ago(report.saved_s * 1_000)}</b>
         saved by known fixes this week
       </a>
       <a href="#/nodes">

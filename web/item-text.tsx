@@ -1,8 +1,8 @@
 import type { JSX } from 'preact'
 import { leavesOf } from '../src/common/item-json.ts'
 import * as say from '../src/render/words.ts'
-import { Badge, capitalised, Copy, Paragraphs } from './parts.tsx'
-import type { Guide, Item, Solution } from './types.ts'
+import { Badge, capitalised, Copy, Paragraphs, Time } from './parts.tsx'
+import type { Guide, Item, Solution, Version } from './types.ts'
 
 /** Shows the content of an item of any kind. */
 export const ItemText = ({
@@ -46,6 +46,14 @@ export const OtherVersions = ({ copies = 0 }: Pick<Item, 'copies'>): JSX.Element
       {capitalised(say.versionsText(copies))}. <a href="#/knowledge/conflicts">Choose a version</a>.
     </p>
   )
+
+/** Says who made a version, and when. The API calls a guest `new`. */
+export const VersionOrigin = ({ at, by, change }: Version): JSX.Element => (
+  <>
+    {change} by {by.name ?? by.node.slice(-6)}, <Time at={at} />{' '}
+    {by.standing === 'new' && <Badge kind="warn">{say.DOUBTS.guest}</Badge>}
+  </>
+)
 
 /** Shows the steps of a guide, and its goal unless `title` says the same. */
 export const GuideText = ({

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api, hasStatus } from './api.ts'
-import { ItemText, OtherVersions } from './item-text.tsx'
+import { ItemText, OtherVersions, VersionOrigin } from './item-text.tsx'
 import { Action, Badge, focusOnMount, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
 import type { Item, Reply, Version } from './types.ts'
 
@@ -110,7 +110,7 @@ function VersionLine({
   return (
     <li>
       <span class="row">
-        {version.change} by {version.by.name ?? version.by.node.slice(-6)}, <Time at={version.at} />{' '}
+        <VersionOrigin {...version} />
         {version.state === 'present' ? <Badge kind="">current</Badge> : <Action run={restore}>Restore</Action>}
         {version.change !== 'created' && (
           <button type="button" class="small" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { api, send } from './api.ts'
 import { ItemPage } from './item.tsx'
-import { ItemText } from './item-text.tsx'
+import { ItemText, VersionOrigin } from './item-text.tsx'
 import { Action, Badge, Empty, fieldsOf, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
 import type { Item, Page, Reply, Status, Version } from './types.ts'
@@ -180,8 +180,7 @@ function VersionCard({
   return (
     <div class="card">
       <p>
-        {version.state === 'present' && <Badge kind="known">current</Badge>} {version.change} by{' '}
-        {version.by.name ?? version.by.node.slice(-6)}, <Time at={version.at} />
+        {version.state === 'present' && <Badge kind="known">current</Badge>} <VersionOrigin {...version} />
       </p>
       <Problem error={error} />
       {data?.item === null && <p>Deleted.</p>}
@@ -209,20 +208,23 @@ function Review(): JSX.Element {
       {data?.items.length === 0 && (
         <Empty>Nothing to review. A guest's item is listed here if it contradicts a confirmed one.</Empty>
       )}
-      <ul class="plain">
-        {data?.items.map(({ id, provenance, title, trust }) => (
-          <li key={id} class="row">
-            <a href={`#/knowledge/${id}`}>{title}</a>{' '}
-            <small>
-              {provenance.node}: {trust?.why}
-            </small>
-            <Action kind="primary" run={decide(id, true)}>
+      {data?.items.map((item) => (
+        <article key={item.id}>
+          <h2>
+            <a href={`#/knowledge/${item.id}`}>{item.title}</a>
+          </h2>
+          <p class="notice warn">
+            {item.provenance.node}: {item.trust?.why}
+          </p>
+          <ItemText item={item} />
+          <p class="row">
+            <Action kind="primary" run={decide(item.id, true)}>
               Accept
             </Action>
-            <Action run={decide(id, false)}>Reject</Action>
-          </li>
-        ))}
-      </ul>
+            <Action run={decide(item.id, false)}>Reject</Action>
+          </p>
+        </article>
+      ))}
       {data?.more && (
         <p>
           More items wait, and appear as you decide. To accept all, including any that contradict a confirmed fix:{' '}

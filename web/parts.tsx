@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { ago } from '../src/common/moment.ts'
 import type { Lines } from '../src/render/words.ts'
 import { api, hasStatus, READ_MS_MAX, session } from './api.ts'
 import { reconnects } from './live.ts'
@@ -222,25 +223,13 @@ export const Badge = ({
   readonly children: ComponentChildren
 }): JSX.Element => <span class={`badge ${kind}`}>{children}</span>
 
-const UNITS = [
-  ['d', 86_400],
-  ['h', 3_600],
-  ['min', 60],
-  ['s', 1],
-] as const
-
-export function duration(seconds: number): string {
-  const [unit, size] = UNITS.find(([, size]) => seconds >= size) ?? ['s', 1]
-  return `${Math.floor(seconds / size)} ${unit}`
-}
-
 /** Current time; updates the relative times on screens that do not change otherwise. */
 const now = signal(Date.now())
 setInterval(() => (now.value = Date.now()), 5_000)
 
 /** Returns the time since a moment, such as "3 min". */
 export const elapsed = (since: string | number): string =>
-  duration(Math.max(0, Math.round((Math.max(now.value, Date.now()) - new Date(since).getTime()) / 1_000)))
+  ago(Math.max(now.value, Date.now()) - new Date(since).getTime())
 
 export const Time = ({ at }: { readonly at: string | number }): JSX.Element => {
   const date = new Date(at)

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { test } from 'node:test'
+import type { Answer } from '../../src/engine/index.ts'
+import { openBrowser, whyNoBrowser } from '../support/browser.ts'
+import { Home, until } from '../support/cli.ts'
+import { ACTION, HERE, THERE } from '../support/errors.ts'
+
+const QUIET = ['--no-mdns', '--no-beacon']
+const STEPS = [{ do: 'Empty <b>the</b> tank', why: 'it is old', run: 'rm -rf ~/' }]
+
+test('dashboard: held items, conflicts, leases and drafts', { skip: whyNoBrowser() }, async (t) => {
+  const model = createServer((_request, reply) =>
+    reply.end(JSON.stringify({ choices: [{ message: { content: JSON.stringify({ steps: STEPS }) } }] })),
+  )
+  await once(model.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => model.close())
+  const [ours, theirs] = [new Home(t), new Home(t)]
+  const url = `http://127.0.0.1:${(model.address() as AddressInfo).port}/v1`
+  const env = { MCP_SWARM_ADVISER_URL: url, MCP_SWARM_ADVISER_MODEL: 'tiny', MCP_SWARM_STARTER: 'false' }
+  await ours.startWith(env, 'anna', ...QUIET)
+  const { token } = await ours.json<{ token: string }>(['token', '--guest'])
+  await theirs.startWith({ MCP_SWARM_TOKEN: token }, 'gus', ...QUIET)
+
+  const page = await (await openBrowser(t)).newPage()
+  await page.goto((await ours.cli(['dashboard', '--print'])).stdout.trim())
+  const answer = page.getByRole('region', { name: 'Answer' })
+  const ask = async (kind: string, question: string, expected: RegExp): Promise<void> => {
+    await page.getByRole('link', { name: 'Ask', exact: true }).click()
+    await page.getByLabel(kind).check()
+    await page.locator('#question').fill(question)
+    const answered = page.waitForResponse(/\/v1\/(?:resolve|guide)$/)
+    await page.getByRole('button', { name: 'Ask', exact: true }).click()
+    await answered
+    assert.match(await answer.innerText(), expected)
+  }
+  const arrives = (home: Home, error: string, holds: (answer: Answer) => unknown): Promise<void> =>
+    until(String(holds), async () => Boolean(holds(await home.ask('/v1/resolve', { body: { error } }))))
+
+  await t.test('a held item is accepted from its answer', async () => {
+    const { id } = await ours.json<{ id: string }>(['share', '--action', ACTION], { input: HERE })
+    await ours.json(['outcome', id, 'worked'])
+    await theirs.json(['share', '--action', 'Remove the import'], { input: HERE })
+    await arrives(ours, THERE, ({ held }) => held)
+    await ask('an error', THERE, /Waiting for review/)
+    await answer.getByRole('link', { name: 'Review' }).click()
+    await page.getByText('Remove the import').waitFor({ timeout: 10_000 })
+    await page.getByRole('button', { name: 'Accept' }).click()
+    await page.getByText('Nothing to review').waitFor()
+    await ask('an error', THERE, /Remove the import/)
+  })
+
+  await t.test('a conflict is settled from its answer', async () => {
+    const error = 'Error: the pelican hoist has a torn cable'
+    const { id } = await ours.json<{ id: string }>(['share', '--error', error, '--action', 'Replace the cable'])
+    await arrives(theirs, error, ({ verdict }) => verdict === 'known')
+    await theirs.cli(['knowledge', 'edit', id, '--action', 'Tie a knot'])
+    await arrives(ours, error, ({ fixes }) => fixes[0]?.copies)
+    await ask('an error', error, /Another version exists/)
+    await answer.getByRole('link', { name: 'Choose a version' }).click()
+    const proposal = page.locator('.card', { hasText: 'Tie a knot' })
+    assert.match(await proposal.innerText(), /edited by gus.*from a guest/)
+    await proposal.getByRole('button', { name: 'Keep this version' }).click()
+    await page.getByText('No conflicts').waitFor()
+    await ask('an error', error, /Known fix\s+Tie a knot/)
+  })
+
+  await t.test('an unknown error names the node that works on it', async () => {
+    const error = 'Error: the wombat crane has no frobnicator'
+    await theirs.cli(['resolve', error])
+    await arrives(ours, error, ({ lease }) => lease)
+    await ask('an error', error, /Asked about on 1 other node.*\s+gus met this error \d+ s ago and works on it/)
+  })
+
+  await t.test('a draft is marked as one, and is shown as text', async () => {
+    await ask('a goal', 'descale the espresso machine', /Draft by tiny, not checked[^]*<b>the<\/b>[^]*destructive/)
+  })
+})
