@@ -80,7 +80,7 @@ test('every strange question gets a clear answer, and the node continues', async
 
   const refused: readonly [body: object, code: string, says: RegExp][] = [
     [{}, 'SWARM_BAD_INPUT', /either `error` \(text\) or `report` is needed/],
-    [{ error: '' }, 'SWARM_EMPTY_INPUT', /empty/],
+    [{ error: '' }, 'SWARM_EMPTY_INPUT', /no text was sent/],
     [{ error: ' \n\t' }, 'SWARM_EMPTY_INPUT', /white space/],
     [{ error: BINARY.toString('utf8') }, 'SWARM_BAD_INPUT', /binary data/],
     [{ error: '\u0000'.repeat(1_000) }, 'SWARM_BAD_INPUT', /binary data/],
