@@ -1,7 +1,7 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { edited } from './edit.ts'
-export { answerOf, isKnownFix, verdictOf } from './resolve.ts'
+export { answerOf, firstFixes, isKnownFix, verdictOf } from './resolve.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
 export { guideAnswer, namedGuide, NO_GUIDE } from './guide.ts'
 export type {

@@ -134,7 +134,7 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
 }
 
 /** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
-function firstFixes(all: readonly Fix[], limit = all.length): readonly Fix[] {
+export function firstFixes(all: readonly Fix[], limit = all.length): readonly Fix[] {
   const at = all.findIndex(isKnownFix)
   return (at < limit ? all : all.toSpliced(limit - 1, at - limit + 1)).slice(0, limit)
 }

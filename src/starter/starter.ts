@@ -18,6 +18,7 @@ import {
   edited,
   type Exchange,
   type Explanation,
+  firstFixes,
   type Fix,
   type GuideAnswer,
   guideAnswer,
@@ -257,14 +258,19 @@ function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): A
   return both
 }
 
-/** Adds the built-in guides to an answer, unless a shared one is known. */
+/** Adds the built-in guides to an answer, unless a shared one is known. A guest's guide hides only similar ones. */
 function withBuiltInGuides(starter: Load, input: GuideInput, shared: GuideAnswer): GuideAnswer {
-  const own = shared.guide && isKnown(shared.guide) ? undefined : starter()?.guide(input)
+  const same = shared.guide && isKnown(shared.guide) ? shared.guide : undefined
+  const isSettled =
+    same && (same.band === 'known' || starter()?.guide({ ...input, step: undefined }).guide?.band !== 'known')
+  const own = isSettled ? undefined : starter()?.guide(input)
   const both = own?.guide ? joinedGuides(shared, own) : shared
   // Only the titles of other guides are shown, so a title must say why its guide is listed, except in a tie.
   const goal = readGoal({ goal: input.goal ?? '', stack: [] })
   const tied = shared.others.filter(({ confidence }) => confidence === shared.guide?.confidence).map(({ id }) => id)
-  const others = both.others.filter(({ id, title }) => tied.includes(id) || sharesSubject(goal, title))
+  const others = both.others.filter(
+    ({ id, title }) => id === same?.id || tied.includes(id) || sharesSubject(goal, title),
+  )
   return { ...both, others: others.slice(0, OTHERS_MAX) }
 }
 
@@ -310,11 +316,30 @@ export function withStarter(ask: Ask, starter: Load): Ask {
         agent: input.agent,
       } as NewItem
       starter()?.checkEdit(input)
+      const { expected } = input
+      if (expected !== undefined && expected !== NO_VERSION)
+        throw new SwarmError(
+          'SWARM_CONFLICT',
+          `${input.id} is built in, so its version is ${NO_VERSION}, not ${expected}`,
+          'To change an edited copy, use the id of the copy.',
+        )
       // An edit names no project, so the copy stays here where items are shared by project.
-      const { id } = await ask('share', copy).catch((refusal: unknown) => {
-        if (asSwarmError(refusal).code !== 'SWARM_BAD_INPUT') throw refusal
-        return ask('share', { ...copy, visibility: 'private' })
-      })
+      const share = (item: NewItem): Promise<Exchange['share']['reply']> =>
+        ask('share', item).catch((refusal: unknown) => {
+          if (asSwarmError(refusal).code !== 'SWARM_BAD_INPUT') throw refusal
+          return ask('share', { ...item, visibility: 'private' })
+        })
+      // An import without a date replaces nothing: `kept` says that a copy was edited or deleted.
+      const { id, kept } = await share({ ...copy, imported: { restore: false } })
+      const earlier = kept && (await ask('get', id).catch(() => undefined))
+      if (kept && !earlier) await share(copy)
+      // The caller has seen only the built-in text, and would adopt that of a guest unread.
+      if (earlier && (expected !== undefined || !earlier.trust.confirmed))
+        throw new SwarmError(
+          'SWARM_CONFLICT',
+          `${input.id} has an edited copy, ${id}`,
+          `Read that one, and change it: mcp-swarm knowledge edit ${id}`,
+        )
       return ask('edit', { ...input, id, expected: undefined })
     })
   /** Asks about one item, and explains what cannot be done with a built-in one. */
@@ -376,12 +401,14 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
   const notes = shared.fixes.filter(({ band }) => band === 'known')
   const rest = shared.fixes.filter(({ band }) => band !== 'known')
   const fixes = [...notes, ...(known.length > 0 ? [...known, ...rest] : likeliestFirst(rest, others, limit))]
+  const shown = firstFixes(fixes, limit)
   return {
     ...shared,
     verdict: verdictOf(fixes),
-    match: fixes[0]?.match ?? 'none',
+    match: shown[0]?.match ?? 'none',
     problem: shared.problem ?? own.problem,
-    fixes: fixes.slice(0, limit),
+    fixes: shown,
+    receipt: shown.every(({ starter }) => starter) ? null : shared.receipt,
     more: shared.more + Math.max(0, fixes.length - limit),
   }
 }

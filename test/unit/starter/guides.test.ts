@@ -4,11 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { itemId, SwarmError } from '../../../src/common/index.ts'
+import { type Fields, itemId, SwarmError } from '../../../src/common/index.ts'
 import { riskOf } from '../../../src/safety/index.ts'
 import type { Engine, GuideAnswer, GuideInput } from '../../../src/engine/index.ts'
+import { NO_FAULTS, simulate } from '../../../src/simulation/index.ts'
 import { commandOf } from '../../../src/starter/guides.ts'
 import { orBuiltIn, packOf, readGuides, Starter, withStarter } from '../../../src/starter/index.ts'
+import { asker } from '../../support/real-gateway.ts'
 
 const entries = readGuides(join(import.meta.dirname, '../../../knowledge'))
 const { guides } = packOf([], entries)
@@ -92,6 +94,49 @@ test('a known guide of a user is shown alone, a similar one beside the built-in 
   assert.ok(others.every(({ title }) => title !== OURS))
   assert.equal((await asks(NOTHING)('guide', { goal: GOAL })).guide?.starter, true)
   assert.equal((await asks(NOTHING)('guide', { goal: 'tame a dragon' })).guide, null)
+})
+
+test("a guest's guide is listed beside a known built-in one, and comes before a similar one", async () => {
+  const shown = async (goal: string): Promise<unknown> => {
+    const own = starter.guide({ goal }).guide
+    assert.ok(own)
+    const id = itemId('k_aaaaaaaaaaaaaaaa')
+    const guide = { ...own, id, title: 'Our way', band: 'unconfirmed', doubt: 'guest' } as const
+    const both = await asks({ ...NOTHING, guide })('guide', { goal })
+    return [both.guide?.id === id, both.others.some((other) => other.id === id)]
+  }
+  assert.deepEqual(await shown(GOAL), [false, true])
+  assert.deepEqual(await shown('react native navigation'), [true, false])
+})
+
+/** Returns a real node with the built-in guides, and the id of one. */
+function editable() {
+  const world = simulate({ seed: 1, nodes: 1, faults: NO_FAULTS })
+  world.run(200)
+  const ask = withStarter(asker(world, 'a'), () => starter)
+  const id = starter.guide({ goal: GOAL }).guide?.id
+  assert.ok(id)
+  const edit = (patch: Fields, expected?: string) => ask('edit', { id, patch, expected, source: 'cli' })
+  return { ask, edit, id }
+}
+
+test('a second edit of a built-in item keeps the first, unless the copy was deleted', async () => {
+  const { ask, edit } = editable()
+  const { id } = await edit({ title: 'Ours' })
+  await edit({ tags: ['second'] })
+  assert.partialDeepStrictEqual(await ask('get', id), { title: 'Ours', tags: ['second'] })
+  await ask('delete', { id, source: 'cli' })
+  await edit({ tags: ['third'] })
+  assert.partialDeepStrictEqual(await ask('get', id), { title: GOAL, tags: ['third'] })
+})
+
+test('an edit of a built-in item is refused if the caller has not seen the current text', async () => {
+  const { ask, edit, id } = editable()
+  await assert.rejects(edit({ title: 'Ours' }, '1'.repeat(16)), { code: 'SWARM_CONFLICT' })
+  assert.deepEqual((await ask('list', { limit: 1 })).items, [])
+  const { version } = await ask('get', id)
+  const copy = await edit({ title: 'Ours' }, version)
+  await assert.rejects(edit({ title: 'Theirs' }, version), new RegExp(`edited copy, ${copy.id}`))
 })
 
 test('a similar guide of a user that did not help gives way to a built-in one', async () => {

@@ -262,6 +262,12 @@ test('a known note is followed by the known built-in fix, and by no possible one
   assert.deepEqual(await titles(READ_ONLY), ['ours'])
 })
 
+test('a note does not take the only place from a built-in fix', async () => {
+  const note = sharedFor(TEXT, { band: 'known', solution: undefined, text: 'Seen on staging too' })
+  const { fixes, more, receipt } = await asks({ ...note, receipt: 'r_5' })('resolve', { text: TEXT, limit: 1 })
+  assert.deepEqual([fixes.map(({ title }) => title), more, receipt], [[firstOf(TEXT)?.title], 1, null])
+})
+
 test('a durable answer is the same as a direct one', async () => {
   const avoid = [{ item: itemId('k_bbbbbbbbbbbbbbbb'), tried: 'reboot', evidence: null }]
   for (const [text, shared] of [
