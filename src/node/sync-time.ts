@@ -59,11 +59,8 @@ export function keepSyncTime(
   }
 }
 
-export const syncTimeOf = ({ synced }: NodePaths): z.infer<typeof SyncTime> | undefined =>
-  SyncTime.safeParse(readJson(readText(synced))).data
-
-/** Counts the shared items that a stopped node wrote or edited after its sync time. Throws the errors of its store. */
+/** Counts the shared items that a node wrote, edited or deleted after its sync time. Throws the errors of its store. */
 export function unsentItems(paths: NodePaths): number {
-  const synced = syncTimeOf(paths)
+  const synced = SyncTime.safeParse(readJson(readText(paths.synced))).data
   return synced && existsSync(paths.knowledge) ? countSharedSince(paths.knowledge, synced.node, synced.at) : 0
 }

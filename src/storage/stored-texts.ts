@@ -1,5 +1,5 @@
 import Database from 'better-sqlite3'
-import { isPrivateOrigin, nodeOf } from '../common/index.ts'
+import { isItemId, isPrivateOrigin, nodeOf } from '../common/index.ts'
 import { millisOf, type Revision } from '../knowledge/index.ts'
 import { checkHeader, type Layout } from './connection.ts'
 import { knowledgeLayout } from './knowledge-schema.ts'
@@ -10,11 +10,13 @@ export interface StoredText {
   readonly body: string
 }
 
+type AuthoredText = StoredText & Pick<Revision, 'hlc' | 'origin'>
+
 /** Rows in one read, which must be short: it keeps a running node from truncating its write-ahead log. */
 const PAGE_ROWS = 500
 
 /** Yields the text of every version of the items that are not deleted, oldest first. The node may be running. */
-export const storedTexts = (file: string): Generator<StoredText & Pick<Revision, 'hlc' | 'origin'>> =>
+export const storedTexts = (file: string): Generator<AuthoredText> =>
   pagedTexts(
     file,
     knowledgeLayout,
@@ -22,11 +24,13 @@ export const storedTexts = (file: string): Generator<StoredText & Pick<Revision,
      WHERE revisions.row > ? AND live = 1 AND deleted = 0 ORDER BY revisions.row`,
   )
 
-/** Counts the shared items that a node wrote or edited after a time, in milliseconds since 1970. */
+/** Counts the shared items that a node wrote, edited or deleted after a time, in milliseconds since 1970. */
 export function countSharedSince(file: string, node: string, since: number): number {
   const items = new Set<string>()
-  for (const { hlc, item, origin } of storedTexts(file))
-    if (millisOf(hlc) > since && nodeOf(origin) === node && !isPrivateOrigin(origin)) items.add(item)
+  const query = 'SELECT row, item, origin, hlc, body FROM revisions WHERE row > ? ORDER BY row'
+  for (const { hlc, item, origin } of pagedTexts<AuthoredText>(file, knowledgeLayout, query))
+    if (isItemId(item) && millisOf(hlc) > since && nodeOf(origin) === node && !isPrivateOrigin(origin))
+      items.add(item)
   return items.size
 }
 

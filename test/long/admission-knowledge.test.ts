@@ -27,7 +27,7 @@ test('a machine that joins keeps its knowledge, also of projects, and its old sw
   assert.ok(readdirSync(bert.dir).some((file) => /^swarm\.key\.[0-9a-f]{12}$/.test(file)))
 })
 
-test('uninstall keeps a stopped node whose items no other machine has', async (t) => {
+test('uninstall keeps a node whose changes no other machine has', async (t) => {
   const [anna, bert] = [new Home(t), new Home(t)]
   const QUIET = ['--no-mdns', '--no-beacon']
   const uninstall = (home: Home, ...flags: string[]) =>
@@ -39,18 +39,27 @@ test('uninstall keeps a stopped node whose items no other machine has', async (t
     const { knowledge } = await bert.status<{ knowledge: { lag: unknown[] } }>()
     return knowledge.lag.length === 1
   })
-  await bert.json(['share', '--text', 'Both machines have this.'])
+  const { id } = await bert.json<{ id: string }>(['share', '--text', 'Both machines have this.'])
   await bert.cli(['stop'])
   assert.equal((await uninstall(bert)).stderr, '', 'stopped right after a share')
 
   await anna.cli(['stop'])
   await bert.start('bert', ...QUIET)
   assert.equal((await uninstall(bert)).stderr, '', 'restarted without a connection')
+  await bert.json(['knowledge', 'delete', id, '--yes'])
+  const cutOff = await uninstall(bert, '--yes')
+  assert.match(
+    cutOff.stderr,
+    /bert reaches no other machine, and its swarm may lack changes to 1 item[^]*nothing was removed/,
+  )
   await bert.json(['share', '--text', 'Written on the train.'])
   await bert.json(['share', '--private', '--text', 'Never sent anyway.'])
   await bert.cli(['stop'])
   const { code, stderr } = await uninstall(bert, '--yes')
-  assert.match(stderr, /bert is stopped, and its swarm may lack 1 item .*start --name bert[^]*--yes --force/)
+  assert.match(
+    stderr,
+    /bert is stopped, and its swarm may lack changes to 2 items.*start --name bert[^]*--yes --force/,
+  )
   assert.deepEqual([code, existsSync(`${bert.dir}/nodes`)], [1, true])
   assert.equal((await uninstall(bert, '--yes', '--force')).code, 0)
   assert.equal(existsSync(`${bert.dir}/nodes`), false)

@@ -3,12 +3,11 @@ import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { iso, messageOf } from '../../common/index.ts'
+import { messageOf } from '../../common/index.ts'
 import { namesIn, temporaryFolder } from '../../common/files/index.ts'
 import { call, type Common, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { counted, paint, plain, say, show, wrongUsage } from '../print.ts'
-import type { Status } from './status.ts'
+import { counted, paint, say, show, wrongUsage } from '../print.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
@@ -31,13 +30,18 @@ function ownFiles(root: string): readonly string[] {
 /** Longest wait until another node has this one's changes; nodes report what they hold about once a second. */
 const HANDOVER = { tries: 10, pauseMs: 500 }
 
-/** Says which changes of a running node would be lost to its swarm; undefined if none. `local`: all nodes that go. */
+/** Says which changes of a node would be lost to its swarm; undefined if none. `local`: all nodes that go. */
 async function unsent(node: LocalNode, local: readonly string[]): Promise<string | undefined> {
   for (let tried = 1; ; tried++) {
-    const status = await call(node, 'GET /v1/status').catch(() => undefined)
-    if (!status) return undefined
-    const lag = status.knowledge.lag.filter((peer) => !local.includes(peer.node))
-    if (lag.length === 0) return writtenAlone(node, status, local.length)
+    const status = node.holder && (await call(node, 'GET /v1/status').catch(() => undefined))
+    if (!status) return unsentOnDisk(node)
+    const { coordination, knowledge, swarm } = status
+    const lag = knowledge.lag.filter((peer) => !local.includes(peer.node))
+    if (lag.length === 0) {
+      // A node that has heard from no leader yet counts 0 members.
+      const isLast = swarm.alone || (coordination.members > 0 && coordination.members <= local.length)
+      return isLast ? undefined : unsentOnDisk(node)
+    }
     const least = Math.min(...lag.map(({ ahead }) => ahead))
     if (least === 0) return undefined
     if (tried === HANDOVER.tries)
@@ -46,32 +50,18 @@ async function unsent(node: LocalNode, local: readonly string[]): Promise<string
   }
 }
 
-/** Names an item that a node without a connection has shared since another machine last held the same knowledge. */
-async function writtenAlone(node: LocalNode, status: Status, localNodes: number): Promise<string | undefined> {
-  const { coordination, knowledge, swarm } = status
-  // A node that has heard from no leader yet counts 0 members.
-  if (swarm.alone || (coordination.members > 0 && coordination.members <= localNodes)) return undefined
-  const saved = (await import('../../node/index.ts')).syncTimeOf(node.paths)
-  // `equal_at` is unknown after a restart, and may be that of another node of this machine.
-  const since = (localNodes === 1 && knowledge.equal_at) || (saved && iso(saved.at))
-  for (const visibility of ['swarm', 'project']) {
-    const query = { node: status.node.id, since, visibility, limit: 1 }
-    const [item] = (await call(node, 'GET /v1/items', { query })).items
-    if (item)
-      return `${node.name} reaches no other machine, so its swarm may lack items such as "${plain(item.title).slice(0, 60)}": connect it first, or keep them with \`mcp-swarm export FILE\``
-  }
-  return undefined
-}
-
-/** Says which items of a stopped node would be lost to its swarm; undefined if none. */
-async function unsentOfStopped(node: LocalNode): Promise<string | undefined> {
-  if (!existsSync(node.paths.synced)) return undefined
-  const next = `run \`${startCommand(node)}\` until \`mcp-swarm status\` says "in sync"`
+/** Counts the items that a node without a connection has changed since another machine last had all its changes. */
+async function unsentOnDisk(node: LocalNode): Promise<string | undefined> {
+  const { unsentItems } = await import('../../node/index.ts')
+  const [state, step] = node.holder
+    ? ['reaches no other machine', 'keep its items with `mcp-swarm export FILE`, or connect it']
+    : ['is stopped', `run \`${startCommand(node)}\``]
+  const next = `${step} until \`mcp-swarm status\` says "in sync"`
   try {
-    const items = (await import('../../node/index.ts')).unsentItems(node.paths)
+    const items = unsentItems(node.paths)
     return items === 0
       ? undefined
-      : `${node.name} is stopped, and its swarm may lack ${counted(items, 'item')} of it: ${next}`
+      : `${node.name} ${state}, and its swarm may lack changes to ${counted(items, 'item')}: ${next}`
   } catch (error) {
     return `the items of ${node.name} cannot be read (${messageOf(error)}): ${next}`
   }
@@ -90,7 +80,7 @@ export async function uninstall(
   let files = ownFiles(root)
   const nodes = knownNodes(stateOf(flags)).map(({ name }) => name)
   for (const node of flags.force ? [] : knownNodes(stateOf(flags))) {
-    const lost = await (node.holder ? unsent(node, nodes) : unsentOfStopped(node))
+    const lost = await unsent(node, nodes)
     if (lost === undefined) continue
     say(lost)
     if (!flags.yes) continue

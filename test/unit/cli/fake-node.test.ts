@@ -374,25 +374,19 @@ test('uninstall removes nothing while the other nodes lack changes of this one',
   assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
 })
 
-test('uninstall removes nothing while a node that is cut off has items that it shared since', async (t) => {
-  const status = {
-    node: { id: 'me' },
-    swarm: { alone: false },
-    coordination: { members: 3 },
-    knowledge: { lag: [], equal_at: '2026-01-01' },
-  }
-  const answer: RequestListener = ({ url = '' }, reply) => {
-    const items = /node=me&since=2026-01-01&visibility=project/.test(url) ? [{ title: 'Only here' }] : []
-    reply.end(JSON.stringify(url === '/v1/status' ? status : { items }))
-  }
-  const home = await homeWith(t, answer, { pid: keptAlive(t) })
+test('uninstall checks the files of a node that is cut off, unless it is the last one', async (t) => {
+  const status = { swarm: { alone: false }, coordination: { members: 3 }, knowledge: { lag: [] } }
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(status)), { pid: keptAlive(t) })
+  const folder = join(home.dir, 'state/nodes/atlas')
+  writeFileSync(join(folder, 'synced.json'), '{"node":"me","at":0}')
+  writeFileSync(join(folder, 'knowledge.db'), 'damaged'.repeat(100))
   const uninstall = (...flags: string[]) =>
     home.cli(['uninstall', ...flags, '--state-dir', 'state'], {
       env: { HOME: home.dir, TMPDIR: home.dir, XDG_CONFIG_HOME: home.dir },
     })
   const { code, stderr } = await uninstall('--yes')
-  assert.match(stderr, /atlas reaches no other machine.*"Only here"[^]*nothing was removed/)
-  assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
+  assert.match(stderr, /the items of atlas cannot be read[^]*nothing was removed/)
+  assert.deepEqual([code, existsSync(folder)], [1, true])
   status.coordination.members = 1
   assert.equal((await uninstall()).stderr, '', 'the last node of a swarm waits for nobody')
   status.coordination.members = 0
