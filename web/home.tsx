@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { API_NOTICE_MS, membershipWarning } from '../src/common/expiry.ts'
+import { apiCertificateWarning, membershipWarning } from '../src/common/expiry.ts'
 import { ago, CLOCK_SKEW_MS_MAX, DAY_MS } from '../src/common/moment.ts'
 import { api } from './api.ts'
 import { events, nodes } from './live.ts'
@@ -29,9 +29,7 @@ function forDoctor({
   const isExpired = Date.parse(swarm.certificate.expires) <= now
   const problems = [
     isExpired ? 'the certificate of this node has expired' : membershipWarning(swarm.certificate, now)?.why,
-    lan?.expires &&
-      Date.parse(lan.expires) - now < API_NOTICE_MS &&
-      `the certificate of the API is valid only until ${lan.expires.slice(0, 10)}`,
+    apiCertificateWarning(lan?.expires, now),
     offset !== null &&
       Math.abs(offset) > CLOCK_SKEW_MS_MAX &&
       `the clock differs from other nodes by ${ago(Math.abs(offset))}`,

@@ -22,6 +22,13 @@ export function lanKeyWarning(keys: readonly ListedKey[], now: number): string |
   return last - now < API_NOTICE_MS ? `the last API key for other machines expires on ${dayText(last)}` : undefined
 }
 
+/** Returns a warning if the certificate of the API has expired, or soon will. */
+export function apiCertificateWarning(expires: string | null | undefined, now: number): string | undefined {
+  const left = expires ? momentOf(expires, now) - now : Infinity
+  if (left >= API_NOTICE_MS) return undefined
+  return `the certificate of the API ${left > 0 ? 'expires' : 'expired'} on ${dayText(now + left)}`
+}
+
 export interface Warning {
   readonly name: string
   readonly why: string

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { newKeyCommand, nodeFlags } from '../../common/files/index.ts'
 import {
   API_NOTICE_MS,
+  apiCertificateWarning,
   CLOCK_SKEW_MS_MAX,
   lanKeyWarning,
   membershipWarning,
@@ -151,10 +152,11 @@ export async function apiWarnings(node: LocalNode, { api: { lan } }: Status): Pr
           why: `the key "${plain(name)}" is in use and expires on ${expires?.slice(0, 10)}`,
           next: `mcp-swarm keys rotate ${id} ${nodeFlags(node)}`,
         }))
-  if (lan.expires && Date.parse(lan.expires) - now < API_NOTICE_MS)
+  const why = apiCertificateWarning(lan.expires, now)
+  if (why)
     warnings.push({
       name: 'API certificate',
-      why: `the certificate of the API ${Date.parse(lan.expires) > now ? 'expires' : 'expired'} on ${lan.expires.slice(0, 10)}`,
+      why,
       next: `renew api.tlsCert if it is set, then mcp-swarm restart ${nodeFlags(node)}`,
     })
   return warnings
