@@ -144,7 +144,7 @@ function asDocument(bytes: Buffer, name: string): string {
 }
 
 function checked(bytes: Buffer, text: string): string {
-  if (bytes.length === 0) throw noText('the input is empty')
+  if (bytes.length === 0) throw noText('no text was given')
   // Text in UTF-8 rarely contains a zero byte, and text in a code page never does.
   const isMixed = bytes.includes(0) && !decodeText(bytes).ok
   if (isMixed || isBinary(text))

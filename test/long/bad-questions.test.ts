@@ -66,7 +66,7 @@ test('every strange question gets a clear answer, and the node continues', async
     ])
     assert.equal((await home.cli(['resolve'], { input: latin })).code, 0, 'invalid UTF-8')
     assertRefused(await home.cli(['explain'], { input: BINARY }), 'SWARM_BAD_INPUT', /binary data/)
-    assertRefused(await home.cli(['explain'], { input: '' }), 'SWARM_EMPTY_INPUT', /empty/)
+    assertRefused(await home.cli(['explain'], { input: '' }), 'SWARM_EMPTY_INPUT', /no text was given/)
     assertRefused(await home.cli(['explain', home.dir]), 'SWARM_BAD_INPUT', /is a folder/)
     assertRefused(await home.cli(['explain', 'not-there.log']), 'SWARM_BAD_INPUT', /there is no file/)
     assertRefused(await home.cli(['explain', 'x', '-f', 'y']), 'SWARM_USAGE', /as text and as a file/)
