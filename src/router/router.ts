@@ -44,6 +44,9 @@ const MORE_MAX = 2
 const SERVED_MAX = 128
 const WHY_CHARS_MAX = 500
 
+/** Announced by a node whose memory is its own file (`node/memory-node.ts`), for which no other node can answer. */
+const MEMORY_FILE = 'memory-file'
+
 /** A question, redacted for sending to peers. */
 export type SentQuestion = Outbound<'peers', object>
 
@@ -58,6 +61,8 @@ export interface Ask {
   readonly needs?: string | undefined
   /** Set to ask exactly this node, as for a report. Such calls are not counted as questions. */
   readonly reporter?: NodeId | undefined
+  /** True when `reporter` has its memory on a server: the other nodes without a file answer for it. */
+  readonly isOnServer?: boolean
 }
 
 /** A question that this node can answer too. */
@@ -162,6 +167,7 @@ interface Attempt {
   readonly node: NodeId
   readonly for: keyof typeof ANSWER_MS_MAX
   readonly since: number
+  readonly question: Ask
   readonly done: Done<NodeReply>
 }
 
@@ -219,10 +225,11 @@ export class Router {
     this.#cachedViews = undefined
     this.#topics = topics
     if (this.#attempts.size === 0) return
-    // A frozen process keeps its connections, so its searches fail over here. Module calls keep waiting: they can be
-    // slow.
-    for (const { id, isFit } of this.#views.values())
-      if (!isFit) this.#failOver(id, (attempt) => attempt.for !== 'module')
+    // A frozen process keeps its connections, so its questions fail over here. A module call that no other node can
+    // answer keeps waiting: the node may only be slow.
+    const mayFailOver = ({ for: goal, node, question }: Attempt): boolean =>
+      goal !== 'module' || this.#eligible(question, new Set([node])).length > 0
+    for (const { id, isFit } of this.#views.values()) if (!isFit) this.#failOver(id, mayFailOver)
   }
 
   get #views(): ReadonlyMap<NodeId, NodeView> {
@@ -303,7 +310,12 @@ export class Router {
 
   /** Asks a node that has the module. The caller validates the reply. */
   *askModule(module: string, input: SentQuestion, reporter?: NodeId): Steps<object> {
-    const question = { about: module, needs: module, reporter, input: () => input }
+    const isOnServer =
+      module === 'memory' &&
+      reporter !== undefined &&
+      this.knowsModule(module, [reporter]) &&
+      !this.knowsModule(MEMORY_FILE, [reporter])
+    const question = { about: module, needs: module, reporter, isOnServer, input: () => input }
     const { said } = yield* waitFor<NodeReply>((done) => this.ask(question, done))
     if (typeof said === 'object' && said !== null) return said
     throw new SwarmError('SWARM_WIRE', `a node sent an invalid reply for the module ${module}`)
@@ -404,10 +416,10 @@ export class Router {
   }
 
   /** Returns the nodes that may be asked: healthy, not drained, draining or paused, and with the required module. */
-  #eligible({ needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
-    const views = reporter === undefined ? [...this.#views.values()] : [this.#views.get(reporter) ?? []].flat()
-    return views.filter(({ id, isDrained, isFit }) => {
+  #eligible({ isOnServer, needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
+    return [...this.#views.values()].filter(({ id, isDrained, isFit }) => {
       const state = this.#peerOf(id)
+      if (isOnServer ? state.modules.includes(MEMORY_FILE) : id !== (reporter ?? id)) return false
       if (not.has(id) || !isFit || isDrained || state.isDraining || !state.isFree(this.#now)) return false
       return needs === undefined || state.modules.includes(needs)
     })
@@ -428,16 +440,17 @@ export class Router {
     return (known.length > 0 ? known : ranked).toSorted((a, b) => waitOf(a) - waitOf(b))[0]
   }
 
-  #send({ id: node }: NodeView, { about, input, reporter }: Ask, goal: Attempt['for'], done: Done<NodeReply>): void {
+  #send({ id: node }: NodeView, question: Ask, goal: Attempt['for'], done: Done<NodeReply>): void {
+    const { about, reporter } = question
     const since = this.#now
     this.#attempt += 1
-    this.#attempts.set(this.#attempt, { node, for: goal, since, done })
+    this.#attempts.set(this.#attempt, { node, for: goal, since, question, done })
     const isQuestion = reporter === undefined
     this.#peerOf(node).ask(since, isQuestion)
     this.#counts.elsewhere += Number(isQuestion)
-    const question = Object.fromEntries<unknown>(Object.entries(input?.() ?? {}))
+    const input = Object.fromEntries<unknown>(Object.entries(question.input?.() ?? {}))
     const left = ANSWER_MS_MAX[goal]
-    this.#parts.send(node, { kind: 'work', id: this.#attempt, about, input: question, left })
+    this.#parts.send(node, { kind: 'work', id: this.#attempt, about, input, left })
   }
 
   #end(id: number, { done, node }: Attempt, result: Result<NodeReply>): void {

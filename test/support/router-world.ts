@@ -3,7 +3,7 @@ import { itemId, nodeId, type NodeId, ok, type Result, seededRandom } from '../.
 import { type NodeReply, type Ask, type Finding, type NodeView, type Part, Router } from '../../src/router/index.ts'
 import { outbound } from '../../src/safety/index.ts'
 
-const QUESTION = outbound('peers', 'swarm', {}).value
+export const QUESTION = outbound('peers', 'swarm', {}).value
 
 /** A router on virtual time, with nodes that answer when the test says so. */
 export class RouterWorld {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { finding, node, onWire, RouterWorld } from '../../support/router-world.ts'
+import { runSteps } from '../../../src/engine/request-context.ts'
+import { MEMORY_FILE } from '../../../src/node/memory-node.ts'
+import { finding, node, onWire, QUESTION, RouterWorld } from '../../support/router-world.ts'
 
 const workers = (n: number) => Array.from({ length: n }, () => ({}))
 
@@ -79,7 +81,7 @@ test('when a node does not answer, the caller goes on, and the node is not asked
   assert.equal(world.sends, 2)
 })
 
-test('when a node freezes, the next one is asked as soon as its health says so, except for a module', () => {
+test('when a node freezes, the next one is asked as soon as its health says so, unless no other has the module', () => {
   const world = new RouterWorld({ nodes: workers(2) })
   world.reportLoad(node(0), { modules: ['memory'] })
   const [search, module] = [world.ask(), world.ask({ needs: 'memory' })]
@@ -89,6 +91,18 @@ test('when a node freezes, the next one is asked as soon as its health says so, 
   world.answer(other)
   assert.equal(world.answerer(search), other)
   assert.equal(world.done.has(module), false)
+})
+
+test('when a node with a memory on a server freezes, another one there is asked, and none with a file', () => {
+  const world = new RouterWorld({ nodes: workers(3) })
+  for (const at of [0, 1, 2]) world.reportLoad(node(at), { modules: ['memory', ...(at === 1 ? [MEMORY_FILE] : [])] })
+  for (const at of [0, 1]) runSteps(world.router.askModule('memory', QUESTION, node(at)), () => {})
+  assert.deepEqual(world.open, [node(0), node(1)])
+  world.see([0, 1, 2].map((at) => ({ id: node(at), isFit: at === 2 })))
+  assert.deepEqual(
+    world.router.view.nodes.map(({ open }) => open),
+    [0, 1, 1],
+  )
 })
 
 test('a busy node may refuse; one that fails is not asked for a while', () => {
