@@ -294,15 +294,22 @@ export class MemoryService {
     const id = questionId ?? questionIdOf(value.question)
     // A new version also replaces project memories that the asker cannot read.
     const replaced = { ...audienceOf(projects, asker, this.#parts), onlyOwn: false }
-    // While the store is unreachable the author is unknown, so a guest's write is treated as a proposal.
-    const isProposal = await this.#isForeignToGuest(id, replaced, asker).catch(() => true)
-    const draft: Draft = Object.assign(value, {
-      questionId: isProposal ? `${id.slice(0, PROPOSED_CHARS)}@${node.slice(-NODE_CHARS)}` : id,
+    let draft: Draft = Object.assign(value, {
+      questionId: id,
       project,
       content: contentOf(value),
       node,
       at: Math.min(value.answered ?? now, now),
     })
+    // The caller inherited from the newest version, which may be another node's beside a private one.
+    if (draft.inherits && this.#failure === null)
+      draft = await this.#useStore((store) => inherited(store, draft, this.#parts)).catch((thrown: unknown) => {
+        if (asSwarmError(thrown).code !== 'SWARM_MEMORY_DOWN') throw thrown
+        return draft
+      })
+    // While the store is unreachable the author is unknown, so a guest's write is treated as a proposal.
+    if (await this.#isForeignToGuest(id, replaced, asker).catch(() => true))
+      Object.assign(draft, { questionId: `${id.slice(0, PROPOSED_CHARS)}@${node.slice(-NODE_CHARS)}` })
     const redacted = found.map(({ count, kind }) => ({ kind, count }))
     const { outbox } = this.#parts
     // A write must not overtake a queued one for the same question, nor be stored before it can inherit its visibility.
@@ -536,7 +543,7 @@ async function embedded(embedder: MemoryEmbedder, texts: EmbeddedTexts): Promise
   return made
 }
 
-/** Gives a queued answer the visibility of the earlier one, if that is narrower. */
+/** Gives an answer the visibility of the earlier one, if that is narrower. */
 async function inherited(store: MemoryStore, draft: Draft, parts: MemoryParts): Promise<Draft> {
   const { inherits, node, project, questionId, visibility } = draft
   const audience = audienceOf(project === null ? [] : [project], { isOwn: true, node }, parts)

@@ -119,7 +119,7 @@ export interface Retention {
 export interface MemoryStore {
   /** Idempotent by content, and safe when several nodes store the same at once. */
   put(draft: Draft): Promise<StoreResult>
-  /** Returns the newest version, or `rev`, also of a deleted memory; undefined when the audience sees none. */
+  /** Returns the present version, or `rev`, also of a deleted memory; undefined when the audience sees none. */
   get(questionId: string, audience: Audience, rev?: number): Promise<Memory | undefined>
   /** Newest first. */
   history(questionId: string, audience: Audience, limit: number): Promise<readonly Memory[]>

@@ -166,6 +166,30 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.deepEqual(await store.search({ ...mine, words: ['everybody'], limit: 5 }), [])
     })
 
+    it("does not replace a private answer by another node's", async (store) => {
+      const mine = draft({ question: 'q', response: 'mine', visibility: 'private' })
+      await store.put(mine)
+      await store.put(draft({ question: 'q', response: 'theirs', node: 'node-b', at: AT + 1 }))
+      const present = async (who = asks()): Promise<readonly unknown[]> => [
+        (await store.get(mine.questionId, who))?.response,
+        ...(await store.list({ ...who, limit: 5 })).memories.map(({ response }) => response),
+      ]
+      assert.deepEqual(await present(), ['mine', 'mine'])
+      assert.deepEqual(await present(STRANGER), ['theirs', 'theirs'])
+      const { memories } = await store.list({ ...asks(), limit: 5, forExport: true })
+      assert.deepEqual(
+        memories.map(({ response }) => response),
+        ['mine', 'theirs'],
+      )
+      assert.equal((await store.put({ ...mine, at: AT + 2 })).is, 'same')
+      await store.put(draft({ question: 'q', response: 'theirs', visibility: 'private', at: AT + 3 }))
+      assert.deepEqual(await present(), ['theirs', 'theirs'])
+      // After the owner has shared an answer, later ones of other nodes apply.
+      await store.put(draft({ question: 'q', response: 'shared', at: AT + 4 }))
+      await store.put(draft({ question: 'q', response: 'corrected', node: 'node-b', at: AT + 5 }))
+      assert.deepEqual(await present(), ['corrected', 'corrected'])
+    })
+
     it('loses nothing when several writers answer one question at once', async (store, place, t) => {
       const other = place.isShared ? await place.open() : store
       if (place.isShared) t.after(() => other.close())

@@ -113,13 +113,26 @@ export function visibleTo(audience: Audience, table = 'memory_versions'): RawBui
   return sql`${of}.realm IN (${sql.join(realmsOf(audience))}) ${own}`
 }
 
+/**
+ * Selects a private version that a caller stored, if its node has written no later one. It stays the owner's present
+ * answer, whatever other nodes store under its id. `table`: name or alias of the table.
+ */
+export function isOwnAnswer(audience: Audience, table = 'memory_versions'): RawBuilder<boolean> {
+  const of = sql.raw(table)
+  const own = sql.join([audience.node, ...(audience.formerNodes ?? [])])
+  return sql`(${of}.visibility = 'private' AND ${of}.newest = 1 AND ${of}.forgotten = 0 AND ${of}.source <> 'request'
+    AND NOT EXISTS (SELECT 1 FROM memory_versions l WHERE l.question_id = ${of}.question_id AND l.rev > ${of}.rev
+      AND l.node IN (${own}) AND ${visibleTo(audience, 'l')} LIMIT 1 OFFSET 0))`
+}
+
 /** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */
 export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
     // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
-    sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
-      AND o.newest = 1 AND o.rev > v.rev AND ${visibleTo(filter, 'o')} LIMIT 1 OFFSET 0)`,
+    sql`(NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
+      AND o.newest = 1 AND o.rev <> v.rev AND ${visibleTo(filter, 'o')}
+      AND (o.rev > v.rev OR ${isOwnAnswer(filter, 'o')}) LIMIT 1 OFFSET 0) OR ${isOwnAnswer(filter, 'v')})`,
   ]
   if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
   if (filter.tag !== undefined) {

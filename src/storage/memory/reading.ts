@@ -5,6 +5,7 @@ import { versionOf } from './migrations.ts'
 import {
   askedTerms,
   IS_CURRENT,
+  isOwnAnswer,
   type MemoryDb,
   type Dialect,
   RANKED_MAX,
@@ -30,18 +31,6 @@ type Reads = Pick<MemoryStore, 'get' | 'history' | 'search' | 'list' | 'without'
 
 /** The read operations of the memory store. `onSkipped` gets the reason when a search ignored vectors. */
 export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unknown) => void = () => {}): Reads {
-  const versionsOf = (
-    questionId: string,
-    audience: Audience,
-    limit: number,
-    rev?: number,
-  ): Promise<readonly VersionRow[]> =>
-    rowsOf(
-      db,
-      sql<VersionRow>`SELECT * FROM memory_versions WHERE question_id = ${questionId}
-        AND ${visibleTo(audience)} AND rev = coalesce(${rev ?? null}, rev) ORDER BY rev DESC LIMIT ${limit}`,
-    )
-
   /** With `hasWords`, a failed vector search (a time-out, a damaged index) is ignored. */
   const near = (
     vector: MemoryVector,
@@ -57,12 +46,19 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
 
   return {
     async get(questionId, audience, rev) {
-      const [row] = await versionsOf(questionId, audience, 1, rev)
+      const [row] = await rowsOf(
+        db,
+        sql<VersionRow>`${versionsOf(questionId, audience)} AND rev = coalesce(${rev ?? null}, rev)
+          ORDER BY ${isOwnAnswer(audience)} DESC, rev DESC LIMIT 1`,
+      )
       return row && memoryOf(row)
     },
 
     async history(questionId, audience, limit) {
-      const rows = await versionsOf(questionId, audience, bounded(limit, LIMIT_MAX))
+      const rows = await rowsOf(
+        db,
+        sql<VersionRow>`${versionsOf(questionId, audience)} ORDER BY rev DESC LIMIT ${bounded(limit, LIMIT_MAX)}`,
+      )
       return rows.map(memoryOf)
     },
 
@@ -141,6 +137,9 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
   }
 }
 
+const versionsOf = (questionId: string, audience: Audience): RawBuilder<unknown> =>
+  sql`SELECT * FROM memory_versions WHERE question_id = ${questionId} AND ${visibleTo(audience)}`
+
 const visibleIn = (db: MemoryDb, those: RawBuilder<boolean>): Visible => ({
   async among(ids) {
     if (ids.length === 0) return new Map()
@@ -206,7 +205,8 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 /** Selects the versions to export. One that a newer swarm-wide version hides from everyone is left out. */
 const exported = (audience: Audience): RawBuilder<boolean> =>
   sql`${IS_CURRENT} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
-    AND NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev AND o.realm = '')`
+    AND (NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev
+      AND o.realm = '' LIMIT 1 OFFSET 0) OR ${isOwnAnswer(audience, 'v')})`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))
 

@@ -70,7 +70,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
     const all = await rowsOf(
       within,
       sql<Omit<VersionRow, 'question' | 'response'>>`
-        SELECT id, rev, realm, newest, content, forgotten, pinned, created, updated, source FROM memory_versions
+        SELECT id, rev, realm, newest, content, forgotten, pinned, created, updated, source, node FROM memory_versions
         WHERE question_id = ${row.question_id} ORDER BY rev DESC`,
     )
     // An automatically remembered answer must not hide one that a user stored, even in a realm its writer cannot see.
@@ -82,7 +82,10 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
         ? unchanged(within, stored.id)
         : { memory: memoryOf(row), is: 'kept', duplicateOf: null }
     const known = all.filter(({ realm }) => realms.includes(realm))
-    const head = known[0]
+    // A private answer follows the node's own one, which versions of other nodes do not replace (`isOwnAnswer`).
+    const own = known.find(({ node }) => node === row.node)
+    const isOwnHead = own?.realm === row.realm && own.forgotten === 0 && own.source !== 'request'
+    const head = draft.visibility === 'private' && isOwnHead ? own : known[0]
     const isOther = head !== undefined && (head.forgotten === 1 || head.content !== row.content)
     const isOlder = isOther && draft.answered !== undefined && (draft.answered ?? 0) <= head.updated
     if (isOlder) return unchanged(within, head.id)

@@ -328,6 +328,18 @@ test('a private memory stays private when it is answered again while the store i
   assert.equal((await made.service.answer(get, OTHER)).memory, null)
 })
 
+test('a private memory stays private when it is answered again after another node has used its id', async (t) => {
+  const { service } = await bench(t)
+  const store = (response: string, more: Partial<GivenMemory>, asker: Asker) =>
+    service.answer({ op: 'store', memory: given('Port?', response, { questionId: 'port', ...more }) }, asker)
+  await store('mine', { visibility: 'private' }, OWN)
+  await store('theirs', {}, OTHER)
+  await store('mine again', { inherits: true }, OWN)
+  const seenBy = async (asker: Asker) =>
+    (await service.answer({ op: 'get', questionId: 'port', projects: [] }, asker)).memory?.response
+  assert.deepEqual([await seenBy(OWN), await seenBy(OTHER)], ['mine again', 'theirs'])
+})
+
 test('a waiting answer does not replace one that was given after the store came back', async (t) => {
   const made = await bench(t)
   const store = (memory: GivenMemory) => made.service.answer({ op: 'store', memory }, OWN)
