@@ -21,7 +21,7 @@ export interface MoveCounts {
   readonly added: number
   /** Versions that were read back from the target store and compared. */
   readonly verified: number
-  /** Questions whose text differs in the target store for the same version; at most 20. */
+  /** Questions that were not copied in full, because the target store has other versions of them; at most 20. */
   readonly differ: readonly string[]
 }
 
@@ -36,10 +36,12 @@ export async function moveMemories(
   onProgress: (versions: number) => void = () => {},
 ): Promise<MoveCounts> {
   let added = 0
+  const separate = await separateQuestions(from, to)
   for (let round = 1; ; round++) {
     let taken = 0
     for await (const page of pagesOf(from)) {
-      for (const part of partsOf(page)) added += await to.take(part)
+      for (const part of partsOf(page.filter(({ questionId }) => !separate.has(questionId))))
+        added += await to.take(part)
       onProgress((taken += page.length))
     }
     const there = new Set<string>()
@@ -47,6 +49,19 @@ export async function moveMemories(
     const compared = await comparedWith(there, from)
     if (compared.versions === compared.verified || round === ROUNDS) return { ...compared, added }
   }
+}
+
+/**
+ * Returns the questions of which the target has a memory that the source never had; the versions of one memory share
+ * `created`. Their numbers say nothing about each other, so a copied version or deletion could replace a newer answer.
+ */
+async function separateQuestions(from: Source, to: Source): Promise<ReadonlySet<string>> {
+  const keyOf = ({ created, questionId }: StoredVersion): string => `${created} ${questionId}`
+  const unknown = new Map<string, string>()
+  for await (const page of pagesOf(to)) for (const version of page) unknown.set(keyOf(version), version.questionId)
+  if (unknown.size > 0)
+    for await (const page of pagesOf(from)) for (const version of page) unknown.delete(keyOf(version))
+  return new Set(unknown.values())
 }
 
 async function comparedWith(there: ReadonlySet<string>, from: Source): Promise<Omit<MoveCounts, 'added'>> {

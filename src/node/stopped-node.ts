@@ -79,7 +79,7 @@ async function moved(
   throw new SwarmError(
     'SWARM_CONFLICT',
     `${missing} of ${result.versions} versions in ${target} differ from those in ${source}: ${result.differ.join(', ')}`,
-    'Use an empty database (for `--to file`, move the old memory.db away), stop other nodes that write to either, or forget these questions in one of them. Do not change memory.url until then.',
+    'The other questions were copied. To merge these too, start the node, run `mcp-swarm memory export FILE`, restart it with the new store, and run `mcp-swarm memory import FILE`. Or stop other nodes that write to either store, and use an empty database (for `--to file`, move the old memory.db away).',
   )
 }
 

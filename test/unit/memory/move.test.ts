@@ -82,3 +82,17 @@ test('writes during a move are moved too, and differences are named', async (t) 
   assert.deepEqual(await moveMemories(from, to), { versions: 3, added: 0, verified: 2, differ: ['q2'] })
   assert.equal((await to.get('q2', OWNER))?.response, 'there')
 })
+
+test("a move neither deletes nor replaces the target's own memory under the same id", async (t) => {
+  const [from, to] = await two(t)
+  for (const id of ['deleted', 'older']) {
+    await from.put(draft(id, 'first'))
+    await from.put(draft(id, 'second', { at: 2_000 }))
+    await to.put(draft(id, 'theirs', { at: 5_000, node: 'b' }))
+  }
+  await from.forget('deleted', OWNER, 3_000)
+  await from.put(draft('new', 'one'))
+  const { added, differ } = await moveMemories(from, to)
+  for (const id of ['deleted', 'older']) assert.equal((await to.get(id, OWNER))?.response, 'theirs')
+  assert.deepEqual([added, differ], [1, ['deleted', 'older']])
+})
