@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
+import { Postgres, whyNoPostgres } from '../support/postgres.ts'
+import { scratch } from '../support/storage.ts'
 
 test('clients are notified when the memory tools appear and disappear', async (t) => {
   const home = new Home(t)
@@ -34,6 +38,20 @@ test('the only node is found by logs, audit and migrate while it is stopped', as
   for (const verb of ['logs', 'audit']) assert.equal((await home.cli([verb])).code, 0, verb)
   assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stderr, /the memory is already in/)
 })
+
+test(
+  'a move names memory.urlFile if that would keep the node on the old store',
+  { skip: whyNoPostgres() },
+  async (t) => {
+    const [home, server] = [new Home(t), await Postgres.start(t)]
+    const file = join(scratch(t), 'memory.url')
+    writeFileSync(file, server.url('postgres'))
+    await home.cli(['config', 'set', 'memory.urlFile', file])
+    await home.start('a', '--no-mdns', '--no-beacon', '--with', 'memory')
+    await home.cli(['stop'])
+    assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stdout, /next: unset memory.urlFile/)
+  },
+)
 
 test('a node without the module stays with one of two separate memories until that node is removed', async (t) => {
   const home = new Home(t)
@@ -87,7 +105,10 @@ test('private memories stay with a node that gets a new identity', async (t) => 
   await start()
   await store('80', '--private')
   await home.cli(['stop'])
-  await home.json(['nodes', 'new-identity'])
+  assert.match(
+    (await home.cli(['nodes', 'new-identity'])).stderr,
+    /on a PostgreSQL server stay with the former identity/,
+  )
   await start()
   assert.match((await home.cli(['memory', 'export'])).stdout, /"response":"80"/)
   await store('443', '--private')

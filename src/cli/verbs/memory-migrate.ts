@@ -28,11 +28,13 @@ export async function memoryMigrate(
   const moved = await moveMemory({ name, paths, config, to, onProgress })
   const setting = to === '' ? { key: 'memory.url', value: '' } : printedSetting(flags)
   const value = setting.value === '' ? 'an empty value' : plain(setting.value)
-  return show(flags, { schema: 1, ...moved, setting }, ({ added, from, to: place, verified, versions }) =>
+  // The file wins over `memory.url`, so the node would continue with the old store.
+  const unset = setting.key === 'memory.url' && config.memory.urlFile !== undefined ? 'memory.urlFile' : undefined
+  return show(flags, { schema: 1, ...moved, setting, unset }, ({ added, from, to: place, verified, versions }) =>
     [
       `${paint('green', '●')} ${counted(versions, 'version')} of ${plain(from)}: ${added} moved, ${verified} verified`,
       `  they are in ${plain(place)}; the old store was not changed`,
-      `  next: set ${setting.key} to ${value}, then start the node; it computes vectors again`,
+      `  next: ${unset ? `unset ${unset}, ` : ''}set ${setting.key} to ${value}, then start the node; it computes vectors again`,
     ].join('\n'),
   )
 }

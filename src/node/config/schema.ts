@@ -203,7 +203,7 @@ export const Config = z.strictObject({
       .describe(
         "Where memories are stored: empty for a SQLite file in the node's folder, or a PostgreSQL address. If it has a password, prefer urlFile or MCP_SWARM_MEMORY_URL.",
       ),
-    urlFile: path.optional().describe('File with such an address.'),
+    urlFile: path.optional().describe('File with such an address; used instead of memory.url.'),
     requests: choice(
       ['off', ...VISIBILITIES],
       'private',
