@@ -3,7 +3,7 @@ import { after, test } from 'node:test'
 import { DAY_MS } from '../../src/common/index.ts'
 import { MemoryService } from '../../src/memory/index.ts'
 import { openMemoryStore } from '../../src/storage/memory/index.ts'
-import { Postgres, whyNoPostgres } from '../support/postgres.ts'
+import { freePort, Postgres, whyNoPostgres } from '../support/postgres.ts'
 import { asks, draft, openRawStore } from '../support/memories.ts'
 import { memoryContract } from './memory-store-contract.ts'
 
@@ -39,6 +39,30 @@ test('sslmode=prefer works without TLS if the server has none, sslmode=require d
     t.after(() => strict.close())
     await assert.rejects(strict.list({ ...asks(), limit: 5 }), /does not support SSL/)
   }
+})
+
+test('a database is used only if its encoding can store every text', { skip }, async (t) => {
+  const its = await (server ??= Postgres.start(scope))
+  const open = async (encoding: string) => {
+    await its.query('postgres', `CREATE DATABASE "${encoding}" ENCODING '${encoding}' TEMPLATE template0`)
+    const store = await openRawStore({ url: its.url(encoding), file: '' })
+    t.after(() => store.close())
+    return store
+  }
+  await assert.rejects(open('LATIN1'), { code: 'SWARM_BAD_CONFIG', message: /must be UTF8/ })
+  const store = await open('SQL_ASCII')
+  const response = '日'.repeat(3_000)
+  await store.put(draft({ question: 'q', response }))
+  assert.equal((await store.without('model', 1))[0]?.response, response)
+})
+
+test('a password with an unescaped character is refused, and not shown as a part of the address', async () => {
+  const start = `postgres://127.0.0.1:${await freePort()}`
+  for (const rest of ['/secret=', '#secret', '?secret'])
+    await assert.rejects(openRawStore({ url: `${start}${rest}@127.0.0.1/db`, file: '' }), {
+      code: 'SWARM_BAD_CONFIG',
+      message: /write %23 %2F or %3F$/,
+    })
 })
 
 test('the retention limits of a node spare the memories of other nodes on its server', { skip }, async (t) => {

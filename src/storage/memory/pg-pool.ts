@@ -32,7 +32,14 @@ function urlOf(url: string): URL {
       'the address of the memory is not a PostgreSQL address',
       'Write `memory.url: postgres://user:password@host:5432/database`, or leave it empty for a file of this node.',
     )
-  return new URL(url)
+  const parsed = new URL(url)
+  // The parser then takes a part of the password for the host or the port, which errors would show.
+  if (/@.*\//.test(parsed.pathname + parsed.hash) || /^[^=]*@/.test(parsed.search))
+    throw new SwarmError(
+      'SWARM_BAD_CONFIG',
+      'the password in the address of the memory has # / or ?; write %23 %2F or %3F',
+    )
+  return parsed
 }
 
 type Address = Pick<pg.PoolConfig, 'connectionString' | 'ssl'> & {
@@ -208,6 +215,9 @@ function reasonOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown)
 }
 
+export const USE_UTF8 =
+  "Use a database with the encoding UTF8: CREATE DATABASE swarm ENCODING 'UTF8' TEMPLATE template0"
+
 /** Converts an error of `pg` to a coded error with a reason and a remedy. `place` contains no password. */
 export function explainPg(thrown: unknown, place: string): SwarmError {
   if (thrown instanceof SwarmError) return thrown
@@ -217,9 +227,16 @@ export function explainPg(thrown: unknown, place: string): SwarmError {
     new SwarmError('SWARM_MEMORY_DOWN', `${place}: ${why}`, next, { cause: thrown })
   if (/statement pooling/.test(why))
     return down('Set `pool_mode = transaction` or `session` in the settings of PgBouncer.')
-  if (code.startsWith('28')) return down('Check the user and the password in `memory.url`.')
+  if (code.startsWith('28') || why.includes('client password must be'))
+    return down('Check the user and the password in `memory.url`.')
   if (code === '3D000') return down('Create the database, or name another one in `memory.url`.')
   if (code === '42501') return down('Allow the user of `memory.url` to create tables in this database.')
+  if (code === '22P05')
+    return new SwarmError(
+      'SWARM_BAD_INPUT',
+      `${place}: ${why}`,
+      `Move the memory (\`mcp-swarm memory migrate\`). ${USE_UTF8}`,
+    )
   if (isReadOnly(thrown)) return down('Set `memory.url` to the primary server: this one is read-only.')
   if (code === '57014' || code === '55P03')
     return down('Try again in a moment. If it continues, the database server is overloaded.')

@@ -7,7 +7,7 @@ import { hasHalf, hasPgvector, Pgvector } from './pgvector.ts'
 import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
 import type { MemoryFacts, MemoryStore } from '../../memory/index.ts'
-import { explainPg, isLost, isReadOnly, type OpenedPool, openPool, placeOfUrl } from './pg-pool.ts'
+import { explainPg, isLost, isReadOnly, type OpenedPool, openPool, placeOfUrl, USE_UTF8 } from './pg-pool.ts'
 import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
 
@@ -24,6 +24,7 @@ interface Prepared extends Pick<MemoryFacts, 'version' | 'readOnly' | 'vectors'>
 interface Server {
   readonly version: string
   readonly number: number
+  readonly encoding: string
   readonly readOnly: boolean
 }
 
@@ -31,13 +32,21 @@ interface Server {
 async function prepareServer(db: MemoryDb, now: number): Promise<Prepared> {
   const { rows } = await sql<Server>`
     SELECT current_setting('server_version') AS version, current_setting('server_version_num')::int AS number,
+      current_setting('server_encoding') AS encoding,
       (pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on') AS "readOnly"`.execute(db)
-  const { number, readOnly, version } = rows[0] as Server
+  const { encoding, number, readOnly, version } = rows[0] as Server
   if (number < SERVER_MIN)
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `the server of memory.url is PostgreSQL ${version}`,
       'Use version 13 or newer.',
+    )
+  // SQL_ASCII stores any bytes. Existing tables stay readable, so that they can be moved.
+  if (encoding !== 'UTF8' && encoding !== 'SQL_ASCII' && (await tablesVersion(db)) === 0)
+    throw new SwarmError(
+      'SWARM_BAD_CONFIG',
+      `the encoding ${encoding} of the memory's database cannot store every text; it must be UTF8`,
+      USE_UTF8,
     )
   await (readOnly ? checkTables(db) : makeTables(db, now))
   const pgvector = (await hasPgvector(db, readOnly)) ? new Pgvector(db, readOnly, await hasHalf(db)) : undefined

@@ -104,9 +104,12 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
     },
 
     async without(space, limit, withPrivate = true) {
+      // With this encoding `substr` would cut inside a character, and the server would refuse to send the rest.
+      const isBytes = dialect.backend === 'sqlite' ? sql`false` : sql`getdatabaseencoding() = 'SQL_ASCII'`
       const rows = await rowsOf(
         db,
-        sql<VersionRow>`SELECT question_id, rev, visibility, question, substr(response, 1, ${EMBEDDED_CHARS}) AS response
+        sql<VersionRow>`SELECT question_id, rev, visibility, question,
+          CASE WHEN ${isBytes} THEN response ELSE substr(response, 1, ${EMBEDDED_CHARS}) END AS response
           FROM memory_versions v WHERE ${IS_CURRENT} ${withPrivate ? sql`` : sql`AND visibility <> 'private'`}
           AND NOT EXISTS (SELECT 1 FROM memory_vectors x WHERE x.version = v.id AND x.space = ${space})
           ORDER BY id LIMIT ${bounded(limit, WALKED_MAX)}`,
