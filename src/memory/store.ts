@@ -131,7 +131,10 @@ export interface MemoryStore {
   pin(questionId: string, audience: Audience, pinned: boolean): Promise<boolean>
   /** Replaces the memory by a tombstone, without texts and vectors of any version. Returns false when there is none. */
   forget(questionId: string, audience: Audience, at: number): Promise<boolean>
-  /** Deletes memories according to the retention settings; at most 1,000 at once. Returns how many. */
+  /**
+   * Deletes memories according to the retention settings, at most 1,000 at once, and returns how many. A server also
+   * applies the last age limit of each author that has been absent for a day.
+   */
   prune(retention: Retention, now: number): Promise<number>
   /** Returns the newest versions without a vector of this space, oldest first; private ones only if `withPrivate`. */
   without(

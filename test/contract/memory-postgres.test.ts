@@ -97,3 +97,33 @@ test('the retention limits of a node spare the memories of other nodes on its se
   assert.deepEqual(await leftAfter(1), ['client', 'own', 'theirs'])
   assert.deepEqual(await leftAfter(7), ['theirs'])
 })
+
+test('the memories of an absent node expire by its own limit', { skip }, async (t) => {
+  const its = await (server ??= Postgres.start(scope))
+  const database = await its.database()
+  const store = await openRawStore({ url: its.url(database), file: '' })
+  t.after(() => store.close())
+  const at = Date.now() - 10 * DAY_MS
+  const prune = (node: string, days: number | null, now: number) =>
+    store.prune({ ageMsMax: days && days * DAY_MS, countMax: 100, authors: [node] }, now)
+  for (const [node, days] of [
+    ['week', 7],
+    ['month', 30],
+    ['never', null],
+  ] as const) {
+    await store.put(draft({ questionId: node, question: node, node, at }))
+    await prune(node, days, at)
+  }
+  assert.equal(await prune('own', 1, at + 6 * DAY_MS), 0)
+  assert.equal(await prune('own', 1, at + 99 * DAY_MS), 1, 'the clock of the server says that 10 days have passed')
+  assert.equal((await store.get('week', asks()))?.forgotten, true)
+
+  // A user that may only use the first tables.
+  await its.query(
+    database,
+    'CREATE ROLE limited LOGIN; DROP TABLE memory_expiry; GRANT ALL ON ALL TABLES IN SCHEMA public TO limited; REVOKE CREATE ON SCHEMA public FROM PUBLIC',
+  )
+  const limited = await openRawStore({ url: its.url(database).replace('swarm@', 'limited@'), file: '' })
+  t.after(() => limited.close())
+  assert.equal(await limited.prune({ ageMsMax: DAY_MS, countMax: 100, authors: ['month'] }, Date.now()), 1)
+})

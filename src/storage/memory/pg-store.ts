@@ -3,6 +3,7 @@ import { SwarmError } from '../../common/index.ts'
 import { migrate, MIGRATIONS, newer, versionOf } from './migrations.ts'
 import type { MemoryDb, Dialect } from './dialect.ts'
 import { LOCKS, pgDialect } from './pg-dialect.ts'
+import { pruningForAbsent } from './pg-expiry.ts'
 import { hasHalf, hasPgvector, Pgvector } from './pgvector.ts'
 import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
@@ -173,7 +174,9 @@ class PgServer {
         if (!isReported) this.#note(`memory: searching by words only: ${explainPg(why, this.#place).why}`)
         isReported = true
       })
-      return { ...reads, ...memoryWrites(db, prepared.dialect), facts: () => this.#facts(prepared) }
+      const writes = memoryWrites(db, prepared.dialect)
+      const prune = prepared.readOnly ? writes.prune : await pruningForAbsent(db, writes.prune)
+      return { ...reads, ...writes, prune, facts: () => this.#facts(prepared) }
     } catch (thrown) {
       this.#ready = undefined
       throw thrown
