@@ -78,8 +78,9 @@ test('a slow endpoint costs a question its time limit, and soon nothing', async 
     assert.equal(code, 'SWARM_TIMEOUT')
     assert.match(message, /in 60 ms/)
   }
-  const { message } = await refused(['one'])
-  assert.match(message, /failed too often/)
+  const { code, message } = await refused(['one'])
+  assert.equal(code, 'SWARM_EMBEDDINGS')
+  assert.match(message, /in 60 ms/)
   // On a busy machine a call may end before it has arrived.
   assert.ok(server.asked.length <= 3)
 })
@@ -99,7 +100,7 @@ test('an endpoint that asks for a pause gets it', async (t) => {
   server.deviation = (response) => response.writeHead(429, { 'retry-after': '1' }).end('{"error":"slow down"}')
   assert.match((await refused(['one'], 'background')).message, /answered 429: slow down/)
   server.deviation = undefined
-  assert.match((await refused(['one'], 'background')).message, /asked for a pause/)
+  assert.match((await refused(['one'], 'background')).message, /answered 429: slow down/)
   assert.equal(server.asked.length, 1)
   await until('it is asked again', () => made(['one']).then(Boolean, () => false))
 })
@@ -121,6 +122,19 @@ test('a refused text is distinguished from a broken endpoint', async (t) => {
   for (let at = 0; at < 5; at++) assert.equal((await refused(['long'], 'background')).code, 'SWARM_BAD_INPUT')
   server.deviation = undefined
   assert.equal((await made(['short'])).vectors.length, 1)
+})
+
+test('status 500 means a refused text if a short one works', async (t) => {
+  const { refused, server } = await opened(t)
+  let charsMax = 10
+  server.deviation = (response, { input }) =>
+    input.some((text) => text.length > charsMax)
+      ? response.writeHead(500).end('{"error":"too large"}')
+      : response.end(JSON.stringify(server.body(input)))
+  for (const texts of [['short', 'a rather long text'], ['a rather long text']])
+    assert.equal((await refused(texts, 'background')).code, 'SWARM_BAD_INPUT')
+  charsMax = 0
+  assert.equal((await refused(['short'], 'background')).code, 'SWARM_EMBEDDINGS')
 })
 
 test('the key is sent to no other address: redirects are refused', async (t) => {

@@ -21,6 +21,9 @@ export class TransientError extends SwarmError {
   }
 }
 
+/** Status 500: the endpoint is broken, or cannot process one of the texts. */
+export class InternalError extends TransientError {}
+
 /** Longest `Retry-After` that is honoured. Milliseconds. */
 const RETRY_AFTER_MS_MAX = 3_600_000
 
@@ -87,6 +90,7 @@ export function refusal(status: number, body: string, key: string | undefined, a
     .slice(0, MESSAGE_CHARS_MAX)
     .trim()
   const why = `the embedding endpoint answered ${status}${shown === '' ? '' : `: ${shown}`}`
+  if (status === 500) return new InternalError('SWARM_EMBEDDINGS', why, undefined, afterMs)
   if (status === 429 || status >= 500) return new TransientError('SWARM_EMBEDDINGS', why, undefined, afterMs)
   return TEXT_REFUSED.has(status) ? new SwarmError('SWARM_BAD_INPUT', why) : permanentError(why, NEXT[status])
 }

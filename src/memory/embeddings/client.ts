@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { asSwarmError, connectionHint, failed, ok, type Result, SwarmError } from '../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../resolve/index.ts'
-import { permanentError, TransientError, refusal, retryAfter, vectorsIn } from './answer.ts'
+import { outbound } from '../../safety/index.ts'
+import { InternalError, permanentError, TransientError, refusal, retryAfter, vectorsIn } from './answer.ts'
 
 export interface EndpointOptions {
   /** Without `/embeddings` at its end; http or https. */
@@ -22,6 +23,9 @@ const ANSWER_BYTES_MAX = 16 * 1024 * 1024
 /** Longest text that is sent, as docs/security.md promises. UTF-16 units. */
 const TEXT_CHARS_MAX = 2_000
 
+/** A text that every working model accepts. */
+const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]
+
 type Urgency = Parameters<Embedder['embed']>[1]
 
 /**
@@ -34,6 +38,8 @@ export class EmbeddingEndpoint implements Embedder {
   /** Questions give up earlier than background work: an endpoint may be too slow for one and not for the other. */
   readonly #circuits: Readonly<Record<Urgency, Circuit>> = { question: new Circuit(), background: new Circuit() }
   #dimensions: number | undefined
+  /** The last failure of each circuit, which is the answer while that is open. */
+  readonly #failures: Partial<Record<Urgency, SwarmError>> = {}
 
   constructor(options: EndpointOptions) {
     this.#options = options
@@ -67,23 +73,35 @@ export class EmbeddingEndpoint implements Embedder {
     if (texts.length === 0 || texts.length > EMBEDDED_MAX)
       throw new SwarmError('SWARM_BAD_INPUT', `1 to ${EMBEDDED_MAX} texts are embedded at once, not ${texts.length}`)
     for (let left = urgency === 'question' ? 1 : TRIES_MAX, wait = RETRY_MS; ; wait *= 2) {
-      const shut = circuit.shutFor(performance.now())
-      if (shut > 0)
-        throw permanentError(
-          `the embedding endpoint failed too often or asked for a pause; next try in ${Math.ceil(shut / 1000)} s`,
-        )
+      const last = this.#failures[urgency]
+      if (last && circuit.shutFor(performance.now()) > 0) throw permanentError(last.why, last.next)
       try {
         return await this.#ask(texts, urgency)
       } catch (thrown) {
         // A refused text is not a failure of the endpoint.
         if (thrown instanceof SwarmError && thrown.code === 'SWARM_BAD_INPUT') throw thrown
-        circuit.failed(performance.now())
         left -= 1
-        if (thrown instanceof TransientError) circuit.shut(performance.now(), thrown.afterMs)
-        if (left === 0 || !(thrown instanceof TransientError) || thrown.afterMs > wait) throw thrown
+        const failure = asSwarmError(thrown)
+        if (urgency === 'background' && (await this.#isCausedBy(texts, failure))) {
+          if (texts.length > 1 || left === 0) throw new SwarmError('SWARM_BAD_INPUT', failure.why)
+        } else {
+          this.#failures[urgency] = failure
+          circuit.failed(performance.now())
+          if (thrown instanceof TransientError) circuit.shut(performance.now(), thrown.afterMs)
+          if (left === 0 || !(thrown instanceof TransientError) || thrown.afterMs > wait) throw thrown
+        }
       }
       await pause(wait, undefined, { signal: this.#closed.signal })
     }
+  }
+
+  /**
+   * Returns whether these texts fail although a short one works: llama.cpp answers a long text with status 500, and a
+   * slow model needs too long for many.
+   */
+  async #isCausedBy(texts: EmbeddedTexts, failure: SwarmError): Promise<boolean> {
+    const isSuspect = failure instanceof InternalError || (failure.code === 'SWARM_TIMEOUT' && texts.length > 1)
+    return isSuspect && this.#ask(PROBE, 'background').then(Boolean, () => false)
   }
 
   async #ask(texts: EmbeddedTexts, urgency: Urgency): Promise<Embedded> {
