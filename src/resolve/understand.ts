@@ -67,6 +67,8 @@ export interface Detail {
   readonly thrower: string | undefined
   /** The program that the failed command ran. */
   readonly program: Program
+  /** The caller gave an exit code, so the text is the output of a program. */
+  readonly hasExitCode: boolean
 }
 
 /** Candidates requested from the index. */
@@ -134,6 +136,7 @@ function understandUncached(input: ProblemInput): Problem {
       notes: notesOf(lines, primary),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       program: programOf(input.command),
+      hasExitCode: input.exitCode !== undefined,
     },
   }
 }

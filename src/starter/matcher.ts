@@ -19,7 +19,7 @@ import {
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import type { Pack } from './pack.ts'
-import { hasErrorName, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
+import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
 import { caseOf } from './special-cases.ts'
 import { wordOrderSimilarity } from './word-order.ts'
 
@@ -82,7 +82,7 @@ export class Matcher {
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
     const found = this.#matches(problem)
-    if (found.length > 0 || problem.detail.program.name === '' || !hasErrorName(problem)) return found
+    if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
     const typed = { ...problem, detail: { ...problem.detail, program: { name: '', isStandalone: false } } }
     const fits = ({ confidence, item }: Match): boolean =>

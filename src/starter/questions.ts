@@ -19,8 +19,12 @@ export const isQuestion = ({ detail: { excerpt, program } }: Problem): boolean =
 export const isBroad = (problem: Problem): boolean =>
   isQuestion(problem) && /^\w+(?: \w+)?$/.test(problem.detail.excerpt.trim())
 
-/** Returns whether a text has a word like the name of an error: `TS2307`, `CORS`, `KeyError`. */
-export const hasErrorName = ({ detail }: Problem): boolean => /\b[A-Z][a-z]*[A-Z\d]/.test(detail.excerpt)
+/**
+ * Returns whether a text has a word like the name of an error (`TS2307`, `CORS`), or only lower-case words. With an
+ * exit code, those are output: "up to date".
+ */
+export const hasKeywords = ({ detail }: Problem): boolean =>
+  /\b[A-Z][a-z]*[A-Z\d]/.test(detail.excerpt) || (!detail.hasExitCode && /^[a-z\d -]+$/.test(detail.excerpt.trim()))
 
 /** A label or a quoted name shows that a program printed the text, so its confidence counts more than rarity. */
 const PRINTED = /\w: \S| ['"`]\S+['"`]/

@@ -52,6 +52,12 @@ test('the name of an error finds its fix also with a command', () => {
   assert.match(titlesFor('ERESOLVE', 'npm install')[0] ?? '', /peer dependency/)
 })
 
+test('lower-case keywords find their fix with a command, unless an exit code shows that they are output', () => {
+  const [text, command] = ['cors error', 'npm run dev']
+  assert.match(starter.answer(understand({ text, command }), 3).fixes[0]?.title ?? '', /^CORS/)
+  assert.deepEqual(titlesFor('up to date', command), [])
+})
+
 test('the short output of a command is not searched like a typed question', () => {
   for (const text of ['Done.', 'exit status 1', 'No changes detected', 'ERROR invalid config'])
     assert.deepEqual(titlesFor(text, './deploy.sh'), [])
