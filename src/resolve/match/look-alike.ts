@@ -190,7 +190,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
-      (isSame && (differ(comparison, comparisonOf(variant)) || differ(number, shown.number))) ||
+      (isSame && differ(comparison, comparisonOf(variant))) ||
+      differ(number, shown.number) ||
       (!isConfirmed && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&

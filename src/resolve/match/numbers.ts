@@ -76,15 +76,17 @@ export function raisedLimit(detail: Detail, fix: string): number | undefined {
 }
 
 /**
- * An error number that stands for the reason: one of Windows, or one that no explanation follows. Numbers of two digits
- * are left out, because systems have different ones for the same reason. So are addresses, and a "zip code".
+ * An error number that stands for the reason: one of Windows, or one that no explanation follows. Addresses and a "zip
+ * code" are left out, and numbers of two digits, which are mostly exit codes.
  */
 const ERROR_NUMBER =
   /(?<!\b(?:at|to|from|addr|address|location|offset|pc|counter|pointer)[ :=]{1,3})\b0x[8c]0[\da-f]{6}\b|(?<=\b(?:error|(?:(?<![a-z] )|(?<=(?:error|exit|status|return|result|response|reason|ed with) ))code)[ :=]{1,2})(?:-?0x[\da-f]{3,8}|-\d{1,10}|\d{3,10})(?=$|\.(?!\d)|\)| ")/i
+/** An `errno` that all Unix systems share: 1 to 34, except EAGAIN (11). "Connection refused" is 111 or 61. */
+const ERRNO = /(?<=\b(?:errno|errcode|os error|got error)[ :=]{1,2})(?:[1-9]|10|1[2-9]|2\d|3[0-4])(?!\w|\.\d| times)/i
 
 /** Returns the error number in a message. The template has a placeholder for it, as for any other number. */
 export const errorNumber = ({ primary }: Detail): string | undefined =>
-  ERROR_NUMBER.exec(primary?.message ?? '')?.[0].toLowerCase()
+  (ERROR_NUMBER.exec(primary?.message ?? '') ?? ERRNO.exec(primary?.message ?? ''))?.[0].toLowerCase()
 
 const QUESTION = /^(?:how|what|which|when|where|who|why|is|are|can|should|do|does) /i
 
@@ -122,6 +124,9 @@ export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?
 /** Databases and brokers by the names that they and their clients have; one group for each. */
 const PRODUCTS =
   /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
+
+/** Returns a tag for the database or broker that a text names: `[redis] `. */
+export const serviceTag = (text: string): string | undefined => PRODUCTS.exec(text)?.[0].replace(/.+/, '[$&] ')
 
 /** A service in brackets before an error: `[Stripe] Error: …`. */
 const TAG = /^\[([A-Z][a-z]\w{1,18})\] \w{0,40}[Ee]rror: $/

@@ -1,3 +1,4 @@
+import { serviceTag, UNREACHED } from '../match/numbers.ts'
 import { type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
 import { SHAPES, type Shape } from './prefix-shapes.ts'
 
@@ -56,9 +57,15 @@ function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels):
   return { layer: shape.layer, ...groupBySource({ lines: out, levels: outLevels, origins }, sources) }
 }
 
-const afterPrefix = ({ after }: Shape, line: string, hit: RegExpExecArray): string => {
-  const content = line.slice(hit[0].length)
-  return after === undefined ? content : content.replace(after, '')
+/** A short message without a name, a host or a port. */
+const NAMELESS = /^[a-z](?:[a-z ,]|: (?! )){1,80}(?:\d{1,6} ?m?s)?\.?$/i
+
+/** Returns a line without its prefix. If only the prefix says which service was not reached, that name stays. */
+function afterPrefix({ after, layer }: Shape, line: string, hit: RegExpExecArray): string {
+  const rest = line.slice(hit[0].length)
+  const content = after === undefined ? rest : rest.replace(after, '')
+  const needsName = (layer === 'logger' || layer === 'bracket') && UNREACHED.test(content) && NAMELESS.test(content)
+  return needsName ? `${serviceTag(hit[0]) ?? ''}${content}` : content
 }
 
 /** Groups the interleaved lines of several programs by program; the one that wrote last comes last. */

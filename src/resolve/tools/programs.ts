@@ -22,6 +22,17 @@ export const programs: readonly Tool[] = [
     ],
   },
   {
+    // Qt prints the cause first, and then the same lines about its platform plugin for every cause.
+    names: 'qt',
+    isCompiler: true,
+    errors: [
+      [
+        /^qt\.qpa\.\w{1,20}: (?<message>could not connect to display|.{1,80} is needed(?= to load ))/,
+        'Could not load the Qt platform plugin: $<message>',
+      ],
+    ],
+  },
+  {
     names: 'ci',
     wrappers: [
       /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} failed: .*|Build did NOT complete.*|Analysis of target .* failed; build aborted.*|.{1,200} failed; build aborted.*|command succeeded, but .*)$/,

@@ -78,8 +78,15 @@ const readPhpException: ContextReader = (draft, lines, at) => ({
   end: endOf(lines, at + 1, /^(?:Stack trace:|#\d+ |\s+thrown in |Next \S+: |$)/, 200),
 })
 
+/** The reason of an exit, or an exception, which is indented below the call that it ended. */
+const NESTED = /^\s+\*\* \([A-Z][\w.]*\) /
+
 /** Reads an Elixir exception. Since version 1.16, a value or a syntax error stands below the first line. */
 const readElixirException: ContextReader = (draft, lines, at) => {
+  const last = endOf(lines, at + 1, NESTED, SPAN_LINES_MAX) - 1
+  const reason = last > at ? /\(EXIT\) (.*)/.exec(lines[last] ?? '')?.[1] : undefined
+  // An exception is the cause by itself, while a reason such as "time out" needs its call.
+  if (last > at && reason === undefined) return { ...draft, wrapper: true, weight: 15, end: last }
   const isMix = draft.type === 'Mix'
   const isHeading = draft.message.endsWith(':') && !draft.message.includes('Did you mean')
   const syntaxError = isHeading ? /^\s+error: (.*)/.exec(lines[at + 1] ?? '')?.[1] : undefined
@@ -88,7 +95,7 @@ const readElixirException: ContextReader = (draft, lines, at) => {
     ...draft,
     tool: isMix ? 'mix' : 'elixir',
     type: isMix ? undefined : shortType(draft.type ?? ''),
-    message: syntaxError ?? `${draft.message} ${value}`.trim(),
+    message: syntaxError ?? `${draft.message}${reason ? `: ${reason}` : ` ${value}`}`.trim(),
     weight: 94,
     end: endOf(lines, at + 1, /^\s|^$/, SPAN_LINES_MAX),
   }

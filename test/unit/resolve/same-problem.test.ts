@@ -110,3 +110,47 @@ test("Oracle's code for an error in recursive SQL does not hide the error below 
   const recursive = 'ORA-00604: error occurred at recursive SQL level 1'
   assert.ok(isKnown(`java.sql.SQLException: ${cursors}`, `java.sql.SQLException: ${recursive}\n${cursors}`))
 })
+
+test('the cause that Qt prints above its message decides', () => {
+  const plugin = 'qt.qpa.plugin: Could not load the Qt platform plugin "xcb" in "" even though it was found.'
+  const cursor = `qt.qpa.plugin: From 6.5.0, libxcb-cursor0 is needed to load the Qt xcb platform plugin.\n${plugin}`
+  const display = (name: string): string => `qt.qpa.xcb: could not connect to display ${name}`
+  assert.ok(!isKnown(cursor, `${display(':0')}\n${cursor}`))
+  assert.ok(!isKnown(`${display(':0')}\n${plugin}`, plugin))
+  assert.ok(isKnown(`${display(':0')}\n${plugin}`, `${display('localhost:10.0')}\n${cursor}`))
+})
+
+test('a tag or a logger says which service was not reached', () => {
+  for (const line of [
+    (name: string) => `[${name}] Error: Connection timeout`,
+    (name: string) => `[${name}] failed to connect: timed out after 5000ms`,
+    (name: string) => `ERROR:${name}.client:Connection timeout`,
+    (name: string) => `2024-01-01 10:00:00,123 ${name}.client ERROR connection refused`,
+  ]) {
+    assert.ok(!isKnown(line('redis'), line('mysql')), line('redis'))
+    assert.ok(isKnown(line('redis'), line('valkey')), line('redis'))
+    assert.ok(isKnown(line('web'), line('worker')), line('web'))
+  }
+})
+
+test('an errno decides if all systems have the same number for it', () => {
+  for (const line of [
+    (number: number) => `Error: Could not write the journal segment (Errcode: ${number})`,
+    (number: number) => `Error: Could not write the journal segment, errno=${number}`,
+    (number: number) => `ERROR 1030 (HY000): Got error ${number} from storage engine`,
+  ])
+    assert.ok(!isKnown(line(13), line(28)), line(13))
+  const unreached = (number: number): string => `Error: The upstream ledger is down (Errcode: ${number})`
+  assert.ok(isKnown(unreached(111), unreached(61)))
+  const stopped = (number: number): string => `Error: The ledger worker stopped unexpectedly with error ${number}`
+  assert.ok(isKnown(stopped(13), stopped(28)))
+})
+
+test('the reason below an exit of Elixir decides', () => {
+  const exited = (server: string, reason: string): string =>
+    `** (exit) exited in: GenServer.call(${server}, :get, 5000)\n    ** (EXIT) ${reason}`
+  assert.ok(!isKnown(exited('Shop.Cache', 'time out'), exited('Shop.Cache', 'no process: the process is not alive')))
+  assert.ok(!isKnown(exited('Shop.Cache', 'time out'), exited('Shop.Mailer', 'time out')))
+  const unset = '** (ArgumentError) could not fetch environment variable "PORT" because it is not set'
+  assert.ok(isKnown(exited('Shop.Cache', `an exception was raised:\n        ${unset}`), unset))
+})
