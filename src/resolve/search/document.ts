@@ -4,11 +4,12 @@ import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
-import { namesChecksum } from '../match/names.ts'
+import { isAboutAnyPlace } from '../match/look-alike.ts'
+import { fileName, MISSING, namesChecksum } from '../match/names.ts'
 import { errorNumber, reportingService } from '../match/numbers.ts'
 import { hashesOf, packWords, shareIn } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
-import { type Problem, understand } from '../understand.ts'
+import { type Detail, type Problem, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
 import { type ConfirmedSample, variantOf, currentFingerprints, sampleHash, textOf } from './confirmed-sample.ts'
 import { facetsOf } from './facets.ts'
@@ -186,15 +187,25 @@ function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
   return commands.length > 0 && (source === 'capture' || source === 'import') ? 'seen' : undefined
 }
 
+/** Returns the words of a message without the folders and ids that a repeat of it would not have. */
+function lastingWords({ message, primary }: Detail): readonly string[] {
+  if (primary === null || !isAboutAnyPlace(primary.template) || MISSING.test(primary.template)) return message
+  const { code, params, template, type } = primary
+  const values = params.map(({ kind, value }) => (kind === 'id' ? '' : kind === 'path' ? fileName(value) : value))
+  const lasting = new Set(distinctTerms([template, type, code, ...values].join('\n')))
+  return message.filter((word) => lasting.has(word))
+}
+
 function shownOf(item: Item, { detail }: Problem): Shown {
   const { error, solution, title } = item
   const fix = kindOfFix(item)
   // A generated title cuts a long message, and puts the type before a short one.
   const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
   const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
+  const isUntitled = texts.some((text) => text?.startsWith(start))
   const words = hashesOf(distinctTerms(title))
   return {
-    message: packWords(hashesOf(detail.message), MESSAGE_WORDS_MAX),
+    message: packWords(hashesOf(isUntitled ? detail.message : lastingWords(detail)), MESSAGE_WORDS_MAX),
     notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
@@ -203,7 +214,7 @@ function shownOf(item: Item, { detail }: Problem): Shown {
     fix,
     line: fix && detail.primary?.line,
     titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,
-    isUntitled: texts.some((text) => text?.startsWith(start)),
+    isUntitled,
     ...boundTo(detail, solution),
   }
 }

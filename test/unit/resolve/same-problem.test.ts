@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { itemId } from '../../../src/common/index.ts'
 import { draftItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
-import { knowing } from '../../support/resolve-world.ts'
+import { judged, toDocument, understand } from '../../../src/resolve/index.ts'
+import { fix, knowing } from '../../support/resolve-world.ts'
 
 /** Returns whether a fix without a title, shared for one error, is known for another. */
 function isKnown(error: string, text: string): boolean {
@@ -153,4 +155,16 @@ test('the reason below an exit of Elixir decides', () => {
   assert.ok(!isKnown(exited('Shop.Cache', 'time out'), exited('Shop.Mailer', 'time out')))
   const unset = '** (ArgumentError) could not fetch environment variable "PORT" because it is not set'
   assert.ok(isKnown(exited('Shop.Cache', `an exception was raised:\n        ${unset}`), unset))
+})
+
+test('a repeat does not lack the folders of a message, unless something is missing there', () => {
+  // The band would not show it: a single item is far ahead of any other.
+  const lacks = (message: string): number | undefined => {
+    const item = itemId('fix')
+    const { meta } = toDocument(fix(`Error: ${message} /home/ann/bakery/a.db`), item, 1)
+    const problem = understand({ text: `Error: ${message} /srv/shop/a.db, stopping` })
+    return judged(problem, [{ item, row: 1, score: 1, fingerprints: [], meta }])[0]?.best.features.missing
+  }
+  assert.equal(lacks('The ledger was sealed by an auditor in'), 0)
+  assert.notEqual(lacks('The sealed ledger of the auditor was not found at'), 0)
 })
