@@ -15,15 +15,7 @@ import {
   stageOf,
   symbolsDiffer,
 } from './names.ts'
-import {
-  amountOf,
-  comparisonOf,
-  errorNumber,
-  highestVersion,
-  reportingService,
-  UNREACHED,
-  unreachedService,
-} from './numbers.ts'
+import { amountOf, comparisonOf, errorNumber, highestVersion, reportingService, unreachedService } from './numbers.ts'
 import {
   DISTINCTIVE_WEIGHT_MIN,
   hashesOf,
@@ -37,6 +29,7 @@ import {
   shareIn,
   templateWords,
   unpackWords,
+  UNREACHED,
 } from './words.ts'
 
 /** One variant of an item, with the facts that the look-alike test needs. */

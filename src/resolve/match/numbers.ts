@@ -2,7 +2,7 @@ import { matchesIn } from '../../common/index.ts'
 import { MESSAGE_CHARS_MAX } from '../limits.ts'
 import type { Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { isDistinctive } from './words.ts'
+import { isDistinctive, PRODUCTS, UNREACHED } from './words.ts'
 
 /*
  * Numbers differ on every machine, so matching ignores them, except for required versions, standard ports, error
@@ -119,14 +119,6 @@ const SERVICES: ReadonlyMap<string, string> = new Map(
     mongodb: [27_017],
   }).flatMap(([service, ports]) => ports.map((port) => [String(port), service] as const)),
 )
-export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
-
-/** Databases and brokers by the names that they and their clients have; one group for each. */
-const PRODUCTS =
-  /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
-
-/** Returns a tag for the database or broker that a text names: `[redis] `. */
-export const serviceTag = (text: string): string | undefined => PRODUCTS.exec(text)?.[0].replace(/.+/, '[$&] ')
 
 /** A service in brackets before an error: `[Stripe] Error: …`. */
 const TAG = /^\[([A-Z][a-z]\w{1,18})\] \w{0,40}[Ee]rror: $/

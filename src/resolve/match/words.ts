@@ -98,6 +98,16 @@ export const templateWords = remembering(
   { charsMax: 1_000, totalMax: 50_000 },
 )
 
+/** Messages about a service that cannot be reached. */
+export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
+
+/** Databases and brokers by the names that they and their clients have; one group for each. */
+export const PRODUCTS =
+  /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
+
+/** Returns a tag for the database or broker that a text names: `[redis] `. */
+export const serviceTag = (text: string): string | undefined => PRODUCTS.exec(text)?.[0].replace(/.+/, '[$&] ')
+
 /** Headings, and reasons of the operating system: each has many causes. */
 export const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)\W*$/i

@@ -1,4 +1,4 @@
-import { serviceTag, UNREACHED } from '../match/numbers.ts'
+import { serviceTag, UNREACHED } from '../match/words.ts'
 import { type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
 import { SHAPES, type Shape } from './prefix-shapes.ts'
 
