@@ -12,6 +12,7 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
+import { otherDifferences } from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
@@ -83,7 +84,8 @@ export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
 }
 
 function fixText(fix: Fix): string {
-  const { adapted, band, confidence, differs, id, match, why } = fix
+  const { adapted, band, confidence, id, match, why } = fix
+  const differs = otherDifferences(fix)
   return joinLines(
     `${band === 'known' ? 'Known' : 'Unconfirmed'} ${fix.solution ? 'fix' : 'note'} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
     suspiciousText(fix.suspicious),

@@ -23,10 +23,14 @@ export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
   return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
 }
 
+/** Returns the differences, without that of the value which the fix was adapted to: its own line names that. */
+export const otherDifferences = ({ adapted, differs }: Pick<Fix, 'adapted' | 'differs'>): readonly string[] =>
+  differs.filter((one) => !adapted || !one.includes(` ${adapted.to} instead of `))
+
 /** Says why a fix or guide matched, and what speaks for and against it. */
 export const matchLines = (found: Omit<Fix, 'copies' | 'solution'>): Lines => [
   `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
-  found.differs.length > 0 && `different here: ${found.differs.join(', ')}`,
+  otherDifferences(found).length > 0 && `different here: ${otherDifferences(found).join(', ')}`,
   found.only_for && `only for: ${found.only_for}`,
   found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
   found.evidence.text && `evidence: ${found.evidence.text}`,

@@ -50,8 +50,10 @@ test('a few words find fixes that contain them, as possible matches', async () =
     [fix?.band, fix?.adapted?.from, fix?.adapted?.to, fix?.solution?.commands?.[0]?.run],
     ['known', '3000', '8080', 'lsof -ti :8080 | xargs kill'],
   )
-  for (const text of [answerForAgent(moved), answerForTerminal(moved, terminal())])
+  for (const text of [answerForAgent(moved), answerForTerminal(moved, terminal())]) {
     assert.match(text, /adapted: 8080 in place of 3000/i)
+    assert.doesNotMatch(text, /8080 instead of/, 'the port is named once')
+  }
   const module = { error: "Error: Cannot find module 'right-pad'" }
   const other = (await bench.send('POST', '/v1/resolve', module)).json<Answer>()
   assert.deepEqual([other.verdict, other.fixes[0]?.solution?.action], ['possible', 'npm install right-pad'])
