@@ -18,6 +18,7 @@ export {
   withoutWrapping,
 } from './hook-forms.ts'
 export {
+  byVersion,
   environmentOf,
   installedIn,
   type Locked,

@@ -26,14 +26,19 @@ const TEXT_CHARS = 20_000
 const versionOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? /^[v=]*(\d[\w.+-]{0,59})/.exec(value)?.[1] : undefined
 
+let collator: Intl.Collator | undefined
+export const byVersion = (a: string, b: string): number =>
+  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b)
+
 /** A package in a lockfile. `isCopy`: it belongs to a dependency, and the project may use another version. */
 type Entry = readonly [name: unknown, version: unknown, isCopy?: boolean]
 type Reader = (text: string) => readonly Entry[]
 
-/** Returns the versions of each package, the project's own first. */
+/** Returns the versions of each package: the project's own, then those of copies from the newest to the oldest. */
 function versionsByName(entries: readonly Entry[]): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, readonly string[]>()
-  for (const [name, value] of entries.toSorted(([, , a = false], [, , b = false]) => Number(a) - Number(b))) {
+  const copies = entries.filter(([, , isCopy]) => isCopy).sort(([, a], [, b]) => byVersion(String(b), String(a)))
+  for (const [name, value] of [...entries.filter(([, , isCopy]) => !isCopy), ...copies]) {
     const version = versionOf(value)
     if (typeof name === 'string' && version !== undefined) found.set(name, [...new Set(found.get(name)).add(version)])
   }
@@ -59,8 +64,20 @@ const linesWith =
   (text) =>
     [...text.matchAll(pattern)].map(([, name, version]) => [name, version, isCopy])
 
-/** `[[package]]` tables: Cargo, uv, Poetry, PDM. */
+/** `[[package]]` tables: uv, Poetry, PDM. */
 const tomlPackages: Reader = (text) => list(parseToml(text)['package']).map((one) => [one['name'], one['version']])
+
+/** The project's crates have no `source`. They name a dependency with its version if the lockfile has several. */
+const cargoPackages: Reader = (text) => {
+  const all = list(parseToml(text)['package'])
+  const named = all.flatMap<unknown>(({ dependencies, source }) => (source ? [] : dependencies))
+  const direct = new Set(named.map((one) => String(one).split(' (')[0]))
+  return all.map(({ name, source, version }) => [
+    name,
+    version,
+    source !== undefined && !direct.has(String(name)) && !direct.has([name, version].join(' ')),
+  ])
+}
 
 const npmPackages: Reader = (text) => {
   // Lockfiles of npm 6 have only `dependencies`.
@@ -73,7 +90,9 @@ const npmPackages: Reader = (text) => {
 }
 
 /** Parses only the `importers` at the top as YAML; the rest of the file would take a second. */
-const pnpmPackages: Reader = (text) => {
+const pnpmPackages: Reader = (file) => {
+  // Since pnpm 11, a document with the packages of pnpm itself may come first.
+  const text = file.split(/^---$/m).at(-1) ?? ''
   const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
   const direct = [root, ...Object.values(fields(importers))]
     .map(fields)
@@ -125,14 +144,14 @@ const LOCKFILES: readonly (readonly [file: string, language: string, reader: Rea
   ['pnpm-lock.yaml', 'javascript', pnpmPackages],
   ['bun.lock', 'javascript', bunPackages],
   ['yarn.lock', 'javascript', yarnPackages],
-  ['Cargo.lock', 'rust', tomlPackages],
+  ['Cargo.lock', 'rust', cargoPackages],
   ['uv.lock', 'python', tomlPackages],
   ['poetry.lock', 'python', tomlPackages],
   ['pdm.lock', 'python', tomlPackages],
   ['Pipfile.lock', 'python', pipenvPackages],
   ['composer.lock', 'php', composerPackages],
   ['go.mod', 'go', linesWith(/^(?:require)?\s+(\S+\/\S+) (v\S+)/gm)],
-  ['Gemfile.lock', 'ruby', linesWith(/^ {4}([\w.-]+) \((\d[^)]*)\)$/gm)],
+  ['Gemfile.lock', 'ruby', linesWith(/^ {4}([\w.-]+) \((\d[\w.]*)[^)]*\)$/gm)],
   ['pubspec.lock', 'dart', linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm)],
   ['mix.lock', 'elixir', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
   ['gradle.lockfile', 'java', linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)],

@@ -1,3 +1,5 @@
+import { byVersion } from '../capture/index.ts'
+
 /*
  * Finds which difference between environments explains why a command fails on some machines and passes on others.
  *
@@ -150,7 +152,6 @@ function divisionsOf(values: readonly (string | undefined)[]): readonly string[]
 }
 
 const inverted = (sides: string): string => sides.replaceAll(/./g, (side) => (side === '1' ? '0' : '1'))
-export const byVersion = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 const kindOf = (fact: string): FactKind => {
   const kind = fact.split(' ', 1)[0]
   return KINDS.find((one) => one === kind) ?? 'variable'

@@ -1,7 +1,6 @@
 import { type Clock, DAY_MS, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
-import type { Versions } from '../capture/index.ts'
-import { byVersion } from './differences.ts'
+import { byVersion, type Versions } from '../capture/index.ts'
 
 /** The versions of a package before and after a change. */
 export type Change = readonly [from: string, to: string]

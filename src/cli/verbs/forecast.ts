@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
+import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
@@ -131,7 +131,12 @@ function changesOf({ after, before, file, oldFile }: LockfileChange): { language
         return version === undefined ? [] : [[name, version]]
       }),
     )
-  return { language: fresh.language, changes: changesBetween(differing(old, fresh), differing(fresh, old)) }
+  // A newer copy that goes, or an older one that comes, is no downgrade.
+  const changes = Object.entries(changesBetween(differing(old, fresh), differing(fresh, old))).filter(
+    ([name, [from, to]]) =>
+      byVersion(from, to) < 0 || !(old.versions.get(name)?.includes(to) || fresh.versions.get(name)?.includes(from)),
+  )
+  return { language: fresh.language, changes: Object.fromEntries(changes) }
 }
 
 function packagesOf(file: string, text: string): Locked {

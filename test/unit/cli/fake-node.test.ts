@@ -95,6 +95,14 @@ test('forecast asks about each language, and about nested copies; an earlier nod
   assert.deepEqual(asked, [{ packages, language: 'javascript' }, { packages, language: 'python' }, { packages }])
 })
 
+test('forecast counts no downgrade when one of two copies of a package comes or goes', async (t) => {
+  const home = new Home(t)
+  const one = 'a@^1:\n  version "1.0.0"\n'
+  writeFileSync(join(home.dir, 'old'), `${one}a@^2:\n  version "2.0.0"\nb@^2:\n  version "2.0.0"\n`)
+  writeFileSync(join(home.dir, 'yarn.lock'), `${one}b@^1:\n  version "1.0.0"\nb@^2:\n  version "2.0.0"\n`)
+  assert.equal((await home.cli(['forecast', 'old', 'yarn.lock'])).stdout, '0 packages changed\n')
+})
+
 test('the deletion of a private item does not speak of other nodes', async (t) => {
   const deleted = { changed: true, counts: true, follows: ['da50'], note: null, visibility: 'private' }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(deleted)))

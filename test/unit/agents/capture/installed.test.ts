@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { environmentOf, installedIn } from '../../../../src/agents/capture/index.ts'
+import { environmentOf, installedIn, lockedPackages } from '../../../../src/agents/capture/index.ts'
 
 /** Lockfiles of each package manager, with one package. */
 const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, version: string]>> = {
@@ -90,4 +90,18 @@ test('direct dependencies come before indirect ones, also those of another langu
   writeFileSync(join(folder, 'requirements.txt'), 'redis==5.0.0\n')
   const { packages = {} } = await environmentOf(folder, '')
   assert.deepEqual([packages['zod'], packages['redis']], ['1.0.0', '5.0.0'])
+})
+
+test("of several versions in a lockfile, the project's own comes first, else the newest", () => {
+  const crate = (version: string): string => `[[package]]\nname = "a"\nversion = "${version}"\nsource = "registry"\n`
+  const crates = ['1.0.0', '2.0.0', '3.0.0'].map(crate).join('')
+  const pnpm = '---\nimporters: {}\npackages:\n  a@9.0.0:\n\n---\nimporters:\n  .:\n    dependencies:\n      a:\n'
+  for (const [file, text, versions] of [
+    ['pnpm-lock.yaml', `${pnpm}        version: 2.0.0\npackages:\n  a@2.0.0:\n  a@3.0.0:\n`, '2.0.0,3.0.0'],
+    ['Cargo.lock', `${crates}[[package]]\nname = "app"\ndependencies = ["a 2.0.0"]\n`, '2.0.0,3.0.0,1.0.0'],
+    ['yarn.lock', 'a@^4:\n  version "4.1.1"\na@^9:\n  version "9.0.0"\n', '9.0.0,4.1.1'],
+    ['Gemfile.lock', '    a (1.16.0-arm64-darwin)\n    a (1.16.0-x86_64-linux)\n', '1.16.0'],
+  ] as const)
+    for (const end of ['\n', '\r\n'])
+      assert.equal(lockedPackages(file, text.replaceAll('\n', end)).versions.get('a')?.join(), versions, file)
 })
