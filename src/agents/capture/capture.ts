@@ -190,15 +190,15 @@ export class Capture {
     if (!isSeen && hasSwitched(reflogOf(root).slice(reflogChars))) return undefined
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
     const { workspace } = this.#parts
-    const [tree, ignored] =
+    const [tree, unseen] =
       before === undefined
         ? []
-        : await Promise.all([workspace.snapshot(root, success.to), workspace.ignoredWrittenAt(root)])
-    const isSettingEdited = ignored?.some(isEdit) ?? false
-    const changes = before && tree && !isSettingEdited && (await workspace.changes(root, before, tree))
+        : await Promise.all([workspace.snapshot(root, success.to), workspace.unseenWrittenAt(root)])
+    const isEditUnseen = unseen?.some(isEdit) ?? false
+    const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree))
     const effective = changes ? withoutUndoing(steps, changes) : steps
     const cause = changes ? causeOf(changes, effective, success, failure.output) : undefined
-    const isEdited = isSettingEdited || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
+    const isEdited = isEditUnseen || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }

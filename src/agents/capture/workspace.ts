@@ -162,21 +162,23 @@ export class Workspace {
   }
 
   /**
-   * Returns when ignored settings such as `.env` were written. Snapshots leave them out, but an edit of one may be
-   * the fix.
+   * Returns when files were written that snapshots do not show, although an edit of one may be the fix: ignored
+   * settings such as `.env`, files that Git was told to take as unchanged, and changed files of submodules.
    */
-  async ignoredWrittenAt(root: string): Promise<readonly number[]> {
-    const names = await this.#git(
-      root,
-      'ls-files',
-      '-z',
-      '--others',
-      '--ignored',
-      '--directory',
-      '--exclude-standard',
+  async unseenWrittenAt(root: string): Promise<readonly number[]> {
+    const [ignored, tracked, inSubmodules] = await Promise.all([
+      this.#git(root, 'ls-files', '-z', '--others', '--ignored', '--directory', '--exclude-standard'),
+      this.#git(root, 'ls-files', '-z', '-v').catch(() => ''),
+      changedInSubmodules(root),
+    ])
+    const settings = ignored.split('\0').filter((name) => SETTINGS.test(name))
+    // The tags of `--skip-worktree` and `--assume-unchanged`.
+    const frozen = tracked.match(/(?<=(?:^|\0)[Ssh] )[^\0]+/g) ?? []
+    // A sparse checkout has the first tag on all files that it lacks, so each folder is looked for once.
+    const present = [...Map.groupBy(frozen, dirname)].flatMap(([folder, all]) =>
+      existsSync(join(root, folder)) ? all : [],
     )
-    const settings = names.split('\0').filter((name) => SETTINGS.test(name))
-    return settings.map((name) => writtenAt(root, name))
+    return [...settings, ...present, ...inSubmodules].map((name) => writtenAt(root, name))
   }
 
   async #snapshot(root: string): Promise<string> {
@@ -235,6 +237,18 @@ export class Workspace {
       GIT_CONFIG_GLOBAL: process.platform === 'win32' ? 'NUL' : '/dev/null',
     })
   }
+}
+
+/** Returns the tracked files that were changed in the submodules of a repository. */
+async function changedInSubmodules(root: string): Promise<readonly string[]> {
+  const changed: string[] = []
+  for (const [, folder = ''] of readText(join(root, '.gitmodules')).matchAll(/^\s*path = (.+)$/gm)) {
+    if (!existsSync(join(root, folder, '.git'))) continue
+    const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-z', '--modified']
+    const names = await git(join(root, folder), args, {}).catch(() => '')
+    for (const name of names.match(/[^\0]+/g) ?? []) changed.push(join(folder, name))
+  }
+  return changed
 }
 
 /**

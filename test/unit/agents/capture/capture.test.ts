@@ -543,6 +543,28 @@ test('nothing is saved if the cause is unclear', async (t) => {
   assert.equal(shared(), undefined)
 })
 
+test('a step is not taken for the fix after an edit that Git does not show', async (t) => {
+  const { capture, cwd, ran, write } = bench(t)
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd, stdio: 'ignore' })
+  const files = ['local.js', 'own.json', 'lib/a.c']
+  git('init')
+  git('init', 'lib')
+  for (const file of files) write(file, 'bad\n')
+  git('-C', 'lib', 'add', '.')
+  git('-C', 'lib', 'commit', '-m', 'start')
+  git('submodule', 'add', './lib')
+  git('add', '.')
+  git('update-index', '--skip-worktree', 'local.js')
+  git('update-index', '--assume-unchanged', 'own.json')
+  for (const file of [...files, undefined]) {
+    await capture.failed(ran('make'), 'Error', answer(file))
+    if (file) write(file, 'good now\n')
+    await capture.passed(ran('npm rebuild'))
+    assert.equal((await capture.passed(ran('make'))) === undefined, file !== undefined, file)
+  }
+})
+
 test('nothing is saved if a session of another agent ran a command in between', async (t) => {
   const { capture, ran } = bench(t)
   const keptAfter = async (other: string | undefined): Promise<string | undefined> => {
