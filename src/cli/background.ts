@@ -15,6 +15,8 @@ const READY_MS_MAX = 30_000
 const RESTART_FLAG = '--restart-after-fault'
 /** A shell that exits at once and leaves the node an orphan: agents kill their servers with all child processes. */
 const ORPHAN = ['/bin/sh', '-c', '"$@" &', 'sh'] as const
+/** Variables with secrets of other programs, such as an agent's API key. The node outlives them, and needs none. */
+const FOREIGN_SECRET = /^(?!MCP_SWARM_).*_(?:KEY|PASSWORD|SECRET|TOKEN)$/
 
 export const startLog = ({ paths }: LocalNode): string => `${paths.log}.start`
 
@@ -23,7 +25,8 @@ export function spawnDetached(log: string, args: readonly string[]): () => boole
   const handle = openLog(log, args)
   const command = [...ownCommand(), ...args, RESTART_FLAG]
   const [program = '', ...rest] = process.platform === 'win32' ? command : [...ORPHAN, ...command]
-  const child = spawn(program, rest, { detached: true, stdio: ['ignore', handle, handle, 'pipe'] })
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !FOREIGN_SECRET.test(name)))
+  const child = spawn(program, rest, { detached: true, env, stdio: ['ignore', handle, handle, 'pipe'] })
   let ended = false
   // The node never writes to this pipe; it closes when the node ends.
   const pipe = child.stdio[3] as Readable & { unref(): void }

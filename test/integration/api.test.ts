@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -218,4 +218,19 @@ test("a bridge without the user's environment finds the running node", async (t)
   assert.match(stdout, /resolve_error/)
   assert.match(stderr, /uses node "alpha" in/)
   assert.notEqual((await home.cli(['status'], { env: bare })).code, 0)
+})
+
+test('a node in the background keeps neither the folder it was started in nor the keys of other programs', async (t) => {
+  const home = new Home(t)
+  const cwd = join(home.dir, 'task')
+  mkdirSync(cwd)
+  const env = { ANTHROPIC_API_KEY: 'made-up', MCP_SWARM_ADVISER_KEY: 'made-up' }
+  const { node } = await home.json<{ node: { pid: number } }>(['start', '--detach'], { cwd, env })
+  rmSync(cwd, { recursive: true })
+  const { code, stderr } = await home.cli(['backup', 'a.backup'])
+  assert.equal(code, 0, stderr)
+  if (process.platform === 'linux')
+    assert.deepEqual(readFileSync(`/proc/${node.pid}/environ`, 'utf8').match(/\w+(?==made-up)/g), [
+      'MCP_SWARM_ADVISER_KEY',
+    ])
 })

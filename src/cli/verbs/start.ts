@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ready, spawnDetached, startLog, warningsIn } from '../background.ts'
 import { type Common, defaultName, type LocalNode, runningNode, stateOf } from '../client.ts'
@@ -53,6 +53,8 @@ export async function start(flags: StartFlags): Promise<number> {
   const name = config.name ?? defaultName()
   const state = stateOf(flags)
   if (flags.detach) return detach({ name, paths: nodePaths(state, name), holder: undefined }, flags)
+  const settings = shownSettings(loaded)
+  leaveFolder(settings)
   keepHeapSmall()
   process.once('exit', abandonLookups)
   // PID 1 in a container ignores signals that have no handler, so one is needed during the start too.
@@ -70,7 +72,7 @@ export async function start(flags: StartFlags): Promise<number> {
       }
       printEvent(event)
     }
-    const options = { config, settings: shownSettings(loaded), name, state, version: VERSION, onEvent }
+    const options = { config, settings, name, state, version: VERSION, onEvent }
     return startNode(options).finally(() => (isStarting = false))
   }
   const began = performance.now()
@@ -87,6 +89,22 @@ export async function start(flags: StartFlags): Promise<number> {
   )
   reportToSupervisor()
   return untilStopped(node, run, { verbose: flags.verbose ?? false, restarts: flags.restartAfterFault ?? false })
+}
+
+/**
+ * Moves the process to `/`, unless its settings need the current folder. That folder may be deleted, as agents do with
+ * their worktrees; Node.js then cannot start threads, such as the one for a backup.
+ */
+function leaveFolder(settings: readonly ShownSetting[]): void {
+  const needsFolder = ({ from, key, value }: ShownSetting): boolean =>
+    /File$|\.tls(?:Cert|Key)$/.test(key)
+      ? typeof value === 'string' && !isAbsolute(value)
+      : // The capture mode is read for each project.
+        from === resolve('.mcp-swarm.yaml') && key !== 'capture'
+  if (settings.some(needsFolder)) return
+  const file = process.env['MCP_SWARM_CONFIG']
+  if (file) process.env['MCP_SWARM_CONFIG'] = resolve(file)
+  process.chdir('/')
 }
 
 /**
