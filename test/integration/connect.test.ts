@@ -250,3 +250,14 @@ test('an agent sees the known fix after a failed command, and a warning after th
     'silent without a node',
   )
 })
+
+test("the node that an agent starts has the user's settings and name", async (t) => {
+  const home = new Home(t)
+  const env = { HOME: home.dir, MCP_SWARM_NAME: 'atlas' }
+  await home.cli(['config', 'set', 'share.visibility', 'private'], { env })
+  // The test of `connect` starts the server as Codex does, with hardly any of the user's variables.
+  await home.cli(['connect', 'codex'], { env })
+  const body = { error: 'Error: the frobnicator is stuck', action: 'Oil it' }
+  const { visibility } = await home.ask<{ visibility: string }>('/v1/items', { body, name: 'atlas' })
+  assert.equal(visibility, 'private')
+})

@@ -9,7 +9,7 @@ import {
   printParseErrorCode,
 } from 'jsonc-parser'
 import { parse as parseToml, stringify as stringifyToml, TomlError } from 'smol-toml'
-import { SwarmError } from '../../common/index.ts'
+import { isObject, SwarmError } from '../../common/index.ts'
 import type { EntryTarget } from './clients.ts'
 
 /*
@@ -123,9 +123,7 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
   const tree = jsonTree(text, file)
   const found = findNodeAtLocation(tree, [...path])
   const before: unknown = found && getNodeValue(found)
-  // Fields that the user added to the entry stay.
-  const after =
-    typeof before === 'object' && before !== null && !Array.isArray(entry) ? { ...before, ...entry } : entry
+  const after = updated(before, entry)
   if (JSON.stringify(before) === JSON.stringify(after)) return text
   if (found) return replaced(text, found, formattedLike(text, found, after))
   // The entry becomes the first property of the innermost existing object, so no other line moves.
@@ -135,6 +133,15 @@ function jsonWith(text: string, { entry, file, path }: EntryTarget): string {
     throw unreadable(file, `${path.slice(0, depth + 1).join('.')} is not an object`)
   const parent = depth === 0 ? tree : (findNodeAtLocation(tree, path.slice(0, depth)) as Node)
   return inserted(text, parent, path[depth] ?? '', nested(path.slice(depth + 1), entry))
+}
+
+/** Returns the new entry, with the fields and variables that the user added to the old one. */
+function updated(before: unknown, entry: unknown): unknown {
+  if (!isObject(before) || !isObject(entry)) return entry
+  // An earlier state directory would win over the new variables.
+  const { MCP_SWARM_STATE_DIR: _earlier, ...others } = before
+  const fields = Object.entries(entry).map(([key, value]) => [key, updated(before[key], value)])
+  return { ...('MCP_SWARM_STATE_DIR' in entry ? before : others), ...Object.fromEntries(fields) }
 }
 
 const sourceOf = (text: string, { length, offset }: Node): string => text.slice(offset, offset + length)
@@ -216,8 +223,7 @@ function tomlWith(text: string, target: EntryTarget): string {
   const { entry, file, path } = target
   const settings = tomlOf(text, file)
   const before = at(settings, path)
-  // Fields that the user added to the entry stay.
-  const after = { ...(before as object | undefined), ...entry }
+  const after = updated(before, entry)
   if (JSON.stringify(before) === JSON.stringify(after)) return text
   const rest = before === undefined ? text : tomlWithout(text, target)
   const { eol } = styleOf(text)

@@ -233,7 +233,9 @@ function replace(file: string, text: string): void {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `${file} cannot be written: ${fileReason(error)}`,
-      codeOf(error) === 'ENOSPC' ? 'Free some space on that disk.' : 'Check its permissions.',
+      codeOf(error) === 'ENOSPC'
+        ? 'Free some space on that disk.'
+        : 'Check its permissions. If a tool such as Nix generates it, add there what the same command shows with --dry-run.',
     )
   }
 }

@@ -40,20 +40,25 @@ function hookHere(launcher: string, flags: Common): HookCommand {
   const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
   // Like the socket, these flags select the node whatever variables the agent has.
   const node = ['--state-dir', stateOf(flags).root, ...nameArgs(flags)]
-  return (form) =>
+  const command: HookCommand = (form) =>
     hasCurl
-      ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`} || true`
+      ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`}`
       : [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node].map(shellWord).join(' ')
+  // Agents show an error at each command if a hook fails, as it does when the program is gone.
+  return (form) => `${command(form)} || true`
 }
 
-/** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the state directory. */
+/** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the user's variables. */
 function serverHere(flags: ConnectFlags): Server {
   const main = resolve(process.argv[1] ?? '')
   const launcher = launcherHere()
   const isDefaultStateDir = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
+  const { MCP_SWARM_CONFIG: file, MCP_SWARM_NAME: name, XDG_CONFIG_HOME: folder } = process.env
   const env = {
     ...(isDefaultStateDir ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
     ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
+    ...(file ? { MCP_SWARM_CONFIG: resolve(file) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}),
+    ...(name ? { MCP_SWARM_NAME: name } : {}),
   }
   const args = ['mcp', ...nameArgs(flags)]
   return launcher !== undefined

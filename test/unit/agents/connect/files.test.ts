@@ -54,7 +54,7 @@ test('a damaged file of one agent stops neither the disconnection of others, nor
   assert.deepEqual([code, existsSync(join(home.dir, 'connections.json'))], [1, true])
 })
 
-test('without curl, the hook names the node that was connected', async (t) => {
+test('without curl, the hook names the node that was connected, and does not fail', async (t) => {
   const home = new Home(t)
   const bin = join(home.dir, 'bin')
   mkdirSync(bin)
@@ -62,5 +62,16 @@ test('without curl, the hook names the node that was connected', async (t) => {
   for (const name of ['find', 'uname']) symlinkSync(which(name) ?? '', join(bin, name))
   await home.cli(['connect', 'cline', '--name', 'atlas', '--no-test'], { env: { HOME: home.dir, PATH: bin } })
   const script = readFileSync(join(home.dir, '.cline/hooks/PreToolUse'), 'utf8')
-  assert.ok(script.endsWith(` hook --client cline --state-dir ${home.dir} --name atlas\n`), script)
+  assert.ok(script.endsWith(` hook --client cline --state-dir ${home.dir} --name atlas || true\n`), script)
+})
+
+test("connect keeps the user's variables in its entry", async (t) => {
+  const home = new Home(t)
+  mkdirSync(join(home.dir, '.codex'))
+  const [toml, json] = [join(home.dir, '.codex/config.toml'), join(home.dir, '.claude.json')]
+  writeFileSync(toml, '[mcp_servers.mcp-swarm.env]\nMCP_SWARM_CAPTURE = "off"\n')
+  writeFileSync(json, '{"mcpServers":{"mcp-swarm":{"env":{"MCP_SWARM_CAPTURE":"off"}}}}')
+  await home.cli(['connect', 'claude', 'codex', '--no-test'], { env: { HOME: home.dir } })
+  for (const file of [toml, json])
+    assert.match(readFileSync(file, 'utf8'), /MCP_SWARM_CAPTURE[^]*MCP_SWARM_STATE_DIR/)
 })
