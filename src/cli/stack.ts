@@ -8,13 +8,15 @@ const FILE_BYTES_MAX = 512 * 1024
 /** Parent folders that are searched for a manifest. */
 const UP_MAX = 4
 /** Folders below a project's own that hold its parts, as in a monorepo. */
-const PARTS = '{frontend,backend,client,server,web,ui,api,app,apps/*,packages/*,services/*}'
+const PARTS = '{frontend,backend,client,server,web,ui,api,app,apps/*,crates/*,packages/*,services/*}'
 const PART_MANIFESTS_MAX = 40
 /** Limit of names in a question. */
 const STACK_MAX = 32
 
 /** Reads a project's language and dependencies from a manifest. */
 type Reader = (text: string) => readonly string[]
+
+const springIn: Reader = (text) => (text.includes('org.springframework') ? ['spring'] : [])
 
 const READERS: Readonly<Record<string, Reader>> = {
   'package.json': (text) => {
@@ -33,7 +35,7 @@ const READERS: Readonly<Record<string, Reader>> = {
     'python',
     ...text.split('\n').flatMap((line) => /^[A-Za-z][\w.-]*/.exec(line) ?? []),
   ],
-  'Cargo.toml': (text) => ['rust', ...tableKeys(text, /^\[(?:dev-)?dependencies\]$/)],
+  'Cargo.toml': (text) => ['rust', ...tableKeys(text, /^\[(?:dev-|workspace\.)?dependencies\]$/)],
   'go.mod': (text) => [
     'go',
     ...[...text.matchAll(/^\s*(?:require )?([\w.-]+\/\S+?)(?:\/v\d+)? v\d\S*\s*$/gm)].flatMap(
@@ -43,15 +45,25 @@ const READERS: Readonly<Record<string, Reader>> = {
   Gemfile: (text) => ['ruby', ...[...text.matchAll(/^\s*gem ['"]([\w-]+)/gm)].flatMap(([, name]) => name ?? [])],
   'composer.json': (text) => {
     const { require = {} } = JSON.parse(text) as { readonly require?: object }
-    return ['php', ...Object.keys(require).flatMap((name) => name.split('/').at(-1) ?? [])]
+    return [
+      'php',
+      ...Object.keys(require).flatMap(
+        (name) =>
+          name
+            .replace(/\/framework$/, '')
+            .split('/')
+            .at(-1) ?? [],
+      ),
+    ]
   },
   'pom.xml': (text) => [
     'java',
     'maven',
+    ...springIn(text),
     ...[...text.matchAll(/<artifactId>([\w.-]+)</g)].flatMap(([, name]) => name ?? []),
   ],
-  'build.gradle': () => ['java', 'gradle'],
-  'build.gradle.kts': () => ['kotlin', 'gradle'],
+  'build.gradle': (text) => ['java', 'gradle', ...springIn(text)],
+  'build.gradle.kts': (text) => ['kotlin', 'gradle', ...springIn(text)],
   'mix.exs': () => ['elixir'],
   'pnpm-workspace.yaml': () => ['pnpm'],
   'yarn.lock': () => ['yarn'],
@@ -136,7 +148,7 @@ function tableKeys(text: string, head: RegExp): readonly string[] {
   return text.split('\n').flatMap((line) => {
     const bare = line.trim()
     if (bare.startsWith('[')) isInside = head.test(bare)
-    const key = /^([A-Za-z][\w-]*)\s*=/.exec(bare)?.[1]
+    const key = /^([A-Za-z][\w-]*)\s*[.=]/.exec(bare)?.[1]
     return isInside && key !== undefined ? [key] : []
   })
 }

@@ -38,6 +38,16 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
       },
       ['rust', 'tokio'],
     ],
+    'rust workspace': [
+      {
+        'Cargo.toml': '[workspace.dependencies]\naxum = "1"\n',
+        'crates/a/Cargo.toml': '[dependencies]\nsqlx.workspace = true',
+      },
+      ['rust', 'axum', 'sqlx'],
+    ],
+    'spring with Maven': [{ 'pom.xml': '<groupId>org.springframework.boot</groupId>' }, ['java', 'maven', 'spring']],
+    'spring with Gradle': [{ 'build.gradle': "id 'org.springframework.boot'" }, ['java', 'gradle', 'spring']],
+    laravel: [{ 'composer.json': '{"require":{"laravel/framework":"^12"}}' }, ['php', 'laravel']],
     go: [
       {
         'go.mod':
