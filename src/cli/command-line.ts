@@ -58,7 +58,10 @@ async function runVerb(): Promise<void> {
   const [verb = ''] = args
   const program = createProgram(/^(?:-.*|help|completion|)$/.test(verb) ? undefined : verb)
   try {
-    await program.parseAsync()
+    // Commander's own `help` ignores a subcommand.
+    const isHelp =
+      verb === 'help' && program.commands.some((one) => one.name() === args[1] && one.commands.length > 0)
+    await program.parseAsync(isHelp ? [...args.slice(1), '--help'] : args, { from: 'user' })
     leave(Number(process.exitCode))
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
-import { LAUNCHER } from '../../support/cli.ts'
+import { Home, LAUNCHER } from '../../support/cli.ts'
 
 const script = spawnSync(LAUNCHER, ['completion', 'bash'], { encoding: 'utf8' }).stdout
 
@@ -41,3 +41,9 @@ for (const shell of installed)
     const { status, stderr } = spawnSync('sh', ['-c', `cat | ${shell} -n`], { input, encoding: 'utf8' })
     assert.deepEqual({ status, stderr }, { status: 0, stderr: '' })
   })
+
+test('help shows the help of a subcommand', async (t) => {
+  const { code, stdout } = await new Home(t).cli(['help', 'knowledge', 'edit'])
+  assert.equal(code, 0)
+  assert.match(stdout, /^Usage: mcp-swarm knowledge edit/)
+})
