@@ -209,8 +209,9 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (name === 'SessionStart') {
       // Also sent when the agent has compacted its context.
       contexts.delete(contextKey(event))
-      // Preloads the built-in fixes, because loading takes longer than a failure's hook waits.
+      // Preloads the built-in fixes and the lockfiles, because loading takes longer than a failure's hook waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
+      if (isOwner && cwd !== undefined) onDelivered(() => void environmentOf(cwd, ''))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING

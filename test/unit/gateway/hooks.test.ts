@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { constants, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { type IncomingMessage, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import type { Captured, CommandRun } from '../../../src/agents/capture/index.ts'
+import { until } from '../../support/cli.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
@@ -165,6 +168,23 @@ test('the built-in fixes are loaded when a session starts, before its first fail
   })
   assert.equal(statusCode, 200)
   assert.deepEqual(await asked.promise, ['list', { starter: true, limit: 1 }])
+})
+
+test("the start of a session reads the project's lockfiles, before a failure waits for them", async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
+  t.after(() => rmSync(cwd, { recursive: true }))
+  const lockfile = join(cwd, 'yarn.lock')
+  execFileSync('mkfifo', [lockfile])
+  const { app } = gatewayBench({ kind: 'socket' }).app
+  t.after(() => app.close())
+  await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: 'SessionStart', cwd } })
+  // A named pipe opens like this only while it has a reader.
+  const isRead = (): Promise<boolean> =>
+    writeFile(lockfile, '', { flag: constants.O_WRONLY | constants.O_NONBLOCK }).then(
+      () => true,
+      () => false,
+    )
+  await until('the lockfile is read', isRead, 10_000)
 })
 
 test('a fix that was saved too late for the hook is named once, after the next command of that session', async (t) => {
