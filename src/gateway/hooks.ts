@@ -17,6 +17,7 @@ import {
   placeOfError,
   ranUntilTimeout,
   textIn,
+  warmUpParsers,
   withoutWrapping,
 } from '../agents/capture/index.ts'
 import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
@@ -211,6 +212,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       contexts.delete(contextKey(event))
       // Preloads the built-in fixes and the lockfiles, because loading takes longer than a failure's hook waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
+      onDelivered(warmUpParsers)
       if (isOwner && cwd !== undefined) onDelivered(() => void environmentOf(cwd, ''))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
