@@ -101,7 +101,9 @@ function leaveFolder(settings: readonly ShownSetting[]): void {
       ? typeof value === 'string' && !isAbsolute(value)
       : // The capture mode is read for each project.
         from === resolve('.mcp-swarm.yaml') && key !== 'capture'
-  if (settings.some(needsFolder)) return
+  // The address of a database may name certificates by relative paths.
+  const hasServer = settings.some(({ key, value }) => key.startsWith('memory.url') && Boolean(value))
+  if (hasServer || settings.some(needsFolder)) return
   const file = process.env['MCP_SWARM_CONFIG']
   if (file) process.env['MCP_SWARM_CONFIG'] = resolve(file)
   process.chdir('/')
