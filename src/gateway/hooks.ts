@@ -213,7 +213,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       // Preloads the built-in fixes and the lockfiles, because loading takes longer than a failure's hook waits.
       onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
       onDelivered(warmUpParsers)
-      if (isOwner && cwd !== undefined) onDelivered(() => void environmentOf(cwd, ''))
+      if (isOwner && cwd !== undefined) onDelivered(() => void environmentOf(cwd, '').catch(logError))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING

@@ -44,8 +44,8 @@ function hookHere(launcher: string, flags: Common): HookCommand {
     hasCurl
       ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`}`
       : [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node].map(shellWord).join(' ')
-  // Agents show an error at each command if a hook fails, as it does when the program is gone.
-  return (form) => `${command(form)} || true`
+  // Agents show an error at each command if a hook fails, as it does when the program is gone. Windows has no `true`.
+  return process.platform === 'win32' ? command : (form) => `${command(form)} || true`
 }
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the user's variables. */
