@@ -599,7 +599,7 @@ export class Engine {
           this.#perform(this.#replica.record(this.#lastWrite, draft))
         }),
       findable: (row) => waitFor((done) => this.#indexer.whenFindable(row, () => done(ok(undefined)))),
-      askModule: (module, input, reporter) => this.#router.askModule(module, input, reporter),
+      askModule: (question) => this.#router.askModule(question),
       restore: (input) => this.#restore(input),
       jobs: () => this.#jobs.report(),
       perform: (effects) => this.#perform(effects),

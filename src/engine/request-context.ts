@@ -19,7 +19,7 @@ import type { Draft, Revision, StoredRevision } from '../knowledge/index.ts'
 import type { Admission } from '../cluster/admission/index.ts'
 import type { Member } from '../cluster/membership/index.ts'
 import type { Coordinator } from '../cluster/leadership/index.ts'
-import type { Finding, LookedUp, LookUp, SentQuestion } from '../router/index.ts'
+import type { Finding, LookedUp, LookUp, ModuleQuestion } from '../router/index.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
 import type { Scopes } from './item-view.ts'
 import type { TrustService } from './trust-service.ts'
@@ -241,7 +241,7 @@ export interface RequestContext {
   /** Returns when the version of this row can be found, or the index has failed. */
   readonly findable: (row: number) => Steps<void>
   /** Asks a node that has the module. */
-  readonly askModule: (module: string, input: SentQuestion, reporter?: NodeId) => Steps<object>
+  readonly askModule: (question: ModuleQuestion) => Steps<object>
   /** Stores a batch of a backup. */
   readonly restore: (input: RestoreInput) => Steps<Restored>
   readonly jobs: () => Steps<JobsReport>

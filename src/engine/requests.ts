@@ -1,5 +1,5 @@
-import type { NodeId, Steps } from '../common/index.ts'
-import type { SentQuestion } from '../router/index.ts'
+import type { Steps } from '../common/index.ts'
+import type { ModuleQuestion } from '../router/index.ts'
 import {
   approve,
   block,
@@ -95,14 +95,7 @@ const handlers = {
   revoke,
   rekey,
 
-  'ask-module': (
-    { askModule }: RequestContext,
-    {
-      input,
-      module,
-      reporter,
-    }: { readonly module: string; readonly input: SentQuestion; readonly reporter?: NodeId },
-  ): Steps<object> => askModule(module, input, reporter),
+  'ask-module': ({ askModule }: RequestContext, question: ModuleQuestion): Steps<object> => askModule(question),
   restore: (node: RequestContext, input: RestoreInput): Steps<Restored> => node.restore(input),
 
   'post-request': postTask,

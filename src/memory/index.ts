@@ -2,6 +2,7 @@ export { type Asker, MemoryService, type MemoryEmbedder, type Recalled } from '.
 export { type MoveCounts, moveMemories } from './move.ts'
 export {
   GivenMemory,
+  isWrite,
   MEMORY_MODES,
   type MemoryFacts,
   MemoryOp,

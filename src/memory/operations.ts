@@ -66,6 +66,8 @@ export const MemoryOp = z.discriminatedUnion('op', [
 ])
 export type MemoryOp = z.infer<typeof MemoryOp>
 
+export const isWrite = ({ op }: MemoryOp): boolean => op === 'store' || op === 'pin' || op === 'forget'
+
 /** A memory as shown to a caller, with its times in milliseconds since 1970. */
 export const MemoryShape = z.object({
   question_id: z.string(),

@@ -11,14 +11,15 @@ import {
 import { outbound, plainDeep, redactDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { LETTERS, lettersOf, ranked, type Scored } from './similarity.ts'
-import type {
-  GivenMemory,
-  MemoryFacts,
-  MemoryOp,
-  MemoryReplies,
-  MemoryStatus,
-  MemoryView,
-  SimilarMemoryView,
+import {
+  type GivenMemory,
+  isWrite,
+  type MemoryFacts,
+  type MemoryOp,
+  type MemoryReplies,
+  type MemoryStatus,
+  type MemoryView,
+  type SimilarMemoryView,
 } from './operations.ts'
 import { contentOf, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
@@ -30,6 +31,9 @@ const RETRY_MS_MAX = 30_000
 const FLUSH_MIN = 64
 const EMBEDDED_AT_ONCE = 32
 const PRUNE_MS = 60_000
+/** A longer gap between ticks means that the process was frozen; it then needs a moment to read its old input. */
+const FROZEN_MS = 4_000
+const WAKING_MS = 2_000
 /** Finding that no vector is missing reads every memory. The next search waits this many times as long, up to a limit. */
 const REST_FACTOR = 100
 const REST_MS_MAX = 60_000
@@ -102,6 +106,8 @@ export class MemoryService {
   #retryMs = RETRY_MS_MIN
   #facts: MemoryFacts | null = null
   #prunedAt: number
+  #ranAt = Infinity
+  #wokeAt = -Infinity
   /** Nodes that have used this module since the start. Other nodes on a shared server have their own retention limits. */
   readonly #clients = new Set<string>()
   #busy = false
@@ -167,6 +173,7 @@ export class MemoryService {
 
   /** Called about once a second: stores waiting memories, computes missing vectors, deletes old memories. */
   async tick(): Promise<void> {
+    this.#sinceFrozen()
     if (this.#busy) return
     this.#busy = true
     try {
@@ -198,6 +205,9 @@ export class MemoryService {
     op: Extract<MemoryOp, { op: Op }>,
     asker: Asker,
   ): Promise<MemoryReplies[Op]> {
+    // The sender may have given up, and stored newer answers through another node on the same server.
+    if (!asker.isOwn && isWrite(op) && this.#facts?.backend === 'postgresql' && this.#sinceFrozen() < WAKING_MS)
+      throw new SwarmError('SWARM_OVERLOADED', 'the node with the memory has just woken up')
     this.#clients.add(asker.node)
     return (await this.#answer(op, asker)) as MemoryReplies[Op]
   }
@@ -255,6 +265,14 @@ export class MemoryService {
           done: await this.#useStore((store) => store.forget(op.questionId, audience, this.#parts.clock.now())),
         }
     }
+  }
+
+  /** Notes that the process runs, and returns the milliseconds since it was last frozen. */
+  #sinceFrozen(): number {
+    const now = this.#parts.clock.now()
+    if (now - this.#ranAt > FROZEN_MS) this.#wokeAt = now
+    this.#ranAt = now
+    return Math.abs(now - this.#wokeAt)
   }
 
   /** True when another node wrote the newest version of a memory that a guest wants to change. */

@@ -26,6 +26,7 @@ import {
   type Asker,
   type Draft,
   type GivenMemory,
+  isWrite,
   type MemoryEmbedder,
   MemoryOp,
   type MemoryReplies,
@@ -200,8 +201,8 @@ function memoryPort({ config: { share }, engine, memoryNode, own, projects, serv
           'the id or a tag looks like a secret or an address, and the memory is on another node',
           'Choose another one, or start this node with --with memory.',
         )
-      const reporter = memoryNode()
-      const reply = await engine.ask('ask-module', { module: 'memory', input: value, ...(reporter && { reporter }) })
+      const question = { module: 'memory', input: value, reporter: memoryNode(), isWrite: isWrite(op) }
+      const reply = await engine.ask('ask-module', question)
       const read = MemoryReply[op.op].safeParse(reply)
       if (read.success) return withFound(read.data, found) as never
       throw new SwarmError(

@@ -13,8 +13,8 @@ export {
   type LookedUp,
   type LookUp,
   type ModuleCall,
+  type ModuleQuestion,
   type NodeView,
   type Part,
   Router,
-  type SentQuestion,
 } from './router.ts'

@@ -63,6 +63,14 @@ export interface Ask {
   readonly reporter?: NodeId | undefined
   /** True when `reporter` has its memory on a server: the other nodes without a file answer for it. */
   readonly isOnServer?: boolean
+  /** True for a change, which stays with a suspect node: that may wake up and run it again, undoing later changes. */
+  readonly isWrite?: boolean | undefined
+}
+
+/** A call to a module of another node. */
+export interface ModuleQuestion extends Pick<Ask, 'isWrite' | 'reporter'> {
+  readonly module: string
+  readonly input: SentQuestion
 }
 
 /** A question that this node can answer too. */
@@ -228,7 +236,7 @@ export class Router {
     // A frozen process keeps its connections, so its questions fail over here. A module call that no other node can
     // answer keeps waiting: the node may only be slow.
     const mayFailOver = ({ for: goal, node, question }: Attempt): boolean =>
-      goal !== 'module' || this.#eligible(question, new Set([node])).length > 0
+      goal !== 'module' || (!question.isWrite && this.#eligible(question, new Set([node])).length > 0)
     for (const { id, isFit } of this.#views.values()) if (!isFit) this.#failOver(id, mayFailOver)
   }
 
@@ -309,13 +317,13 @@ export class Router {
   }
 
   /** Asks a node that has the module. The caller validates the reply. */
-  *askModule(module: string, input: SentQuestion, reporter?: NodeId): Steps<object> {
+  *askModule({ input, isWrite, module, reporter }: ModuleQuestion): Steps<object> {
     const isOnServer =
       module === 'memory' &&
       reporter !== undefined &&
       this.knowsModule(module, [reporter]) &&
       !this.knowsModule(MEMORY_FILE, [reporter])
-    const question = { about: module, needs: module, reporter, isOnServer, input: () => input }
+    const question = { about: module, needs: module, reporter, isOnServer, isWrite, input: () => input }
     const { said } = yield* waitFor<NodeReply>((done) => this.ask(question, done))
     if (typeof said === 'object' && said !== null) return said
     throw new SwarmError('SWARM_WIRE', `a node sent an invalid reply for the module ${module}`)
@@ -323,7 +331,7 @@ export class Router {
 
   /** Asks the least busy eligible node, and fails over when it disconnects, refuses or fails. */
   ask(question: Ask, done: Done<NodeReply>): void {
-    const { needs } = question
+    const { isWrite, needs } = question
     const tried = new Set<NodeId>()
     const since = this.#now
     const next = (error?: SwarmError): void => {
@@ -333,8 +341,8 @@ export class Router {
         needs === undefined
           ? this.#leastBusy(eligible, this.#specialists(question))
           : eligible.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]
-      // The caller can search its own copy, unless it needs a module.
-      const isLate = needs === undefined && this.#now - since > TRIES_MS_MAX
+      // The caller can search its own copy, unless it needs a module. A node that disconnects late may only be frozen.
+      const isLate = (needs === undefined || isWrite) && this.#now - since > TRIES_MS_MAX
       if (!node || isLate || tried.size >= TRIES_MAX) return done(failed(error ?? noNode(needs)))
       if (tried.size > 0) this.#counts.failovers += 1
       tried.add(node.id)

@@ -96,6 +96,15 @@ test('the retention limits of a node spare the memories of other nodes on its se
   }
   assert.deepEqual(await leftAfter(1), ['client', 'own', 'theirs'])
   assert.deepEqual(await leftAfter(7), ['theirs'])
+
+  await t.test('after a freeze, the writes of other nodes are refused for a moment', async () => {
+    const forget = () =>
+      service.answer({ op: 'forget', questionId: 'theirs', projects: [] }, { node: 'client', isOwn: false })
+    now += 5_000
+    await assert.rejects(forget(), { code: 'SWARM_OVERLOADED' })
+    now += 2_000
+    assert.deepEqual(await forget(), { done: true })
+  })
 })
 
 test('the memories of an absent node expire by its own limit', { skip }, async (t) => {

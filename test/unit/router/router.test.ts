@@ -96,13 +96,25 @@ test('when a node freezes, the next one is asked as soon as its health says so, 
 test('when a node with a memory on a server freezes, another one there is asked, and none with a file', () => {
   const world = new RouterWorld({ nodes: workers(3) })
   for (const at of [0, 1, 2]) world.reportLoad(node(at), { modules: ['memory', ...(at === 1 ? [MEMORY_FILE] : [])] })
-  for (const at of [0, 1]) runSteps(world.router.askModule('memory', QUESTION, node(at)), () => {})
+  for (const at of [0, 1])
+    runSteps(world.router.askModule({ module: 'memory', input: QUESTION, reporter: node(at) }), () => {})
   assert.deepEqual(world.open, [node(0), node(1)])
   world.see([0, 1, 2].map((at) => ({ id: node(at), isFit: at === 2 })))
   assert.deepEqual(
     world.router.view.nodes.map(({ open }) => open),
     [0, 1, 1],
   )
+})
+
+test('a write stays with a frozen node, which may still run it', () => {
+  const world = new RouterWorld({ nodes: workers(2) })
+  for (const at of [0, 1]) world.reportLoad(node(at), { modules: ['memory'] })
+  runSteps(world.router.askModule({ module: 'memory', input: QUESTION, isWrite: true }), () => {})
+  world.see([0, 1].map((at) => ({ id: node(at), isFit: at === 1 })))
+  assert.deepEqual(world.open, [node(0)])
+  world.now += 4_000
+  world.router.down(node(0))
+  assert.equal(world.sends, 1)
 })
 
 test('a busy node may refuse; one that fails is not asked for a while', () => {
