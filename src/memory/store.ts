@@ -133,7 +133,7 @@ export interface MemoryStore {
   forget(questionId: string, audience: Audience, at: number): Promise<boolean>
   /**
    * Deletes memories according to the retention settings, at most 1,000 at once, and returns how many. A server also
-   * applies the last age limit of each author that has been absent for a day.
+   * expires the memories of authors that have been absent for a day, if they are beyond the author's last age limit too.
    */
   prune(retention: Retention, now: number): Promise<number>
   /** Returns the newest versions without a vector of this space, oldest first; private ones only if `withPrivate`. */

@@ -107,7 +107,7 @@ test('the retention limits of a node spare the memories of other nodes on its se
   })
 })
 
-test('the memories of an absent node expire by its own limit', { skip }, async (t) => {
+test('the memories of an absent node expire by the longer of two limits', { skip }, async (t) => {
   const its = await (server ??= Postgres.start(scope))
   const database = await its.database()
   const store = await openRawStore({ url: its.url(database), file: '' })
@@ -124,6 +124,7 @@ test('the memories of an absent node expire by its own limit', { skip }, async (
     await prune(node, days, at)
   }
   assert.equal(await prune('own', 1, at + 6 * DAY_MS), 0)
+  for (const days of [null, 30]) assert.equal(await prune('own', days, at + 9 * DAY_MS), 0)
   assert.equal(await prune('own', 1, at + 99 * DAY_MS), 1, 'the clock of the server says that 10 days have passed')
   assert.equal((await store.get('week', asks()))?.forgotten, true)
 

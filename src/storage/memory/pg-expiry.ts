@@ -7,9 +7,10 @@ import { type MemoryDb, rowsOf } from './dialect.ts'
 const ABSENT_MS = DAY_MS
 
 /**
- * Returns a `prune` that records each author's age limit on the server, and applies that of absent authors for them. No
- * node's limit reaches the memories of another, which may only be on holiday. The table is no migration, since that
- * would lock older nodes out; without the right to use it, `prune` is returned as it is.
+ * Returns a `prune` that records each author's age limit on the server, and expires the memories of absent authors by
+ * the longer of their limit and the caller's: an author may only be on holiday, and its recorded limit may be outdated.
+ * The table is no migration, since that would lock older nodes out; without the right to use it, `prune` is returned
+ * as it is.
  */
 export async function pruningForAbsent(db: MemoryDb, prune: MemoryStore['prune']): Promise<MemoryStore['prune']> {
   await sql`DO $$ BEGIN
@@ -27,15 +28,16 @@ export async function pruningForAbsent(db: MemoryDb, prune: MemoryStore['prune']
     await sql`INSERT INTO memory_expiry SELECT DISTINCT unnest(${retention.authors ?? []}::text[]),
       ${retention.ageMsMax}::bigint, ${now}::bigint ORDER BY 1
       ON CONFLICT (node) DO UPDATE SET age_ms = excluded.age_ms, seen = excluded.seen`.execute(db)
+    let deleted = await prune(retention, now)
+    if (retention.ageMsMax === null) return deleted
     // A node whose clock is ahead must not expire the memories of others early.
     const absent = await rowsOf(
       db,
       sql<{ ageMsMax: number; authors: string[]; at: number }>`
-        SELECT age_ms AS "ageMsMax", array_agg(node) AS authors, at
+        SELECT greatest(age_ms, ${retention.ageMsMax}::bigint) AS "ageMsMax", array_agg(node) AS authors, at
         FROM memory_expiry, least(${now}::bigint, (extract(epoch FROM now()) * 1000)::bigint) at
         WHERE age_ms IS NOT NULL AND seen < at - ${ABSENT_MS} GROUP BY age_ms, at`,
     )
-    let deleted = await prune(retention, now)
     for (const { at, ...limit } of absent) deleted += await prune({ ...limit, countMax: Infinity }, at)
     return deleted
   }
