@@ -127,12 +127,15 @@ export function isOwnAnswer(audience: Audience, table = 'memory_versions'): RawB
 
 /** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */
 export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
+  // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
+  const hasNo = (other: RawBuilder<unknown>): RawBuilder<boolean> =>
+    sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
+      AND o.newest = 1 AND ${visibleTo(filter, 'o')} AND ${other} LIMIT 1 OFFSET 0)`
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
-    // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
-    sql`(NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
-      AND o.newest = 1 AND o.rev <> v.rev AND ${visibleTo(filter, 'o')}
-      AND (o.rev > v.rev OR ${isOwnAnswer(filter, 'o')}) LIMIT 1 OFFSET 0) OR ${isOwnAnswer(filter, 'v')})`,
+    sql`(${hasNo(sql`o.rev > v.rev`)} OR ${isOwnAnswer(filter, 'v')})`,
+    // Most questions have one version, and are spared this look-up.
+    sql`(v.rev = 1 OR ${hasNo(sql`o.rev < v.rev AND ${isOwnAnswer(filter, 'o')}`)})`,
   ]
   if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
   if (filter.tag !== undefined) {
