@@ -108,7 +108,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     // Also records the name of this project.
     const projects = memory.projects(query.project)
     if (query.all) return sendLines(reply, exportedWhole(memory, (await facts()).swarm.fingerprint))
-    return sendLines(reply, exported(memory, { projects }, body))
+    return sendLines(reply, exported(memory, projects))
   })
   mount('POST /v1/memory/import', ({ audited, lines, query }) =>
     audited(
@@ -198,23 +198,43 @@ const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullabl
 type Listed = MemoryReplies['list']['memories'][number]
 
 /** Exports all projects, oldest first, so that an import gives the versions of a question the same order. */
-function exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<readonly object[]> {
+async function* exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<readonly object[]> {
   const names = new Map(memory.projectNames().flatMap((name) => memory.projects(name).map((key) => [key, name])))
-  return exported(memory, { projects: [...names.keys()], forExport: true }, ({ project: key, ...one }) => {
+  const lineOf = ({ project: key, ...one }: Listed): object => {
     const name = key && names.get(key)
     return { ...body(one), project_name: name ?? null, ...(key && !name ? { project_key: key, swarm } : {}) }
-  })
+  }
+  /** The project of each private answer so far. */
+  const privates = new Map<string, Listed['project']>()
+  for await (const page of pagesOf(memory, { projects: [...names.keys()], forExport: true })) {
+    const all: Listed[] = []
+    for (const one of page) {
+      const { project, question_id: questionId, updated } = one
+      all.push(one)
+      if (one.visibility === 'private') privates.set(questionId, project)
+      else if (privates.has(questionId)) {
+        // An import makes all lines one node's, so a private answer stays the present one only if it comes last.
+        const { memory: own } = await memory.ask({ op: 'get', questionId, projects: project ? [project] : [] })
+        if (own?.visibility === 'private' && !own.forgotten)
+          all.push({ ...own, project: privates.get(questionId), updated: updated + 1 })
+      }
+    }
+    yield all.map(lineOf)
+  }
 }
 
-async function* exported(
+async function* exported(memory: MemoryPort, projects: string[]): AsyncGenerator<readonly object[]> {
+  for await (const page of pagesOf(memory, { projects })) yield page.map(body)
+}
+
+async function* pagesOf(
   memory: MemoryPort,
   filter: { readonly projects: string[]; readonly forExport?: boolean },
-  lineOf: (one: Listed) => object,
-): AsyncGenerator<readonly object[]> {
+): AsyncGenerator<readonly Listed[]> {
   let after: string | undefined
   do {
     const page: MemoryReplies['list'] = await memory.ask({ op: 'list', ...filter, limit: EXPORT_PAGE, after })
-    yield page.memories.map(lineOf)
+    yield page.memories
     after = page.next ?? undefined
   } while (after !== undefined)
 }

@@ -8,7 +8,10 @@ import { openMemoryStore } from '../../src/storage/memory/index.ts'
 import type { Scope } from './scope.ts'
 
 /** Opens the memory module on a file of its own, which has this content at first. */
-export async function realMemory(scope: Scope, content = ''): Promise<MemoryPort> {
+export async function realMemory(
+  scope: Scope,
+  content = '',
+): Promise<MemoryPort & { readonly service: MemoryService }> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   writeFileSync(join(folder, 'memory.db'), content)
   const outbox = await OutboxFile.open<Draft>({
@@ -33,6 +36,7 @@ export async function realMemory(scope: Scope, content = ''): Promise<MemoryPort
   })
   await service.start()
   return {
+    service,
     visibility: 'swarm',
     projects: (url) => (url === undefined ? [] : ['p_1']),
     projectNames: () => [],

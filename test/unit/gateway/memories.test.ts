@@ -107,3 +107,17 @@ test('a patch does not bring back a forgotten memory', async (t) => {
   const patched = await send('PATCH', '/v1/memories/port', { response: '7701' })
   assert.equal(patched.statusCode, 404, patched.body)
 })
+
+test("after an export and an import, a private answer is still preferred to another node's later one", async (t) => {
+  const [from, to] = [await realMemory(t), await realMemory(t)]
+  const port = { questionId: 'port', question: 'Port?', projects: [], source: 'api' as const }
+  await from.ask({ op: 'store', memory: { ...port, response: 'mine', visibility: 'private' } })
+  await from.service.keep({ ...port, response: 'theirs', visibility: 'swarm' }, { node: 'b', isOwn: false })
+  const file = await realGateway({ behind: { memory: from } }).send('GET', '/v1/memory/export?all=1')
+  const { app, local } = realGateway({ behind: { memory: to } })
+  const headers = { host: 'localhost', 'x-api-key': local, 'content-type': 'application/x-ndjson' }
+  await app.app.inject({ method: 'POST', url: '/v1/memory/import', headers, payload: file.body })
+  const seenBy = async (node: string) =>
+    (await to.service.answer({ op: 'get', questionId: 'port', projects: [] }, { node, isOwn: node === 'a' })).memory
+  assert.deepEqual([(await seenBy('a'))?.response, (await seenBy('b'))?.response], ['mine', 'theirs'])
+})
