@@ -9,6 +9,7 @@ import { SwarmMap } from './swarm-map.tsx'
 import type { Item, NodeView, Page, Reply, Report, Status } from './types.ts'
 
 type Review = Reply<'GET /v1/review'>
+type Conflicts = Reply<'GET /v1/conflicts'>
 
 interface Notice {
   readonly kind: 'bad' | 'warn' | 'info'
@@ -40,9 +41,16 @@ function forDoctor({
 }
 
 /** Returns the current problems, worst first, each with one action. */
-function noticesOf(status: Status, all: readonly NodeView[], review: Review | undefined): readonly Notice[] {
+function noticesOf(
+  status: Status,
+  all: readonly NodeView[],
+  review: Review | undefined,
+  conflicts: Conflicts | undefined,
+): readonly Notice[] {
   const toReview = review?.items.length ?? 0
-  const { coordination, degraded, knowledge, swarm } = status
+  // The count in the status lacks the proposals of guests.
+  const toChoose = conflicts?.conflicts.length ?? 0
+  const { coordination, degraded, swarm } = status
   const away = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
   const reachable = coordination.voters.filter(({ connected, id }) => connected || id === status.node.id).length
   const tolerated = reachable - Math.floor(coordination.voters.length / 2) - 1
@@ -76,9 +84,9 @@ function noticesOf(status: Status, all: readonly NodeView[], review: Review | un
         href: '#/nodes',
         link: 'See the voters',
       },
-    knowledge.conflicts > 0 && {
+    toChoose > 0 && {
       kind: 'info',
-      text: `${number(knowledge.conflicts)} ${knowledge.conflicts === 1 ? 'item was' : 'items were'} changed on two nodes at once.`,
+      text: `${conflicts?.next ? 'At least ' : ''}${number(toChoose)} ${toChoose === 1 ? 'item has' : 'items have'} versions to choose from.`,
       href: '#/knowledge/conflicts',
       link: 'Choose a version',
     },
@@ -108,10 +116,11 @@ export function Home(): JSX.Element {
   const { data: status, error, reload } = useApi<Status>('/v1/status', 3_000)
   const { data: joining, reload: reloadJoining } = useApi<Reply<'GET /v1/newcomers'>>('/v1/newcomers', 3_000)
   const { data: review } = useApi<Review>('/v1/review', 30_000)
+  const { data: conflicts } = useApi<Conflicts>('/v1/conflicts', 15_000)
   const { data: newest } = useApi<Page<Item>>('/v1/items?limit=6&kind=fix', 15_000)
   const all = Object.values(nodes.value) as readonly NodeView[]
   if (!status) return <Problem error={error} />
-  const notices = noticesOf(status, all, review)
+  const notices = noticesOf(status, all, review, conflicts)
   const pending = joining?.pending ?? []
   return (
     <>

@@ -5,13 +5,14 @@ import { ItemPage } from './item.tsx'
 import { ItemText, VersionOrigin } from './item-text.tsx'
 import { Action, Badge, Empty, fieldsOf, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
-import type { Item, Page, Reply, Status, Version } from './types.ts'
+import type { Item, Page, Reply, Version } from './types.ts'
 
 const KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa']
 
 export function Knowledge(): JSX.Element {
   const [part = ''] = route.value.rest
-  const { data: status, reload } = useApi<Status>('/v1/status', 5_000)
+  const { data, reload } = useApi<Reply<'GET /v1/conflicts'>>('/v1/conflicts?limit=50', 15_000)
+  const count = data?.conflicts.length ?? 0
   if (part.startsWith('k_')) return <ItemPage key={part} id={part} />
   return (
     <>
@@ -19,7 +20,7 @@ export function Knowledge(): JSX.Element {
         current={part === '' ? '#/knowledge' : `#/knowledge/${part}`}
         tabs={[
           ['#/knowledge', 'All'],
-          ['#/knowledge/conflicts', 'Conflicts', status?.knowledge.conflicts],
+          ['#/knowledge/conflicts', count > 0 ? `Conflicts (${count}${data?.next ? '+' : ''})` : 'Conflicts'],
           ['#/knowledge/review', 'Review'],
           ['#/knowledge/transfer', 'Import and export'],
         ]}

@@ -248,14 +248,13 @@ export function Tabs({
   tabs,
 }: {
   readonly current: string
-  readonly tabs: readonly (readonly [address: string, name: string, count?: number])[]
+  readonly tabs: readonly (readonly [address: string, name: string])[]
 }): JSX.Element {
   return (
     <nav class="tabs" aria-label="Tabs">
-      {tabs.map(([address, name, count]) => (
+      {tabs.map(([address, name]) => (
         <a key={address} href={address} aria-current={address === current ? 'page' : undefined}>
           {name}
-          {count ? ` (${number(count)})` : ''}
         </a>
       ))}
     </nav>
