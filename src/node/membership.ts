@@ -225,6 +225,10 @@ export const formerIds = ({ dir, identity }: NodePaths): readonly NodeId[] =>
       }
     })
 
+/** Returns the present and the earlier identities of a node. */
+export const allIds = (paths: NodePaths): readonly string[] =>
+  [readKey(paths.identity)?.self ?? [], formerIds(paths)].flat()
+
 /** True when this node may look for another swarm: it is in none, or alone in one. */
 export function isFree({ paths, state }: MembershipPaths): boolean {
   if (swarmFile(state) === undefined) return true

@@ -269,14 +269,15 @@ function rememberingBy(
 
 /**
  * Address of the memory; empty for this node's file. Throws SWARM_BAD_CONFIG when the file with the address cannot be
- * read.
+ * read or is empty.
  */
 export const memoryUrl = ({ memory }: Readonly<Config>): string =>
   memory.urlFile === undefined ? memory.url : urlIn(memory.urlFile)
 
 function urlIn(file: string): string {
+  let url: string
   try {
-    return decodeConsole(readFileSync(file)).trim()
+    url = decodeConsole(readFileSync(file)).trim()
   } catch (thrown) {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
@@ -284,6 +285,12 @@ function urlIn(file: string): string {
       'Check the path and its permissions.',
     )
   }
+  if (url !== '') return url
+  throw new SwarmError(
+    'SWARM_BAD_CONFIG',
+    `memory.urlFile ${file} is empty`,
+    'Write the address of the PostgreSQL server into it, or unset memory.urlFile to use a file of this node.',
+  )
 }
 
 /** Reads an outbox entry; undefined if it is truncated or malformed. */

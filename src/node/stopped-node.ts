@@ -8,7 +8,7 @@ import { holdsSecret, redactDeep } from '../safety/index.ts'
 import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
 import { ofAnotherSwarm } from './backups.ts'
-import { currentSwarm } from './membership.ts'
+import { allIds, currentSwarm } from './membership.ts'
 
 interface MoveOptions {
   readonly name: string
@@ -52,7 +52,7 @@ export async function moveMemory({ config, name, paths, to: target, onProgress }
     try {
       const to = await openMemoryStore({ url: target, file: paths.memory })
       try {
-        return await moved(from, to, onProgress)
+        return await moved(target === '' ? withOwnPrivate(from, allIds(paths)) : from, to, onProgress)
       } finally {
         await to.close()
       }
@@ -64,11 +64,21 @@ export async function moveMemory({ config, name, paths, to: target, onProgress }
   }
 }
 
-async function moved(
-  from: MemoryStore,
-  to: MemoryStore,
-  onProgress: MoveOptions['onProgress'],
-): Promise<MemoryMoved> {
+type Source = Pick<MemoryStore, 'facts' | 'walk'>
+
+/** Hides the private memories of nodes other than `own`. */
+const withOwnPrivate = (store: Source, own: readonly string[]): Source => ({
+  facts: () => store.facts(),
+  async walk(after, limit) {
+    const { next, versions } = await store.walk(after, limit)
+    return {
+      next,
+      versions: versions.filter(({ node, visibility }) => visibility !== 'private' || own.includes(node)),
+    }
+  },
+})
+
+async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onProgress']): Promise<MemoryMoved> {
   const [{ place: source }, { place: target, readOnly }] = await Promise.all([from.facts(), to.facts()])
   if (source === target)
     throw new SwarmError('SWARM_CONFLICT', `the memory is already in ${source}`, 'Name another store with --to.')

@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
+import { draft, openRawStore } from '../support/memories.ts'
 import { Postgres, whyNoPostgres } from '../support/postgres.ts'
 import { scratch } from '../support/storage.ts'
 
@@ -52,6 +53,28 @@ test(
     assert.match((await home.cli(['memory', 'migrate', '--to', 'file'])).stdout, /next: unset memory.urlFile/)
   },
 )
+
+test('a move to a file leaves out the private memories of other nodes', { skip: whyNoPostgres() }, async (t) => {
+  const [home, server] = [new Home(t), await Postgres.start(t)]
+  const url = server.url('postgres')
+  const store = await openRawStore({ url, file: '' })
+  await store.put(draft({ question: 'hidden', visibility: 'private' }))
+  await store.put(draft({ question: 'shared' }))
+  await store.close()
+  await home.cli(['config', 'set', 'memory.url', url])
+  await home.start('a', '--no-mdns', '--no-beacon', '--with', 'memory')
+  await home.cli(['memory', 'store', '--question', 'Own?', '--response', 'Yes.', '--private'])
+  await home.cli(['stop'])
+  assert.equal((await home.json<{ added: number }>(['memory', 'migrate', '--to', 'file'])).added, 2)
+})
+
+test('a node with an empty memory.urlFile does not start', async (t) => {
+  const file = join(scratch(t), 'memory.url')
+  writeFileSync(file, '\n')
+  const start = ['start', '--detach', '--no-mdns', '--no-beacon', '--with', 'memory']
+  const { stderr } = await new Home(t).cli(start, { env: { MCP_SWARM_MEMORY_URL_FILE: file } })
+  assert.match(stderr, /memory.url is empty[^]*SWARM_BAD_CONFIG/)
+})
 
 test('a node without the module stays with one of two separate memories until that node is removed', async (t) => {
   const home = new Home(t)
