@@ -146,8 +146,6 @@ async function sealed(file: string, seal: About): Promise<Manifest> {
 
 function checkTarget(file: string, force: boolean): void {
   if (!force && existsSync(file)) throw alreadyExists(file)
-  if (statSync(file, { throwIfNoEntry: false })?.isDirectory())
-    throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file.')
   const directory = dirname(file)
   try {
     accessSync(directory, constants.W_OK | constants.X_OK)

@@ -11,7 +11,7 @@ export function fileToWrite(file: string): string {
   if (!isTaken(file)) return resolve(file)
   const found = existsSync(file) ? statSync(file) : undefined
   if (found?.isFile()) return realpathSync(file)
-  if (found?.isDirectory()) throw new SwarmError('SWARM_CONFLICT', `${file} is a folder`, 'Name a file in it.')
+  if (found?.isDirectory()) throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file in it.')
   throw new SwarmError('SWARM_BAD_INPUT', `${file} is not a regular file`, 'Name a file, or leave it out.')
 }
 
