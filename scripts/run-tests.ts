@@ -89,7 +89,8 @@ process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'mcp-swarm-compiled')
 function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
   const stdio: ['ignore', 'pipe', 'pipe', 'ipc'] = ['ignore', 'pipe', 'pipe', 'ipc']
   const env = isThorough ? { ...process.env, THOROUGH: 'true' } : process.env
-  if (!hasNodes || !canHaveNetwork) return fork('scripts/run-files.ts', [...files], { env, stdio })
+  const needsRegistry = files.includes('test/long/install.test.ts')
+  if (!hasNodes || !canHaveNetwork || needsRegistry) return fork('scripts/run-files.ts', [...files], { env, stdio })
   const command = ['sh', '-c', OWN_NETWORK, 'sh', process.execPath, 'scripts/run-files.ts', ...files]
   return spawn('unshare', ['--net', ...command], { env, stdio })
 }
