@@ -20,7 +20,7 @@ function leave(code: number): void {
 }
 
 function lost(error: NodeJS.ErrnoException): void {
-  // A reader that stopped (`| head`) is no error. Other commands finish their work, and keep their exit code.
+  // A reader that stopped (`| head`) is no error. Streaming commands end here; others finish, with their own exit code.
   if (error.code === 'EPIPE') {
     if (STREAMING.test(own.find((arg) => !arg.startsWith('-')) ?? '')) process.exit()
     return

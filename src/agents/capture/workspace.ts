@@ -162,8 +162,8 @@ export class Workspace {
   }
 
   /**
-   * Returns when files were written that snapshots do not show, although an edit of one may be the fix: ignored
-   * settings such as `.env`, files that Git was told to take as unchanged, and changed files of submodules.
+   * Returns the modification times of files that snapshots leave out, because an edit of one may be the fix. These are
+   * ignored settings such as `.env`, files marked `skip-worktree` or `assume-unchanged`, and changed files in submodules.
    */
   async unseenWrittenAt(root: string): Promise<readonly number[]> {
     const [ignored, tracked, inSubmodules] = await Promise.all([

@@ -1,12 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { agentHomes } from '../../common/files/index.ts'
+import { agentHomes, readText } from '../../common/files/index.ts'
 import { type Client, CLIENTS, isInstalled, type Place } from './clients.ts'
 import { withoutBlock } from './instructions.ts'
 
 /*
  * Some agents read another agent's instructions only while they have no file of their own. Creating that file would
- * turn off the user's instructions without a word.
+ * silently turn off the user's instructions.
  */
 
 export interface HiddenInstructions {
@@ -33,7 +33,7 @@ function fallbackOf(agent: string, file: string, { env, home }: Place): string |
   if (agent === 'claude' && basename(file) === 'CLAUDE.md')
     return OTHER_CLAUDE_FILES.some((name) => existsSync(join(folder, name))) ? undefined : join(folder, 'AGENTS.md')
   const readsClaude =
-    agent === 'opencode' || (agent === 'codex' && CODEX_FALLBACK.test(textIn(join(homes.codex, 'config.toml'))))
+    agent === 'opencode' || (agent === 'codex' && CODEX_FALLBACK.test(readText(join(homes.codex, 'config.toml'))))
   return basename(file) === 'AGENTS.md' && readsClaude ? join(folder, 'CLAUDE.md') : undefined
 }
 
@@ -42,13 +42,4 @@ const OTHER_CLAUDE_FILES = [join('.claude', 'CLAUDE.md'), 'CLAUDE.local.md']
 const CODEX_FALLBACK = /^\s*project_doc_fallback_filenames\s*=\s*\[[^\]]*CLAUDE\.md/m
 
 /** Returns true if a file has more than the lines of mcp-swarm. */
-export const hasUserText = (file: string): boolean => withoutBlock(textIn(file)).trim() !== ''
-
-/** Returns an empty text for a file that is missing or unreadable. */
-export function textIn(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return ''
-  }
-}
+export const hasUserText = (file: string): boolean => withoutBlock(readText(file)).trim() !== ''

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
+import { readText } from '../../common/files/index.ts'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { type Client, NO_SERVER, type Place, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook } from './entry.ts'
 import { textOf } from './files.ts'
-import { hasUserText, hiddenBy, textIn } from './hidden-instructions.ts'
+import { hasUserText, hiddenBy } from './hidden-instructions.ts'
 
 /* Reads back what `connect` wrote. Agents do not report a broken server or hook, so `doctor` does. */
 
@@ -69,7 +70,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
 
 /** Returns true if a client's settings call the hooks of mcp-swarm. */
 export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
-  (client.hooks?.(scope, place, () => '') ?? []).some(({ file }) => hasHook(textIn(file)))
+  (client.hooks?.(scope, place, () => '') ?? []).some(({ file }) => hasHook(readText(file)))
 
 /** Returns the program that an entry starts, in any client's format. */
 function commandOf(entry: unknown): string | undefined {
