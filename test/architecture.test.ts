@@ -334,6 +334,20 @@ test('render takes only types from the engine, so that short commands do not loa
   )
 })
 
+test('a storage thread loads only storage and common, since each thread has its own copy in memory', () => {
+  const loaded = new Set(sources.map(({ file }) => file).filter((file) => /^src\/storage\/.*-worker\.ts$/.test(file)))
+  assert.ok(loaded.size > 0)
+  const wrong: string[] = []
+  for (const file of loaded)
+    for (const [statement, name = ''] of readFileSync(file, 'utf8').matchAll(IMPORT)) {
+      if (!name.startsWith('.') || /^(?:import|export) type /.test(statement)) continue
+      const target = join(dirname(file), name)
+      if (/^src\/(?:storage|common)\//.test(target)) loaded.add(target)
+      else wrong.push(`${file} -> ${target}`)
+    }
+  assert.deepEqual(wrong, [])
+})
+
 test('no default exports, no `any`, no switched-off types', () => {
   const wrong = sources.flatMap(({ file, text }) => [
     ...(/^export default/m.test(text) ? [`${file}: default export`] : []),

@@ -1,5 +1,8 @@
 import {
   counted,
+  facet,
+  facetName,
+  facetValue,
   isNodeId,
   nearest,
   type NodeId,
@@ -11,7 +14,7 @@ import {
   wordsOf,
 } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
-import { type BrowseQuery, facet, facetName, facetValue, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
+import { type BrowseQuery, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
 import { catchUp, LAG_TICKS_MAX } from './catch-up.ts'
 import { byItem, type ItemView, judgedView } from './item-view.ts'

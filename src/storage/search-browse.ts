@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { type ItemId, RecentMap } from '../common/index.ts'
+import { facetName, type ItemId, RecentMap } from '../common/index.ts'
 import type { BrowseHit, BrowsePage, BrowseQuery } from '../resolve/index.ts'
 import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 
@@ -62,7 +62,7 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   const unknownIn = (groups: BrowseQuery['facets']): NonNullable<BrowsePage['unknown']> =>
     groups
       .filter((group) => group.every((one) => writer.countOf(one) <= 0))
-      .map((facets) => ({ facets, known: [...new Set(facets.map(nameOf))].flatMap(knownOf) }))
+      .map((facets) => ({ facets, known: [...new Set(facets.map(facetName))].flatMap(knownOf) }))
 
   function knownOf(name: string): readonly string[] {
     // `;` follows `:`, so the range contains everything that starts with the name and a colon.
@@ -76,8 +76,6 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
     return unknown.length > 0 ? { ...page, unknown } : page
   }
 }
-
-const nameOf = (facet: string): string => facet.slice(0, facet.indexOf(':'))
 
 function matchOf({ facets, words }: BrowseQuery): string {
   const groups = facets.map((group) => `(${group.map((one) => `"${facetToken(one)}"`).join(' OR ')})`)

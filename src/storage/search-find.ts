@@ -1,6 +1,6 @@
 import type { Database } from 'better-sqlite3'
-import { fused } from '../common/index.ts'
-import { type Candidate, facet, type SearchQuery } from '../resolve/index.ts'
+import { facet, fused } from '../common/index.ts'
+import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
 import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'

@@ -1,6 +1,6 @@
-import { clausesDiffer, isReversed, type ItemId, terms, withoutBigrams } from '../../common/index.ts'
+import { clausesDiffer, facet, isReversed, type ItemId, terms, withoutBigrams } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
-import { facet, KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
+import { KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint } from '../concepts/index.ts'
 import { otherTask, type Task, taskOf } from './other-task.ts'
 import { isAgainst, type Rival, rivalsBetween, sequenceOf, spellings, type Word, wordsIn } from './words.ts'

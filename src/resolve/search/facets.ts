@@ -1,38 +1,11 @@
-import { dayText, type NodeId } from '../../common/index.ts'
+import { dayText, type Facet, facet, type NodeId } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 
-/** Names of filters. */
-export type Facet =
-  | 'kind'
-  | 'language'
-  | 'tool'
-  | 'tag'
-  | 'code'
-  | 'author'
-  | 'visibility'
-  | 'project'
-  | 'package'
-  | 'runtime'
-  | 'os'
-  | 'year'
-  | 'month'
-  | 'day'
-
-/** Longest value; package names have up to 214 characters. */
-const VALUE_CHARS_MAX = 214
 /** Facets per item. */
 const FACETS_MAX = 160
 const DAY_MS = 86_400_000
 /** 2100-01-01: later times come from a wrong clock. */
 const TIME_END = 4_102_444_800_000
-
-/** Returns a facet as it is stored and searched: `tool:npm`. Case and width do not matter. */
-export const facet = (name: Facet, value: string): string =>
-  `${name}:${value.normalize('NFKC').trim().replaceAll(/\s+/g, ' ').toLowerCase().slice(0, VALUE_CHARS_MAX)}`
-
-/** Returns `tool` for `tool:npm`. */
-export const facetName = (one: string): string => one.slice(0, one.indexOf(':'))
-export const facetValue = (one: string): string => one.slice(one.indexOf(':') + 1)
 
 /** Facet values that do not come from the item's fields. */
 interface DerivedFacets {

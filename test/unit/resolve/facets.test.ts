@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { dayText } from '../../../src/common/index.ts'
-import { facet, timeFacets } from '../../../src/resolve/index.ts'
+import { dayText, facet } from '../../../src/common/index.ts'
+import { timeFacets } from '../../../src/resolve/index.ts'
 
 const DAY_MS = 86_400_000
 
