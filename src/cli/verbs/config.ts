@@ -15,7 +15,7 @@ import {
   userSettingsFile,
 } from '../../node/config/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, stateOf } from '../client.ts'
-import { ageText, columns, out, paint, plain, say, show, table, withNext, wrongUsage } from '../print.ts'
+import { ageText, columns, out, paint, plain, say, show, withNext, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 interface ConfigFlags extends Common {
@@ -187,12 +187,22 @@ export async function configEdit(flags: ConfigFlags): Promise<number> {
   return remindOfRestart(flags)
 }
 
-export function configHistory(flags: ConfigFlags): number {
-  const { path: file, versions } = userFile()
-  return show(flags, { schema: 1, file, versions }, () =>
+/** Lists earlier versions. It shows no values, which may be secrets. */
+export async function configHistory(flags: ConfigFlags): Promise<number> {
+  const file = userFile()
+  const versions = await file.history()
+  return show(flags, { schema: 1, file: file.path, versions }, () =>
     versions.length === 0
-      ? `${file} has no earlier version`
-      : table(versions.map(({ at }, index) => [String(index + 1), ageText(at), at])),
+      ? `${file.path} has no earlier version`
+      : columns(
+          ['NUMBER', 'REPLACED', 'AT', 'BY A CHANGE OF'],
+          versions.map(({ at, changed }, index) => [
+            String(index + 1),
+            ageText(at),
+            at,
+            changed === null ? '(unreadable)' : plain(changed.join(', ')) || '(comments or layout)',
+          ]),
+        ),
   )
 }
 

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
-import { codeOf, messageOf, nearest, SwarmError } from '../../common/index.ts'
+import { codeOf, fieldDiffs, messageOf, nearest, SwarmError } from '../../common/index.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */
@@ -43,6 +43,20 @@ export class SettingsFile {
       .sort()
       .toReversed()
       .map((name) => ({ at: name.replace(/\.yaml$/, '').replaceAll('_', ':'), file: join(this.#history, name) }))
+  }
+
+  /** Returns the earlier versions, each with the settings that were changed when it was replaced. */
+  async history(): Promise<readonly (SettingsVersion & { readonly changed: readonly string[] | null })[]> {
+    const { versions } = this
+    // A file that was edited by hand may be invalid, which is a reason to look at its history.
+    const read = async (file: string): Promise<Settings> => parseYaml(file, readSettings(file))
+    const all = await Promise.all(
+      [this.path, ...versions.map(({ file }) => file)].map((file) => read(file).catch(() => undefined)),
+    )
+    return versions.map((version, index) => {
+      const [after, before] = all.slice(index)
+      return { ...version, changed: after && before ? fieldDiffs(before, after).map(({ field }) => field) : null }
+    })
   }
 
   /** Sets one setting, or removes it when `text` is undefined. Comments stay. */

@@ -83,3 +83,12 @@ test('a change on a full disk says so, and leaves no empty version to roll back 
   await assert.rejects(file.set('role', 'worker'), { code: 'SWARM_DISK_FULL' })
   assert.deepEqual([file.text, file.versions], ['role: backup\n', []])
 })
+
+test('the history names the settings of each change, also beside a file that is not valid', async (t) => {
+  const file = fileWith(t, 'role: worker\n')
+  await file.write('role: backup\nlog:\n  level: warn\n')
+  const changes = async (): Promise<unknown> => (await file.history()).map(({ changed }) => changed)
+  assert.deepEqual(await changes(), [['role', 'log.level']])
+  writeFileSync(file.path, 'role: [')
+  assert.deepEqual(await changes(), [null])
+})
