@@ -109,7 +109,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   const { random, self, secrets, timers } = options
   const found = new Set<NodeId>()
   const boot = random.below(0x1_0000_0000).toString(16)
-  const otherSwarms = new Set<string>()
+  /** Other swarms by tag, each with the node that was heard last. */
+  const otherSwarms = new Map<string, NodeId>()
   let forged = 0
   let answered = new Set<NodeId>()
   let answeredSince = timers.monotonic()
@@ -144,10 +145,12 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     const all = hasZone ? addresses : [multiaddrText(address, tcp, false), ...addresses]
     if (read.is === 'peer') {
       found.add(id)
+      // A new node has a swarm of its own until it is admitted.
+      for (const [tag, node] of otherSwarms) if (node === id) otherSwarms.delete(tag)
       if (options.connected(id)) return
       options.seen(id, all)
     } else {
-      noteOtherSwarm(read.tag)
+      noteOtherSwarm(read.tag, id)
       options.unknownSwarm({ tag: read.tag, id, addresses: all, founded, alone })
     }
     // Also answers nodes of other swarms, which may be looking for one to join.
@@ -165,10 +168,12 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     return true
   }
 
-  function noteOtherSwarm(tag: string): void {
-    if (otherSwarms.has(tag) || otherSwarms.size >= UNKNOWN_SWARMS_MAX) return
-    otherSwarms.add(tag)
-    options.note('info', `another swarm is on this network (${tag})`)
+  function noteOtherSwarm(tag: string, node: NodeId): void {
+    if (!otherSwarms.has(tag)) {
+      if (otherSwarms.size >= UNKNOWN_SWARMS_MAX) return
+      options.note('info', `another swarm is on this network (${tag})`)
+    }
+    otherSwarms.set(tag, node)
   }
 
   function beat(): void {
@@ -204,7 +209,7 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
         ...(failing.length > 0 ? [`not on ${failing.join(', ')}`] : []),
         ...(deaf === undefined ? [] : [`cannot listen on port ${options.port ?? BEACON_PORT} (${deaf})`]),
         `heard ${peersText(found.size)}`,
-        ...(otherSwarms.size > 0 ? [`and another swarm (${[...otherSwarms].join(', ')})`] : []),
+        ...(otherSwarms.size > 0 ? [`and another swarm (${[...otherSwarms.keys()].join(', ')})`] : []),
         ...(forged > 0 ? [`and ${forged} packets with an invalid signature`] : []),
       ]
       return discovery('beacon', found.size, parts.join('; '), works.length > 0)

@@ -267,7 +267,9 @@ function describe(status: Status, nodes: Members): readonly Check[] {
     swarm.nodes > 1
       ? ok('peers', `${swarm.nodes - 1} connected`)
       : warning('peers', 'none found', 'start another node; across networks: mcp-swarm start --join HOST:PORT'),
-    ...discovery.map(({ detail, ok: isFine, source }) => (isFine ? ok : warning)(source, detail)),
+    ...discovery.map(({ detail, ok: isFine, source }) =>
+      (isFine ? ok : warning)(source, detail.replace(`${source}: `, '')),
+    ),
     ...clocks(status, nodes),
     ...connections(status),
     membership(status),

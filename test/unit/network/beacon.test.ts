@@ -219,6 +219,13 @@ suite('behaviour', () => {
     assert.equal(answers.length, 64)
   })
 
+  test('the former swarm of a node that has joined is not reported', () => {
+    const { hear, beacon } = staged()
+    hear(packet({}, theirs))
+    hear(packet())
+    assert.match(beacon.report().detail, /heard 1 peer$/)
+  })
+
   test('another swarm is logged once, own packets are ignored, and the report names all of it', () => {
     const { hear, notes, seen, beacon } = staged()
     hear(packet({}, theirs))
