@@ -51,7 +51,7 @@ export function story({ nodes, seed }: { readonly seed: number; readonly nodes: 
           if (!result.ok) refused += 1
           else {
             acknowledged.set((result.value as Shared).id, name)
-            world.say(`${name} kept ${(result.value as Shared).id}`)
+            world.say(`${name} saved ${(result.value as Shared).id}`)
           }
         },
       )

@@ -324,10 +324,10 @@ export class World {
       case 'learned':
         return this.say(`${node} learned ${event.items} from ${event.from.join(', ')}`)
       case 'note':
-        return event.level === 'debug' ? undefined : this.say(`${node} notes: ${event.text}`)
+        return event.level === 'debug' ? undefined : this.say(`${node} logs: ${event.text}`)
       case 'job':
         return this.say(
-          `${node} notes: ${event.state === 'done' ? `${event.job}: ${event.text ?? ''}` : event.state === 'begun' ? `does the job ${event.job} for the swarm` : `gives the job ${event.job} up`}`,
+          `${node} logs: ${event.state === 'done' ? `${event.job}: ${event.text ?? ''}` : event.state === 'begun' ? `does the job ${event.job} for the swarm` : `gives the job ${event.job} up`}`,
         )
       case 'audit':
         return void this.audited.push(`${node} ${event.action} ${event.actor} ${event.subject}`)

@@ -222,7 +222,7 @@ test("a purge withdraws an author's items and those made from them on every node
   const [shown] = world.wait('b', 'get-purge', id).shown
   assert.deepEqual([shown?.via, shown?.agent, shown?.items], ['mcp', 'agent seven', [root]])
   assert.ok(
-    world.transcript.some((line) => /b notes: .*withdrew everything by d: removed here: 2, shown 1 times/.test(line)),
+    world.transcript.some((line) => /b logs: .*withdrew everything by d: removed here: 2, shown 1 times/.test(line)),
   )
   assert.equal(shownTo(world, 'd', GOOD).length, 1, 'a node keeps its own items')
 
@@ -479,7 +479,7 @@ test('a purge and its undoing say where they have no effect', () => {
   assert.ok(id && second.id && note === undefined)
   assert.match(world.wait('a', 'undo-purge', second.id).note ?? '', new RegExp(`^the items stay withdrawn.*${id}$`))
   assert.match(settle(world).wait('b', 'undo-purge', id).note ?? '', /^this applies only on your own nodes.* on a$/)
-  assert.ok(settle(world).transcript.some((line) => /a notes: b undid .*: it still applies here/.test(line)))
+  assert.ok(settle(world).transcript.some((line) => /a logs: b undid .*: it still applies here/.test(line)))
   assert.equal(world.wait('a', 'undo-purge', id).note, undefined)
 })
 

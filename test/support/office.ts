@@ -7,7 +7,7 @@ type Request = Parameters<World['ask']>[1]
 
 /** Events that do not concern coordination. Failure detection has its own tests. */
 const NOISE =
-  / (?:sees|lost|learned) | notes: (?:\S+ is (?:suspect|healthy)|this machine's clock|the clocks|the clock of)/
+  / (?:sees|lost|learned) | logs: (?:\S+ is (?:suspect|healthy)|this machine's clock|the clocks|the clock of)/
 
 /** A few machines on virtual time. The scenarios of `swarm-stories.ts` are written with it. */
 export class Office {
