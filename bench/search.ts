@@ -1,6 +1,6 @@
 /**
- * Measures how fast knowledge is found: `npm run bench -- search [--documents 30000] [--queries 100]`. Indexing a
- * million documents takes some minutes.
+ * Measures how fast knowledge is found: `npm run bench -- search [--documents 30000] [--queries 100]
+ * [--projects 20]`. With `--projects`, each item is only for one of them. Indexing a million documents takes some minutes.
  */
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,6 +14,7 @@ import { itemAt, itemIdAt, wordsOf } from './texts.ts'
 
 const documents = option('documents', 30_000)
 const queries = option('queries', 100)
+const projects = option('projects', 0)
 const PART = 256
 const SEED = 5
 const AUTHOR = nodeId('12D3KooWBenchmarkOfTheStore000000000000000000000001')
@@ -23,8 +24,13 @@ const promised = <T>(call: (done: Done<T>) => void): Promise<T> =>
     call((answer) => (answer.ok ? resolve(answer.value) : reject(answer.error)))
   })
 
+const projectOf = (n: number): string => `p_${n % Math.max(projects, 1)}`
+
 /** Each item has its own seed, so that any of them can be made again. */
-const itemOf = (n: number): ReturnType<typeof itemAt> => itemAt(seededRandom(SEED + n), n)
+const itemOf = (n: number): ReturnType<typeof itemAt> => ({
+  ...itemAt(seededRandom(SEED + n), n),
+  ...(projects > 0 ? { scope: { visibility: 'project', project: projectOf(n) } } : {}),
+})
 
 async function fill(search: SearchIndex): Promise<{ readonly perSecond: number; readonly cpu: number }> {
   let making = 0
@@ -111,7 +117,7 @@ await bench(async (scope) => {
       const n = fix()
       const { fingerprints } = toDocument(itemOf(n), itemIdAt(n), 1, AUTHOR)
       const found = await promised<readonly { item: string }[]>((done) =>
-        search.find({ fingerprints, terms: [], limit: 20 }, done),
+        search.find({ fingerprints, terms: [], projects: [projectOf(n)], limit: 20 }, done),
       )
       return found[0]?.item === itemIdAt(n)
     }),
@@ -129,7 +135,7 @@ await bench(async (scope) => {
       await measure(async (index) => {
         const { n, terms } = at(index)
         const found = await promised<readonly { item: string }[]>((done) =>
-          search.find({ fingerprints: [], terms, limit: 20 }, done),
+          search.find({ fingerprints: [], terms, projects: [projectOf(n)], limit: 20 }, done),
         )
         return found[0]?.item === itemIdAt(n)
       }),
@@ -157,7 +163,8 @@ await bench(async (scope) => {
     'resolve: 80 lines of a build with an error, read, searched and ranked',
     await measure(async (index) => {
       const problem = understand({ text: textAt(index).text })
-      const found = await promised<readonly Candidate[]>((done) => search.find(problem.query, done))
+      const query = { ...problem.query, projects: [projectOf(textAt(index).n)] }
+      const found = await promised<readonly Candidate[]>((done) => search.find(query, done))
       return judged(problem, found)[0]?.candidate.item === itemIdAt(textAt(index).n)
     }),
   )

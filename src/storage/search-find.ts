@@ -25,11 +25,6 @@ const SHARED_IDENTIFIED_MAX = 32
 /** A fingerprint identifies the problem when at most this many documents have it. */
 const IDENTIFYING_MAX = 8
 
-const FOR_ONE_PROJECT = facet('visibility', 'project')
-const FOR_ANY_PROJECT = [facet('visibility', 'swarm'), facet('visibility', 'private')]
-/** Documents of other projects that a search reads past. */
-const OTHER_PROJECTS_MAX = 1_000
-
 /** Estimated postings of a word that are read for each document that has the facets. */
 const POSTINGS_PER_MATCH = 16
 
@@ -38,12 +33,19 @@ type Doc = readonly [id: number, row: number, fingerprints: string, facets: stri
 
 type Groups = readonly (readonly string[])[]
 
-/** Leaves out the documents that a query excludes. */
+/** Parameters of `isWanted`, as JSON lists; null excludes nothing. */
 interface Filter {
-  readonly wanted: (ids: readonly number[]) => readonly number[]
-  /** Returns the first `max` wanted documents. `read` returns the first documents of all. */
-  readonly first: (max: number, read: (count: number) => readonly number[]) => readonly number[]
+  readonly except: string | null
+  /** Facets of the asker's project. */
+  readonly projects: string | null
 }
+
+/** Returns the SQL condition that a query does not exclude the document with this id. */
+const isWanted = (id: string): string => `
+  (@except IS NULL OR ${id} NOT IN (SELECT doc.id FROM json_each(@except) JOIN doc ON doc.item = value)) AND
+  (@projects IS NULL OR NOT EXISTS (
+    SELECT 1 FROM scoped WHERE scoped.doc = ${id} AND project NOT IN (SELECT value FROM json_each(@projects))
+  ))`
 
 interface Match extends Omit<Candidate, 'item' | 'meta'> {
   readonly id: number
@@ -59,12 +61,15 @@ export function searchFinder(
 ): (query: SearchQuery) => readonly Candidate[] {
   // With a bare parameter as its limit, SQLite would plan a statement again at each call.
   const sharing = db
-    .prepare<[string, number], number>('SELECT doc FROM fp WHERE hash = ? ORDER BY doc DESC LIMIT ? + 0')
+    .prepare<[string, number, Filter], number>(
+      `SELECT doc FROM fp WHERE hash = ? AND ${isWanted('fp.doc')} ORDER BY doc DESC LIMIT ? + 0`,
+    )
     .pluck()
   // One pass over the postings scores the given documents (a JSON list) and the best others.
   const bestOf = db
-    .prepare<[string, number, string, number], [id: number, score: number]>(
+    .prepare<[string, number, string, number, Filter], [id: number, score: number]>(
       `SELECT rowid, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ? AND rowid > CAST(? AS INTEGER)
+       AND ${isWanted('fts.rowid')}
        ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
     )
     .raw()
@@ -76,39 +81,18 @@ export function searchFinder(
   const docsOf = db
     .prepare<[string], Doc>('SELECT doc.id, row, fingerprints, facets FROM json_each(?) JOIN doc ON doc.id = value')
     .raw()
-  const idsOf = db.prepare<[string], number>('SELECT doc.id FROM json_each(?) JOIN doc ON doc.item = value').pluck()
-  const ofOtherProjects = db
-    .prepare<[ids: string, projects: string], number>(
-      `SELECT doc.id FROM json_each(?) AS ids JOIN doc ON doc.id = ids.value
-       WHERE instr(facets, '"${FOR_ONE_PROJECT}"') AND NOT EXISTS (SELECT 1 FROM json_each(?) AS own WHERE instr(facets, own.value))`,
-    )
+  const wantedOf = db
+    .prepare<[string, Filter], number>(`SELECT ids.value FROM json_each(?) AS ids WHERE ${isWanted('ids.value')}`)
     .pluck()
+  const anyScoped = db.prepare('SELECT 1 FROM scoped LIMIT 1')
   const shownOf = db.prepare<[number], Pick<Candidate, 'item' | 'meta'>>('SELECT item, meta FROM doc WHERE id = ?')
 
   const countOfAny = (facets: readonly string[]): number => facets.reduce((sum, one) => sum + writer.countOf(one), 0)
 
-  function filterOf({ except, projects }: SearchQuery): Filter {
-    const skipped = new Set(except ? idsOf.all(JSON.stringify(except)) : [])
-    const own = projects && writer.countOf(FOR_ONE_PROJECT) > 0 && projects.map((key) => facet('project', key))
-    const wanted: Filter['wanted'] = (ids) => {
-      const foreign = new Set(own ? ofOtherProjects.all(JSON.stringify(ids), JSON.stringify(own)) : [])
-      return ids.filter((id) => !skipped.has(id) && !foreign.has(id))
-    }
-    const owned = own ? countOfAny(own) : 0
-    const foreignPerWanted = own
-      ? (writer.countOf(FOR_ONE_PROJECT) - owned) / (owned + countOfAny(FOR_ANY_PROJECT) + 1)
-      : 0
-    const first: Filter['first'] = (max, read) => {
-      // A second read scores all postings again, so the first one allows for twice the expected foreign documents.
-      const spare = Math.min(OTHER_PROJECTS_MAX, Math.ceil(2 * max * Math.max(0, foreignPerWanted)))
-      const count = max + skipped.size + spare
-      const all = read(count)
-      const kept = wanted(all)
-      const isEnough = kept.length >= max || all.length < count || spare === OTHER_PROJECTS_MAX
-      return (isEnough ? kept : wanted(read(count - spare + OTHER_PROJECTS_MAX))).slice(0, max)
-    }
-    return { wanted, first }
-  }
+  const filterOf = ({ except, projects }: SearchQuery): Filter => ({
+    except: except ? JSON.stringify(except) : null,
+    projects: projects && anyScoped.get() ? JSON.stringify(projects.map((key) => facet('project', key))) : null,
+  })
 
   function scoresOf(
     terms: readonly string[],
@@ -120,16 +104,10 @@ export function searchFinder(
   ): ReadonlyMap<number, number> {
     const { common, rare } = rarestOf(terms, facets, bounds)
     const scores = new Map<number, number>()
-    let isAnyFound = false
     const matchOf = (groups: Groups): string => allOf([...groups, ...facets.map((group) => group.map(facetToken))])
     const score = (groups: Groups, from = 0): void => {
-      let best = new Map<number, number>()
-      const ids = filter.first(named.length + limit, (count) => {
-        best = new Map(bestOf.all(matchOf(groups), from, JSON.stringify(named), count))
-        return [...best.keys()]
-      })
-      isAnyFound ||= best.size > 0
-      for (const id of ids) scores.set(id, Math.max(best.get(id) ?? 0, scores.get(id) ?? 0))
+      const best = bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit, filter)
+      for (const [id, value] of best) scores.set(id, Math.max(value, scores.get(id) ?? 0))
     }
     if (rare.length > 0) score([rare])
     // Common terms raise the documents that have a rare one too. On their own, they find only recent documents.
@@ -137,7 +115,7 @@ export function searchFinder(
     if (common.length > 0 && scores.size < limit) score([common], nthNewest.get(matchOf([common]), RECENT_MAX))
     // Each of these terms was counted in some document. SQLite reads some damaged postings as empty.
     const [counted] = [...rare, ...common]
-    if (counted !== undefined && !isAnyFound && facets.length === 0)
+    if (counted !== undefined && scores.size === 0 && nthNewest.get(allOf([[counted]]), 0) === undefined)
       throw new ChecksumError(`no document has ${counted}, which was counted`)
     return scores
   }
@@ -175,8 +153,7 @@ export function searchFinder(
     const rarities = new Map<string, number>()
     const shared = new Set<number>()
     const filter = filterOf(query)
-    const newestWith = (hash: string, max: number): readonly number[] =>
-      filter.first(max, (count) => sharing.all(hash, count))
+    const newestWith = (hash: string, max: number): readonly number[] => sharing.all(hash, max, filter)
     const byFingerprint = asked.map((hash) => ({ hash, docs: newestWith(hash, SHARED_IDENTIFIED_MAX) }))
     const isIdentified = byFingerprint.some(({ docs }) => docs.length > 0 && docs.length <= IDENTIFYING_MAX)
     for (const { docs: newest, hash } of byFingerprint) {
@@ -190,7 +167,11 @@ export function searchFinder(
     const limit = Math.min(query.limit, bounds.limit)
     const scores = scoresOf(query.terms, [...shared], limit, facets, bounds, filter)
     const near = query.vector && vectors.near(query.vector)
-    const ids = new Set([...shared, ...scores.keys(), ...(near ? filter.wanted(near.ids) : [])])
+    const ids = new Set([
+      ...shared,
+      ...scores.keys(),
+      ...(near ? wantedOf.all(JSON.stringify(near.ids), filter) : []),
+    ])
     const matches = docsOf
       .all(JSON.stringify([...ids]))
       .filter((doc) => facets.length === 0 || hasFacets(doc, facets))

@@ -16,9 +16,10 @@ const NO_OP = 'SELECT 1'
  * `doc.id`: position of an item in the order of arrival; it stays when the item changes. `doc.terms`: distinct terms
  * of a document, so that `df` can be decremented when it is replaced; `sum`: hash of its texts. `vec`: the document's
  * vector from a model, one byte per dimension (empty: no text to embed); `lacking`: documents that need a vector of
- * the wanted space. The full-text table stores no texts; it needs full detail for BM25.
+ * the wanted space; `scoped`: documents that are only for one project, with its facet. The full-text table stores no
+ * texts; it needs full detail for BM25.
  */
-const V4 = `
+const V5 = `
   CREATE TABLE doc (
     id INTEGER PRIMARY KEY,
     item TEXT NOT NULL UNIQUE,
@@ -30,6 +31,7 @@ const V4 = `
     facets TEXT NOT NULL
   ) STRICT;
   CREATE TABLE fp (hash TEXT NOT NULL, doc INTEGER NOT NULL, PRIMARY KEY (hash, doc)) STRICT, WITHOUT ROWID;
+  CREATE TABLE scoped (doc INTEGER PRIMARY KEY, project TEXT NOT NULL) STRICT;
   CREATE TABLE df (term TEXT PRIMARY KEY, n INTEGER NOT NULL) STRICT, WITHOUT ROWID;
   CREATE TABLE vec (doc INTEGER PRIMARY KEY, space TEXT NOT NULL, bytes BLOB NOT NULL) STRICT;
   CREATE TABLE lacking (doc INTEGER PRIMARY KEY) STRICT;
@@ -45,7 +47,7 @@ export const searchLayout: Layout = {
   name: 'the search index of this node',
   /** "msws" */
   applicationId: 0x6d737773,
-  migrations: [NO_OP, NO_OP, NO_OP, V4],
+  migrations: [NO_OP, NO_OP, NO_OP, NO_OP, V5],
   /** Derived data: commits lost in a power failure are indexed again, from `row` on. */
   synchronous: 'NORMAL',
   /** A query touches a few hundred pages of postings; this caches those of common terms. */

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import type { Database } from 'better-sqlite3'
-import { BoundedMap, sha256 } from '../common/index.ts'
+import { BoundedMap, facet, facetName, sha256 } from '../common/index.ts'
 import type { SearchDocument } from '../resolve/index.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
@@ -51,6 +51,8 @@ const FEW_MAX = 64
 /** Frequencies cached until the next write: most words of an error occur in other errors too. */
 const ESTIMATES_MAX = 4_096
 
+const FOR_ONE_PROJECT = facet('visibility', 'project')
+
 /** Updates documents, fingerprints, postings and document frequencies. Runs inside a transaction. */
 export function searchWriter(db: Database, vectors: SearchVectors) {
   const ofItem = db.prepare<[string], IndexedItem>(
@@ -72,6 +74,8 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
   const remove = db.prepare('DELETE FROM doc WHERE id = ?')
   const addFingerprint = db.prepare('INSERT INTO fp VALUES (?, ?)')
   const removeFingerprint = db.prepare('DELETE FROM fp WHERE hash = ? AND doc = ?')
+  const addScope = db.prepare('INSERT INTO scoped VALUES (?, ?)')
+  const removeScope = db.prepare('DELETE FROM scoped WHERE doc = ?')
   const addText = db.prepare('INSERT INTO fts (rowid, problem, context, solution, facets) VALUES (?, ?, ?, ?, ?)')
   const removeText = db.prepare('DELETE FROM fts WHERE rowid = ?')
   const addFrequency = db.prepare('INSERT INTO df VALUES (?, ?) ON CONFLICT (term) DO UPDATE SET n = n + excluded.n')
@@ -126,8 +130,10 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
     if (known) {
       replace.run(...fields, id)
       removeText.run(id)
+      removeScope.run(id)
       uncount(known)
     } else insert.run(...fields, item, id)
+    if (facets.includes(FOR_ONE_PROJECT)) addScope.run(id, facets.find((one) => facetName(one) === 'project') ?? '')
     vectors.changed(id)
     addText.run(id, ...texts.map((tokens) => tokens.join(' ')), facets.map(facetToken).join(' '))
     setFingerprints(id, known, hashes)
@@ -138,6 +144,7 @@ export function searchWriter(db: Database, vectors: SearchVectors) {
   function drop(known: IndexedItem): void {
     setFingerprints(known.id, known, [])
     removeText.run(known.id)
+    removeScope.run(known.id)
     remove.run(known.id)
     vectors.dropped(known.id)
     uncount(known)

@@ -197,12 +197,20 @@ export function searchContract(name: string, open: () => Promise<SearchIndex>): 
   contract('items of other projects take no place in the result', async (index) => {
     const forProject = (name: string, key: string) =>
       document(name, 'word', [print('1')], { facets: ['visibility:project', `project:${key}`] })
-    const others = Array.from({ length: 300 }, (_, at) => forProject(`k_${at}`, 'p_b'))
+    const others = Array.from({ length: 1100 }, (_, at) => forProject(`k_${at}`, 'p_b'))
     await indexed(index, [forProject('k_own', 'p_a'), document('k_all', 'word', [print('1')]), ...others])
     for (const query of [{ fingerprints: [print('1')] }, { terms: ['word'] }]) {
       assert.deepEqual(names(await found(index, { ...query, projects: ['p_a'] })).sort(), ['k_all', 'k_own'])
       assert.deepEqual(names(await found(index, { ...query, projects: [] })), ['k_all'])
     }
+  })
+
+  contract('a changed or removed item does not keep its project', async (index) => {
+    const forProject = (name: string) => document(name, 'word', [], { facets: ['visibility:project', 'project:p_b'] })
+    await indexed(index, [forProject('k_a'), forProject('k_b')])
+    await indexed(index, [document('k_a', 'word')], ['k_b'])
+    await indexed(index, [document('k_c', 'word')])
+    assert.deepEqual(names(await found(index, { terms: ['word'], projects: [] })).sort(), ['k_a', 'k_c'])
   })
 
   contract('a word that only other projects use finds nothing', async (index) => {
