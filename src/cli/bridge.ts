@@ -3,6 +3,7 @@ import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { codeOf } from '../common/index.ts'
 import { isOfOtherContainer, projectHere, stateDirsElsewhere, statePaths } from '../common/files/index.ts'
 import { ready, spawnDetached, startLog } from './background.ts'
 import {
@@ -11,6 +12,7 @@ import {
   environmentHeader,
   type LocalNode,
   httpCall,
+  isSuspended,
   keepAlive,
   knownNodes,
   nameFlag,
@@ -31,6 +33,8 @@ import { linesOf, parsed, printFailure, printMessage, type RpcMessage } from './
 
 /** Timeout of a tool call; agents give up long before. Milliseconds. */
 const CALL_MS_MAX = 120_000
+/** A node that does not answer a liveness probe in this time hangs, whatever it was asked. Milliseconds. */
+const PROBE_MS_MAX = 8_000
 /** Delay before resubscribing after a subscription ended, usually because the node stopped. Milliseconds. */
 const LISTEN_AGAIN_MS = 5_000
 /** Time for a running node to report its modules. Milliseconds. */
@@ -88,8 +92,8 @@ export class Bridge {
     const key = id ?? Symbol('notification')
     const isGuide = method === 'tools/call' && params?.name === 'guide_feature'
     const route = isGuide
-      ? { post: this.#postGoal, transform: this.#withProject }
-      : { post: this.#post, transform: String }
+      ? { node: this.#node, post: this.#postGoal, transform: this.#withProject }
+      : { node: this.#node, post: this.#post, transform: String }
     const done =
       fallback === undefined
         ? forward(line, message, route, cancel.signal)
@@ -127,7 +131,7 @@ export class Bridge {
     const node = await this.#node
     const project = await this.#folder.enter()
     const { name } = (this.#client.info ?? {}) as { readonly name?: unknown }
-    const sent = httpCall({
+    return httpCall({
       socketPath: node.paths.socket,
       method: 'POST',
       path: '/mcp',
@@ -141,14 +145,22 @@ export class Bridge {
       },
       body,
       silenceMsMax: CALL_MS_MAX,
+      hangs: headers['mcp-method'] === LISTEN.method ? undefined : () => hangs(node),
       agent: this.#agent,
       signal,
     })
-    return sent.catch((error: unknown) => {
-      throw unreachable(error, node)
-    })
   }
 }
+
+/** Tells a node that hangs from one that works on a slow call: the latter still answers other requests. */
+const hangs = async (node: LocalNode): Promise<boolean> =>
+  isSuspended(node) ||
+  httpCall({ socketPath: node.paths.socket, method: 'GET', path: '/livez', silenceMsMax: PROBE_MS_MAX })
+    .then(textOf)
+    .then(
+      () => false,
+      (error: unknown) => codeOf(error) === 'ETIMEDOUT',
+    )
 
 /**
  * Returns the user's running node, even one whose state directory was set by a variable that agents do not pass on;
@@ -241,19 +253,26 @@ const namesIn = (json: string): string => {
   return String(result?.tools?.map(({ name }) => name))
 }
 
+interface Route {
+  readonly node: Promise<LocalNode>
+  readonly post: Post
+  readonly transform: (answer: string) => Promise<string> | string
+}
+
 async function forward(
   line: string,
   message: RpcMessage,
-  { post, transform }: { readonly post: Post; readonly transform: (answer: string) => Promise<string> | string },
+  { node, post, transform }: Route,
   signal: AbortSignal,
 ): Promise<void> {
   const { id } = message
   try {
     for await (const answer of messagesIn(await post(line, headersOf(message), signal)))
       printMessage(await transform(answer))
-  } catch (error) {
+  } catch (thrown) {
     // A client that cancelled expects no answer.
     if (signal.aborted) return
+    const error = await node.then((found) => unreachable(thrown, found)).catch(() => thrown)
     const { code, message: why, next } = error as { code?: unknown; message?: string; next?: string }
     const reason = [why ?? String(error), next].filter(Boolean).join('. ')
     if (id === undefined) log(reason)

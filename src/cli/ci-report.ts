@@ -1,7 +1,17 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
 import { codeOf, connectionHint, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
-import { type Common, fromProblem, httpCall, pickNode, type Problem, type Reply, textOf } from './client.ts'
+import {
+  type Common,
+  fromProblem,
+  httpCall,
+  isSuspended,
+  pickNode,
+  type Problem,
+  type Reply,
+  textOf,
+  unreachable,
+} from './client.ts'
 import { plain, wrongUsage } from './print.ts'
 
 /* Shared by `ci` and `forecast`: requests to a local or remote node, and annotations for GitHub and GitLab. */
@@ -39,7 +49,10 @@ export function postTo(flags: CiFlags): Post | undefined {
       headers: { ...headers, 'content-type': 'application/json', ...(key ? { authorization: `Bearer ${key}` } : {}) },
       body: JSON.stringify(body),
       silenceMsMax: ASK_MS_MAX,
+      hangs: here && (() => isSuspended(here)),
     }).catch((error: unknown) => {
+      const local = here && unreachable(error, here)
+      if (local instanceof SwarmError) throw new SwarmError('SWARM_NO_NODE', local.why, local.next)
       const why = messageOf(error)
       if (codeOf(error) === 'DEPTH_ZERO_SELF_SIGNED_CERT')
         throw new SwarmError(

@@ -13,6 +13,7 @@ import {
   type NodePaths,
   nodePaths,
   projectHere,
+  readText,
   stateDirFlag,
   type StatePaths,
   statePaths,
@@ -215,6 +216,7 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
     method,
     path: pathOf(pattern, asked),
     silenceMsMax: timeoutMs,
+    hangs: () => isSuspended(node),
     ...(lines ? { body: lines } : body === undefined ? {} : { body: JSON.stringify(body) }),
     headers: {
       ...folderHeader(),
@@ -261,8 +263,15 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 /** Returns whether no process listens on the socket. */
 const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
+/** Returns whether Ctrl-Z or SIGSTOP has stopped the node's process. Always false outside Linux. */
+export function isSuspended({ paths }: LocalNode): boolean {
+  const holder = holderOf(paths.lock)
+  return holder !== undefined && /^State:\tT/m.test(readText(`/proc/${holder.pid}/status`))
+}
+
 /** Explains a failed connection to a node. */
-export function unreachable(error: unknown, { name, paths }: LocalNode): unknown {
+export function unreachable(error: unknown, node: LocalNode): unknown {
+  const { name, paths } = node
   const code = codeOf(error)
   if (isNotListening(error))
     return new SwarmError(
@@ -280,12 +289,19 @@ export function unreachable(error: unknown, { name, paths }: LocalNode): unknown
     )
   if (code === 'EPERM')
     return new SwarmError('SWARM_FORBIDDEN', `this sandbox forbids connections to ${paths.socket}`, OUTSIDE)
-  if (code === 'ETIMEDOUT')
-    return new SwarmError(
-      'SWARM_TIMEOUT',
-      `node "${name}" did not answer`,
-      'Check `mcp-swarm logs` and `mcp-swarm doctor`.',
-    )
+  // EAGAIN: the queue of connections that the node has not accepted is full.
+  if (code === 'ETIMEDOUT' || code === 'EAGAIN')
+    return isSuspended(node)
+      ? new SwarmError(
+          'SWARM_TIMEOUT',
+          `node "${name}" is suspended, for example by Ctrl-Z`,
+          `Resume it with \`kill -CONT ${holderOf(paths.lock)?.pid}\`.`,
+        )
+      : new SwarmError(
+          'SWARM_TIMEOUT',
+          `node "${name}" is busy or hangs`,
+          `Try again in a minute. If it still does not answer, see \`mcp-swarm logs ${nodeFlags(node)}\` and restart it.`,
+        )
   if (code === 'ECONNRESET' || code === 'EPIPE')
     return new SwarmError('SWARM_NO_NODE', `node "${name}" closed the connection during the call`, 'Try again.')
   return error
@@ -304,16 +320,21 @@ interface HttpCall {
   readonly body?: string | Readable
   /** Time-out without any data, milliseconds. */
   readonly silenceMsMax: number
+  /** Called repeatedly while the answer is incomplete; true ends the wait like the time-out. */
+  readonly hangs?: (() => Promise<boolean> | boolean) | undefined
   readonly agent?: Agent
   readonly signal?: AbortSignal
 }
+
+/** Pause between two calls of `hangs`. Milliseconds. */
+const HANGS_EVERY_MS = 1_000
 
 /**
  * Sends one request with Node.js's own client: faster libraries cost 24 MiB and 40 ms at the start, more than a short
  * command takes. Rejects with the socket's error, or ETIMEDOUT.
  */
 export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
-  const { agent, body, headers = {}, method, path, signal, silenceMsMax, socketPath } = asked
+  const { agent, body, hangs, headers = {}, method, path, signal, silenceMsMax, socketPath } = asked
   const { promise, reject, resolve } = Promise.withResolvers<IncomingMessage>()
   const length = typeof body !== 'string' ? {} : { 'content-length': String(Buffer.byteLength(body)) }
   // With `close`, a node that refuses a large body would close while it is being sent, and the refusal would be lost.
@@ -325,6 +346,7 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
     : // Without a server name Node.js tests whether the host is an IPv6 address, which takes 4 ms the first time.
       { socketPath, servername: '' }
   const { request } = isRemote && socketPath.protocol === 'https:' ? process.getBuiltinModule('node:https') : http()
+  let answer: IncomingMessage | undefined
   const call = request(
     {
       ...target,
@@ -338,12 +360,17 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
     (response) => {
       const { socket } = response
       if (!agent) response.once('end', () => socket.destroy())
-      resolve(response)
+      resolve((answer = response))
     },
   )
-  call.setTimeout(silenceMsMax, () =>
-    call.destroy(Object.assign(new Error('no answer in time'), { code: 'ETIMEDOUT' })),
-  )
+  // Destroying the request would make an answer that has begun fail with ECONNRESET.
+  const giveUp = (): unknown =>
+    (answer ?? call).destroy(Object.assign(new Error('no answer in time'), { code: 'ETIMEDOUT' }))
+  call.setTimeout(silenceMsMax, giveUp)
+  const isOpen = (): boolean => !call.destroyed && !answer?.complete
+  const watch = setTimeout(async () => {
+    if (hangs && isOpen()) void ((await hangs()) && isOpen() ? giveUp() : watch.refresh())
+  }, HANGS_EVERY_MS).unref()
   call.once('error', reject)
   if (body instanceof Readable) body.once('error', (error) => call.destroy(error)).pipe(call)
   else call.end(body)

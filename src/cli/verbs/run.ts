@@ -47,10 +47,23 @@ export async function run(words: readonly string[], flags: RunFlags): Promise<nu
     output += `\n${crash}\n`
   }
   const ended: CommandResult = { command: words.map(shellWord).join(' '), started, code, output }
-  if (code !== 0) await printFix(ended, flags)
-  await learn(ended, flags)
+  try {
+    if (code !== 0) await printFix(ended, flags)
+    await learn(ended, flags)
+  } catch (error) {
+    note(error)
+  }
   return code
 }
+
+/** Prints an error without failing: the exit code must remain the command's. */
+function note(error: unknown): void {
+  const { message, next } = asSwarmError(error)
+  say(paint('dim', withNext(`\nmcp-swarm: ${message}`, next), process.stderr))
+}
+
+/** A time-out is always reported, and ends all further calls: each would wait again. */
+const isTimeout = (error: unknown): boolean => asSwarmError(error).code === 'SWARM_TIMEOUT'
 
 interface CommandResult {
   readonly command: string
@@ -83,7 +96,9 @@ async function learn({ code, command, output, started }: CommandResult, flags: R
     if (!process.stdin.isTTY || !(await isWanted(plain(captured.additionalContext)))) return
     const { hookSpecificOutput: kept } = await report({ hook_event_name: 'Keep', draft })
     if (kept) say(plain(kept.additionalContext))
-  } catch {}
+  } catch (error) {
+    if (isTimeout(error)) throw error
+  }
 }
 
 async function isWanted(question: string): Promise<boolean> {
@@ -227,9 +242,8 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
     say(answerForTerminal(answer, terminal(process.stderr), text.trim().split('\n').at(-1)))
     searchText({ behind: answer.behind, unindexed: answer.unindexed }).forEach(say)
   } catch (error) {
-    // The exit code is the command's. A missing node is only a note.
-    const { message, next } = asSwarmError(error)
-    say(paint('dim', withNext(`\nmcp-swarm: ${message}`, next), process.stderr))
+    if (isTimeout(error)) throw error
+    note(error)
   }
 }
 
