@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { parse as parseToml } from 'smol-toml'
 import { parse as parseYaml } from 'yaml'
-import { isObject, readJson, RecentMap } from '../../common/index.ts'
+import { decodeConsole, isObject, readJson, RecentMap } from '../../common/index.ts'
 import { fields, list } from './json.ts'
 
 /* Versions of the packages that a project has installed, as its lockfiles and package managers record them. */
@@ -32,7 +32,8 @@ export const byVersion = (a: string, b: string): number =>
 
 /** A package in a lockfile. `isCopy`: it belongs to a dependency, and the project may use another version. */
 type Entry = readonly [name: unknown, version: unknown, isCopy?: boolean]
-type Reader = (text: string) => readonly Entry[]
+/** `manifest` returns the text of the `package.json` beside the lockfile. */
+type Reader = (text: string, manifest?: () => string) => readonly Entry[]
 
 /** Returns the versions of each package: the project's own, then those of copies from the newest to the oldest. */
 function versionsByName(entries: readonly Entry[]): ReadonlyMap<string, readonly string[]> {
@@ -58,11 +59,17 @@ function collected(entries: readonly Entry[]): Collected {
   return { own, copies }
 }
 
-/** Reads the packages of a format with one name and one version in each line. */
+/** Reads a format with a pattern for the name and the version. `copy` matches the text of an indirect dependency. */
 const linesWith =
-  (pattern: RegExp, isCopy = false): Reader =>
-  (text) =>
-    [...text.matchAll(pattern)].map(([, name, version]) => [name, version, isCopy])
+  (pattern: RegExp, copy?: RegExp) =>
+  (text: string): readonly Entry[] =>
+    [...text.matchAll(pattern)].map(([all, name, version]) => [name, version, copy?.test(all) ?? false])
+
+/** Returns the direct dependencies of a `package.json`, or of a project in a lockfile. */
+const dependenciesOf = (project: unknown): readonly [name: string, value: unknown][] =>
+  ['dependencies', 'devDependencies', 'optionalDependencies'].flatMap((group) =>
+    Object.entries(fields(fields(project)[group])),
+  )
 
 /** `[[package]]` tables: uv, Poetry, PDM. */
 const tomlPackages: Reader = (text) => list(parseToml(text)['package']).map((one) => [one['name'], one['version']])
@@ -95,10 +102,11 @@ const pnpmPackages: Reader = (file) => {
   const text = file.split(/^---$/m).at(-1) ?? ''
   const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
   const direct = [root, ...Object.values(fields(importers))]
-    .map(fields)
-    .flatMap((one) => ['dependencies', 'devDependencies'].flatMap((group) => Object.entries(fields(one[group]))))
-    .map(([name, entry]): Entry => [name, isObject(entry) ? entry['version'] : entry])
-  return [...direct, ...linesWith(/^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)@(\d[\w.+-]*)/gm, true)(text)]
+    .flatMap(dependenciesOf)
+    .map(([name, entry]): Entry => [name, String(isObject(entry) ? entry['version'] : entry).split('_')[0]])
+  // Format 5 has `/name/1.0.0_peers`, format 6 `/name@1.0.0(peers)`, format 9 no slash.
+  const all = linesWith(/^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)[@/](\d+\.\d[\da-z.+-]*)/gim)(text)
+  return [...direct, ...all.map(([name, version]): Entry => [name, version, true])]
 }
 
 /** A nested copy has the path to it as its key. */
@@ -109,17 +117,64 @@ const bunPackages: Reader = (text) =>
     key !== name,
   ])
 
-/** yarn.lock does not say which of several versions is the project's own. */
-const yarnPackages = linesWith(/^"?((?:@[\w.-]+\/)?[\w.-]+)@[^\n]*:\r?\n {2}version:? "?([^"\s]+)/gm, true)
+/**
+ * An entry lists the ranges that it satisfies. The project's are in `package.json`, and since Yarn 2 in its workspaces.
+ * Without `manifest` all entries are copies, so that `node_modules` decides: the lockfile may not be installed yet.
+ */
+const yarnPackages: Reader = (text, manifest) => {
+  const entries = [...text.matchAll(/^(\S.*):\r?\n {2}version:? "?([^"\s]+)"?((?:\r?\n .*)*)/gm)]
+  const workspaces = entries.flatMap(([, key = '', , body = '']) =>
+    key.includes('@workspace:') ? [parseYaml(body)] : [],
+  )
+  const plain = (range: string): string => range.replace('@npm:', '@')
+  const own = new Set(
+    (manifest ? [readJson(manifest()), ...workspaces] : [])
+      .flatMap(dependenciesOf)
+      .map((one) => plain(one.join('@'))),
+  )
+  return entries.flatMap(([, key = '', version]) =>
+    key.includes('@workspace:')
+      ? []
+      : key
+          .replaceAll('"', '')
+          .split(', ')
+          .map((range): Entry => [/^(@?[^@]+)@/.exec(range)?.[1], version, !own.has(plain(range))]),
+  )
+}
+
+/** A module's replacement by another version is what gets built. */
+const goPackages: Reader = (text) => {
+  const replacements = linesWith(/^(?:replace)?[ \t]+(\S+) => \1 (v\S+)/gm)(text)
+  const replaced = new Map(replacements.map(([name, version]) => [name, version]))
+  const required = [...text.matchAll(/^require\s*(?:\(([\s\S]*?)^[ \t]*\)|(.*))/gm)].map(
+    ([, block, line]) => block ?? line,
+  )
+  return linesWith(
+    /^[ \t]*(\w\S*)[ \t]+(v\S+).*/gm,
+    /\/\/ indirect/,
+  )(required.join('\n')).map(([name, version, isCopy = false]) => [name, replaced.get(name) ?? version, isCopy])
+}
+
+/** Each configuration has its own versions. The program's come first, then those of its compiler, tests and tools. */
+const gradlePackages: Reader = (text) =>
+  [/[=,](?:release)?runtimeClasspath/i, /[=,]compileClasspath/, /Classpath/, /=/].flatMap((configuration) =>
+    linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)(
+      text
+        .split('\n')
+        .filter((line) => configuration.test(line))
+        .join('\n'),
+    ),
+  )
 
 const composerPackages: Reader = (text) => {
   const lock = fields(JSON.parse(text))
   return [...list(lock['packages']), ...list(lock['packages-dev'])].map((one) => [one['name'], one['version']])
 }
 
+/** Besides `default` and `develop`, a project may have categories of its own. */
 const pipenvPackages: Reader = (text) => {
-  const lock = fields(JSON.parse(text))
-  return [lock['default'], lock['develop']].flatMap((group) =>
+  const { _meta, default: main, ...others } = fields(JSON.parse(text))
+  return [main, ...Object.values(others)].flatMap((group) =>
     Object.entries(fields(group)).map(([name, one]): Entry => [name, fields(one)['version']]),
   )
 }
@@ -150,13 +205,17 @@ const LOCKFILES: readonly (readonly [file: string, language: string, reader: Rea
   ['pdm.lock', 'python', tomlPackages],
   ['Pipfile.lock', 'python', pipenvPackages],
   ['composer.lock', 'php', composerPackages],
-  ['go.mod', 'go', linesWith(/^(?:require)?\s+(\S+\/\S+) (v\S+)/gm)],
+  ['go.mod', 'go', goPackages],
   ['Gemfile.lock', 'ruby', linesWith(/^ {4}([\w.-]+) \((\d[\w.]*)[^)]*\)$/gm)],
-  ['pubspec.lock', 'dart', linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm)],
+  [
+    'pubspec.lock',
+    'dart',
+    linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm, /dependency: transitive/),
+  ],
   ['mix.lock', 'elixir', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
-  ['gradle.lockfile', 'java', linesWith(/^([\w.-]+:[\w.-]+):([^=\s]+)=/gm)],
+  ['gradle.lockfile', 'java', gradlePackages],
   ['pom.xml', 'java', mavenPackages],
-  ['requirements.txt', 'python', linesWith(/^([\w.-]+)(?:\[[\w,-]*\])?==([^\s;]+)/gm)],
+  ['requirements.txt', 'python', linesWith(/^ *([\w.-]+) *(?:\[[\w, -]*\] *)?== *([^\s;*]+)(?![^\s;])/gm)],
 ]
 
 export const lockfileNames = (): readonly string[] => LOCKFILES.flatMap(([name]) => (name.includes('/') ? [] : name))
@@ -169,9 +228,9 @@ export interface Locked {
 }
 
 /** Returns the packages in the text of a lockfile; none for another file. Throws if the text is malformed. */
-export function lockedPackages(file: string, text: string): Locked {
+export function lockedPackages(file: string, text: string, manifest = (): string => ''): Locked {
   const [, language = '', reader] = LOCKFILES.find(([name]) => name === basename(file)) ?? []
-  return { language, versions: versionsByName(reader && text !== '' ? reader(text) : []) }
+  return { language, versions: versionsByName(reader && text !== '' ? reader(text, manifest) : []) }
 }
 
 interface Parsed {
@@ -186,7 +245,7 @@ async function read(file: string, reader: Reader): Promise<Collected> {
     const { mtimeMs: changed, size } = await stat(file)
     const known = parsedFiles.get(file)
     if (known?.changed === changed) return known.versions
-    const versions = size > FILE_BYTES_MAX ? NONE : collected(reader(await readFile(file, 'utf8')))
+    const versions = size > FILE_BYTES_MAX ? NONE : collected(reader(decodeConsole(await readFile(file))))
     parsedFiles.set(file, { changed, versions })
     return versions
   } catch {
@@ -254,8 +313,7 @@ async function inNodeModules(folder: string, names: readonly string[]): Promise<
 /** Names of the direct dependencies in `package.json`. */
 async function directIn(folder: string): Promise<ReadonlySet<string>> {
   const text = await readFile(join(folder, 'package.json'), 'utf8').catch(() => '')
-  const { dependencies, devDependencies } = fields(readJson(text))
-  return new Set(Object.keys({ ...fields(dependencies), ...fields(devDependencies) }))
+  return new Set(dependenciesOf(readJson(text)).map(([name]) => name))
 }
 
 /**

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, posix } from 'node:path'
 import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
-import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError, SwarmError } from '../../common/index.ts'
+import { projectHere, readText } from '../../common/files/index.ts'
+import { asSwarmError, decodeConsole, SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import { sayLag } from '../lag.ts'
@@ -21,6 +21,8 @@ interface LockfileChange {
   readonly oldFile: string
   readonly before: string
   readonly after: string
+  /** Returns the `package.json` beside the old or the new lockfile. */
+  readonly manifest: (side: 'after' | 'before') => string
 }
 
 /** Packages in one request: the node accepts no more. */
@@ -121,8 +123,12 @@ function placeOf(
 }
 
 /** Returns the changes of a lockfile: for each package that of the project's own version, or else that of a copy. */
-function changesOf({ after, before, file, oldFile }: LockfileChange): { language: string; changes: Changes } {
-  const [old, fresh] = [packagesOf(oldFile, before), packagesOf(file, after)]
+function changesOf({ after, before, file, manifest, oldFile }: LockfileChange): {
+  language: string
+  changes: Changes
+} {
+  const old = packagesOf(oldFile, before, () => manifest('before'))
+  const fresh = packagesOf(file, after, () => manifest('after'))
   const differing = (one: Locked, other: Locked) =>
     Object.fromEntries(
       [...one.versions].flatMap(([name, all]) => {
@@ -139,9 +145,9 @@ function changesOf({ after, before, file, oldFile }: LockfileChange): { language
   return { language: fresh.language, changes: Object.fromEntries(changes) }
 }
 
-function packagesOf(file: string, text: string): Locked {
+function packagesOf(file: string, text: string, manifest: () => string): Locked {
   try {
-    return lockedPackages(file, text)
+    return lockedPackages(file, text, manifest)
   } catch {
     throw new SwarmError(
       'SWARM_BAD_INPUT',
@@ -153,7 +159,7 @@ function packagesOf(file: string, text: string): Locked {
 
 function betweenFiles(before: string, after: string): LockfileChange {
   const [old, fresh] = [before, after].map((file) => {
-    if (existsSync(file) && !statSync(file).isDirectory()) return readFileSync(file, 'utf8')
+    if (existsSync(file) && !statSync(file).isDirectory()) return decodeConsole(readFileSync(file))
     throw wrongUsage(`there is no file ${file}`, 'Name two lockfiles, or a Git range such as main...HEAD.')
   }) as [string, string]
   // The name of a copy, such as package-lock.json.old, says nothing about its format.
@@ -163,8 +169,13 @@ function betweenFiles(before: string, after: string): LockfileChange {
       `neither ${before} nor ${after} has the name of a lockfile`,
       `Supported are ${lockfileNames().join(', ')}.`,
     )
-  return { file: named, oldFile: isLockfile(before) ? before : named, before: old, after: fresh }
+  // A package.json in a shared folder describes only one of the two.
+  const manifest: LockfileChange['manifest'] = (side) =>
+    dirname(before) === dirname(after) ? '' : readText(manifestOf({ after, before }[side]))
+  return { file: named, oldFile: isLockfile(before) ? before : named, before: old, after: fresh, manifest }
 }
+
+const manifestOf = (file: string): string => posix.join(dirname(file), 'package.json')
 
 const languageOf = (file: string): string => lockedPackages(file, '').language
 const isLockfile = (file: string): boolean => lockfileNames().includes(basename(file))
@@ -172,7 +183,7 @@ const isLockfile = (file: string): boolean => lockfileNames().includes(basename(
 /** Returns the lockfiles that differ from a revision, or between the two of a range. */
 function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
   const run = (...args: readonly string[]): string =>
-    execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: GIT_BYTES_MAX })
+    decodeConsole(execFileSync('git', args, { stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: GIT_BYTES_MAX }))
   const git = (...args: readonly string[]): string => {
     try {
       return run(...args)
@@ -197,11 +208,21 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
       return ''
     }
   }
-  const here = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '')
+  const read = (side: 'after' | 'before', file: string): string => {
+    const revision = side === 'before' ? base : target
+    if (revision !== undefined) return at(revision, file)
+    return existsSync(join(root, file)) ? decodeConsole(readFileSync(join(root, file))) : ''
+  }
   const files = names
     .split('\0')
     .filter((file) => isLockfile(file))
-    .map((file) => ({ file, oldFile: file, before: at(base, file), after: target ? at(target, file) : here(file) }))
+    .map((file) => ({
+      file,
+      oldFile: file,
+      before: read('before', file),
+      after: read('after', file),
+      manifest: (side: 'after' | 'before') => read(side, manifestOf(file)),
+    }))
   return files.map((one) => {
     const replaced = files.find(
       ({ after, file }) =>

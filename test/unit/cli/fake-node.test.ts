@@ -68,6 +68,27 @@ test('forecast asks about every changed package, also across a change of the pac
   assert.deepEqual(sizes, [300, 10])
 })
 
+test("forecast takes the project's own version in yarn.lock from package.json", async (t) => {
+  let asked: unknown
+  const home = await homeWith(t, async (request, reply) => {
+    if (request.url === '/v1/status') return void reply.end(BEHIND)
+    asked = await json(request)
+    reply.end('{"packages":[],"missing":[]}')
+  })
+  const write = (own: string): void => {
+    const entries = [...new Set([own, '6', '7'])].map((major) => `a@^${major}:\n  version "${major}.0.0"\n`)
+    writeFileSync(join(home.dir, 'yarn.lock'), entries.join('\n'))
+    writeFileSync(join(home.dir, 'package.json'), `{"dependencies":{"a":"^${own}"}}`)
+  }
+  write('5')
+  const commit =
+    'git init -q && git add yarn.lock package.json && git -c user.name=a -c user.email=a@example.org commit -qm start'
+  execFileSync('sh', ['-c', commit], { cwd: home.dir })
+  write('7')
+  await home.cli(['forecast', ...NODE])
+  assert.deepEqual(asked, { language: 'javascript', packages: { a: { from: '5.0.0', to: '7.0.0' } } })
+})
+
 test('forecast asks about each language, and about nested copies; an earlier node is asked without the language', async (t) => {
   const asked: unknown[] = []
   const home = await homeWith(t, (request, reply) => {

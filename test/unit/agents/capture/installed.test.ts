@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { environmentOf, installedIn, lockedPackages } from '../../../../src/agents/capture/index.ts'
+import { environmentOf, installedIn, lockedPackages, packagesAround } from '../../../../src/agents/capture/index.ts'
 
 /** Lockfiles of each package manager, with one package. */
 const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, version: string]>> = {
@@ -95,13 +95,48 @@ test('direct dependencies come before indirect ones, also those of another langu
 test("of several versions in a lockfile, the project's own comes first, else the newest", () => {
   const crate = (version: string): string => `[[package]]\nname = "a"\nversion = "${version}"\nsource = "registry"\n`
   const crates = ['1.0.0', '2.0.0', '3.0.0'].map(crate).join('')
+  const berry = '"a-cjs@npm:a@^4, a@npm:^4":\n  version: 4.1.1\n\n"a@npm:^9":\n  version: 9.0.0\n'
   const pnpm = '---\nimporters: {}\npackages:\n  a@9.0.0:\n\n---\nimporters:\n  .:\n    dependencies:\n      a:\n'
   for (const [file, text, versions] of [
     ['pnpm-lock.yaml', `${pnpm}        version: 2.0.0\npackages:\n  a@2.0.0:\n  a@3.0.0:\n`, '2.0.0,3.0.0'],
     ['Cargo.lock', `${crates}[[package]]\nname = "app"\ndependencies = ["a 2.0.0"]\n`, '2.0.0,3.0.0,1.0.0'],
     ['yarn.lock', 'a@^4:\n  version "4.1.1"\na@^9:\n  version "9.0.0"\n', '9.0.0,4.1.1'],
+    [
+      'yarn.lock',
+      `${berry}\n"app@workspace:.":\n  version: 0.0.0-use.local\n  dependencies:\n    a: "npm:^4"\n`,
+      '4.1.1,9.0.0',
+    ],
+    [
+      'pnpm-lock.yaml',
+      'optionalDependencies:\n  a: 2.0.0_b@1.0.0\npackages:\n  /a/2.0.0_b@1.0.0:\n  /a/3.0.0:\n',
+      '2.0.0,3.0.0',
+    ],
+    ['go.mod', 'exclude (\n\ta v0.9.0\n)\nrequire a v1.0.0\n', '1.0.0'],
+    ['go.mod', 'require (\n\ta v1.0.0\n)\nreplace a => a v0.8.0\n', '0.8.0'],
+    ['Pipfile.lock', '{"_meta":{},"docs":{"a":{"version":"==2.0"}},"default":{"a":{"version":"==1.0"}}}', '1.0,2.0'],
+    ['requirements.txt', 'a[b, c] == 1.2 # pinned\na==2.*\n', '1.2'],
     ['Gemfile.lock', '    a (1.16.0-arm64-darwin)\n    a (1.16.0-x86_64-linux)\n', '1.16.0'],
   ] as const)
     for (const end of ['\n', '\r\n'])
       assert.equal(lockedPackages(file, text.replaceAll('\n', end)).versions.get('a')?.join(), versions, file)
+})
+
+test('a project has the versions that it runs with, and knows which packages are indirect', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'locks-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const files = {
+    'gradle.lockfile':
+      'g:b:1.0=checkstyle\ng:b:2.0=compileClasspath,runtimeClasspath\ng:b:3.0=testRuntimeClasspath\n',
+    'go.mod': 'require (\n\tc.io v1.0.0 // indirect\n)\n',
+    'pubspec.lock': 'packages:\n  d:\n    dependency: transitive\n    version: "1.0.0"\n',
+    // As `pip freeze >` writes it in Windows PowerShell.
+    'requirements.txt': Buffer.from('\uFEFFe==1.0\r\n', 'utf16le'),
+  }
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
+  assert.deepEqual(
+    [...(await packagesAround(folder))].map(
+      ([name, one]) => `${name} ${one.version}${one.isIndirect ? ' indirect' : ''}`,
+    ),
+    ['g:b 2.0', 'e 1.0', 'c.io 1.0.0 indirect', 'd 1.0.0 indirect'],
+  )
 })
