@@ -28,6 +28,9 @@ const PACKAGES_MAX = 100
 const BLAMED_MAX = 3
 const AGE_MS_MAX = 365 * DAY_MS
 
+/** Normalizes a name as PEP 503 does: `pip freeze` writes `Flask_Cors` where uv and Poetry write `flask-cors`. */
+const pythonName = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-')
+
 /** Remembers how package upgrades affected commands in this machine's projects. */
 export class Upgrades {
   readonly #clock: Clock
@@ -60,8 +63,13 @@ export class Upgrades {
 
   /** Returns the upgrades of these packages, without the other packages that changed. */
   of(names: ReadonlySet<string>): readonly Upgrade[] {
+    const spellings = Map.groupBy(names, pythonName)
     return this.#upgrades.flatMap((upgrade) => {
-      const packages = Object.entries(upgrade.packages).filter(([name]) => names.has(name))
+      const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
+        (spellings.get(pythonName(name)) ?? [])
+          .filter((asked) => asked === name || upgrade.language === 'python')
+          .map((asked) => [asked, change] as const),
+      )
       const isOld = this.#clock.now() - upgrade.at > AGE_MS_MAX
       return packages.length === 0 || isOld ? [] : [{ ...upgrade, packages: Object.fromEntries(packages) }]
     })

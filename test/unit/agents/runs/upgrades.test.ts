@@ -14,6 +14,16 @@ test('a failure after an upgrade is blamed on the package that it names, else on
   assert.deepEqual(blamedFor('1 test failed', many), {}, 'any of them may be the cause')
 })
 
+test('an upgrade of a Python package is found under each spelling of its name', () => {
+  const upgrades = new Upgrades({ now: () => 0 }, { lines: [], append: () => {}, close: async () => {} })
+  for (const language of ['python', 'javascript'])
+    upgrades.add({ project: 'a', at: 0, hasPassed: false, language, packages: { Flask_Cors: ['4.0', '5.0'] } })
+  assert.deepEqual(
+    upgrades.of(new Set(['flask-cors'])).map(({ language, packages }) => [language, packages]),
+    [['python', { 'flask-cors': ['4.0', '5.0'] }]],
+  )
+})
+
 test('a forecast counts projects that made a similar upgrade', () => {
   const lines: string[] = []
   const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
