@@ -212,7 +212,7 @@ const FOREIGN = /"(?:entityType|relationType|insight)"\s*:/
 const text = (value: unknown): string => (typeof value === 'string' ? value.trim() : '')
 const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text).filter(Boolean) : [])
 
-const MARKDOWN = /\.(?:md|markdown)$/i
+const MARKDOWN = /\.(?:mdx?|markdown)$/i
 
 /** Returns the items of a Markdown file. */
 export function pageItems(file: string): readonly PageItem[] {

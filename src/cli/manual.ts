@@ -148,7 +148,7 @@ $ mcp-swarm restore /backups/alpha.backup`,
 $ mcp-swarm export items.ndjson`,
   import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
-On a Markdown page, each section that quotes an error message before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note. When you import the same file again, a changed section updates its item; the item of a removed or renamed section is named, and stays until you delete it.
+On a Markdown page (.md, .mdx, .markdown), each section that quotes an error message in its heading or before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note. When you import the same file again, a changed section updates its item; the item of a removed or renamed section is named, and stays until you delete it.
 $ mcp-swarm import items.ndjson
 $ mcp-swarm import notes/
 $ mcp-swarm import --project TROUBLESHOOTING.md`,

@@ -17,15 +17,13 @@ export type PageItem =
       readonly text?: string
     }
 
-/** Returns the items of a page; none for one without text. `name` is its title if it has no heading. */
+/** Returns the items of a page; none for one without text. `name` is its title if it has none. */
 export function itemsOfPage(name: string, page: string): readonly PageItem[] {
-  const body = page
-    .replaceAll(/\r\n?/g, '\n')
-    .replace(/^---\n[\s\S]*?\n---\n/, '')
-    .trim()
-  const top = blocksOf(body).find(({ code, text }) => !code && /^#\s+\S/.test(text))
-  const title = (top?.text.slice(1).trim() ?? name).slice(0, ITEM_LIMITS.titleMax)
-  const sections = sectionsOf(body).map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
+  const [, front = '', body = ''] = /^(---\n.*?\n---\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
+  const all = withHeadings([...blocksOf(body.trim())])
+  const top = all.find(({ heading }) => heading?.level === 1 && heading.text !== '')?.heading?.text
+  const title = (top ?? /^title: +(["']?)(\w.*)\1$/m.exec(front)?.[2] ?? name).slice(0, ITEM_LIMITS.titleMax)
+  const sections = sectionsOf(all).map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
   return [...notes, ...sections.flatMap(({ item }) => item ?? [])]
@@ -44,9 +42,10 @@ function piecesOf(text: string, max: number): readonly string[] {
   return [...pieces, text.slice(at)].map((piece) => piece.trim()).filter(Boolean)
 }
 
-/** A line, or a whole fenced code block. */
+/** A line, a heading, or a whole fenced code block. */
 interface Block {
   readonly text: string
+  readonly heading?: { readonly level: number; readonly text: string }
   readonly code?: { readonly language: string; readonly text: string }
 }
 
@@ -68,6 +67,39 @@ function* blocksOf(body: string): Generator<Block> {
   if (open) yield { text: open.lines.join('\n') }
 }
 
+/** Headings with `#`, in HTML, and underlined. */
+const HEADING =
+  /^(?:(#{1,6})[ \t](.+)|<h([1-6])\b[^>]*>\n?(.+)\n?<\/h\3>|([\p{L}\p{N}"`].*)\n(?:(={3,})|-{3,}) *)(?=\n|$)/u
+
+/** Joins the lines of each heading to one block. */
+function withHeadings(lines: readonly Block[]): readonly Block[] {
+  const blocks: Block[] = []
+  for (let at = 0; at < lines.length; at++) {
+    const line = lines[at] as Block
+    const [text = '', marks, marked, tag, tagged, underlined, double] =
+      (!line.code && HEADING.exec(textOf(lines.slice(at, at + 3)))) || []
+    // Authors also put a rule directly below a sentence, a step or a paragraph.
+    const isRule = underlined && !double && (lines[at - 1]?.text || /^\d+[.)] |[.!:`]$/.test(underlined))
+    const level = marks?.length ?? Number(tag ?? (double ? 1 : 2))
+    if (text === '' || isRule) blocks.push(line)
+    else {
+      blocks.push({ text, heading: { level, text: withoutMarkup(marked ?? tagged ?? underlined ?? '') } })
+      at += text.split('\n').length - 1
+    }
+  }
+  return blocks
+}
+
+const TARGET = String.raw`(?:\([^()]*\)|\[[^[\]]*\])`
+const IMAGE = new RegExp(
+  String.raw`(\x60[^\x60]*\x60)|!\[[^[\]]*\]${TARGET}|<\/?(?:a|b|br|code|div|em|img|p|span|strong|sup)\b[^<>]*>|\{#[\w-]+\}|\*\*| #+$`,
+  'g',
+)
+const LINK = new RegExp(String.raw`(\x60[^\x60]*\x60)|(?<!\w)\[([^[\]]*)\]${TARGET}`, 'g')
+
+/** Returns a heading without badges, anchors, emphasis and the targets of links. Code stays as it is. */
+const withoutMarkup = (heading: string): string => heading.replaceAll(IMAGE, '$1').replaceAll(LINK, '$1$2').trim()
+
 interface Section {
   readonly heading: string
   /** The first block is the heading, unless the page begins without one. */
@@ -79,17 +111,14 @@ const PART =
   /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:solution|fix|workaround)(?:e?s| \d)?|resolution|prevention)(?: [a-z]+)?\W*$/i
 
 /** Returns one section for each heading that is not a part of the one before. */
-function sectionsOf(body: string): readonly Section[] {
+function sectionsOf(blocks: readonly Block[]): readonly Section[] {
   const sections: Section[] = [{ heading: '', blocks: [] }]
   let partLevel = Infinity
-  for (const block of blocksOf(body)) {
-    const [, marks = '', written] = (!block.code && /^(#{1,6}) (.+)/.exec(block.text)) || []
-    // Without emphasis, and without the list number or emoji in front.
-    const heading = written
-      ?.replaceAll('**', '')
-      .replace(/^[^\p{L}\p{N}"`“]*(?:\d+[.)] )?/u, '')
-      .trim()
-    if (heading !== undefined && marks.length <= partLevel) partLevel = PART.test(heading) ? marks.length : Infinity
+  for (const block of blocks) {
+    const { level = 0, text } = block.heading ?? {}
+    // Without the list number or emoji in front.
+    const heading = text?.replace(/^[^\p{L}\p{N}"`“]*(?:\d+[.)] )?/u, '').trim()
+    if (heading !== undefined && level <= partLevel) partLevel = PART.test(heading) ? level : Infinity
     if (heading !== undefined && partLevel === Infinity) sections.push({ heading, blocks: [] })
     sections.at(-1)?.blocks.push(block)
   }
@@ -101,6 +130,8 @@ const ADVICE =
   /^\W{0,12}(?:(?:root|possible|common|quick|likely) )?(?:cause|reason|diagnos|solution|fix|resolution|workaround|check|step|to fix)/i
 /** A label of the error itself. */
 const LABEL = /^\W{0,12}(?:error(?: message)?s?|symptoms?)\W*$/i
+/** The end of a sentence that announces a message: "… fails with the following error:". */
+const ANNOUNCEMENT = /\b(?:the following|this) (?:error|warning)(?: message)?(?: (?:will be|is) \w+)?[.:]$/i
 /** Words of a program's message about a failure. */
 const FAILURE =
   /error|exception|fatal|fail(?:ed|ure)|panic|denied|refused|invalid|unable to|cannot|can't|could not|couldn't|not (?:found|defined|recognized|supported|allowed|exist)|no such|no module|timed? ?out|already (?:in use|exists)|unexpected|missing|unauthorized|forbidden|ERR[!_]/i
@@ -121,20 +152,28 @@ const OUTPUT = new Set([
 const WORDS_MIN = 3
 const isMessage = (text: string): boolean => FAILURE.test(text) && text.split(/\s+/).length >= WORDS_MIN
 /** A prefix or a quoted name. Without one, a quote in a sentence is too general for one fix: "Cannot find module". */
-const SPECIFIC = /\w: \S|\s(['"]).+\1/
+const SPECIFIC = /\w: +\S|\s(['"]).+\1/
+/** A heading that is a message itself: "ValueError: unknown locale". "Error: the build fails" only describes one. */
+const HEADING_MESSAGE =
+  /^(?:(?:Issue|Problem): )?((?:[A-Z]\w+(?:Error|Exception)|fatal|panic): .+|[^:]+: (?:unable to|cannot|could not|failed to) .+)/
+/** A quote of seven words in a heading is specific enough. */
+const LONG_QUOTE = /["“]((?:[^\s"”]+ ){6,}[^\s"”]+)["”]/
 
 /** Returns the message that a line quotes. */
 function quotedIn(line: string): string | undefined {
   const quotes =
     /^>(.+)/.exec(line)?.slice(1) ?? line.match(/`[^`]+`|"[^"]+"|“[^“”]+”/g)?.map((one) => one.slice(1, -1))
-  return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text))?.trim()
+  // A command may have such words in its script: python -c "…".
+  return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text) && !/ -[ce] "/.test(text))?.trim()
 }
 
 /** Returns the message in a block. `before` is the line above it. */
 function errorIn({ code, text }: Block, before: string): string | undefined {
-  if (!code) return quotedIn(text)
+  if (!code) return (ANNOUNCEMENT.test(before) ? /^> *(\S.*)/.exec(text)?.[1] : undefined) ?? quotedIn(text)
   if (!OUTPUT.has(code.language)) return undefined
   if (code.language === '' && LABEL.test(before)) return code.text
+  // A session has output below its commands, and # is the prompt of root.
+  if (code.language === 'console' && LABEL.test(before) && /^[^#$\s]/m.test(code.text)) return code.text
   // A script has such words in its comments, strings and searches.
   const isScript = /^ *#[ !]|\| *grep /m.test(code.text)
   return !isScript && isMessage(code.text.replaceAll(/"[^"]*"/g, '""')) ? code.text : undefined
@@ -153,7 +192,8 @@ function fixOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefine
     if (error) break
     if (block.text.trim() !== '') before = block
   }
-  error ??= quotedIn(heading)
+  error ??= quotedIn(heading) ?? HEADING_MESSAGE.exec(heading)?.[1]
+  if (FAILURE.test(heading)) error ??= LONG_QUOTE.exec(heading)?.[1]
   const action = withoutRule(textOf(advice))
   if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }

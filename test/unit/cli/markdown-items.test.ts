@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
+import { markdownFiles } from '../../../src/cli/line-files.ts'
 import { itemsOfPage } from '../../../src/cli/markdown-items.ts'
 
 const fenced = (text: string, language = ''): string => `\`\`\`${language}\n${text}\n\`\`\``
@@ -53,12 +57,54 @@ test('general phrases, scripts, source code and advice are no errors', () => {
     `Handlers\n${fenced('throw new Error(reason) // failed', 'js')}\nCatch it.`,
     `Slow start\n**Solution:**\n${fenced('Error: it failed once')}\nIgnore this line.`,
     `Too long for a fix\n${fenced('Error: it failed once')}\n${'Try again. '.repeat(400).trim()}`,
+    'Probe\nTry `python -c "get(\'http://db: 1\', timeout=3)"` first.',
+    'Error: the build fails\nClean it.',
+    'Answer to "how do we make the shop faster for all"\nBuy a cache.',
     'Block without an end\n```\nError: it failed once',
   ]
   for (const section of sections) {
     const text = `## ${section}`
     assert.deepEqual(itemsOfPage('help', text), [{ kind: 'note', title: 'help', text }])
   }
+})
+
+test('an error is found in a heading, in a quote that is announced, and behind the prompt of root', () => {
+  const session = '# zork push\nthe peer speaks another protocol'
+  for (const [section, error] of [
+    ['Issue: KeyError: no such zone', 'KeyError: no such zone'],
+    ['TLS problem: unable to read the chain', 'TLS problem: unable to read the chain'],
+    ['"The pool cannot hand out another slot" (Linux)', 'The pool cannot hand out another slot'],
+    ['Blocked\nThe page stops with the following error.\n\n> Blocked by policy 7', 'Blocked by policy 7'],
+    ['Memory\n`Fatal error:  the heap is full`', 'Fatal error:  the heap is full'],
+    [`Push\n### Symptom\n${fenced(session, 'console')}`, session],
+  ])
+    assert.deepEqual(
+      itemsOfPage('help', `## ${section}\nRestart it.`).map((item) => item.kind === 'fix' && item.error),
+      [error],
+    )
+})
+
+test('headings may be underlined or in HTML, and titles have no markup', () => {
+  const error = `${fenced('Error: it failed once')}\nRestart it.\n---\nOr wait.\n`
+  const headings = [
+    'Pool\n----',
+    '<h3 id="a">\nDisk\n</h3>',
+    '## [Queue](q.md) <a name="q"></a> {#q} ##',
+    '## `a[0](b)`',
+  ]
+  const titles = (page: string): readonly string[] => itemsOfPage('help', page).map(({ title }) => title)
+  assert.deepEqual(titles(headings.map((one) => `${one}\n${error}`).join('\n')), [
+    'Pool',
+    'Disk',
+    'Queue',
+    '`a[0](b)`',
+  ])
+  for (const top of [
+    '# Shop [![CI](ci.svg)](https://ci.example) ![Size][size]',
+    'Shop\n====',
+    '---\ntitle: "Shop"\n---',
+  ])
+    assert.deepEqual(titles(`${top}\nWelcome.`), ['Shop'])
 })
 
 test('a page that is too long for one note is split between paragraphs', () => {
@@ -100,4 +146,11 @@ test('guides with one heading and other steps have different names, so that neit
     itemsOfPage('help', `# Adding a test\n1. ${step}\n2. Run it.`).find((item) => item.kind === 'guide')?.slug
   assert.notEqual(slugOf('Use pytest.'), slugOf('Use Vitest.'))
   assert.equal(slugOf('Use pytest.'), slugOf('Use pytest.'))
+})
+
+test('the pages of a folder include MDX', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'pages-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  for (const name of ['a.md', 'b.mdx', 'c.txt']) writeFileSync(join(folder, name), 'Welcome.')
+  assert.deepEqual(markdownFiles(folder), [join(folder, 'a.md'), join(folder, 'b.mdx')])
 })
