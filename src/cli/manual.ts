@@ -316,9 +316,9 @@ $ mcp-swarm memory import memories.ndjson`,
 $ mcp-swarm stop
 $ mcp-swarm memory migrate --to-file /etc/mcp-swarm/memory.url`,
   mcp: `Agents start this command; "connect" adds it to their settings. Starts a node in the background if none runs.`,
-  connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine.
+  connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine, and those that are connected in this folder.
 $ mcp-swarm connect --all`,
-  disconnect: `Restores the agents' settings files.`,
+  disconnect: `Restores the agents' settings files, and removes the empty folders that "connect" created.`,
   hook: `"connect" uses this command in the agents' hooks if curl is not installed. It prints nothing if no node answers within 300 ms.
 $ mcp-swarm hook < event.json`,
   dev: `Ctrl-C stops all of them.

@@ -6,11 +6,12 @@ import {
   readFileSync,
   realpathSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, sep } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
@@ -47,6 +48,8 @@ interface WrittenFile {
   readonly before: string | null
   /** Hash of the file as written; empty if `before` must not be restored. */
   readonly sha256: string
+  /** The topmost of the file's folders that `connect` created. */
+  readonly folder?: string | undefined
 }
 interface ConnectionsFile {
   readonly v: 1
@@ -128,12 +131,13 @@ export class Connections {
     const bytes = existsSync(file) ? readFileSync(file) : undefined
     const isOurs = known !== undefined && bytes !== undefined && known.sha256 === sha256(bytes)
     const before = isOurs ? known.before : (bytes?.toString('base64') ?? null)
-    replace(file, after)
+    const created = replace(file, after)
+    const folder = this.#written.find((one) => one.folder && file.startsWith(one.folder + sep))?.folder ?? created
     const clients = [...new Set([...(known?.clients ?? []), client])]
     const others = this.#written.filter((one) => one !== known)
     // If the user edited the file after our first change, the saved copy contains our entries and must not be restored.
     const isEdited = known !== undefined && bytes !== undefined && !isOurs
-    this.#keep([...others, { file, clients, before, sha256: isEdited ? '' : sha256(after) }])
+    this.#keep([...others, { file, clients, before, sha256: isEdited ? '' : sha256(after), folder }])
   }
 
   /** Returns the changes that disconnect a client. */
@@ -158,6 +162,8 @@ export class Connections {
       if (after === undefined) rmSync(file)
       else replace(file, after)
     }
+    const folder = this.#written.find((one) => one.file === file)?.folder
+    if (folder !== undefined && !isDryRun) removeEmptyFolders(file, folder)
     const left = this.#written.flatMap((one) => {
       if (one.file !== file) return [one]
       const clients = one.clients.filter((other) => other !== client)
@@ -179,6 +185,15 @@ export class Connections {
     this.#written = written
     // The saved settings may contain API keys.
     replaceSecret(this.#file, Buffer.from(JSON.stringify({ v: 1, written } satisfies ConnectionsFile)), DESCRIPTION)
+  }
+}
+
+/** Removes the folders of a file up to `top`, while they are empty. An agent's folder counts as its installation. */
+function removeEmptyFolders(file: string, top: string): void {
+  try {
+    for (let folder = dirname(file); folder.startsWith(top); folder = dirname(folder)) rmdirSync(folder)
+  } catch {
+    // It has other files.
   }
 }
 
@@ -218,10 +233,10 @@ export function textOf(file: string): string | undefined {
   return bytes.toString('utf8')
 }
 
-/** Replaces a file atomically. Links and file modes are preserved. */
-function replace(file: string, text: string): void {
+/** Replaces a file atomically. Links and file modes are preserved. Returns the topmost folder that it created. */
+function replace(file: string, text: string): string | undefined {
   try {
-    mkdirSync(dirname(file), { recursive: true })
+    const created = mkdirSync(dirname(file), { recursive: true })
     const real = existsSync(file) ? realpathSync(file) : file
     const mode = statSync(real, { throwIfNoEntry: false })?.mode
     const draft = `${real}.mcp-swarm`
@@ -229,6 +244,7 @@ function replace(file: string, text: string): void {
     // The umask applies to new files only.
     if (mode !== undefined) chmodSync(draft, mode & 0o777)
     renameSync(draft, real)
+    return created
   } catch (error) {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',

@@ -18,27 +18,40 @@ export interface HiddenInstructions {
 /** Returns the user's instructions that an installed agent reads only if `file` does not exist. */
 export function hiddenBy(file: string, place: Place): HiddenInstructions | undefined {
   for (const reader of CLIENTS) {
-    const fallback = fallbackOf(reader.id, file, place)
-    if (fallback !== undefined && hasUserText(fallback) && isInstalled(reader, place))
-      return { file: fallback, reader }
+    const fallback = fallbacksOf(reader.id, file, place).find(hasUserText)
+    if (fallback !== undefined && isInstalled(reader, place)) return { file: fallback, reader }
   }
   return undefined
 }
 
-function fallbackOf(agent: string, file: string, { env, home }: Place): string | undefined {
+/** Returns the files that an agent reads while `file` does not exist, the nearest first. */
+function fallbacksOf(agent: string, file: string, { env, home }: Place): readonly string[] {
   const homes = agentHomes(home, env)
-  const folder = dirname(file)
-  if (agent === 'opencode' && folder === homes.opencode) return join(home, '.claude', 'CLAUDE.md')
-  if (Object.values(homes).includes(folder)) return undefined
-  if (agent === 'claude' && basename(file) === 'CLAUDE.md')
-    return OTHER_CLAUDE_FILES.some((name) => existsSync(join(folder, name))) ? undefined : join(folder, 'AGENTS.md')
-  const readsClaude =
-    agent === 'opencode' || (agent === 'codex' && CODEX_FALLBACK.test(readText(join(homes.codex, 'config.toml'))))
-  return basename(file) === 'AGENTS.md' && readsClaude ? join(folder, 'CLAUDE.md') : undefined
+  const [folder, name] = [dirname(file), basename(file)]
+  if (agent === 'opencode' && folder === homes.opencode) return [join(home, '.claude', 'CLAUDE.md')]
+  if (Object.values(homes).includes(folder)) return []
+  // One file of its own in any of the folders keeps an agent from reading the other name.
+  const unless = (own: readonly string[], other: string, folders: readonly string[]): readonly string[] =>
+    folders
+      .flatMap((one) => own.map((path) => join(one, path)))
+      .some((one) => one !== file && dirname(one) !== homes.claude && existsSync(one))
+      ? []
+      : folders.map((one) => join(one, other))
+  if (agent === 'claude' && name === 'CLAUDE.md') return unless(CLAUDE_FILES, 'AGENTS.md', upFrom(folder))
+  if (name !== 'AGENTS.md') return []
+  if (agent === 'opencode') return unless([name], 'CLAUDE.md', upFrom(folder, '.git'))
+  // Codex chooses in each folder.
+  const readsClaude = agent === 'codex' && CODEX_FALLBACK.test(readText(join(homes.codex, 'config.toml')))
+  return readsClaude ? [join(folder, 'CLAUDE.md')] : []
 }
 
-/** Files that also keep Claude Code from reading AGENTS.md. */
-const OTHER_CLAUDE_FILES = [join('.claude', 'CLAUDE.md'), 'CLAUDE.local.md']
+/** Returns a folder and those above it, up to the first that contains `last`. */
+const upFrom = (folder: string, last?: string): readonly string[] =>
+  dirname(folder) === folder || (last && existsSync(join(folder, last)))
+    ? [folder]
+    : [folder, ...upFrom(dirname(folder), last)]
+
+const CLAUDE_FILES = ['CLAUDE.md', join('.claude', 'CLAUDE.md'), 'CLAUDE.local.md']
 const CODEX_FALLBACK = /^\s*project_doc_fallback_filenames\s*=\s*\[[^\]]*CLAUDE\.md/m
 
 /** Returns true if a file has more than the lines of mcp-swarm. */

@@ -9,5 +9,5 @@ export {
   type Server,
 } from './clients.ts'
 export { type Change, clientsNamed, connecting, Connections, isChanged } from './files.ts'
-export { hasHooks, inspect } from './inspect.ts'
+export { hasHooks, inspect, isConnected } from './inspect.ts'
 export { type SelfTestResult, tryServer } from './self-test.ts'

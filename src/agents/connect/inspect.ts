@@ -5,6 +5,7 @@ import { type Client, NO_SERVER, type Place, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook } from './entry.ts'
 import { textOf } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
+import { withoutBlock } from './instructions.ts'
 
 /* Reads back what `connect` wrote. Agents do not report a broken server or hook, so `doctor` does. */
 
@@ -66,6 +67,22 @@ export function inspect(client: Client, place: Place, written: readonly string[]
     }
   }
   return { hasServer, hasHooks: isHooked, faults }
+}
+
+/** Returns true if a client has the server in this folder. One without settings needs only the instructions. */
+export function isConnected(client: Client, place: Place): boolean {
+  const targets = (['user', 'project'] as const).flatMap((scope) => client.entry(scope, place, NO_SERVER) ?? [])
+  if (targets.length === 0) {
+    const text = readText(client.instructions('project', place) ?? '')
+    return withoutBlock(text) !== text
+  }
+  return targets.some((target) => {
+    try {
+      return entryIn(readText(target.file), target) !== undefined
+    } catch {
+      return false
+    }
+  })
 }
 
 /** Returns true if a client's settings call the hooks of mcp-swarm. */

@@ -11,6 +11,7 @@ import {
   hasHooks,
   type HookCommand,
   isChanged,
+  isConnected,
   isInstalled,
   type Place,
   placeHere,
@@ -74,7 +75,7 @@ function serverHere(flags: ConnectFlags): Server {
 export async function connect(names: readonly string[], flags: ConnectFlags): Promise<number> {
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
-  if (names.length === 0 && !flags.all) return listFound(found, flags)
+  if (names.length === 0 && !flags.all) return listFound(found, place, flags)
   const clients = flags.all ? found : clientsNamed(names)
   if (clients.length === 0)
     throw new SwarmError('SWARM_NOT_FOUND', 'no agent was found on this machine', 'Name one: mcp-swarm connect codex')
@@ -115,19 +116,26 @@ const selfTest = (server: Server, place: Place): Promise<SelfTestResult | Error>
     error instanceof Error ? error : new Error(String(error)),
   )
 
-const listFound = (found: readonly Client[], flags: ConnectFlags): number =>
-  show(flags, { schema: 1, found: found.map(({ id }) => id) }, () =>
+function listFound(found: readonly Client[], place: Place, flags: ConnectFlags): number {
+  const connected = found.filter((client) => isConnected(client, place))
+  const ids = (clients: readonly Client[]): readonly string[] => clients.map(({ id }) => id)
+  const names = (clients: readonly Client[]): string => clients.map(({ id, title }) => `${title} (${id})`).join(', ')
+  const isDone = connected.length === found.length
+  return show(flags, { schema: 1, found: ids(found), connected: ids(connected) }, () =>
     found.length === 0
       ? joinLines(
           'no agent was found on this machine',
-          `  these can be connected by name: ${CLIENTS.map(({ id }) => id).join(', ')}`,
+          `  these can be connected by name: ${ids(CLIENTS).join(', ')}`,
         )
       : joinLines(
-          `found: ${found.map(({ id, title }) => (id === title ? id : `${title} (${id})`)).join(', ')}`,
-          '  mcp-swarm connect --all            connect them',
-          '  mcp-swarm connect --all --dry-run  show what would be written',
+          `found: ${names(found)}`,
+          `connected: ${names(connected) || 'none'}`,
+          !isDone && '  mcp-swarm connect --all            connect them',
+          !isDone && '  mcp-swarm connect --all --dry-run  show what would be written',
+          connected.length > 0 && '  mcp-swarm doctor                   check the connected ones',
         ),
   )
+}
 
 const titleOf = (id: string): string => CLIENTS.find((client) => client.id === id)?.title ?? id
 

@@ -3,7 +3,14 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { clientsNamed, connecting, Connections, inspect, type Scope } from '../../../../src/agents/connect/index.ts'
+import {
+  clientsNamed,
+  connecting,
+  Connections,
+  inspect,
+  isConnected,
+  type Scope,
+} from '../../../../src/agents/connect/index.ts'
 
 const RULES = 'Never push to main.\n'
 const SERVER = { command: 'mcp-swarm', args: ['mcp'], env: {}, hook: undefined }
@@ -25,6 +32,8 @@ function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent
   assert.ok(client)
   return {
     write,
+    has: (name: string) => existsSync(join(home, name)),
+    isConnected: () => isConnected(client, place),
     read: (name: string) => (existsSync(join(home, name)) ? readFileSync(join(home, name), 'utf8') : undefined),
     connect(scope: Scope) {
       for (const change of connecting(client, scope, place, SERVER)) connections.apply(change)
@@ -44,6 +53,8 @@ const CASES = [
   ['claude', 'project', { '.claude.json': '{}' }, 'shop/AGENTS.md', 'shop/CLAUDE.md'],
   ['opencode', 'user', OPENCODE, '.claude/CLAUDE.md', '.config/opencode/AGENTS.md'],
   ['opencode', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
+  ['claude', 'project', { '.claude/CLAUDE.md': RULES }, 'AGENTS.md', 'shop/CLAUDE.md'],
+  ['opencode', 'project', { ...OPENCODE, '.git/HEAD': '' }, 'CLAUDE.md', 'shop/AGENTS.md'],
   ['cursor', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
   ['codex', 'project', CODEX, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
 ] as const
@@ -78,10 +89,26 @@ test("an agent gets its own file if no installed agent reads the user's", (t) =>
   const cases = [
     ['codex', { '.codex/config.toml': '', 'shop/CLAUDE.md': RULES }, 'shop/AGENTS.md'],
     ['claude', { 'shop/AGENTS.md': RULES, 'shop/CLAUDE.local.md': RULES, '.claude.json': '{}' }, 'shop/CLAUDE.md'],
+    ['claude', { 'shop/AGENTS.md': RULES, 'CLAUDE.md': RULES, '.claude.json': '{}' }, 'shop/CLAUDE.md'],
+    ['opencode', { ...OPENCODE, 'shop/.git/HEAD': '', 'CLAUDE.md': RULES }, 'shop/AGENTS.md'],
   ] as const
   for (const [agent, files, created] of cases) {
     const home = homeWith(t, files, agent)
     home.connect('project')
     assert.match(home.read(created) ?? '', /resolve_error/)
+  }
+})
+
+test('an agent counts as connected until `disconnect`, which removes only the folders that `connect` created', (t) => {
+  for (const [agent, scope, created] of [
+    ['opencode', 'user', '.config'],
+    ['codex', 'project', 'shop/.codex'],
+    ['agents-md', 'project', 'shop/AGENTS.md'],
+  ] as const) {
+    const home = homeWith(t, { 'shop/a.txt': '' }, agent)
+    home.connect(scope)
+    assert.deepEqual([home.isConnected(), home.has(created)], [true, true], agent)
+    home.disconnect()
+    assert.deepEqual([home.isConnected(), home.has(created), home.has('shop')], [false, false, true], agent)
   }
 })
