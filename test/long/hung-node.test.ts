@@ -38,13 +38,15 @@ test(
       home.cli(['run', ...NODE, '--', 'true']),
       home.cli(['run', ...NODE, ...FAILS]),
       home.cli(['ci', ...NODE, ...FAILS]),
+      home.cli(['doctor', ...NODE]),
     ])
     assert.deepEqual(
       ended.map(({ code }) => code),
-      [0, 7, 0, 3, 3],
+      [0, 7, 0, 3, 3, 10],
     )
     for (const { stderr, stdout } of ended)
       assert.equal((stdout + stderr).split(`kill -CONT ${pid}`).length, 2, stdout + stderr)
+    assert.equal((await home.cli(['stop', ...NODE])).stdout, 'stopped atlas\n')
   },
 )
 

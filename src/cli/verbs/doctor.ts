@@ -184,7 +184,8 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
       ...(memory?.facts?.backend === 'sqlite' ? separateMemories(status) : []),
     ]
   } catch (error) {
-    return [problem('node', asSwarmError(error).message, `mcp-swarm logs ${nodeFlags(node)}`)]
+    const { message, next } = asSwarmError(error)
+    return [problem('node', message, next ?? `mcp-swarm logs ${nodeFlags(node)}`)]
   }
 }
 
