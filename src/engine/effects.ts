@@ -12,7 +12,7 @@ export interface RestoreInput {
   readonly revisions: readonly Revision[]
   /** True for the first batch, after which this node writes under a new origin. */
   readonly first: boolean
-  /** True if this node made the backup, under any of its identities, so all private items in it are its own. */
+  /** True if all private items in the backup belong to this node, under any identity. */
   readonly isOwn: boolean
 }
 /** Revision counts of a restore. */

@@ -9,6 +9,7 @@ export type {
   GatewayParts,
   SwarmKeys,
   MemoryPort,
+  RestoreOptions,
   RestoreView,
   SettingsFilePort,
 } from './parts.ts'

@@ -63,10 +63,10 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
       ({ revisions }) => `${revisions} revisions`,
     )
   })
-  mount('POST /v1/restore', ({ audited, body: { file, from_another_swarm: anySwarm } }) =>
+  mount('POST /v1/restore', ({ audited, body: { file, from_another_swarm: anySwarm, private: withPrivate } }) =>
     audited(
       { action: 'backup-restored', subject: file },
-      () => backups.restore({ file, anySwarm }),
+      () => backups.restore({ file, anySwarm, withPrivate }),
       ({ added }) => `${added} new revisions`,
     ),
   )

@@ -41,10 +41,17 @@ type MadeToken = Omit<ReplyOf<'POST /v1/tokens'>, 'expires' | 'schema'> & { read
 export type BackupView = Omit<ReplyOf<'POST /v1/backups'>, 'schema'>
 export type RestoreView = Omit<ReplyOf<'POST /v1/restore'>, 'schema'>
 
+export interface RestoreOptions {
+  readonly file: string
+  readonly anySwarm: boolean
+  /** True to restore private items whichever node made the backup. */
+  readonly withPrivate: boolean
+}
+
 export interface BackupPort {
   /** Without a name the file goes into the node's own folder. */
   make(options: { readonly file: string | undefined; readonly force: boolean }): Promise<BackupView>
-  restore(options: { readonly file: string; readonly anySwarm: boolean }): Promise<RestoreView>
+  restore(options: RestoreOptions): Promise<RestoreView>
 }
 
 /** The user's settings file. Changes take effect at the next start. */

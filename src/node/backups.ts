@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, iso, type NodeId, SwarmError } from '../common/index.ts'
+import { asSwarmError, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
 import { makeDirectory } from '../common/files/index.ts'
-import type { BackupFacts, BackupPort, BackupView, RestoreView } from '../gateway/index.ts'
+import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, readBackup } from '../storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
@@ -64,11 +64,11 @@ export function createBackups(parts: BackupsParts): Backups {
     return viewOf(await makeBackup(source, file, { at: clock.now(), version, node: { id, name }, swarm }, force))
   }
 
-  const restore = async (file: string, anySwarm: boolean): Promise<RestoreView> => {
+  const restore = async (options: RestoreOptions): Promise<RestoreView> => {
     if (restoring) throw new SwarmError('SWARM_CONFLICT', 'another restore is running', 'Wait until it has ended.')
     restoring = true
     try {
-      return await restoreFile(parts, file, anySwarm)
+      return await restoreFile(parts, options)
     } finally {
       restoring = false
       engine.expectRestored(0)
@@ -112,10 +112,13 @@ export function createBackups(parts: BackupsParts): Backups {
   const restoreStaged = async (): Promise<void> => {
     if (!statSync(paths.restore, { throwIfNoEntry: false })) return engine.expectRestored(0)
     try {
-      const { added, at, known, refused } = await restore(paths.restore, true)
-      rmSync(paths.restore, { force: true })
+      const withPrivate = existsSync(paths.restorePrivate)
+      const restored = await restore({ file: paths.restore, anySwarm: true, withPrivate })
+      const { added, at, known, node, refused } = restored
+      for (const file of [paths.restore, paths.restorePrivate]) rmSync(file, { force: true })
       const text = `restored the backup of ${at}: ${added} new, ${known} known, ${refused} refused`
-      remark(refused > 0 ? 'warn' : 'info', text)
+      const hint = `; if the private items of ${node.name} are yours: mcp-swarm restore FILE --private`
+      remark(refused > 0 ? 'warn' : 'info', restored.refused_private > 0 ? text + hint : text)
       parts.record('backup-restored', 'the backup to restore at this start', `${added} revisions`)
     } catch (thrown) {
       const { code, message } = asSwarmError(thrown)
@@ -141,7 +144,7 @@ export function createBackups(parts: BackupsParts): Backups {
       if (file !== undefined && !isAbsolute(file)) return Promise.reject(notAbsolute(file))
       return make(file ?? join(paths.backups, `made-${stamp(clock.now())}.backup`), force)
     },
-    restore: ({ anySwarm, file }) => (isAbsolute(file) ? restore(file, anySwarm) : Promise.reject(notAbsolute(file))),
+    restore: (options) => (isAbsolute(options.file) ? restore(options) : Promise.reject(notAbsolute(options.file))),
     get facts() {
       const made = scheduled()
       const last = made[0]
@@ -168,15 +171,20 @@ export function createBackups(parts: BackupsParts): Backups {
 }
 
 /** Restores a backup batch by batch, as if peers had sent it. */
-async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean): Promise<RestoreView> {
-  const { engine, isFresh, paths, self, swarm } = parts
+async function restoreFile(
+  parts: BackupsParts,
+  { anySwarm, file, withPrivate }: RestoreOptions,
+): Promise<RestoreView> {
+  const { engine, isFresh, name, paths, self, swarm } = parts
   engine.expectRestored(revisionsIn(file))
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
     if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
-    const isOwn = manifest.node.id === self || existsSync(formerKeyFile(paths, manifest.node.id))
-    const sum = { added: 0, known: 0, refused: 0 }
+    const { at, node } = manifest
+    // Private items are not encrypted. This check only keeps a colleague's from being restored by mistake.
+    const isOwn = withPrivate || node.name === name || node.id === self || existsSync(formerKeyFile(paths, node.id))
+    const sum = { added: 0, known: 0, refused: 0, refused_private: 0 }
     let first = true
     for (let row = 0; ;) {
       engine.expectRestored(Math.max(0, manifest.revisions - sum.added - sum.known - sum.refused))
@@ -190,8 +198,8 @@ async function restoreFile(parts: BackupsParts, file: string, anySwarm: boolean)
       sum.added += added
       sum.known += known
       sum.refused += refused + page.damaged
+      if (!isOwn) sum.refused_private += page.revisions.filter(({ origin }) => isPrivateOrigin(origin)).length
     }
-    const { at, node } = manifest
     return { file, at: iso(at), node, swarm: manifest.swarm, ...sum, items: engine.status().items }
   } finally {
     await backup.close()

@@ -1,7 +1,8 @@
-import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import { lockNode, makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
+import type { RestoreOptions } from '../gateway/index.ts'
 import { type MemoryStore, type MoveCounts, moveMemories } from '../memory/index.ts'
 import { memoryUrl } from './memory.ts'
 import { holdsSecret, redactDeep } from '../safety/index.ts'
@@ -99,8 +100,7 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
  */
 export async function restoreLater(
   { name, paths, state }: { readonly name: string; readonly paths: NodePaths; readonly state: StatePaths },
-  file: string,
-  anySwarm: boolean,
+  { anySwarm, file, withPrivate }: RestoreOptions,
 ): Promise<Manifest> {
   const { close, manifest } = await readBackup(file)
   await close()
@@ -113,7 +113,9 @@ export async function restoreLater(
     const release = await lockNode(paths, name)
     try {
       copyFileSync(file, draft)
+      rmSync(paths.restorePrivate, { force: true })
       renameSync(draft, paths.restore)
+      if (withPrivate) writeFileSync(paths.restorePrivate, '')
     } finally {
       release()
       if (existsSync(draft)) rmSync(draft)

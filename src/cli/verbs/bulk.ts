@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, nodeFlags, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, iso, SwarmError } from '../../common/index.ts'
@@ -182,25 +182,35 @@ export async function backup(
   const body = { file: file === undefined ? undefined : fileToWrite(file), force: flags.force }
   // Asked first, because the copy is of the state at its beginning.
   await sayLag(flags)
+  const { paths } = pickNode(flags)
+  const { root, swarm, swarmKey } = stateOf(flags)
+  const keys = [swarm, swarmKey, paths.identity, paths.membership, paths.keys].filter((one) => existsSync(one))
   const copying = call(flags, 'POST /v1/backups', { body, timeoutMs: BACKUP_MS_MAX })
   return show(
     flags,
     await whileWaiting('copying and checking', copying),
     (made) =>
       `backed up ${counted(made.items, 'item')} (${counted(made.revisions, 'revision')}, ${(made.bytes / 2 ** 20).toFixed(1)} MiB), checked\n  ${plain(made.file)}`,
+    [
+      '  not included: memories (mcp-swarm memory export FILE), settings and keys',
+      `  to be safe if all machines are lost, copy these secret files of ${plain(root)} too:`,
+      `    ${plain(keys.map((one) => relative(root, one)).join(' '))}`,
+    ],
   )
 }
 
 export async function restore(
   file: string,
-  flags: Common & { readonly fromAnotherSwarm?: boolean },
+  flags: Common & { readonly fromAnotherSwarm?: boolean; readonly private?: boolean },
 ): Promise<number> {
   const node = pickNode(flags)
   const anySwarm = flags.fromAnotherSwarm ?? false
   if (!node.holder) {
     const { restoreLater } = await import('../../node/index.ts')
     const wasWaiting = existsSync(node.paths.restore)
-    const { at, items, revisions } = await restoreLater({ ...node, state: stateOf(flags) }, resolve(file), anySwarm)
+    const state = stateOf(flags)
+    const options = { file: resolve(file), anySwarm, withPrivate: flags.private ?? false }
+    const { at, items, revisions } = await restoreLater({ ...node, state }, options)
     if (wasWaiting)
       say('this replaces another backup that waited for the start: restore that one again when the node runs')
     return show(
@@ -208,9 +218,15 @@ export async function restore(
       { schema: 1, later: true, node: node.name, items, revisions },
       () =>
         `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: mcp-swarm start ${nodeFlags(node)}`,
+      existsSync(state.swarm) || existsSync(state.swarmKey)
+        ? []
+        : [
+            "  outside the backup's swarm its project items are not offered, and its fixes are unconfirmed",
+            `  to return there, start with a token of a member, or first put the saved key files into ${plain(state.root)}`,
+          ],
     )
   }
-  const body = { file: resolve(file), from_another_swarm: anySwarm }
+  const body = { file: resolve(file), from_another_swarm: anySwarm, private: flags.private }
   const restoring = call(node, 'POST /v1/restore', { body, timeoutMs: BACKUP_MS_MAX })
   const reply = await whileWaiting('restoring', restoring)
   const { swarm } = await call(node, 'GET /v1/status')
@@ -220,9 +236,11 @@ export async function restore(
     ({ added, at, items, known, node: { name }, refused }) =>
       `restored from the backup of ${at} by ${plain(name)}: ${counted(added, 'new revision')}, ${known} known already, ${refused} refused\n  ${counted(items, 'item')} in all; items that are newer here were kept`,
     [
-      reply.refused > 0 && '  refused: invalid signatures, or private items of another node; see mcp-swarm logs',
+      reply.refused > reply.refused_private && '  refused: damaged rows or invalid signatures',
+      reply.refused_private > 0 &&
+        `  refused: the private items of ${plain(reply.node.name)}; if they are yours, run it again with --private`,
       reply.swarm !== swarm.fingerprint &&
-        "  the backup is of another swarm: its authors are guests here, so their purges and their deletions of others' items do not apply; see mcp-swarm purge",
+        "  the backup is of another swarm: its project items are not offered here. Its authors are guests, so their fixes are unconfirmed, and their purges and their deletions of others' items do not apply; see mcp-swarm purge",
     ],
   )
 }

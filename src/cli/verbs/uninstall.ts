@@ -123,7 +123,7 @@ export async function uninstall(
           `This would disconnect your agents, remove your service, stop and remove ${nodes.join(', ') || 'no node'}, and delete for good:`,
           ...files.map((file) => `  ${file}`),
           'Knowledge that no other node has is lost; to keep it: mcp-swarm backup FILE',
-          `A backup lacks the keys that private and project items need; to keep all, stop the nodes and copy ${root}`,
+          `A backup lacks the keys that project items need; to keep all, stop the nodes and copy ${root}`,
           ...(knownNodes(stateOf(flags)).some(({ paths }) => existsSync(paths.memory))
             ? ['No other node and no backup has the memories; to keep them: mcp-swarm memory export FILE']
             : []),

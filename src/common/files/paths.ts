@@ -107,6 +107,8 @@ export function nodePaths(state: StatePaths, name: string) {
     backups: join(dir, 'backups'),
     /** A backup to be restored at the next start. */
     restore: join(dir, 'restore.backup'),
+    /** Exists if that backup was given with `--private`. */
+    restorePrivate: join(dir, 'restore.private'),
     // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
     socket: socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`),
   }

@@ -257,6 +257,7 @@ export const serverContracts = {
       added: count,
       known: count,
       refused: count,
+      refused_private: count.describe('Refused revisions that `private` would restore.'),
       items: count,
     },
     { errors: ['SWARM_CONFLICT', 'SWARM_NOT_FOUND', 'SWARM_STORE_CORRUPT'] },

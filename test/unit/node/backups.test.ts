@@ -51,7 +51,7 @@ test('the backups of a store that was lost and begun again do not push out the l
   const stop = createBackups({
     clock: { now: () => Date.UTC(2026, 10, 22, 1) },
     config: { backup: { everyHours: 24, keep: 1 } },
-    paths: { backups, restore: join(dir, 'restore.backup') },
+    paths: { backups, restore: join(dir, 'restore.backup'), restorePrivate: join(dir, 'restore.private') },
     engine: { ask: () => Promise.resolve({}), status: () => ({ items: 1 }), expectRestored: () => {} },
     source: { copyTo: (file: string) => db.backup(file) },
     remark: (_level: string, text: string) => text.includes('failed') && made.reject(new Error(text)),
@@ -66,7 +66,11 @@ test('the backups of a store that was lost and begun again do not push out the l
 test('a restore at the start that a full disk stops counts as missing, and is tried again', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'backups-'))
   t.after(() => rmSync(dir, { recursive: true }))
-  const paths = { backups: join(dir, 'backups'), restore: join(dir, 'restore.backup') }
+  const paths = {
+    backups: join(dir, 'backups'),
+    restore: join(dir, 'restore.backup'),
+    restorePrivate: join(dir, 'restore.private'),
+  }
   await written(join(dir, 'knowledge.db'), revisions(1, 3))
   const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
   t.after(() => db.close())

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { cpSync, existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { Home, until } from '../support/cli.ts'
+import { itemsOf, share } from '../support/backups.ts'
+
+const QUIET = ['--no-beacon', '--no-mdns']
+
+const swarmOf = async (home: Home): Promise<string> =>
+  (await home.json<{ swarm: { fingerprint: string } }>(['status'])).swarm.fingerprint
+
+test('a backup on a new machine', async (t) => {
+  const [founder, lost] = [new Home(t), new Home(t)]
+  await founder.start('hub', ...QUIET)
+  const { token } = await founder.json<{ token: string }>(['token', 'new'])
+  await lost.startWith({ MCP_SWARM_TOKEN: token }, 'laptop', ...QUIET)
+  await until('it has joined', async () => (await founder.status('hub')).swarm.nodes === 2)
+  await share(lost, 'laptop', 'only mine', '--private')
+  const file = join(lost.dir, 'a.backup')
+  const { stderr } = await lost.cli(['backup', file])
+  const swarm = await swarmOf(lost)
+  for (const home of [lost, founder]) await home.cli(['stop'])
+
+  await t.test('the files that backup names are enough for a member that did not found the swarm', async (t) => {
+    const home = new Home(t)
+    assert.match(stderr, /not included: memories/)
+    for (const name of stderr.trim().split('\n').at(-1)?.trim().split(' ') ?? [])
+      cpSync(join(lost.dir, name), join(home.dir, name))
+    assert.equal((await home.cli(['restore', file])).stderr, '')
+    await home.start('laptop', ...QUIET)
+    assert.equal(await swarmOf(home), swarm)
+  })
+
+  await t.test('private items return to a node with the same name', async (t) => {
+    const home = new Home(t)
+    assert.match((await home.cli(['restore', file, '--name', 'laptop'])).stderr, /project items are not offered/)
+    await home.start('laptop', ...QUIET)
+    await until('the item is back', async () => (await itemsOf(home, 'laptop')) === 1)
+  })
+
+  await t.test('another name needs --private, also on a stopped node', async (t) => {
+    const home = new Home(t)
+    await home.start('new', ...QUIET)
+    assert.match((await home.cli(['restore', file])).stderr, /private items of laptop.*--private/)
+    assert.equal(await itemsOf(home, 'new'), 0)
+    await home.json(['restore', file, '--private', '--from-another-swarm'])
+    assert.match((await home.cli(['export', '--private'])).stdout, /only mine/)
+
+    await home.cli(['stop'])
+    rmSync(join(home.dir, 'nodes/new/knowledge.db'))
+    await home.json(['restore', file, '--private', '--from-another-swarm'])
+    await home.start('new', ...QUIET)
+    await until('the restore has ended', () => !existsSync(join(home.dir, 'nodes/new/restore.private')))
+    assert.equal(await itemsOf(home, 'new'), 1)
+  })
+})
