@@ -141,6 +141,7 @@ export const MemoryStatus = z.object({
   state: z.enum(['up', 'down', 'opening']),
   reason: z.string().nullable().describe('Why the store is not available.'),
   code: z.string().nullable().describe('Error code of `reason`.'),
+  next: z.string().optional().describe('What to do about `reason`.'),
   queued: count.describe('Memories that wait to be stored.'),
   lost: count.describe('Memories that could not even be queued.'),
   latency_ms: z

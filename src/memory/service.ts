@@ -27,6 +27,8 @@ import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retentio
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
 const RETRY_MS_MIN = 1_000
 const RETRY_MS_MAX = 30_000
+/** Interval for checking whether a read-only server was promoted. */
+const READ_ONLY_MS = 5_000
 /** Queued memories stored per batch when the store is back; half of a longer queue, since each batch rewrites its file. */
 const FLUSH_MIN = 64
 const EMBEDDED_AT_ONCE = 32
@@ -69,6 +71,8 @@ export interface MemoryEmbedder {
 
 export interface MemoryParts {
   readonly open: () => Promise<MemoryStore>
+  /** Returns whether `open` would use another address than last time, such as one with a new password. */
+  readonly hasNewAddress?: () => boolean
   /** Memories that wait while the store cannot be reached. */
   readonly outbox: Outbox<Draft>
   /** Names of the projects that callers of this node named. */
@@ -154,6 +158,7 @@ export class MemoryService {
       state: this.#store ? (this.#failure === null ? 'up' : 'down') : this.#opening ? 'opening' : 'down',
       reason: this.#failure?.why ?? null,
       code: this.#failure?.code ?? null,
+      ...(this.#failure?.next ? { next: this.#failure.next } : {}),
       queued: outbox.size,
       lost: this.#lost,
       facts: this.#facts,
@@ -178,8 +183,8 @@ export class MemoryService {
     this.#busy = true
     try {
       const now = this.#parts.clock.now()
-      if ((!this.#store || this.#failure !== null) && now >= this.#retryAt) await this.#connect()
-      if (!this.#store || this.#failure !== null) return
+      if (!this.#isWritable() && (now >= this.#retryAt || this.#parts.hasNewAddress?.())) await this.#connect()
+      if (!this.#isWritable()) return
       await this.#flush()
       if (now - this.#prunedAt >= PRUNE_MS) {
         this.#prunedAt = now
@@ -495,6 +500,10 @@ export class MemoryService {
     }
   }
 
+  #isWritable(): boolean {
+    return this.#store !== undefined && this.#failure === null && !this.#facts?.readOnly
+  }
+
   #connect(): Promise<void> {
     this.#opening ??= this.#tryConnect().finally(() => (this.#opening = undefined))
     return this.#opening
@@ -502,8 +511,13 @@ export class MemoryService {
 
   async #tryConnect(): Promise<void> {
     try {
+      if (this.#store && this.#parts.hasNewAddress?.()) {
+        this.#store.close().catch(() => {})
+        this.#store = undefined
+      }
       this.#store ??= await this.#parts.open()
       this.#facts = await this.#store.facts()
+      if (this.#facts.readOnly) this.#retryAt = this.#parts.clock.now() + READ_ONLY_MS
       this.#up()
     } catch (thrown) {
       this.#down(asSwarmError(thrown))

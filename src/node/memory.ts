@@ -53,7 +53,15 @@ export async function openMemory(
   embedder: Embedder | undefined,
 ): Promise<MemoryService | undefined> {
   if (!config.with.includes('memory')) return undefined
-  const url = memoryUrl(config)
+  let url = memoryUrl(config)
+  /** The last address stays while its file is missing or being replaced. */
+  const urlNow = (): string => {
+    try {
+      return memoryUrl(config)
+    } catch {
+      return url
+    }
+  }
   if (config.memory.projects.some((one) => projectName(one) === undefined))
     note('warn', 'memory.projects has an entry that matches no project: use the URL of `git remote get-url origin`')
   const { openMemoryStore } = await import('../storage/memory/index.ts')
@@ -71,7 +79,11 @@ export async function openMemory(
   })
   const { countMax, keepDays } = config.memory
   const service = new MemoryService({
-    open: () => openMemoryStore({ url, file: paths.memory, onNote: (text) => note('warn', text) }),
+    open() {
+      url = urlNow()
+      return openMemoryStore({ url, file: paths.memory, onNote: (text) => note('warn', text) })
+    },
+    hasNewAddress: () => urlNow() !== url,
     outbox,
     projects,
     clock,

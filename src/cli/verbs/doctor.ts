@@ -311,7 +311,7 @@ export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
     const next =
       code === 'SWARM_STORE_CORRUPT'
         ? 'stop the node, move the file away, start it, and import the last export: mcp-swarm memory import FILE'
-        : 'check that the server of memory.url is running; until then new questions wait on disk'
+        : (memory.next ?? 'check that the server of memory.url is running; until then new questions wait on disk')
     const store =
       state === 'down' ? problem('memory', detail, next) : (state === 'up' ? ok : warning)('memory', detail)
     return [store, queue]

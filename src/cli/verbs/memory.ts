@@ -172,9 +172,11 @@ export async function memoryStatus(flags: Common): Promise<number> {
 const EXIT_DOWN = 10
 const COLOURS = { up: 'green', opening: 'yellow', down: 'red' } as const
 
-function statusText({ embeddings, facts, latency_ms: latency, lost, queued, reason, state }: MemoryStatus): string {
+function statusText(status: MemoryStatus): string {
+  const { embeddings, facts, latency_ms: latency, lost, next, queued, reason, state } = status
   const rows = details([
     ['why', reason],
+    ['next', next],
     ['store', facts && `${facts.version}, ${facts.place}${facts.readOnly ? ', read-only' : ''}`],
     ['memories', facts && `${facts.memories}${facts.bytes === null ? '' : `, ${mebibytes(facts.bytes)}`}`],
     ['vectors', facts && vectorsOf(facts, embeddings)],

@@ -19,6 +19,8 @@ export interface OpenedPool {
   end(): Promise<void>
 }
 
+const ENCODE_PASSWORD = 'In the password, write # / ? % as %23 %2F %3F %25.'
+
 /** Returns the address without its password. */
 export function placeOfUrl(url: string): string {
   const { hostname, pathname, port } = urlOf(url)
@@ -30,11 +32,11 @@ function urlOf(url: string): URL {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       'the address of the memory is not a PostgreSQL address',
-      'Write `memory.url: postgres://user:password@host:5432/database`, or leave it empty for a file of this node.',
+      `Use postgres://user:password@host:5432/database, with one host. ${ENCODE_PASSWORD}`,
     )
   const parsed = new URL(url)
   // The parser then takes a part of the password for the host or the port, which errors would show.
-  if (/@.*\//.test(parsed.pathname + parsed.hash) || /^[^=]*@/.test(parsed.search))
+  if (/@.*\//.test(parsed.pathname + parsed.hash) || /^[^=]*@/.test(parsed.search + parsed.hash))
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       'the password in the address of the memory has # / or ?; write %23 %2F or %3F',
@@ -50,13 +52,15 @@ type Address = Pick<pg.PoolConfig, 'connectionString' | 'ssl'> & {
 /** Reads `sslmode` like libpq: `prefer` encrypts if possible, `require` always, `verify-full` verifies the server. */
 function addressOf(url: string): Address {
   const parsed = urlOf(url)
+  // `pg` accepts a stray % by encoding the whole address again, which spoils the paths of certificates.
+  if (/%(?![\da-f]{2})/i.test(parsed.password)) parsed.password = parsed.password.replaceAll(/%(?!\d\d)/g, '%25')
   const { searchParams: fields } = parsed
   const mode = fields.get('sslmode')
   if (fields.get('sslrootcert') === 'system') {
     if (mode !== null && mode !== 'verify-full')
       throw new SwarmError(
         'SWARM_BAD_CONFIG',
-        `memory.url has sslrootcert=system with sslmode=${mode}, which does not verify the server`,
+        `the address of the memory has sslrootcert=system with sslmode=${mode}, which does not verify the server`,
         'Use sslmode=verify-full.',
       )
     for (const name of ['sslrootcert', 'sslmode', 'uselibpqcompat']) fields.delete(name)
@@ -218,6 +222,28 @@ function reasonOf(thrown: unknown): string {
 export const USE_UTF8 =
   "Use a database with the encoding UTF8: CREATE DATABASE swarm ENCODING 'UTF8' TEMPLATE template0"
 
+/** Remedies by an error's code and text. They name no setting: the address may be from a file, or a move's target. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [/statement pooling/, 'Set `pool_mode = transaction` or `session` in the settings of PgBouncer.'],
+  [/^28000 .*no encryption$/, 'Add sslmode=require to the address, or allow this machine in pg_hba.conf.'],
+  [/^28000 .*pg_hba/, 'Allow this machine, user and database in pg_hba.conf.'],
+  [/^28000 .*certificate/, 'Add a client certificate to the address: sslcert=FILE and sslkey=FILE.'],
+  [/^28|client password must be/, 'Check the user and the password in the address.'],
+  [/^ URI malformed/, ENCODE_PASSWORD],
+  [/^3D000/, 'Create the database, or name another one in the address.'],
+  [/^42501 .*for (?:table|sequence|database)/, 'Connect as the owner, or grant this user access to it.'],
+  [/^(?:42501|3F000)/, 'Run as the owner of the database: GRANT USAGE, CREATE ON SCHEMA public TO <user>'],
+  [/^25006/, 'Use the address of the primary server: this one is read-only.'],
+  [/^53300/, 'Raise the connection limit of the server or the user, or use a pooler; a node needs up to four.'],
+  [/^(?:57014|55P03)/, 'Try again in a moment. If it continues, the database server is overloaded.'],
+  [/^E[A-Z]+ .*, (?:open|read)\b/, 'Check sslrootcert, sslcert and sslkey in the address, and use absolute paths.'],
+  [/^ERR_TLS_CERT_ALTNAME/, 'Use a host name from the certificate, or sslmode=verify-ca with sslrootcert=FILE.'],
+  [
+    /^(?:SELF_SIGNED|CERT_|UNABLE_TO|DEPTH_ZERO)|verify-ca requires/,
+    'Name the certificate authority of the server in the address (sslrootcert=FILE), or use those of this machine: sslmode=verify-full with sslrootcert=system.',
+  ],
+]
+
 /** Converts an error of `pg` to a coded error with a reason and a remedy. `place` contains no password. */
 export function explainPg(thrown: unknown, place: string): SwarmError {
   if (thrown instanceof SwarmError) return thrown
@@ -225,27 +251,15 @@ export function explainPg(thrown: unknown, place: string): SwarmError {
   const why = reasonOf(thrown).replaceAll(/\s+/g, ' ').slice(0, 300)
   const down = (next: string): SwarmError =>
     new SwarmError('SWARM_MEMORY_DOWN', `${place}: ${why}`, next, { cause: thrown })
-  if (/statement pooling/.test(why))
-    return down('Set `pool_mode = transaction` or `session` in the settings of PgBouncer.')
-  if (code.startsWith('28') || why.includes('client password must be'))
-    return down('Check the user and the password in `memory.url`.')
-  if (code === '3D000') return down('Create the database, or name another one in `memory.url`.')
-  if (code === '42501') return down('Allow the user of `memory.url` to create tables in this database.')
+  const remedy = REMEDIES.find(([pattern]) => pattern.test(`${code} ${why}`))
+  if (remedy) return down(remedy[1])
   if (code === '22P05')
     return new SwarmError(
       'SWARM_BAD_INPUT',
       `${place}: ${why}`,
       `Move the memory (\`mcp-swarm memory migrate\`). ${USE_UTF8}`,
     )
-  if (isReadOnly(thrown)) return down('Set `memory.url` to the primary server: this one is read-only.')
-  if (code === '57014' || code === '55P03')
-    return down('Try again in a moment. If it continues, the database server is overloaded.')
-  if (/^(SELF_SIGNED|CERT_|UNABLE_TO|DEPTH_ZERO)/.test(code))
-    return down(
-      'Name the certificate authority of the server in `memory.url` (sslrootcert=FILE), or use those of this machine: sslrootcert=system.',
-    )
-  if (isLost(thrown))
-    return down('Start the database server, or correct `memory.url`; the node then connects automatically.')
+  if (isLost(thrown)) return down('Start the database server, or correct its address.')
   if (code.startsWith('53'))
     return code === '53100'
       ? new SwarmError('SWARM_DISK_FULL', `the disk of ${place} is full`, 'Free some space on the server.')

@@ -17,6 +17,8 @@ const SERVER_MIN = 130_000
 /** Longest wait for the migration by another node. Milliseconds. */
 const MIGRATION_MS_MAX = 10 * 60_000
 
+const IS_READ_ONLY = sql`(pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on')`
+
 /** Facts about a server whose tables are ready. */
 interface Prepared extends Pick<MemoryFacts, 'version' | 'readOnly' | 'vectors'> {
   readonly dialect: Dialect
@@ -34,12 +36,12 @@ async function prepareServer(db: MemoryDb, now: number): Promise<Prepared> {
   const { rows } = await sql<Server>`
     SELECT current_setting('server_version') AS version, current_setting('server_version_num')::int AS number,
       current_setting('server_encoding') AS encoding,
-      (pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on') AS "readOnly"`.execute(db)
+      ${IS_READ_ONLY} AS "readOnly"`.execute(db)
   const { encoding, number, readOnly, version } = rows[0] as Server
   if (number < SERVER_MIN)
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
-      `the server of memory.url is PostgreSQL ${version}`,
+      `the memory's server is PostgreSQL ${version}`,
       'Use version 13 or newer.',
     )
   // SQL_ASCII stores any bytes. Existing tables stay readable, so that they can be moved.
@@ -76,8 +78,8 @@ async function checkTables(db: MemoryDb): Promise<void> {
   if (found < MIGRATIONS.length)
     throw new SwarmError(
       'SWARM_MEMORY_DOWN',
-      'the server of memory.url is read-only, and has no tables that this version can read',
-      'Set `memory.url` to the primary server once, so that the tables are created.',
+      "the memory's server is read-only, and has no tables that this version can read",
+      'Use the address of the primary server once, so that the tables are created.',
     )
 }
 
@@ -133,12 +135,14 @@ class PgServer {
     this.#pool = openPool(url, () => (this.#ready = undefined))
   }
 
-  async #facts({ readOnly, vectors, version }: Prepared): Promise<MemoryFacts> {
+  async #facts({ readOnly: wasReadOnly, vectors, version }: Prepared): Promise<MemoryFacts> {
     const { db } = this.#pool
-    const { rows } = await sql<{ bytes: number }>`
-      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes FROM pg_class
+    const { rows } = await sql<{ bytes: number | null; readOnly: boolean }>`
+      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes, ${IS_READ_ONLY} AS "readOnly" FROM pg_class
       WHERE relkind = 'r' AND relname LIKE 'memory\\_%' AND pg_table_is_visible(oid)`.execute(db)
-    const bytes = rows[0]?.bytes ?? null
+    const { bytes = null, readOnly = wasReadOnly } = rows[0] ?? {}
+    // A standby keeps its connections when it is promoted.
+    if (readOnly !== wasReadOnly) this.#ready = undefined
     return { backend: 'postgresql', version, place: this.#place, vectors, ...(await countsOf(db)), readOnly, bytes }
   }
 
