@@ -250,7 +250,7 @@ function imported(
   return takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.
     const fields = readBody(MemoryLine, isObject(value) ? present(value) : value)
-    const { pinned, project_key: key, project_name: name, swarm: from, updated, ...line } = fields
+    const { pinned, project_key: key, project_name: name, source, swarm: from, updated, ...line } = fields
     const unnamed = name === undefined && key !== undefined
     if (unnamed && from !== swarm && line.visibility === 'project')
       throw badInput(
@@ -260,7 +260,8 @@ function imported(
     const projects = unnamed && from === swarm ? [key] : memory.projects(url)
     const id = line.question_id ?? questionIdOf(line.question)
     const store = async (): Promise<MemoryReplies['store']['is']> => {
-      const given = await givenOf(memory, line, 'import', projects)
+      // An answer that a node remembered automatically stays one, so that it hides no answer of a user.
+      const given = await givenOf(memory, line, source === 'request' && !restore ? source : 'import', projects)
       const answered = updated === undefined ? null : Date.parse(updated)
       const { is, question_id: questionId } = await memory.ask({
         op: 'store',

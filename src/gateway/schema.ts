@@ -498,6 +498,7 @@ export const MemoryLine = z.object({
   /** For a project whose name is unknown. The key is valid in this `swarm` only. */
   project_key: line(MEMORY_LIMITS.project).optional(),
   swarm: z.unknown().optional(),
+  source: z.unknown().optional(),
   pinned: z.boolean().optional(),
   updated: z.iso.datetime({ offset: true }).optional(),
 })

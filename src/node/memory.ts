@@ -336,7 +336,7 @@ const EXAMINED_MAX = 100
 /** Matches the id of the item that a remembered answer came from. */
 const ITEM = /\((k_\w{1,40})\)/g
 
-const itemsIn = ({ response, source }: Written): readonly ItemId[] =>
+const itemsIn = ({ response, source }: Omit<Written, 'node'>): readonly ItemId[] =>
   source === 'request' ? Array.from(response.matchAll(ITEM), ([, id = '']) => id).filter(isItemId) : []
 
 const isByExcluded = (trust: Trust, { node }: Written): boolean => isNodeId(node) && trust.isShutOut(node)
@@ -434,7 +434,9 @@ export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
       case 'search':
         return { hits: (await search(op)).slice(0, op.limit) }
       case 'store': {
-        const stored = await port.ask(op)
+        // An imported answer whose item is not here, as in another swarm, would be hidden.
+        const isOrphan = op.memory.answered !== undefined && itemsIn(op.memory).some((id) => trust.isGone(id))
+        const stored = await port.ask(isOrphan ? { ...op, memory: { ...op.memory, source: 'import' } } : op)
         const { is, question_id: questionId } = stored
         const same = is === 'same' && (await port.ask({ op: 'get', questionId, projects: op.memory.projects })).memory
         if (!same || same.forgotten || same.rev !== stored.rev || !isByExcluded(trust, same)) return stored
