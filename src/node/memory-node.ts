@@ -2,12 +2,10 @@ import { writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { isNodeId, nodeId, type NodeId, readJson, SwarmError } from '../common/index.ts'
 import { fileReason, readText } from '../common/files/index.ts'
-import type { Engine } from '../engine/index.ts'
+import { type Engine, MEMORY_FILE } from '../engine/index.ts'
 import type { NodeContext } from './context.ts'
 import { reportModule } from './gateway-ports.ts'
 
-/** Announced beside the module `memory` by a node whose memory is its own file, for which no other node can answer. */
-export const MEMORY_FILE = 'memory-file'
 /** Nodes that are recorded; a node that was removed is preferred again when it returns. */
 const USED_MAX = 8
 

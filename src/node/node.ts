@@ -17,7 +17,7 @@ import {
   tablesOf,
   Traffic,
 } from '../gateway/index.ts'
-import { type Answer, Beats, Engine, SHOWN_MAX } from '../engine/index.ts'
+import { type Answer, Beats, Engine, MEMORY_FILE, SHOWN_MAX } from '../engine/index.ts'
 import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
 import { saveSleepTime, loadOrigin, loadSleepTime, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
 import {
@@ -65,7 +65,7 @@ import { swarmKeysPort, isAtLeast, reportModule, reportPeers, serveReports, sett
 import { openStores, watchLogs } from './stores.ts'
 import { admit, isTokenSpent, type SendJoinRequest, SwarmEntry, tokenOf } from './swarm-entry.ts'
 import { answered, keepMemory, memoryFor, memoryUrl, openMemory, serveMemory } from './memory.ts'
-import { MEMORY_FILE, memoryNodeChooser } from './memory-node.ts'
+import { memoryNodeChooser } from './memory-node.ts'
 import { keepMembership } from './membership.ts'
 import { keepSyncTime } from './sync-time.ts'
 

@@ -12,6 +12,7 @@ export {
   fuse,
   type LookedUp,
   type LookUp,
+  MEMORY_FILE,
   type ModuleCall,
   type ModuleQuestion,
   type NodeView,

@@ -44,8 +44,8 @@ const MORE_MAX = 2
 const SERVED_MAX = 128
 const WHY_CHARS_MAX = 500
 
-/** Announced by a node whose memory is its own file (`node/memory-node.ts`), for which no other node can answer. */
-const MEMORY_FILE = 'memory-file'
+/** Announced beside the module `memory` by a node whose memory is its own file, for which no other node can answer. */
+export const MEMORY_FILE = 'memory-file'
 
 /** A question, redacted for sending to peers. */
 export type SentQuestion = Outbound<'peers', object>

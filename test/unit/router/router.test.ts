@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runSteps } from '../../../src/engine/request-context.ts'
-import { MEMORY_FILE } from '../../../src/node/memory-node.ts'
+import { MEMORY_FILE } from '../../../src/router/index.ts'
 import { finding, node, onWire, QUESTION, RouterWorld } from '../../support/router-world.ts'
 
 const workers = (n: number) => Array.from({ length: n }, () => ({}))
