@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
-import { holderOf, makeDirectory, nodeFlags, readText, stateError } from '../common/files/index.ts'
+import { holderOf, makeDirectory, nodeFlags, readText, refuseCommand, stateError } from '../common/files/index.ts'
 import { call, type LocalNode, type Reply } from './client.ts'
 import { ownCommand } from './launcher.ts'
 
@@ -58,6 +58,7 @@ export async function ready(
   const until = performance.now() + READY_MS_MAX
   for (;;) {
     const node = find()
+    refuseCommand(holderOf(node.paths.lock), node.name)
     const leftMs = until - performance.now()
     try {
       return await call(node, 'GET /v1/status', { timeoutMs: Math.max(1, leftMs) })

@@ -47,7 +47,7 @@ export async function moveMemory({ config, name, paths, to: target, onProgress }
     )
   // A node without a memory does not load the databases.
   const { openMemoryStore } = await import('../storage/memory/index.ts')
-  const release = await lockNode(paths, name)
+  const release = await lockNode(paths, name, 'memory migrate')
   try {
     const from = await openMemoryStore({ url: source, file: paths.memory })
     try {

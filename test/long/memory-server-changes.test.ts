@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import { holderOf } from '../../src/common/files/index.ts'
 import type { SwarmError } from '../../src/common/index.ts'
 import type { MemoryStatus } from '../../src/memory/index.ts'
 import { openMemoryStore } from '../../src/storage/memory/index.ts'
@@ -77,4 +80,23 @@ test('each refusal of a server has its own remedy', { skip }, async (t) => {
     [`${url.replace('swarm@', 'swarm:a%zz@')}?sslmode=require&sslrootcert=/no/ca.pem`, /'\/no\/ca.pem' Check ssl/],
   ] as const)
     await t.test(String(remedy), async () => assert.match(await remedyFor(address), remedy))
+})
+
+test('start names a migration that holds the files of the node', async (t) => {
+  const home = new Home(t)
+  await home.start('a', ...FLAGS)
+  await home.cli(['stop'])
+  // A server that never answers keeps the migration waiting; stopping the process makes it a long one.
+  const silent = createServer().listen(0, '127.0.0.1')
+  t.after(() => void silent.close())
+  await once(silent, 'listening')
+  const to = `postgres://127.0.0.1:${(silent.address() as AddressInfo).port}/d`
+  const migrating = home.cli(['memory', 'migrate', '--to', to])
+  await once(silent, 'connection')
+  const { pid } = holderOf(join(home.dir, 'nodes/a/lock')) ?? assert.fail('no lock')
+  process.kill(pid, 'SIGSTOP')
+  const { stderr } = await home.cli(['start', '--detach', '--name', 'a'])
+  process.kill(pid, 'SIGKILL')
+  await migrating
+  assert.match(stderr, /`mcp-swarm memory migrate` uses the files of "a"/)
 })

@@ -10,6 +10,8 @@ export interface Holder {
   readonly pid: number
   /** The kernel's start time of the process, to tell it from a later one with the same pid. Empty when unknown. */
   readonly started: string
+  /** The command that holds the lock of a stopped node. */
+  readonly command?: string
 }
 
 /**
@@ -45,7 +47,11 @@ export function holderOf(file: string): Holder | undefined {
     const holder = JSON.parse(readFileSync(file, 'utf8')) as Partial<Holder>
     // To the kernel, 0 and negative pids are process groups, and `stop` would end all of their processes.
     if (!Number.isSafeInteger(holder.pid) || holder.pid === undefined || holder.pid <= 0) return undefined
-    const known = { pid: holder.pid, started: holder.started ?? '' }
+    const known = {
+      pid: holder.pid,
+      started: holder.started ?? '',
+      ...(holder.command && { command: holder.command }),
+    }
     return isAlive(known) ? known : undefined
   } catch {
     return undefined
@@ -56,10 +62,11 @@ export function holderOf(file: string): Holder | undefined {
  * Takes the lock, or throws SWARM_ALREADY_RUNNING. A lock left by a dead process (kill -9, power failure) is taken
  * over: its pid and start time decide, not a time-out. Returns the release function.
  */
-export function takeLock(file: string, name: string): () => void {
+export function takeLock(file: string, name: string, command?: string): () => void {
   for (let attempt = 0; attempt < 3; attempt++) {
-    if (create(file)) return () => release(file)
+    if (create(file, command)) return () => release(file)
     const holder = holderOf(file)
+    refuseCommand(holder, name)
     if (holder)
       throw new SwarmError(
         'SWARM_ALREADY_RUNNING',
@@ -79,14 +86,18 @@ export function takeLock(file: string, name: string): () => void {
  * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a
  * node counts as running while its socket accepts connections.
  */
-export async function lockNode(paths: Pick<NodePaths, 'lock' | 'socket'>, name: string): Promise<() => void> {
+export async function lockNode(
+  paths: Pick<NodePaths, 'lock' | 'socket'>,
+  name: string,
+  command?: string,
+): Promise<() => void> {
   if (isOfOtherContainer(paths.lock) && (await accepts(paths.socket)))
     throw new SwarmError(
       'SWARM_ALREADY_RUNNING',
       `node "${name}" runs in another container with the same state directory`,
       'Run the command in that container (docker exec, kubectl exec), or stop it first.',
     )
-  return takeLock(paths.lock, name)
+  return takeLock(paths.lock, name, command)
 }
 
 /** Returns whether the lock was taken in another pid namespace, such as a container or sandbox. */
@@ -128,8 +139,8 @@ function removeStale(file: string): void {
 }
 
 /** Creates the lock atomically with its content, because an empty file would look stale. */
-function create(file: string): boolean {
-  const holder = { pid: process.pid, started: startOf(process.pid), namespace: pidNamespace() }
+function create(file: string, command: string | undefined): boolean {
+  const holder = { pid: process.pid, started: startOf(process.pid), namespace: pidNamespace(), command }
   return createSecret(file, Buffer.from(JSON.stringify(holder)), 'the lock')
 }
 
@@ -139,4 +150,14 @@ function release(file: string): void {
   try {
     unlinkSync(file)
   } catch {}
+}
+
+/** Throws SWARM_ALREADY_RUNNING if a command holds the lock, and not a node. */
+export function refuseCommand(holder: Holder | undefined, name: string): void {
+  if (holder?.command)
+    throw new SwarmError(
+      'SWARM_ALREADY_RUNNING',
+      `\`mcp-swarm ${holder.command}\` uses the files of "${name}", as process ${holder.pid}`,
+      'Wait until it has finished.',
+    )
 }
