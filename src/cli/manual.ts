@@ -230,7 +230,7 @@ $ mcp-swarm nodes
 NAME          ROLE  STANDING  STAGE    HEALTH   RTT   LAST CONTACT  ITEMS  LAG   UP   VERSION  ID
 alpha (this)  auto  member    serving  healthy  0 ms  -             1      -     4 s  0.1.0    12D3Ko…dUxEp7
 beta          auto  member    serving  healthy  3 ms  1 s ago       1      none  3 s  0.1.0    12D3Ko…r2p67C`,
-  'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return.
+  'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return. It hides all items of that node, so run "export" first if you want to keep some.
 $ mcp-swarm nodes remove gamma`,
   'nodes pending': `The other machine must show the same four words.
 $ mcp-swarm nodes pending

@@ -28,6 +28,7 @@ test('a revoked member is disconnected by all, also by an offline node, and cann
   network.cable(2, 'out')
   const done = await anna.cli(['nodes', 'remove', 'mallory', '--revoke'])
   assert.match(done.stdout, /mallory is revoked: no node of the swarm accepts it any more/)
+  assert.match(done.stderr, /its items are hidden.*import --restore/)
   await until('anna and bert are two', async () => (await nodes(anna)) <= 2 && (await nodes(bert)) <= 2, 60_000)
   await until(
     'it is no member of the log',

@@ -162,13 +162,15 @@ export async function nodesRemove(
     return show(flags, await call(flags, 'DELETE /v1/nodes/:node', { params }), () => `removed ${plain(node)}`)
   await sayUnheard(flags)
   const body = { with_admitted: withAdmitted }
-  return show(flags, await call(flags, 'POST /v1/nodes/:node/revoke', { params, body }), ({ admitted, name }) => {
-    const others = plain(admitted.join(', '))
-    const more = withAdmitted
-      ? `also revoked, because it admitted them: ${others}`
-      : `it had admitted ${others}; they stay members (--with-admitted revokes them too)`
-    return `${plain(name)} is revoked: no node of the swarm accepts it any more${admitted.length > 0 ? `\n${more}` : ''}`
-  })
+  const reply = await call(flags, 'POST /v1/nodes/:node/revoke', { params, body })
+  const others = plain(reply.admitted.join(', '))
+  const more = withAdmitted
+    ? `also revoked, because it admitted them: ${others}`
+    : `it had admitted ${others}; they stay members (--with-admitted revokes them too)`
+  const text = `${plain(reply.name)} is revoked: no node of the swarm accepts it any more${others && `\n${more}`}`
+  return show(flags, reply, () => text, [
+    'its items are hidden on all nodes; to keep good ones, take them from an earlier export: mcp-swarm import --restore FILE',
+  ])
 }
 
 export const nodesDrain = async (node: string, flags: Common & { readonly off?: boolean }): Promise<number> =>
