@@ -24,6 +24,7 @@ import {
   REASON,
   isRare,
   weightOf,
+  differInNegation,
   differInReason,
   differInOneWord,
   shareIn,
@@ -49,7 +50,7 @@ export interface Compared {
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: not found|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|internal server error|http error <n>.*|deadlock detected|.*(?:exit code (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
@@ -213,6 +214,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
       (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
+      differInNegation(template, compared.variant.template) ||
       differInReason(asked, theirs) ||
       differInOneWord(template, compared.variant.template, vocabulary, compared.words)
     )

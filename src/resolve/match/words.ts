@@ -130,6 +130,12 @@ export function differInReason(a: readonly number[], b: readonly number[]): bool
   return least > REASON_MIN && weightOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
 }
 
+const NEGATION = /\b(?:not|never|no) /gi
+
+/** Returns whether two templates are the same but for a "not": "must be run as root" and "must not be run as root". */
+export const differInNegation = (a: string, b: string): boolean =>
+  a.match(NEGATION)?.length !== b.match(NEGATION)?.length && a.replaceAll(NEGATION, '') === b.replaceAll(NEGATION, '')
+
 /** A word, or a name of several: "Visual Studio". */
 const WORD = /\p{Lu}[\p{L}\p{N}]*(?: \p{Lu}[\p{L}\p{N}]*)*|[\p{L}\p{N}_]+/gu
 /** An identifier in the user's code: `OrderList`, `order_list`, but not `MySQL`. */

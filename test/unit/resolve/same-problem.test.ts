@@ -122,6 +122,22 @@ test('the cause that Qt prints above its message decides', () => {
   assert.ok(isKnown(`${display(':0')}\n${plugin}`, `${display('localhost:10.0')}\n${cursor}`))
 })
 
+test('a long message is another problem with a "not" in it', () => {
+  const message = (verb: string): string => `Error: The ledger ${verb} sealed by an auditor whose licence has lapsed`
+  assert.ok(!isKnown(message('was'), message('was not')))
+  assert.ok(!isKnown(message('was not'), message('was')))
+})
+
+test('the file that Ninja has no rule for decides', () => {
+  const missing = (file: string, target: string): string =>
+    `ninja: error: '${file}', needed by '${target}', missing and no known rule to make it`
+  const action = 'git submodule update --init'
+  const shared = { source: 'cli', error: missing('../zlib/adler32.c', 'shop.o'), action } as const
+  const ask = knowing({ fix: Item.parse(draftItem(shared, { node: 'a', at: 0 }).item) })
+  assert.equal(ask({ text: missing('../zlib/adler32.c', 'tea.o') })[0]?.band, 'known')
+  assert.equal(ask({ text: missing('../gen/version.c', 'shop.o') })[0]?.band, 'similar')
+})
+
 test('a tag or a logger says which service was not reached', () => {
   for (const line of [
     (name: string) => `[${name}] Error: Connection timeout`,
