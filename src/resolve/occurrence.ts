@@ -35,12 +35,14 @@ export interface Draft {
   /** First line and the line after the last, in the cleaned text. */
   readonly start: number
   readonly end: number
+  /** The lines within the span that quote the output of another program, which is read like a text of its own. */
+  readonly output?: { readonly from: number; readonly to: number; readonly indent?: string } | undefined
   /** The cause, printed within the span. */
   readonly cause?: Draft | undefined
 }
 
 /** An error in a text, with its template and role. Its `code` is canonical: `TS2307`, `npm:E404`, `curl:7`. */
-export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'wrapper'> {
+export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'output' | 'wrapper'> {
   /** True if the code identifies the problem by itself. */
   readonly strong: boolean
   readonly template: string

@@ -45,7 +45,8 @@ export function parse(text: string, exitCode?: number): Parsed {
   const isLogged = cleaned.levels.includes('error')
   // Source code has no line that starts with "error: ".
   const isLabelled = found.drafts.some(
-    ({ start, weight }) => weight > LOGGED_WEIGHT && /^(?:error|fatal): /i.test(cleaned.lines[start] ?? ''),
+    ({ start, weight }) =>
+      weight > LOGGED_WEIGHT && /^(?:(?:fatal \w+ )?error|fatal): /i.test(cleaned.lines[start] ?? ''),
   )
   const kind = vague && !isLogged && !isLabelled && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
   const drafts = passed || kind === 'code' || (weak && kind === 'prose') ? [] : found.drafts
@@ -101,7 +102,7 @@ interface Found {
   readonly counts: ReadonlyMap<string, number>
 }
 
-function scan({ lines, levels }: CleanedText): Found {
+function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
   const drafts: Draft[] = []
   const counts = new Map<string, number>()
   const cache = new Map<string, LineReaders | null>()
@@ -117,11 +118,25 @@ function scan({ lines, levels }: CleanedText): Found {
       const times = (counts.get(key) ?? 0) + 1
       if (times === 1 && counts.size >= KEYS_MAX) counts.clear()
       counts.set(key, times)
-      if (times <= REPEATS_MAX) keep(drafts, draft)
+      if (times <= REPEATS_MAX) for (const one of [draft, ...quotedBy(draft, lines, levels)]) keep(drafts, one)
     }
     at = draft ? Math.max(draft.end, at + 1) : at + 1
   }
   return { drafts, count, counts }
+}
+
+/** Returns the errors in the output of another program that an error quotes. */
+function quotedBy({ output }: Draft, lines: string[], levels: Severity[]): readonly Draft[] {
+  if (output === undefined) return []
+  const { from, to, indent = '' } = output
+  const quoted = lines.slice(from, to).map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line))
+  const moved = (one: Draft): Draft => ({
+    ...one,
+    start: one.start + from,
+    end: one.end + from,
+    cause: one.cause && moved(one.cause),
+  })
+  return scan({ lines: quoted, levels: levels.slice(from, to) }).drafts.map(moved)
 }
 
 /** Occurrences kept per repeated message. */

@@ -49,7 +49,7 @@ const CASCADE =
   /^(?:current transaction is aborted|cannot continue (?:due to|because of) (?:earlier|previous)|skipped (?:due to|because of) (?:earlier|previous)|aborting due to|too many errors|compilation aborted|dependency (?:failed|job failed)|dependenc(?:y|ies) [‘'].{1,400} (?:is|are) not available for package|previous errors? |Invariant Violation: (?:Module AppRegistry is not|"\w{1,80}" has not been) )/i
 /** Messages that report a failure without its cause: `exited with code 1`, `build failed`. */
 const SYMPTOM =
-  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) |exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
+  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) [^:]{0,80}|exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
 const SYMPTOM_END =
   /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|(?:as|than|not) expected)[.:,]?$/i
 /** A quoted name, a path, a number or an identifier. */
@@ -88,6 +88,11 @@ export function choose(
     if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_PENALTY
     return { chosen, score }
   })
+  const causes = scored.filter(({ chosen: { draft } }) => mayBeCause(draft))
+  for (const exit of scored.filter(({ chosen: { draft } }) => isExit(draft))) {
+    const near = causes.filter(({ chosen: { draft } }) => areNear(draft, exit.chosen.draft))
+    if (near.length > 0) exit.score = Math.min(exit.score, Math.max(...near.map(({ score }) => score)) - 1)
+  }
   const [best] = scored.toSorted((a, b) => b.score - a.score)
   if (best === undefined) return []
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
@@ -107,6 +112,17 @@ export function choose(
   const cascadesLast = ({ role }: Chosen): number => Number(role === 'cascade')
   return [{ draft: best.chosen.draft, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
 }
+
+/** Messages in which a shell or a program reports how a process ended. */
+export const EXITED =
+  /\b(?:(?:exit(?:ed)?(?: with)?(?: exit)?|return) (?:code|status):?|exited with|^exit) \d+\W{0,4}$|^(?:Command failed|failed process)(?::| with (?:exit|status))|^assertion failed: .*(?:Command::new|\.success\(\)$)|^system .* failed: \d+$|^(?:Aborted|Trace\/breakpoint trap)$/
+
+/** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
+const isExit = ({ message, type }: Draft): boolean =>
+  type?.endsWith('CalledProcessError') === true || EXITED.test(type === 'exit' ? `exit ${message}` : message)
+const mayBeCause = (draft: Draft): boolean =>
+  draft.weight >= WARNING_WEIGHT_MAX && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
+const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
 
 /** Returns an error and its chain of causes. */
 function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {

@@ -78,7 +78,11 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   const last = Math.min(lines.length, at + MESSAGE_LINES_MAX)
   // A warning of Node.js has one line. The stack further down is that of another error.
   const isWarning = type.endsWith('Warning') && (lead.startsWith('(node:') || lines[end] === '')
-  if (!line.endsWith('{') && !isWarning)
+  const outputEnd = message.startsWith('Command failed') ? endOfOutput(lines, end) : undefined
+  if (outputEnd !== undefined) {
+    messageLines.push(...lines.slice(end, outputEnd).map((row) => row.trim()))
+    end = outputEnd
+  } else if (!line.endsWith('{') && !isWarning)
     for (; end < last && !frameOf(lines[end]); end++) {
       cause = causeAt(end)
       if (cause || (end > at + 1 && /^\w/.test(lines[end] ?? '') && HEAD.test(lines[end] ?? ''))) break
@@ -129,8 +133,19 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     weight: isStep ? 15 : frame || cause || isCause ? 95 : 85,
     start: at,
     end: Math.max(block.end, cause?.end ?? 0),
+    output: outputEnd === undefined ? undefined : { from: at + 1, to: outputEnd },
     cause: SELF_EXPLANATORY.test(shortType(type)) ? undefined : cause,
   }
+}
+
+/** The first frame of the error that Node.js throws for a failed command. */
+const EXEC_FRAME = /^\s+at (?:genericNodeError|checkExecSyncError|ChildProcess\.exithandler) /
+const OUTPUT = new RegExp(`^(?!.*Command failed|${EXEC_FRAME.source})`)
+
+/** Returns the end of the output of a failed command, which Node.js puts between its message and its stack. */
+function endOfOutput(lines: readonly string[], from: number): number | undefined {
+  const end = endOf(lines, from, OUTPUT, SPAN_LINES_MAX)
+  return EXEC_FRAME.test(lines[end] ?? '') ? end : undefined
 }
 
 interface Properties {

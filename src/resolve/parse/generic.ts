@@ -55,7 +55,7 @@ const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
 /** Words and phrases that indicate a failure. */
 export const KEYWORD =
-  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|deny(?=\(\d))\b/i
+  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|not recogni[sz]ed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|deny(?=\(\d))\b/i
 /** "Error" as the first word of a sentence rather than a label: `Error syncing pod`. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
 /** A compiler message after a location: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title`. */
@@ -147,11 +147,14 @@ export const generic: Reader = {
     if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', 28)
     const reason = REASON.exec(line)?.[1]
     if (reason !== undefined) return draft(reason.replaceAll(/\\n/g, ' ').replaceAll('\\"', '"').trim(), 76)
+    // A paragraph or a series of errors names the problem first, so a later line weighs a little less.
+    const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
     const labelled = LABELLED.exec(line)
     if (labelled && (labelled[1] ?? '').length > 2) {
       const message = INNER.exec(labelled[1] ?? '')?.[1] ?? labelled[1] ?? ''
+      const weight = 76 - Number(LABELLED.test(above) && !isHeading(above))
       // A heading gets a low weight, because the actual error follows it.
-      return draft(message, isHeading(message) && next === '' ? KEYWORD_WEIGHT - 6 : 76, {
+      return draft(message, isHeading(message) && next === '' ? KEYWORD_WEIGHT - 6 : weight, {
         firstWins: LOCATION.test(line) || LOCATION_ALONE.test(lines[at - 1] ?? ''),
       })
     }
@@ -168,8 +171,6 @@ export const generic: Reader = {
     if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: programName(plain['who'] ?? '') })
     if (STEP.test(stripBoilerplate(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)
     const weight = /^\s/.test(line) || ADVICE.test(line) ? KEYWORD_WEIGHT - 5 : KEYWORD_WEIGHT
-    // A paragraph names the problem first, and then explains it.
-    const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
     return draft(line.trim(), weight - Number(KEYWORD.test(above) && !/: \S+$/.test(above)))
   },
 }

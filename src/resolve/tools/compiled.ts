@@ -1,6 +1,7 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 import type { Draft } from '../occurrence.ts'
+import { EXITED } from '../primary.ts'
 
 const LINT = /#!?\[(?:warn|deny|allow|forbid|expect)\((clippy::[\w:]+)\)\]|-[DWF] (clippy::[\w-]+)/
 const rust = { family: 'rust', language: 'rust', isCompiler: true } as const
@@ -50,6 +51,12 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
     const firstLine = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
     const reason = isReason ? (firstLine ?? '').trim().replace(/^\d{1,3}: /, '') : ''
     if (reason === '' || reason.startsWith("process didn't exit successfully")) continue
+    // A build script that panics over the exit of another program has printed that program's error above.
+    const from = EXITED.test(reason) ? scriptOutputAt(lines, at) : undefined
+    if (from !== undefined) {
+      end = endOf(lines, next + 2, /^\s*note: /, 1)
+      return { ...draft, wrapper: true, weight: 15, end, output: { from, to: next, indent: '  ' } }
+    }
     message = reason
     start = next + 1
     end = next + 2
@@ -67,13 +74,19 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
       : undefined
     : { ...draft, end, cause: { ...draft, ...place, message, weight: 90, start, end } }
 }
-/** Returns the last message of a build script, whose output cargo prints below `--- stdout` and `--- stderr`. */
+/** Returns the line where the output of a build script begins: `--- stdout` or `--- stderr`. */
+function scriptOutputAt(lines: readonly string[], at: number): number | undefined {
+  const row = lines.slice(at, at + 8).findIndex((line) => /^\s*--- std(?:out|err)$/.test(line))
+  return row < 0 ? undefined : at + row
+}
+/** Returns the last message of a build script. */
 function lastBuildScriptLine(
   lines: readonly string[],
   at: number,
 ): [message: string | undefined, start: number, end: number] {
-  const from = lines.findIndex((line, row) => row > at && row < at + 8 && /^\s*--- std(?:out|err)$/.test(line))
-  const end = from < 0 ? at : endOf(lines, from, /^(?!(?:warning|error): )/, 400)
+  const from = scriptOutputAt(lines, at)
+  if (from === undefined) return [undefined, at, at + 1]
+  const end = endOf(lines, from, /^(?!(?:warning|error): )/, 400)
   const block = lines.slice(from, end)
   // openssl-sys and pkg-config follow their complaint with pages of advice.
   const complaint = block.findLastIndex(
@@ -85,7 +98,7 @@ function lastBuildScriptLine(
     complaint >= 0 ? complaint : block.findLastIndex((line) => /^\s*(?!cargo:|--- |note: )[^=\s]+ [^=\s]/.test(line))
   // Before Rust 1.73 the message was on the same line as "panicked at".
   const text = lines[from + last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
-  return from < 0 || last < 0 ? [undefined, at, at + 1] : [text, from + last, from + last + 1]
+  return last < 0 ? [undefined, at, at + 1] : [text, from + last, from + last + 1]
 }
 /** Messages that are recognizable as cargo's or rustup's even without a `Caused by:` chain. */
 const CARGO_MESSAGE =

@@ -190,6 +190,28 @@ test('a cause wins over a message that only reports a failure', () => {
   assert.match(parse(text).occurrences[0]?.message ?? '', /missing/)
 })
 
+test('the end of a process ranks below a complaint near it, but not below one far away', () => {
+  const first = (...rows: string[]): string | undefined => parse(rows.join('\n')).occurrences[0]?.message
+  const fatal = '[11:11:1229/220001.123456:FATAL:zygote_host_impl_linux.cc(127)] No usable sandbox!'
+  assert.equal(first(fatal, 'run.sh: line 1: 22779 Trace/breakpoint trap   chromium'), 'No usable sandbox!')
+  const complaint = 'Format "webm" not recognized'
+  const exit = 'system dot a.dot failed: 256 at build.pl line 1.'
+  const cmake = 'CMake Error at a.cmake:1 (execute_process):\n  execute_process failed command indexes:\n'
+  for (const end of [exit, '** (exit) 2', `${cmake}\n    1: "Child return code: 2"`])
+    assert.equal(first(complaint, end), complaint)
+  assert.match(first(complaint, ...Array.from({ length: 20 }, () => 'ok'), exit) ?? '', /^system/)
+  const refusal = 'com.mongodb.MongoCommandException: Command failed with error 18 (AuthenticationFailed)'
+  assert.match(first(complaint, refusal) ?? '', /error 18/)
+  assert.equal(first(complaint, 'KeyError: 42'), '42')
+})
+
+test('the first of a series of errors of an unknown tool is the cause, unless it is a heading', () => {
+  const rest = 'ERROR: configuration failed for package ‘xml2’'
+  const cause = 'invalid active developer path (/Library/Developer)'
+  assert.equal(parse(`xcrun: error: ${cause}\n${rest}`).occurrences[0]?.message, cause)
+  assert.equal(parse(`ERROR: while installing ‘xml2’:\nERROR: ${cause}`).occurrences[0]?.message, cause)
+})
+
 test('spans count lines of the original text', () => {
   const rows = ['web:build: start', 'api:build: start', "web:build: a.ts(1,1): error TS2304: Cannot find name 'a'."]
   const { primary } = understand({ text: [...rows, 'api:build: done', 'web:build: end'].join('\n') })
