@@ -98,7 +98,11 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
   }
   if (notes !== undefined) {
     const hidden = existsSync(notes) ? undefined : hiddenBy(notes, place)
-    edit(hidden?.file ?? notes, (text) => withBlock(text, target !== undefined))
+    // A file above the project also instructs the agents of other projects, and may belong to another user.
+    if (hidden && dirname(notes) === place.project && dirname(hidden.file) !== place.project) {
+      const next = `${notes} was not created: ${hidden.reader.title} would read it instead of ${hidden.file}. To add the instructions of mcp-swarm, create it with the rules that this project needs, and connect again.`
+      changes.set(notes, { client: client.id, file: notes, before: undefined, after: undefined, next })
+    } else edit(hidden?.file ?? notes, (text) => withBlock(text, target !== undefined))
   }
   return [...changes.values()]
 }

@@ -31,12 +31,9 @@ function fallbacksOf(agent: string, file: string, { env, home }: Place): readonl
   if (agent === 'opencode' && folder === homes.opencode) return [join(home, '.claude', 'CLAUDE.md')]
   if (Object.values(homes).includes(folder)) return []
   // One file of its own in any of the folders keeps an agent from reading the other name.
+  const isOwn = (one: string): boolean => one !== file && dirname(one) !== homes.claude && existsSync(one)
   const unless = (own: readonly string[], other: string, folders: readonly string[]): readonly string[] =>
-    folders
-      .flatMap((one) => own.map((path) => join(one, path)))
-      .some((one) => one !== file && dirname(one) !== homes.claude && existsSync(one))
-      ? []
-      : folders.map((one) => join(one, other))
+    folders.some((one) => own.some((path) => isOwn(join(one, path)))) ? [] : folders.map((one) => join(one, other))
   if (agent === 'claude' && name === 'CLAUDE.md') return unless(CLAUDE_FILES, 'AGENTS.md', upFrom(folder))
   if (name !== 'AGENTS.md') return []
   if (agent === 'opencode') return unless([name], 'CLAUDE.md', upFrom(folder, '.git'))

@@ -169,7 +169,7 @@ function report(
     for (const line of plain(tried.answer).split('\n').slice(0, 4)) out(`  ${line}`)
     if (tried.hook !== '') out(`after a failed command the agent sees:\n  ${plain(tried.hook).split('\n')[0]}`)
   }
-  for (const { next } of changes) if (next) out(next)
+  for (const next of new Set(changes.map((one) => one.next))) if (next) out(next)
   for (const { afterHooks, id } of hooks ? CLIENTS : [])
     if (afterHooks && changes.some((one) => one.client === id && isChanged(one))) out(afterHooks)
   if (changes.some(isChanged)) out('Restart agents that are running. To undo: mcp-swarm disconnect')

@@ -36,7 +36,9 @@ function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent
     isConnected: () => isConnected(client, place),
     read: (name: string) => (existsSync(join(home, name)) ? readFileSync(join(home, name), 'utf8') : undefined),
     connect(scope: Scope) {
-      for (const change of connecting(client, scope, place, SERVER)) connections.apply(change)
+      const changes = connecting(client, scope, place, SERVER)
+      for (const change of changes) connections.apply(change)
+      return changes.flatMap(({ next }) => next?.replaceAll(`${home}/`, '') ?? [])
     },
     disconnect() {
       for (const change of connections.disconnecting(client, place)) connections.release(change)
@@ -53,8 +55,6 @@ const CASES = [
   ['claude', 'project', { '.claude.json': '{}' }, 'shop/AGENTS.md', 'shop/CLAUDE.md'],
   ['opencode', 'user', OPENCODE, '.claude/CLAUDE.md', '.config/opencode/AGENTS.md'],
   ['opencode', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
-  ['claude', 'project', { '.claude/CLAUDE.md': RULES }, 'AGENTS.md', 'shop/CLAUDE.md'],
-  ['opencode', 'project', { ...OPENCODE, '.git/HEAD': '' }, 'CLAUDE.md', 'shop/AGENTS.md'],
   ['cursor', 'project', OPENCODE, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
   ['codex', 'project', CODEX, 'shop/CLAUDE.md', 'shop/AGENTS.md'],
 ] as const
@@ -84,6 +84,21 @@ for (const [agent, scope, installed, own, hiding] of CASES) {
     assert.deepEqual(home.faults(), [], 'a file that the user has edited is their choice')
   })
 }
+
+for (const [agent, scope, installed, own, hiding] of [
+  ['claude', 'project', { '.claude/CLAUDE.md': RULES }, 'AGENTS.md', 'shop/CLAUDE.md'],
+  ['agents-md', 'user', { ...OPENCODE, '.git/HEAD': '' }, 'CLAUDE.md', 'shop/AGENTS.md'],
+] as const)
+  test(`connecting ${agent} in a project neither changes nor hides the ${own} of a folder above`, (t) => {
+    const home = homeWith(t, { ...installed, [own]: RULES }, agent)
+    assert.match(home.connect(scope).join(), new RegExp(`^${hiding} was not created: .* instead of ${own}`))
+    assert.deepEqual([home.read(own), home.read(hiding), home.faults()], [RULES, undefined, []])
+    home.write(hiding, RULES)
+    assert.deepEqual(home.connect(scope), [])
+    assert.match(home.read(hiding) ?? '', /mcp-swarm: begin/)
+    home.write(hiding, home.read(hiding)?.replace(RULES, '') ?? '')
+    assert.match(home.faults().join(), new RegExp(`reads ${hiding} instead of ${own}$`))
+  })
 
 test("an agent gets its own file if no installed agent reads the user's", (t) => {
   const cases = [
