@@ -154,7 +154,7 @@ export class Bridge {
 
 /** Tells a node that hangs from one that works on a slow call: the latter still answers other requests. */
 const hangs = async (node: LocalNode): Promise<boolean> =>
-  isSuspended(node) ||
+  (await isSuspended(node)) ||
   httpCall({ socketPath: node.paths.socket, method: 'GET', path: '/livez', silenceMsMax: PROBE_MS_MAX })
     .then(textOf)
     .then(

@@ -263,10 +263,18 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 /** Returns whether no process listens on the socket. */
 const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
-/** Returns whether Ctrl-Z or SIGSTOP has stopped the node's process. Always false outside Linux. */
-export function isSuspended({ paths }: LocalNode): boolean {
+/** Returns how often the node's process has run, if Ctrl-Z or SIGSTOP has stopped it. Undefined outside Linux. */
+function stoppedAfter({ paths }: LocalNode): string | undefined {
   const holder = holderOf(paths.lock)
-  return holder !== undefined && /^State:\tT/m.test(readText(`/proc/${holder.pid}/status`))
+  return holder && /^State:\tT.*^voluntary_ctxt_switches:\t(\d+)/ms.exec(readText(`/proc/${holder.pid}/status`))?.[1]
+}
+
+/** Returns whether the node stays stopped. A limiter such as cpulimit stops and continues it many times a second. */
+export async function isSuspended(node: LocalNode): Promise<boolean> {
+  const runs = stoppedAfter(node)
+  return (
+    runs !== undefined && sleep(HANGS_EVERY_MS, undefined, { ref: false }).then(() => stoppedAfter(node) === runs)
+  )
 }
 
 /** Explains a failed connection to a node. */
@@ -291,7 +299,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
     return new SwarmError('SWARM_FORBIDDEN', `this sandbox forbids connections to ${paths.socket}`, OUTSIDE)
   // EAGAIN: the queue of connections that the node has not accepted is full.
   if (code === 'ETIMEDOUT' || code === 'EAGAIN')
-    return isSuspended(node)
+    return stoppedAfter(node)
       ? new SwarmError(
           'SWARM_TIMEOUT',
           `node "${name}" is suspended, for example by Ctrl-Z`,
@@ -321,7 +329,7 @@ interface HttpCall {
   /** Time-out without any data, milliseconds. */
   readonly silenceMsMax: number
   /** Called repeatedly while the answer is incomplete; true ends the wait like the time-out. */
-  readonly hangs?: (() => Promise<boolean> | boolean) | undefined
+  readonly hangs?: (() => Promise<boolean>) | undefined
   readonly agent?: Agent
   readonly signal?: AbortSignal
 }

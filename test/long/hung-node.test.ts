@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
@@ -13,11 +14,11 @@ const FAILS = ['--', 'sh', '-c', 'echo Error: boom; exit 3']
 const QUICK = { timeout: 25_000 }
 
 /** Returns a home in which a function answers in place of a node. */
-async function homeWith(t: TestContext, answer: RequestListener): Promise<Home> {
+async function homeWith(t: TestContext, answer: RequestListener, pid = process.pid): Promise<Home> {
   const home = new Home(t)
   const paths = nodePaths(statePaths({}, home.dir), 'atlas')
   makeDirectory(paths.dir)
-  writeFileSync(paths.lock, JSON.stringify({ pid: process.pid }))
+  writeFileSync(paths.lock, JSON.stringify({ pid }))
   const server = createServer(answer).listen(paths.socket)
   t.after(() => server.close().closeAllConnections())
   await once(server, 'listening')
@@ -69,5 +70,22 @@ test('a slow tool call goes on while the node answers other requests', QUICK, as
     if (++probes === 3) slow.resolve()
     reply.end('{"ok":true}')
   })
+  assert.equal((await home.cli(['mcp', ...NODE], { input: CALL })).stdout, `${answer}\n`)
+})
+
+test('a call goes on while a limiter such as cpulimit stops and continues the node', QUICK, async (t) => {
+  const limited = spawn('sh', ['-c', 'while :; do kill -STOP $$; done'])
+  const limiter = setInterval(() => limited.kill('SIGCONT'), 50)
+  t.after(() => {
+    clearInterval(limiter)
+    limited.kill('SIGKILL')
+  })
+  const answer = '{"jsonrpc":"2.0","id":1,"result":{}}'
+  const probed = Promise.withResolvers<void>()
+  const listener: RequestListener = ({ url }, reply) => {
+    if (url === '/livez') probed.resolve()
+    void probed.promise.then(() => reply.end(answer))
+  }
+  const home = await homeWith(t, listener, limited.pid)
   assert.equal((await home.cli(['mcp', ...NODE], { input: CALL })).stdout, `${answer}\n`)
 })
