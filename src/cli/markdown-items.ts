@@ -157,7 +157,7 @@ const SPECIFIC = /\w: +\S|\s(['"]).+\1/
 const HEADING_MESSAGE =
   /^(?:(?:Issue|Problem): )?((?:[A-Z]\w+(?:Error|Exception)|fatal|panic): .+|[^:]+: (?:unable to|cannot|could not|failed to) .+)/
 /** A quote of seven words in a heading is specific enough. */
-const LONG_QUOTE = /["“]((?:[^\s"”]+ ){6,}[^\s"”]+)["”]/
+const LONG_QUOTE = /["“]((?:[^\s"“”]+ ){6,}[^\s"“”]+)["”]/
 
 /** Returns the message that a line quotes. */
 function quotedIn(line: string): string | undefined {
@@ -169,7 +169,7 @@ function quotedIn(line: string): string | undefined {
 
 /** Returns the message in a block. `before` is the line above it. */
 function errorIn({ code, text }: Block, before: string): string | undefined {
-  if (!code) return (ANNOUNCEMENT.test(before) ? /^> *(\S.*)/.exec(text)?.[1] : undefined) ?? quotedIn(text)
+  if (!code) return /^> *\S/.test(text) && ANNOUNCEMENT.test(before) ? text.slice(1).trim() : quotedIn(text)
   if (!OUTPUT.has(code.language)) return undefined
   if (code.language === '' && LABEL.test(before)) return code.text
   // A session has output below its commands, and # is the prompt of root.

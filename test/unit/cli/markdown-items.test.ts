@@ -154,3 +154,11 @@ test('the pages of a folder include MDX', (t) => {
   for (const name of ['a.md', 'b.mdx', 'c.txt']) writeFileSync(join(folder, name), 'Welcome.')
   assert.deepEqual(markdownFiles(folder), [join(folder, 'a.md'), join(folder, 'b.mdx')])
 })
+
+test('long lines take time in proportion to their length', () => {
+  const before = process.cpuUsage()
+  itemsOfPage('help', `# Error ${'“a'.repeat(50_000)}\nText`)
+  itemsOfPage('help', `# Help\n${'this error is '.repeat(20_000)}${'\n'.repeat(20_000)}Text`)
+  // About 0.1 s; with quadratic patterns, over 20 s.
+  assert.ok(process.cpuUsage(before).user < 3_000_000)
+})
