@@ -122,37 +122,28 @@ const bunPackages: Reader = (text) =>
  * Without `manifest` all entries are copies, so that `node_modules` decides: the lockfile may not be installed yet.
  */
 const yarnPackages: Reader = (text, manifest) => {
-  const entries = [...text.matchAll(/^(\S.*):\r?\n {2}version:? "?([^"\s]+)"?((?:\r?\n .*)*)/gm)]
-  const workspaces = entries.flatMap(([, key = '', , body = '']) =>
-    key.includes('@workspace:') ? [parseYaml(body)] : [],
+  const entries = text.matchAll(/^(\S.*):\r?\n {2}version:? "?([^"\s]+)"?((?:\r?\n .*)*)/gm)
+  const { packages = [], workspaces = [] } = Object.groupBy(entries, ([, key]) =>
+    key?.includes('@workspace:') ? 'workspaces' : 'packages',
   )
+  const projects = manifest
+    ? [readJson(manifest()), ...workspaces.map(([, , , body = '']) => parseYaml(body, { uniqueKeys: false }))]
+    : []
   const plain = (range: string): string => range.replace('@npm:', '@')
-  const own = new Set(
-    (manifest ? [readJson(manifest()), ...workspaces] : [])
-      .flatMap(dependenciesOf)
-      .map((one) => plain(one.join('@'))),
-  )
-  return entries.flatMap(([, key = '', version]) =>
-    key.includes('@workspace:')
-      ? []
-      : key
-          .replaceAll('"', '')
-          .split(', ')
-          .map((range): Entry => [/^(@?[^@]+)@/.exec(range)?.[1], version, !own.has(plain(range))]),
-  )
+  const own = new Set(projects.flatMap(dependenciesOf).map((one) => plain(one.join('@'))))
+  return packages.flatMap(([, key = '', version]) => {
+    const ranges = key.replaceAll('"', '').split(', ')
+    return ranges.map((range): Entry => [/^(@?[^@]+)@/.exec(range)?.[1], version, !own.has(plain(range))])
+  })
 }
 
 /** A module's replacement by another version is what gets built. */
 const goPackages: Reader = (text) => {
   const replacements = linesWith(/^(?:replace)?[ \t]+(\S+) => \1 (v\S+)/gm)(text)
   const replaced = new Map(replacements.map(([name, version]) => [name, version]))
-  const required = [...text.matchAll(/^require\s*(?:\(([\s\S]*?)^[ \t]*\)|(.*))/gm)].map(
-    ([, block, line]) => block ?? line,
-  )
-  return linesWith(
-    /^[ \t]*(\w\S*)[ \t]+(v\S+).*/gm,
-    /\/\/ indirect/,
-  )(required.join('\n')).map(([name, version, isCopy = false]) => [name, replaced.get(name) ?? version, isCopy])
+  const required = text.split(/^(?=[a-z]+[ \t(])/m).filter((directive) => directive.startsWith('require'))
+  const modules = linesWith(/^(?:require)?[ \t]*(\w\S*)[ \t]+(v\S+).*/gm, /\/\/ indirect/)(required.join(''))
+  return modules.map(([name, version, isCopy = false]) => [name, replaced.get(name) ?? version, isCopy])
 }
 
 /** Each configuration has its own versions. The program's come first, then those of its compiler, tests and tools. */
