@@ -46,17 +46,17 @@ export class SettingsFile {
   }
 
   /** Returns the earlier versions, each with the settings that were changed when it was replaced. */
-  async history(): Promise<readonly (SettingsVersion & { readonly changed: readonly string[] | null })[]> {
-    const { versions } = this
-    // A file that was edited by hand may be invalid, which is a reason to look at its history.
-    const read = async (file: string): Promise<Settings> => parseYaml(file, readSettings(file))
-    const all = await Promise.all(
-      [this.path, ...versions.map(({ file }) => file)].map((file) => read(file).catch(() => undefined)),
+  history(): Promise<readonly (SettingsVersion & { readonly changed: readonly string[] | null })[]> {
+    const read = async (file: string): Promise<Settings> => parseYaml(file, new SettingsFile(file).text)
+    const changes = async (before: string, after = this.path): Promise<readonly string[]> =>
+      fieldDiffs(await read(before), await read(after)).map(({ field }) => field)
+    return Promise.all(
+      this.versions.map(async (version, index, all) => ({
+        ...version,
+        // A file that was edited by hand may be invalid, which is a reason to look at its history.
+        changed: await changes(version.file, all[index - 1]?.file).catch(() => null),
+      })),
     )
-    return versions.map((version, index) => {
-      const [after, before] = all.slice(index)
-      return { ...version, changed: after && before ? fieldDiffs(before, after).map(({ field }) => field) : null }
-    })
   }
 
   /** Sets one setting, or removes it when `text` is undefined. Comments stay. */

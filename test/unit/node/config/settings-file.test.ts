@@ -91,4 +91,8 @@ test('the history names the settings of each change, also beside a file that is 
   assert.deepEqual(await changes(), [['role', 'log.level']])
   writeFileSync(file.path, 'role: [')
   assert.deepEqual(await changes(), [null])
+  writeFileSync(file.path, 'role: &self [*self]')
+  assert.deepEqual(await changes(), [null])
+  rmSync(file.path)
+  assert.deepEqual(await changes(), [['role']])
 })
