@@ -66,6 +66,9 @@ const LOCATION = /\.\w{1,8}:\d{1,7}:\d{1,7}(?::|\b)/
 const LOCATION_ALONE = /^\S{1,300}\.\w{1,8}:\d{1,7}:\d{1,7}:$/
 /** The Unix convention: `program: message`. */
 const PLAIN = /^\s*(?<who>[\w./@-]{1,60}): (?<message>.{3,400})$/
+/** A file and the system's reason, as `perror` prints them: the file is no program, but what the error is about. */
+const FILE_REFUSED =
+  /^\s*[\w@-]{0,60}[./]\S{1,200}: (?:No such file or directory|Permission denied|Operation not permitted|Read-only file system)$/
 
 /** Lines that package managers, CI services and prompts print around a program's output. */
 const RUNNER_OUTPUT =
@@ -167,6 +170,7 @@ export const generic: Reader = {
     const marked = MARKED.exec(line)
     if (marked) return draft(marked[1] ?? '', KEYWORD_WEIGHT + 4)
     if ((!KEYWORD.test(line) && !SENTENCE.test(line)) || line.startsWith('Hint: ')) return undefined
+    if (FILE_REFUSED.test(line)) return draft(line.trim(), KEYWORD_WEIGHT + 4)
     const plain = PLAIN.exec(line)?.groups
     if (plain) return draft(plain['message'] ?? '', KEYWORD_WEIGHT + 4, { tool: programName(plain['who'] ?? '') })
     if (STEP.test(stripBoilerplate(line.trim()))) return draft(line.trim(), KEYWORD_WEIGHT - 6)

@@ -872,3 +872,17 @@ test('a fix for a refused file below /usr is known for any other there, and not 
   assert.equal(bandOf(shared, refused('mkdir', 'serve')), 'known')
   assert.ok((matchOf(shared, refused('open', 'pm2'))?.confidence ?? 0) < 0.5)
 })
+
+test('a file before the reason of the system is not taken for the program, and decides', () => {
+  for (const [shared, same, other] of [
+    ['/dev/kvm: Permission denied', '/dev/kvm: Permission denied', './run.sh: Permission denied'],
+    [
+      '/home/a/shop/app.conf: No such file or directory',
+      '/srv/shop/app.conf: No such file or directory',
+      '/bin/pip: No such file or directory',
+    ],
+  ] as const) {
+    const isKnown = (asked: string): boolean => bandOf({ error: shared, action: 'Run the setup' }, asked) === 'known'
+    assert.deepEqual([same, other].map(isKnown), [true, false], shared)
+  }
+})
