@@ -236,7 +236,10 @@ export async function restore(
     ({ added, at, items, known, node: { name }, refused }) =>
       `restored from the backup of ${at} by ${plain(name)}: ${counted(added, 'new revision')}, ${known} known already, ${refused} refused\n  ${counted(items, 'item')} in all; items that are newer here were kept`,
     [
-      reply.refused > reply.refused_private && '  refused: damaged rows or invalid signatures',
+      // An older node does not count private items separately.
+      reply.refused > 0 &&
+        reply.refused !== reply.refused_private &&
+        '  refused: damaged rows, invalid signatures, or private items of another node',
       reply.refused_private > 0 &&
         `  refused: the private items of ${plain(reply.node.name)}; if they are yours, run it again with --private`,
       reply.swarm !== swarm.fingerprint &&
