@@ -80,7 +80,10 @@ export async function openMemory(
   const { countMax, keepDays } = config.memory
   const service = new MemoryService({
     open() {
+      const before = url
       url = urlNow()
+      if (url !== before)
+        note('warn', 'memory: memory.urlFile has changed; for the store in use: mcp-swarm memory status')
       return openMemoryStore({ url, file: paths.memory, onNote: (text) => note('warn', text) })
     },
     hasNewAddress: () => urlNow() !== url,

@@ -83,7 +83,12 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
   const [{ place: source }, { place: target, readOnly }] = await Promise.all([from.facts(), to.facts()])
   if (source === target)
     throw new SwarmError('SWARM_CONFLICT', `the memory is already in ${source}`, 'Name another store with --to.')
-  if (readOnly) throw new SwarmError('SWARM_CONFLICT', `${target} is a read-only standby`, 'Name the primary server.')
+  if (readOnly)
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      `${target} is read-only`,
+      'Name the primary server, and a user who may write.',
+    )
   const result = await moveMemories(from, to, onProgress)
   const missing = result.versions - result.verified
   if (missing === 0) return { ...result, from: source, to: target }

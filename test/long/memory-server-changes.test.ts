@@ -34,6 +34,21 @@ test('a node that cannot connect says what to do, and reads a corrected urlFile'
   })
   writeFileSync(file, url)
   await until('the memory is stored', async () => (await statusOf(home)).facts?.memories === 1, 10_000)
+  assert.match((await home.cli(['logs'])).stdout, /memory.urlFile has changed/)
+})
+
+test('a user who may only read is reported, and memories wait for the right to write', { skip }, async (t) => {
+  const [server, home] = [await Postgres.start(t), new Home(t)]
+  const database = await server.database()
+  await (await openMemoryStore({ url: server.url(database), file: '' })).close()
+  const grant = (right: string) => server.query(database, `GRANT ${right} ON ALL TABLES IN SCHEMA public TO reader`)
+  await server.query(database, 'CREATE ROLE reader LOGIN; GRANT ALL ON SCHEMA public TO reader')
+  await grant('SELECT')
+  await home.startWith({ MCP_SWARM_MEMORY_URL: server.url(database).replace('swarm@', 'reader@') }, 'a', ...FLAGS)
+  assert.equal((await store(home, 'is it kept')).is, 'queued')
+  assert.match((await home.cli(['doctor'])).stdout, /read-only\n.*a user who may write/)
+  await grant('ALL')
+  await until('the memory is stored', async () => (await statusOf(home)).facts?.memories === 1, 20_000)
 })
 
 test('a read-only server is not written to until it accepts writes', { skip }, async (t) => {

@@ -323,7 +323,11 @@ export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
     ok('memory', `${facts.version}, ${facts.place}`),
     queue,
     facts.readOnly
-      ? problem('memory tables', `${tables}; the server is read-only`, 'set memory.url to the primary server')
+      ? problem(
+          'memory tables',
+          `${tables}; the server is read-only`,
+          'use the primary server, and a user who may write',
+        )
       : ok('memory tables', tables),
     ok('memory vectors', vectorsOf(facts, by)),
     (isSlow ? warning : ok)(

@@ -137,13 +137,15 @@ class PgServer {
 
   async #facts({ readOnly: wasReadOnly, vectors, version }: Prepared): Promise<MemoryFacts> {
     const { db } = this.#pool
-    const { rows } = await sql<{ bytes: number | null; readOnly: boolean }>`
-      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes, ${IS_READ_ONLY} AS "readOnly" FROM pg_class
+    const { rows } = await sql<{ bytes: number | null; readOnly: boolean; mayWrite: boolean }>`
+      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes, ${IS_READ_ONLY} AS "readOnly",
+        has_any_column_privilege('memory_versions', 'INSERT') AS "mayWrite" FROM pg_class
       WHERE relkind = 'r' AND relname LIKE 'memory\\_%' AND pg_table_is_visible(oid)`.execute(db)
-    const { bytes = null, readOnly = wasReadOnly } = rows[0] ?? {}
+    const { bytes = null, mayWrite = true, readOnly = wasReadOnly } = rows[0] ?? {}
     // A standby keeps its connections when it is promoted.
     if (readOnly !== wasReadOnly) this.#ready = undefined
-    return { backend: 'postgresql', version, place: this.#place, vectors, ...(await countsOf(db)), readOnly, bytes }
+    const facts = { version, place: this.#place, vectors, ...(await countsOf(db)), bytes }
+    return { backend: 'postgresql', ...facts, readOnly: readOnly || !mayWrite }
   }
 
   close(): Promise<void> {
