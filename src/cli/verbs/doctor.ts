@@ -258,6 +258,12 @@ function describe(status: Status, nodes: Members): readonly Check[] {
   const items = `${counted(knowledge.items, 'item')}, ${knowledge.missing} still to be fetched`
   const aboutVectors =
     vectorsText(vectors) ?? `${counted(vectors.items, 'item')} in ${vectors.space}, without a model`
+  const isCutOff =
+    swarm.nodes <= 1 &&
+    discovery.some(({ detail, source }) => source === 'join' && !detail.endsWith('no address was given'))
+  const findPeers = isCutOff
+    ? 'check that a node runs at an address in the line "join", and that this machine can reach it'
+    : 'start another node; across networks: mcp-swarm start --join HOST:PORT'
   return [
     (stage === 'degraded' ? problem : ok)(
       'node',
@@ -265,9 +271,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
       reason && 'see mcp-swarm logs',
     ),
     listening.length > 0 ? ok('listening', listening.join(', ')) : problem('listening', 'on no address'),
-    swarm.nodes > 1
-      ? ok('peers', `${swarm.nodes - 1} connected`)
-      : warning('peers', 'none found', 'start another node; across networks: mcp-swarm start --join HOST:PORT'),
+    swarm.nodes > 1 ? ok('peers', `${swarm.nodes - 1} connected`) : warning('peers', 'none found', findPeers),
     ...discovery.map(({ detail, ok: isFine, source }) =>
       (isFine ? ok : warning)(source, detail.replace(`${source}: `, '')),
     ),
@@ -275,7 +279,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
     ...connections(status),
     membership(status),
     ...swarmKey(status),
-    leader(status),
+    leader(status, isCutOff),
     (knowledge.missing === 0 ? ok : warning)('knowledge', items),
     (vectors.trouble === null ? ok : warning)('vectors', aboutVectors),
   ]
@@ -405,12 +409,13 @@ function swarmKey({ swarm: { key } }: Status): readonly Check[] {
 }
 
 /** A missing leader is only a warning, because only coordination needs one. */
-function leader({ coordination, copies = [], node, refusals = [], swarm }: Status): Check {
+function leader({ coordination, copies = [], node, refusals = [], swarm }: Status, isCutOff: boolean): Check {
   const { leader: named, reason, recover_on: last, seat } = coordination
   if (named) return ok('leader', `${named.id === node.id ? 'this node' : called(named)} leads; this node is: ${seat}`)
+  const first = isCutOff ? 'check the connection first (see "peers"); then ' : ''
   // Voters that refuse this node are not lost.
   const next =
-    last && !swarm.waiting && copies.length + refusals.length === 0 ? recoverText(last) : 'mcp-swarm leader'
+    last && !swarm.waiting && copies.length + refusals.length === 0 ? first + recoverText(last) : 'mcp-swarm leader'
   return warning('leader', `no leader: ${reason ?? 'an election is running'}`, next)
 }
 
