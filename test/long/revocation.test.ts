@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { itemsOf, share } from '../support/backups.ts'
 import { Home, until } from '../support/cli.ts'
 import { openNetwork, whyNoNetwork } from '../support/netns.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 
 const skip = whyNoNetwork() ?? false
+const QUIET = ['--no-beacon', '--no-mdns']
 /** 0 while the node does not answer. */
 const nodes = (home: Home): Promise<number> =>
   home.status().then(
@@ -28,7 +30,7 @@ test('a revoked member is disconnected by all, also by an offline node, and cann
   network.cable(2, 'out')
   const done = await anna.cli(['nodes', 'remove', 'mallory', '--revoke'])
   assert.match(done.stdout, /mallory is revoked: no node of the swarm accepts it any more/)
-  assert.match(done.stderr, /its items are hidden.*import --restore/)
+  assert.match(done.stderr, /its items are hidden.*--status quarantined/)
   await until('anna and bert are two', async () => (await nodes(anna)) <= 2 && (await nodes(bert)) <= 2, 60_000)
   await until(
     'it is no member of the log',
@@ -47,4 +49,23 @@ test('a revoked member is disconnected by all, also by an offline node, and cann
   )
   assert.equal(await nodes(mallory), 1)
   assert.match((await anna.cli(['audit'])).stdout, /member-revoked +owner +mallory /)
+})
+
+test('review accept says how to bring back an item of a revoked node', async (t) => {
+  const [anna, lost] = [new Home(t), new Home(t)]
+  await anna.start('anna', ...QUIET)
+  const { token } = await anna.json<{ token: string }>(['token', 'new'])
+  await lost.startWith({ MCP_SWARM_TOKEN: token }, 'lost', ...QUIET)
+  await until('two', async () => (await nodes(anna)) === 2)
+  const { id } = await share(lost, 'lost', 'a good note')
+  await until('it has arrived', async () => (await itemsOf(anna, 'anna')) === 1)
+  await anna.json(['nodes', 'remove', 'lost', '--revoke'])
+  const state = async () => (await anna.ask<{ trust: { state: string } }>(`/v1/items/${id}`)).trust.state
+  await until('it is hidden', async () => (await state()) === 'quarantined')
+
+  assert.match((await anna.cli(['knowledge', 'list', '--status', 'quarantined'])).stdout, /a good note/)
+  const { stderr } = await anna.cli(['knowledge', 'review', 'accept', id])
+  assert.match(stderr, new RegExp(`stays hidden.*removed[^]*knowledge get ${id} \\| mcp-swarm share`))
+  await anna.json(['share'], { input: (await anna.cli(['knowledge', 'get', id])).stdout })
+  await until('it is offered', async () => (await state()) === 'offered')
 })

@@ -202,8 +202,14 @@ export async function reviewAccept(
       id === undefined ? 'no item is named' : 'an id cannot be combined with --all or --author',
       'Use the id of one item, or --all, or --author <name>.',
     )
-  if (id !== undefined)
-    return show(flags, await decide(id, true, flags), (reply) => `accepted: ${reply.id} (${reply.trust.state})`)
+  if (id !== undefined) {
+    const reply = await decide(id, true, flags)
+    const { state, why } = reply.trust
+    return show(flags, reply, () => `accepted: ${reply.id} (${state})`, [
+      state !== 'offered' && why && `  it stays hidden: ${plain(why)}`,
+      state === 'quarantined' && `  to share it as your own: mcp-swarm knowledge get ${reply.id} | mcp-swarm share`,
+    ])
+  }
   const held = (await allItems(flags, { status: 'review', author })).map((item) => item.id)
   for (let from = 0; from < held.length; from += CONCURRENCY)
     await Promise.all(held.slice(from, from + CONCURRENCY).map((item) => decide(item, true, flags)))

@@ -169,7 +169,8 @@ export async function nodesRemove(
     : `it had admitted ${others}; they stay members (--with-admitted revokes them too)`
   const text = `${plain(reply.name)} is revoked: no node of the swarm accepts it any more${others && `\n${more}`}`
   return show(flags, reply, () => text, [
-    'its items are hidden on all nodes; to keep good ones, take them from an earlier export: mcp-swarm import --restore FILE',
+    'its items are hidden on all nodes; to list them: mcp-swarm knowledge list --status quarantined',
+    'to share a good one as your own: mcp-swarm knowledge get ID | mcp-swarm share',
   ])
 }
 
