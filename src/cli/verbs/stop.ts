@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { holderOf, nodeFlags } from '../../common/files/index.ts'
-import { call, type Common, isSuspended, type LocalNode, knownNodes, runningNode, stateOf } from '../client.ts'
+import { call, type Common, type LocalNode, knownNodes, runningNode, stateOf } from '../client.ts'
 import { paint, plain, say, show } from '../print.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
@@ -46,11 +46,11 @@ export async function stopNode(node: LocalNode): Promise<void> {
   await untilStopped(node)
 }
 
-function signal(node: LocalNode): void {
-  if (!node.holder) return
+function signal({ holder }: LocalNode): void {
+  if (!holder) return
   // A suspended process handles no SIGTERM.
-  if (isSuspended(node)) process.kill(node.holder.pid, 'SIGCONT')
-  process.kill(node.holder.pid, 'SIGTERM')
+  if (process.platform !== 'win32') process.kill(holder.pid, 'SIGCONT')
+  process.kill(holder.pid, 'SIGTERM')
 }
 
 async function untilStopped({ name, paths }: LocalNode): Promise<void> {
