@@ -1,6 +1,7 @@
 import {
   asSwarmError,
   type AuditEvent,
+  BrokenInvariant,
   type Clock,
   type Done,
   failed,
@@ -164,6 +165,8 @@ export class RequestRunner {
     try {
       next.value(() => resume(() => running.steps.next()))
     } catch (error) {
+      // A call may enter a core. If that stops in mid-step, its state is ahead of its writes, and the node must end.
+      if (error instanceof BrokenInvariant) throw error
       // Thrown into the request, so that it releases what it holds.
       resume(() => running.steps.throw(error))
     }

@@ -1,6 +1,7 @@
 import {
   asSwarmError,
   assert,
+  BrokenInvariant,
   type Clock,
   type Done,
   failed,
@@ -61,8 +62,8 @@ const STOP_MS_MAX = 300
 /** Bits are flipped only in the log's header and initial state, where damage cannot pass for a torn write. */
 const FLIP_BYTES = 400
 
-/** Thrown to crash a process between two effects. */
-class PlannedCrash extends Error {}
+/** Thrown to crash a process between two effects. Like a broken invariant, it is not caught by a request. */
+class PlannedCrash extends BrokenInvariant {}
 
 /** 2026-01-01: the start of every simulation. */
 export const EPOCH_MS = 1_767_225_600_000

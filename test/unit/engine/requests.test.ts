@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  BrokenInvariant,
   type Done,
   failed,
   itemId,
@@ -189,4 +190,12 @@ test('an exception at the start of a call fails only its request, and frees the 
   const next = run(queue.inTurn(A, () => waitFor((done) => done(ok(1)))))
   take()
   assert.deepEqual([codeOf(broken), next.result, runner.open], ['SWARM_INTERNAL', ok(1), 0])
+})
+
+test('a broken invariant at the start of a call is not hidden in the answer', () => {
+  const { run } = running()
+  const call = waitFor(() => {
+    throw new BrokenInvariant('the log has a gap')
+  })
+  assert.throws(() => run(call), BrokenInvariant)
 })
