@@ -128,6 +128,8 @@ function loggers(): Shape[] {
   const enclosed = String.raw`(?:${bracketed}|\([\w .:-]{1,60}\)|\{[\w-]{0,40}\})`
   /** A thread, a process or a logger. A plain word could be the start of the message. */
   const field = String.raw`(?:${enclosed}|\w{1,40}(?:[./-]\w{1,40}){1,8}(?![\w./-]))`
+  /** The start of further fields after a level: a name in brackets, or a separator. */
+  const named = String.raw` ?(?:\[\]|(?!\[${LEVEL}\])[[(][^\]\n]{0,80}?[a-z]|(?:[|:]|--?) )| {0,8}(?:\| )?[\w$-]{1,100}[.:][\w.$:-]{1,100} +[|-] |\w{1,100} +\| `
   /** Names after the level count only in or next to brackets, between colons, or before a dash or a bar. */
   const afterLevel = String.raw`(?: {0,8}[\]>]|:[a-z_][\w.]{0,80}(?=:[^\s/\d]))?(?:(?: {0,2}${enclosed})?? {0,2}${bracketed}(?: {0,2}${enclosed}){0,2})?(?:(?: {1,8}[|-])? {1,8}[\w.$:-]{1,100}(?<!Error|Exception|:)(?= {1,30}(?:[|:]|--?)(?: |$)))?(?: {0,30}(?:[|:]|--?)(?: |$)|[: ]|$)`
   return [
@@ -189,10 +191,11 @@ function loggers(): Shape[] {
       'logger',
       String.raw`${ANY_STAMP} +\d{1,7}-\d{1,7}(?:\/\S{1,100}| +\S{1,60} +\S{1,100}) +(?<level>[VDIWEF])(?:\/[\w.$-]{1,60}:| ) `,
     ),
-    // Any other order of time, level and names, with any separators. It leaves a level in brackets to the next shape.
+    // Any other order of time, level and names, with any separators. The last shape of a logger takes a level in
+    // brackets, and one directly before the message, whose own brackets and indentation must stay.
     unique(
       'logger',
-      String.raw`(?!\[?${STAMP}\]?:? \[${LEVEL}\] )\[?${ANY_STAMP}\]?(?:${gap}${field}){0,4}?${gap}[[<]?${RECORD_LEVEL}${afterLevel}`,
+      String.raw`(?!\[?${STAMP}\]?:? (?:\[${LEVEL}\] |${UPPER_LEVEL} (?!${named})))\[?${ANY_STAMP}\]?(?:${gap}${field}){0,4}?${gap}[[<]?${RECORD_LEVEL}${afterLevel}`,
     ),
     // The level before the time: vLLM, ROS, ESP-IDF.
     unique(

@@ -22,7 +22,10 @@ for (const [nth, [name, wrap]] of wrappings.entries()) {
   test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
     const tried = all.filter((_, at) => at % EVERY === nth % EVERY)
     const changed = tried.filter(({ template, text }) => templateOf(wrap(text)) !== template).map((one) => one.name)
-    assert.ok(changed.length <= all.length * (name.endsWith('screen') ? 0.01 : 0.005), changed.join(' '))
+    assert.ok(
+      changed.length <= Math.max(1, tried.length * (name.endsWith('screen') ? 0.01 : 0.005)),
+      changed.join(' '),
+    )
   })
 }
 
