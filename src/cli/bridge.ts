@@ -33,7 +33,7 @@ import { linesOf, parsed, printFailure, printMessage, type RpcMessage } from './
 
 /** Timeout of a tool call; agents give up long before. Milliseconds. */
 const CALL_MS_MAX = 120_000
-/** A node that does not answer a liveness probe in this time hangs, whatever it was asked. Milliseconds. */
+/** Time-out of `/livez`, after which a node counts as hung. Milliseconds. */
 const PROBE_MS_MAX = 8_000
 /** Delay before resubscribing after a subscription ended, usually because the node stopped. Milliseconds. */
 const LISTEN_AGAIN_MS = 5_000
@@ -152,7 +152,7 @@ export class Bridge {
   }
 }
 
-/** Tells a node that hangs from one that works on a slow call: the latter still answers other requests. */
+/** Returns whether the node is suspended or hangs. A node that works on a slow call still answers `/livez`. */
 const hangs = async (node: LocalNode): Promise<boolean> =>
   (await isSuspended(node)) ||
   httpCall({ socketPath: node.paths.socket, method: 'GET', path: '/livez', silenceMsMax: PROBE_MS_MAX })

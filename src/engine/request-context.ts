@@ -165,7 +165,7 @@ export class RequestRunner {
     try {
       next.value(() => resume(() => running.steps.next()))
     } catch (error) {
-      // A call may enter a core. If that stops in mid-step, its state is ahead of its writes, and the node must end.
+      // The call may have changed Raft's state in memory without writing it to disk, so the node must not continue.
       if (error instanceof BrokenInvariant) throw error
       // Thrown into the request, so that it releases what it holds.
       resume(() => running.steps.throw(error))

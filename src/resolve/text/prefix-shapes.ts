@@ -191,8 +191,8 @@ function loggers(): Shape[] {
       'logger',
       String.raw`${ANY_STAMP} +\d{1,7}-\d{1,7}(?:\/\S{1,100}| +\S{1,60} +\S{1,100}) +(?<level>[VDIWEF])(?:\/[\w.$-]{1,60}:| ) `,
     ),
-    // Any other order of time, level and names, with any separators. The last shape of a logger takes a level in
-    // brackets, and one directly before the message, whose own brackets and indentation must stay.
+    // Any other order of time, level and names, with any separators. `TIME [LEVEL] message` and `TIME LEVEL message`
+    // are left to a later pattern, which keeps the brackets and the indentation of the message.
     unique(
       'logger',
       String.raw`(?!\[?${STAMP}\]?:? (?:\[${LEVEL}\] |${UPPER_LEVEL} (?!${named})))\[?${ANY_STAMP}\]?(?:${gap}${field}){0,4}?${gap}[[<]?${RECORD_LEVEL}${afterLevel}`,
