@@ -1,12 +1,22 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
-import { holderOf, makeDirectory, nodeFlags, readText, refuseCommand, stateError } from '../common/files/index.ts'
+import { promisify } from 'node:util'
+import { asSwarmError, messageOf, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
+import {
+  holderOf,
+  makeDirectory,
+  nodeFlags,
+  readText,
+  refuseCommand,
+  stateError,
+  userId,
+} from '../common/files/index.ts'
 import { call, type LocalNode, type Reply } from './client.ts'
 import { ownCommand } from './launcher.ts'
+import { inScope, type Unit, unitCommand } from './units.ts'
 
 /* Starts nodes in the background. Loads no settings, so that a bridge can start a node while it answers an agent. */
 
@@ -84,6 +94,22 @@ export async function ready(
     `it did not start; ${output ? `its output:\n${output}` : 'it printed nothing'}`,
     'Try `mcp-swarm start` in the foreground, or `mcp-swarm doctor`.',
   )
+}
+
+/** Starts or restarts a service, and returns when its node is ready. Throws the error that ended the node. */
+export async function startService(unit: Unit, verb: 'restart' | 'start'): Promise<void> {
+  // Agents do not pass on the variable by which systemctl finds the user's manager.
+  const env = { XDG_RUNTIME_DIR: `/run/user/${userId()}`, ...process.env }
+  const run = async (program: string, ...args: readonly string[]): Promise<string> =>
+    (await promisify(execFile)(program, inScope(unit, ...args), { env })).stdout
+  const since = `--since=@${Date.now() / 1000}`
+  try {
+    await run('systemctl', verb, unit.name)
+  } catch (error) {
+    const output = await run('journalctl', '--unit', unit.name, since, '--output=cat').catch(() => '')
+    const why = `the service ${unit.name} did not start: ${messageOf(error).split('\n')[1] ?? messageOf(error)}`
+    throw errorIn(output) ?? new SwarmError('SWARM_NO_NODE', why, `See \`${unitCommand(unit, 'journalctl', '-u')}\`.`)
+  }
 }
 
 /** Returns the warnings that a start in the foreground would have printed. */

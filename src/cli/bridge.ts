@@ -3,9 +3,9 @@ import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { codeOf } from '../common/index.ts'
+import { codeOf, messageOf } from '../common/index.ts'
 import { isOfOtherContainer, projectHere, stateDirsElsewhere, statePaths } from '../common/files/index.ts'
-import { ready, spawnDetached, startLog } from './background.ts'
+import { ready, spawnDetached, startLog, startService } from './background.ts'
 import {
   call,
   type Common,
@@ -18,6 +18,7 @@ import {
   nameFlag,
   pickNode,
   projectHeader,
+  serviceOf,
   stateOf,
   textOf,
   unreachable,
@@ -186,7 +187,10 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
     ...(flags.name === undefined ? nameFlag(here) : ['--name', flags.name]),
   ]
   const startingLog = startLog(here)
-  await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
+  const service = serviceOf(here)
+  if (service) await startService(service, 'start').catch((error: unknown) => log(messageOf(error)))
+  if (!service || !pickNode(flags).holder)
+    await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
   const started = pickNode(flags)
   log(`started node "${started.name}" in ${stateOf(flags).root}, because none was running`)
   return started

@@ -19,6 +19,7 @@ import {
   statePaths,
 } from '../common/files/index.ts'
 import { wrongUsage } from './print.ts'
+import { type Unit, unitCommand, unitFor } from './units.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
 import type { ProblemDocument, ReplyOf } from '../gateway/index.ts'
 
@@ -95,8 +96,17 @@ export const nameArgs = ({ name }: Common): readonly string[] => (name === undef
 /** The next step when a command needs a file that a node has not created yet. */
 export const START_OR_NAME = 'Start it with `mcp-swarm start`, or name another with --name.'
 
-export const startCommand = (node: LocalNode): string =>
-  `${['mcp-swarm start', ...nameFlag(node)].join(' ')}${stateDirFlag(node.paths)}`
+/** Returns the systemd unit that `service install` wrote for a node. */
+export const serviceOf = ({ name, paths }: LocalNode): Unit | undefined =>
+  unitFor(paths, name === defaultName() ? [name, undefined] : [name])
+
+/** Returns the command that starts a node: a service has flags of its own, and maybe another user. */
+export function startCommand(node: LocalNode): string {
+  const service = serviceOf(node)
+  return service
+    ? unitCommand(service, 'systemctl', 'start')
+    : `${['mcp-swarm start', ...nameFlag(node)].join(' ')}${stateDirFlag(node.paths)}`
+}
 
 const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
 
@@ -109,7 +119,7 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
   throw new SwarmError(
     'SWARM_NO_NODE',
     `"${node.name}" is not running in ${stateOf(common).root}`,
-    `Start it with \`${startCommand(node)}\`, or with --detach in the background.`,
+    `Start it with \`${startCommand(node)}\`${serviceOf(node) ? '' : ', or with --detach in the background'}.`,
   )
 }
 
@@ -287,7 +297,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
       `nothing answers at ${paths.socket}`,
       holderOf(paths.lock)
         ? `Its process runs: try again in a moment, or see \`mcp-swarm logs ${nodeFlags({ name, paths })}\`.`
-        : `Start it with \`mcp-swarm start ${nodeFlags({ name, paths })}\`.`,
+        : `Start it with \`${startCommand(node)}\`.`,
     )
   if (code === 'EACCES')
     return new SwarmError(

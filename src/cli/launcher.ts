@@ -19,6 +19,12 @@ export function launcherHere(): string | undefined {
   return [join(folder, '../bin/mcp-swarm'), join(folder, '../../bin/mcp-swarm')].find((file) => existsSync(file))
 }
 
+/** Returns the variable that leads to the user's settings file, for agents and services, which lack the shell's. */
+export function settingsVariable(): Readonly<Record<string, string>> {
+  const { MCP_SWARM_CONFIG: file, XDG_CONFIG_HOME: folder } = process.env
+  return file ? { MCP_SWARM_CONFIG: resolve(file) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}
+}
+
 /** Returns the file of a program on the PATH. */
 export function which(program: string, mode: number = constants.X_OK): string | undefined {
   for (const dir of (process.env['PATH'] ?? '').split(delimiter)) {

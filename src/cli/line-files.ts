@@ -38,8 +38,7 @@ export async function writeLines(
   flags: Common & { readonly force?: boolean },
 ): Promise<WrittenFile> {
   const target = file === undefined || file === '-' ? undefined : fileToWrite(file)
-  if (target !== undefined && existsSync(target) && !flags.force)
-    throw new SwarmError('SWARM_CONFLICT', `${target} exists already`, 'Choose another name, or add --force.')
+  if (target !== undefined) refuseExisting(target, flags)
   const node = runningNode(flags)
   const stream = await send(node, route, { query, timeoutMs: SILENCE_MS })
   let lines = 0
@@ -52,7 +51,7 @@ export async function writeLines(
     })
   try {
     if (target === undefined) await pipeline(stream, counting, process.stdout, { end: false })
-    else await writeAtomically(target, stream, counting)
+    else await writeAtomically(target, counting(stream))
   } catch (error) {
     throw interrupted(error, node.name, target ?? 'standard output')
   } finally {
@@ -74,14 +73,17 @@ export async function* countLines(
   }
 }
 
-async function writeAtomically(
-  target: string,
-  lines: Readable,
-  through: (chunks: AsyncIterable<Buffer>) => AsyncGenerator<Uint8Array>,
-): Promise<void> {
+/** Throws SWARM_CONFLICT for an output file that exists, unless `--force` was given. */
+export function refuseExisting(file: string, { force }: { readonly force?: boolean }): void {
+  if (existsSync(file) && !force)
+    throw new SwarmError('SWARM_CONFLICT', `${file} exists already`, 'Choose another name, or add --force.')
+}
+
+/** Writes a file that only this user can read, and gives it its name when it is complete. */
+export async function writeAtomically(target: string, content: AsyncIterable<Uint8Array>): Promise<void> {
   const part = `${target}.${crypto.randomUUID().slice(0, 8)}.part`
   try {
-    await pipeline(lines, through, createWriteStream(part, { mode: 0o600, flush: true }))
+    await pipeline(content, createWriteStream(part, { mode: 0o600, flush: true }))
     renameSync(part, target)
   } catch (error) {
     rmSync(part, { force: true })

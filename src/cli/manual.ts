@@ -167,12 +167,12 @@ $ mcp-swarm start
 ● found beta  role auto, version 0.1.0
 
 $ mcp-swarm start --detach`,
-  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. If the node does not start with the new flags, it is started with the earlier ones. A systemd service must be restarted with systemctl.
+  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. If the node does not start with the new flags, it is started with the earlier ones. A systemd service is restarted by systemd, and takes no new flags.
 $ mcp-swarm restart --with memory`,
   service: `Without a subcommand it shows the status.`,
   'service install': `The service restarts after a failure, and reads settings files, but not the variables of this terminal. Run the command again to change its flags.
 
---system needs root. That service runs as its own user, can write only to /var/lib/mcp-swarm, and reads /etc/mcp-swarm/config.yaml. Keep the file of --token-file: systemd reads it at every start, and passes it on as a credential.
+--system needs root. That service runs as its own user, can write only to /var/lib/mcp-swarm, and reads /etc/mcp-swarm/config.yaml. systemd passes the file of --token-file to it as a credential; you can delete the file once the node has joined.
 
 With --name the unit is called mcp-swarm-<name>. Exit code 4: systemd does not run here.
 $ mcp-swarm service install

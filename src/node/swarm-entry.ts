@@ -14,7 +14,7 @@ import {
   SwarmSearch,
   words,
 } from '../cluster/admission/index.ts'
-import type { Config } from './config/index.ts'
+import { type Config, NO_TOKEN } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import {
   createIdentity,
@@ -478,5 +478,5 @@ export const isTokenSpent = ({ token, tokenFile }: Config, state: StatePaths): b
 export function tokenOf({ token, tokenFile }: Config): JoinToken | null {
   const file = tokenFile ?? (token === undefined ? credentialFile(process.env) : undefined)
   const text = token ?? (file === undefined ? undefined : readTokenFile(file))
-  return text === undefined ? null : parseToken(text)
+  return text === undefined || (file !== tokenFile && text === NO_TOKEN) ? null : parseToken(text)
 }

@@ -156,7 +156,7 @@ export class Home {
   }
 }
 
-async function finished(child: ChildProcessWithoutNullStreams): Promise<Finished> {
+export async function finished(child: ChildProcessWithoutNullStreams): Promise<Finished> {
   const ended = once(child, 'close') as Promise<[number | null, string | null]>
   const [stdout, stderr, [code]] = await Promise.all([collect(child.stdout), collect(child.stderr), ended])
   return { code: code ?? -1, stdout, stderr }

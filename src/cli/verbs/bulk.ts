@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { fileToWrite, nodeFlags, projectHere } from '../../common/files/index.ts'
+import { fileToWrite, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, iso, SwarmError } from '../../common/index.ts'
 import {
   type CallOptions,
@@ -12,8 +12,11 @@ import {
   pickNode,
   type Reply,
   requireProject,
+  runningNode,
+  startCommand,
   stateOf,
 } from '../client.ts'
+import { readBy, writtenBy } from '../handover.ts'
 import { PageImport } from '../imported-pages.ts'
 import { sayLag } from '../lag.ts'
 import {
@@ -179,13 +182,16 @@ export async function backup(
   file: string | undefined,
   flags: Common & { readonly force?: boolean },
 ): Promise<number> {
-  const body = { file: file === undefined ? undefined : fileToWrite(file), force: flags.force }
+  const target = file === undefined ? undefined : fileToWrite(file)
   // Asked first, because the copy is of the state at its beginning.
   await sayLag(flags)
-  const { paths } = pickNode(flags)
+  const node = runningNode(flags)
+  const { paths } = node
   const { root, swarm, swarmKey } = stateOf(flags)
   const keys = [swarm, swarmKey, paths.identity, paths.membership, paths.keys].filter((one) => existsSync(one))
-  const copying = call(flags, 'POST /v1/backups', { body, timeoutMs: BACKUP_MS_MAX })
+  const make = (at?: string): Promise<Reply<'POST /v1/backups'>> =>
+    call(node, 'POST /v1/backups', { body: { file: at, force: flags.force }, timeoutMs: BACKUP_MS_MAX })
+  const copying = target === undefined ? make() : writtenBy(node, target, flags, make)
   return show(
     flags,
     await whileWaiting('copying and checking', copying),
@@ -217,7 +223,7 @@ export async function restore(
       flags,
       { schema: 1, later: true, node: node.name, items, revisions },
       () =>
-        `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: mcp-swarm start ${nodeFlags(node)}`,
+        `the backup is valid: ${counted(items, 'item')} of ${iso(at)}. "${node.name}" is not running and restores it at its next start: ${startCommand(node)}`,
       existsSync(state.swarm) || existsSync(state.swarmKey)
         ? []
         : [
@@ -226,8 +232,10 @@ export async function restore(
           ],
     )
   }
-  const body = { file: resolve(file), from_another_swarm: anySwarm, private: flags.private }
-  const restoring = call(node, 'POST /v1/restore', { body, timeoutMs: BACKUP_MS_MAX })
+  const restoring = readBy(node, resolve(file), (at) => {
+    const body = { file: at, from_another_swarm: anySwarm, private: flags.private }
+    return call(node, 'POST /v1/restore', { body, timeoutMs: BACKUP_MS_MAX })
+  })
   const reply = await whileWaiting('restoring', restoring)
   const { swarm } = await call(node, 'GET /v1/status')
   return show(

@@ -12,9 +12,10 @@ import {
   SettingsFile,
   type ShownSetting,
   shownSettings,
+  SYSTEM_SETTINGS,
   userSettingsFile,
 } from '../../node/config/index.ts'
-import { call, type Common, type LocalNode, pickNode, type Reply, stateOf } from '../client.ts'
+import { call, type Common, type LocalNode, pickNode, type Reply, serviceOf, stateOf } from '../client.ts'
 import { ageText, columns, out, paint, plain, say, show, withNext, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
@@ -96,12 +97,20 @@ export async function configUnset(key: string, flags: ConfigFlags): Promise<numb
   return show(flags, await call(flags, 'DELETE /v1/settings/:key', asked), settingText)
 }
 
-const userFile = (): SettingsFile => new SettingsFile(userSettingsFile(process.env))
+/** Returns the user's settings file. Throws for a system service, which does not read it. */
+function userFile(flags: Common): SettingsFile {
+  if (flags.stateDir !== undefined && serviceOf(pickNode(flags))?.scope === 'system')
+    throw wrongUsage(
+      'a system service does not read your settings file',
+      `Edit ${SYSTEM_SETTINGS}, which all users must be able to read, and restart the service.`,
+    )
+  return new SettingsFile(userSettingsFile(process.env))
+}
 
 /** Writes a setting of this node to the user's file. An undefined `text` removes the setting. */
 async function setOwn(key: string, text: string | undefined, flags: ConfigFlags): Promise<number> {
   if (!leafKeys().includes(key)) throw notANodeSetting(key)
-  const file = userFile()
+  const file = userFile(flags)
   await file.set(key, text)
   const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as ShownSetting
   const isHidden = text !== undefined && from !== file.path
@@ -180,7 +189,7 @@ function settingsText(file: string): string {
 
 export async function configEdit(flags: ConfigFlags): Promise<number> {
   requireTerminal('', 'Use `mcp-swarm config set KEY VALUE`.')
-  const file = userFile()
+  const file = userFile(flags)
   const text = file.text || '# Settings of mcp-swarm: see docs/config.md\n'
   await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited) })
   out(`saved ${file.path}`)
@@ -189,7 +198,7 @@ export async function configEdit(flags: ConfigFlags): Promise<number> {
 
 /** Lists earlier versions. It shows no values, which may be secrets. */
 export async function configHistory(flags: ConfigFlags): Promise<number> {
-  const file = userFile()
+  const file = userFile(flags)
   const versions = await file.history()
   return show(flags, { schema: 1, file: file.path, versions }, () =>
     versions.length === 0
@@ -208,7 +217,7 @@ export async function configHistory(flags: ConfigFlags): Promise<number> {
 
 /** Restores an earlier version; 1 is the one before the current version. */
 export async function configRollback(number: number | undefined, flags: ConfigFlags): Promise<number> {
-  const file = userFile()
+  const file = userFile(flags)
   const version = file.versions[(number ?? 1) - 1]
   if (!version)
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no such earlier version', 'See `mcp-swarm config history`.')

@@ -21,7 +21,7 @@ import {
   tryServer,
 } from '../../agents/connect/index.ts'
 import { type Common, nameArgs, pickNode, stateOf } from '../client.ts'
-import { launcherHere, which } from '../launcher.ts'
+import { launcherHere, settingsVariable, which } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
 import { joinLines, out, outJson, paint, plain, printError, say, show, table } from '../print.ts'
 
@@ -54,11 +54,11 @@ function serverHere(flags: ConnectFlags): Server {
   const main = resolve(process.argv[1] ?? '')
   const launcher = launcherHere()
   const isDefaultStateDir = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
-  const { MCP_SWARM_CONFIG: file, MCP_SWARM_NAME: name, XDG_CONFIG_HOME: folder } = process.env
+  const name = process.env['MCP_SWARM_NAME']
   const env = {
     ...(isDefaultStateDir ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
     ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
-    ...(file ? { MCP_SWARM_CONFIG: resolve(file) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}),
+    ...settingsVariable(),
     ...(name ? { MCP_SWARM_NAME: name } : {}),
   }
   const args = ['mcp', ...nameArgs(flags)]

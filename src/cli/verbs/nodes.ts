@@ -1,6 +1,15 @@
 import { lockNode, nodeFlags } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
-import { call, type Common, type LocalNode, pickNode, type Reply, runningNode, stateOf } from '../client.ts'
+import {
+  call,
+  type Common,
+  type LocalNode,
+  pickNode,
+  type Reply,
+  runningNode,
+  startCommand,
+  stateOf,
+} from '../client.ts'
 import { sayUnheard } from '../lag.ts'
 import {
   ageText,
@@ -266,7 +275,7 @@ export async function newIdentity(flags: Common): Promise<number> {
   try {
     const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now })
     return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [
-      `Start it: mcp-swarm start ${nodeFlags({ name, paths })}`,
+      `Start it: ${startCommand({ name, paths, holder: undefined })}`,
       `${isMember ? 'If it was revoked,' : 'Then'} approve it on a member: mcp-swarm nodes pending`,
       'Private memories on a PostgreSQL server stay with the former identity; see "A new identity" in docs/operating.md.',
     ])

@@ -2,27 +2,36 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { startService } from '../background.ts'
 import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
-import { launcherHere } from '../launcher.ts'
-import { type Detail, details, out, paint, show, wrongUsage } from '../print.ts'
-import { givenSettings, startArgs, type StartFlags, unitOf } from './start.ts'
+import { launcherHere, settingsVariable } from '../launcher.ts'
+import { type Detail, details, out, paint, say, show, wrongUsage } from '../print.ts'
+import {
+  inScope,
+  type ServiceScope,
+  systemFolder,
+  type Unit,
+  unitAt,
+  unitCommand,
+  type UnitFile,
+  unitOf,
+  unitWord,
+} from '../units.ts'
+import { givenSettings, startArgs, type StartFlags } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
 import { nodeFlags } from '../../common/files/index.ts'
+import { NO_TOKEN, readSources, SYSTEM_SETTINGS, userSettingsFile } from '../../node/config/index.ts'
 
 /* Text of a systemd unit. */
 
-/** A `user` service starts at login. A `system` service starts at boot, under a dynamic user. */
-export type ServiceScope = 'user' | 'system'
-
-export interface Service {
-  /** Without `.service`. */
-  readonly name: string
-  readonly scope: ServiceScope
+export interface Service extends Unit {
   /** Absolute path of the program. */
   readonly program: string
   readonly args: readonly string[]
   /** Folder with the `node` that runs this command: services have a short PATH. */
   readonly nodeFolder: string
+  /** Variables besides PATH. */
+  readonly env: Readonly<Record<string, string>>
   /** Absolute path of a file with a token for joining a swarm. */
   readonly tokenFile: string | undefined
 }
@@ -66,12 +75,16 @@ const hardening = (name: string): readonly string[] => [
   'SystemCallErrorNumber=EPERM',
 ]
 
-export function unitText({ args, name, nodeFolder, program, scope, tokenFile }: Service): string {
+const variablesOf = ({ env, nodeFolder }: Service): readonly (readonly [name: string, value: string])[] =>
+  Object.entries({ PATH: `${nodeFolder}:/usr/local/bin:/usr/bin:/bin`, ...env })
+
+export function unitText(service: Service): string {
+  const { args, name, nodeFolder, program, scope, tokenFile } = service
   const isSystem = scope === 'system'
-  const command = [quoted(program), ...args.map((arg) => quoted(arg).replaceAll('$', '$$$$'))].join(' ')
+  const command = [unitWord(program), ...args.map((arg) => unitWord(arg).replaceAll('$', '$$$$'))].join(' ')
   return `${[
     WRITTEN,
-    `# To change it, use a drop-in: systemctl ${isSystem ? '' : '--user '}edit ${name}`,
+    `# To change it, use a drop-in: ${unitCommand(service, 'systemctl', 'edit')}`,
     '[Unit]',
     'Description=mcp-swarm node',
     ...(isSystem ? ['Wants=network-online.target', 'After=network-online.target'] : []),
@@ -83,16 +96,25 @@ export function unitText({ args, name, nodeFolder, program, scope, tokenFile }: 
     // The notifications come from `systemd-notify`, a child process.
     'NotifyAccess=all',
     `WatchdogSec=${WATCHDOG_S}`,
+    // Commands such as `sudo mcp-swarm restore` leave files of root there.
+    ...(isSystem ? [`ExecStartPre=+chown --recursive --reference=%S/${name}/ %S/${name}/`] : []),
     `ExecStart=${command}`,
-    `Environment=${quoted(`PATH=${nodeFolder}:/usr/local/bin:/usr/bin:/bin`)}`,
+    ...variablesOf(service).map((variable) => `Environment=${unitWord(variable.join('='))}`),
     'Restart=on-failure',
     'RestartSec=2',
     `RestartPreventExitStatus=${FINAL_EXITS}`,
     'KillMode=mixed',
+    // The first start of a new version may migrate a large store.
+    'TimeoutStartSec=30min',
     'TimeoutStopSec=30',
     'UMask=0077',
     'NoNewPrivileges=yes',
-    ...(tokenFile === undefined ? [] : [`LoadCredential=mcp-swarm.token:${tokenFile.replaceAll('%', '%%')}`]),
+    ...(tokenFile === undefined
+      ? []
+      : [
+          `LoadCredential=mcp-swarm.token:${tokenFile.replaceAll('%', '%%')}`,
+          `SetCredential=mcp-swarm.token:${NO_TOKEN}`,
+        ]),
     ...(isSystem
       ? [`ProtectHome=${isInHome(program) || isInHome(nodeFolder) ? 'read-only' : 'yes'}`, ...hardening(name)]
       : []),
@@ -105,21 +127,17 @@ export function unitText({ args, name, nodeFolder, program, scope, tokenFile }: 
 /** ProtectHome=yes would hide programs in these folders. */
 const isInHome = (path: string): boolean => /^\/(?:home|root|run\/user)\//.test(path)
 
-/** Quotes a word for a unit file. systemd understands JSON's escapes, and expands specifiers such as %h. */
-function quoted(text: string): string {
-  const escaped = text.replaceAll('%', '%%')
-  return /^[\w@%+=:,./$-]+$/.test(text) ? escaped : JSON.stringify(escaped)
-}
-
 /* macOS launch agents, which belong to a user. */
 
 const xmlEscaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
-export function plistText({ args, name, nodeFolder, program, tokenFile }: Service, log: string): string {
+export function plistText(service: Service, log: string): string {
+  const { args, name, program, tokenFile } = service
   // launchd has no credentials as systemd does, so the node reads the file itself.
   const token = tokenFile === undefined ? [] : ['--token-file', tokenFile]
   const text = (value: string): string => `<string>${xmlEscaped(value)}</string>`
+  const variables = variablesOf(service).map(([key, value]) => `<key>${key}</key>${text(value)}`)
   return `<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
 <!-- Written by \`mcp-swarm service install\`. -->
@@ -131,7 +149,7 @@ export function plistText({ args, name, nodeFolder, program, tokenFile }: Servic
 ${[program, ...args, ...token].map((arg) => `    ${text(arg)}`).join('\n')}
   </array>
   <key>EnvironmentVariables</key>
-  <dict><key>PATH</key>${text(`${nodeFolder}:/usr/local/bin:/usr/bin:/bin`)}</dict>
+  <dict>${variables.join('')}</dict>
   <key>RunAtLoad</key><true/>
   <key>KeepAlive</key>
   <dict><key>SuccessfulExit</key><false/></dict>
@@ -200,43 +218,25 @@ interface ScopeFlags extends Common {
   readonly system?: boolean
 }
 
-interface Unit {
-  /** Without `.service`. */
-  readonly name: string
-  readonly scope: ServiceScope
-  readonly file: string
-}
-
-const SYSTEM_FOLDER = '/etc/systemd/system'
-
-function unitAt(scope: ServiceScope, { name }: Common): Unit {
-  const unit = name === undefined ? 'mcp-swarm' : `mcp-swarm-${validName(name)}`
-  const config = process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config')
-  return {
-    name: unit,
-    scope,
-    file: join(scope === 'system' ? SYSTEM_FOLDER : `${config}/systemd/user`, `${unit}.service`),
-  }
-}
+const unitNamed = (scope: ServiceScope, { name }: Common): UnitFile =>
+  unitAt(scope, name === undefined ? undefined : validName(name))
 
 /** Returns the service that `status` and `uninstall` refer to. Throws SWARM_NOT_FOUND. */
-function installed(flags: ScopeFlags): Unit {
+function installed(flags: ScopeFlags): UnitFile {
   const scopes = (['user', 'system'] as const).filter((scope) => flags[scope] || (!flags.user && !flags.system))
-  const unit = scopes.map((scope) => unitAt(scope, flags)).find(({ file }) => existsSync(file))
+  const unit = scopes.map((scope) => unitNamed(scope, flags)).find(({ file }) => existsSync(file))
   if (unit) return unit
-  throw notInstalled(scopes.map((scope) => unitAt(scope, flags).file).join(' or '))
+  throw notInstalled(scopes.map((scope) => unitNamed(scope, flags).file).join(' or '))
 }
 
-const manager = (scope: ServiceScope): readonly string[] => (scope === 'user' ? ['--user'] : [])
-
-const systemctl = ({ scope }: Unit, ...args: readonly string[]): string =>
-  control('systemctl', ...manager(scope), ...args)
+const systemctl = (unit: Unit, ...args: readonly string[]): string => control('systemctl', ...inScope(unit, ...args))
 
 /** Output of `systemctl is-system-running` when there is no systemd, or no session for this user. */
 const ABSENT = new Set(['', 'offline', 'unknown'])
 
-function requireSystemd({ scope }: Unit): void {
-  const { stdout } = spawnSync('systemctl', [...manager(scope), 'is-system-running'], { encoding: 'utf8' })
+function requireSystemd(unit: Unit): void {
+  const { scope } = unit
+  const { stdout } = spawnSync('systemctl', inScope(unit, 'is-system-running'), { encoding: 'utf8' })
   if (!ABSENT.has((stdout ?? '').trim())) return
   const isRoot = process.getuid?.() === 0
   throw new SwarmError(
@@ -255,10 +255,11 @@ function requireRoot({ scope }: Unit, verb: string): void {
   )
 }
 
-export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print?: boolean }): number {
-  const unit = unitAt(flags.system ? 'system' : 'user', flags)
+export async function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print?: boolean }): Promise<number> {
+  const unit = unitNamed(flags.system ? 'system' : 'user', flags)
+  await warnOfUnseenSettings(unit)
   if (process.platform === 'darwin') return installOnMac(unit, flags)
-  const text = unitText(serviceOf(unit, flags))
+  const text = unitText(planned(unit, flags))
   if (flags.print) {
     out(text.trimEnd())
     return 0
@@ -271,9 +272,10 @@ export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print
   mkdirSync(dirname(unit.file), { recursive: true })
   writeFileSync(unit.file, text)
   systemctl(unit, 'daemon-reload')
-  systemctl(unit, 'enable', unit.name)
+  // By its path, because the manager may not have this shell's XDG_CONFIG_HOME.
+  systemctl(unit, 'enable', unit.file)
   // Also starts a stopped service, and applies a changed unit to a running one.
-  systemctl(unit, 'restart', unit.name)
+  await startService(unit, 'restart')
   const isUser = unit.scope === 'user'
   const name = flags.name === undefined ? '' : ` --name ${flags.name}`
   // sudo's PATH rarely includes mcp-swarm.
@@ -284,17 +286,27 @@ export function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print
       `${paint('green', '✓')} enabled and started ${unit.name}: it starts ${isUser ? 'when you log in' : 'at boot'}`,
       details([
         ['start at boot', isUser && 'loginctl enable-linger'],
-        ['state', `${program} status${name}${isUser ? '' : ` --state-dir /var/lib/${unit.name}`}`],
-        ['output', `journalctl ${isUser ? '--user ' : ''}-u ${unit.name}`],
+        ['state', `${program} status${name}${isUser ? '' : ` --state-dir ${systemFolder(unit)}`}`],
+        ['output', unitCommand(unit, 'journalctl', '-u')],
         ['undo', `${program} service uninstall${isUser ? '' : ' --system'}${name}`],
       ]),
     ].join('\n'),
   )
 }
 
-function installOnMac(unit: Unit, flags: StartFlags & { readonly print?: boolean }): number {
+/** Warns of settings that a node started here would have, but the service will not. */
+async function warnOfUnseenSettings({ scope }: Unit): Promise<void> {
+  const sources = await readSources({}, process.env, process.cwd())
+  const [seen, file] =
+    scope === 'user' ? [['user', 'system'], userSettingsFile(process.env)] : [['system'], SYSTEM_SETTINGS]
+  for (const { name, origin, settings } of sources)
+    if (!seen.includes(origin) && Object.keys(settings).length > 0)
+      say(`${paint('yellow', '!', process.stderr)} the service does not read ${name}; its settings are in ${file}`)
+}
+
+function installOnMac(unit: UnitFile, flags: StartFlags & { readonly print?: boolean }): number {
   requireUserOnMac(unit)
-  const service = serviceOf(unit, flags)
+  const service = planned(unit, flags)
   const log = join(stateOf(flags).root, `${unit.name}.log`)
   if (flags.print) {
     out(plistText(service, log).trimEnd())
@@ -316,13 +328,14 @@ function requireUserOnMac({ scope }: Unit): void {
   throw wrongUsage('on macOS a service belongs to a user', 'Leave out --system.')
 }
 
-function serviceOf({ name, scope }: Unit, flags: StartFlags): Service {
+function planned(unit: Unit, flags: StartFlags): Service {
+  const { name, scope } = unit
   const program = launcherHere()
   if (program === undefined)
     throw new SwarmError('SWARM_NOT_FOUND', 'this installation has no bin/mcp-swarm', 'Install mcp-swarm again.')
   if (scope === 'system' && flags.stateDir !== undefined)
     throw wrongUsage(
-      `a system service keeps its files in /var/lib/${name}`,
+      `a system service keeps its files in ${systemFolder(unit)}`,
       'Leave out --state-dir, or install a user service.',
     )
   // systemd passes the token as a credential, so the service needs no permission to read the file.
@@ -337,22 +350,25 @@ function serviceOf({ name, scope }: Unit, flags: StartFlags): Service {
     ...(scope === 'user' ? ['--state-dir', stateOf(flags).root] : []),
     ...startArgs(givenSettings(settings)),
   ]
-  return { name, scope, program, args, nodeFolder: dirname(process.execPath), tokenFile }
+  // Without libnss-systemd, a dynamic user has no home.
+  const env = scope === 'user' ? settingsVariable() : { HOME: '/' }
+  return { name, scope, program, args, env, nodeFolder: dirname(process.execPath), tokenFile }
 }
 
-function refuseForeign({ file, name, scope }: Unit): void {
+function refuseForeign(unit: UnitFile): void {
+  const { file } = unit
   if (!existsSync(file) || readFileSync(file, 'utf8').startsWith(WRITTEN)) return
   throw new SwarmError(
     'SWARM_CONFLICT',
     `${file} exists, and this command did not write it`,
-    `Change it with \`systemctl ${scope === 'user' ? '--user ' : ''}edit ${name}\`, or move it away.`,
+    `Change it with \`${unitCommand(unit, 'systemctl', 'edit')}\`, or move it away.`,
   )
 }
 
 /** Throws if a node of the same name runs outside the service, which could then not start. */
 function refuseRunning(unit: Unit, flags: Common): void {
   const { holder, name, paths } = pickNode({ ...flags, name: flags.name ?? defaultName() })
-  if (!holder || unitOf(holder.pid)?.unit === `${unit.name}.service`) return
+  if (!holder || unitOf(holder.pid)?.name === unit.name) return
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
     `"${name}" runs outside the service, as process ${holder.pid}`,
@@ -374,7 +390,7 @@ function refuseUnreadable(program: string): void {
 
 export function serviceUninstall(flags: ScopeFlags): number {
   if (process.platform === 'darwin') {
-    const { name } = unitAt('user', flags)
+    const { name } = unitNamed('user', flags)
     const stay = `the node's files stay in ${stateOf(flags).root}`
     return show(
       flags,
@@ -390,7 +406,7 @@ export function serviceUninstall(flags: ScopeFlags): number {
   rmSync(unit.file)
   systemctl(unit, 'daemon-reload')
   const { file: removed, name, scope } = unit
-  const place = scope === 'user' ? stateOf(flags).root : `/var/lib/${name}`
+  const place = scope === 'user' ? stateOf(flags).root : systemFolder(unit)
   return show(
     flags,
     { schema: 1, unit: name, scope, removed },
@@ -403,7 +419,7 @@ const STOPPED = 3
 
 export function serviceStatus(flags: ScopeFlags): number {
   if (process.platform === 'darwin') {
-    const { name } = unitAt('user', flags)
+    const { name } = unitNamed('user', flags)
     const state = { schema: 1, unit: name, scope: 'user', ...agentState(name), enabled: true }
     show(flags, state, ({ active, file, pid }) => `${active}, process ${pid ?? 'none'}, ${file}`)
     return state.active === 'active' ? 0 : STOPPED
@@ -427,7 +443,7 @@ export function serviceStatus(flags: ScopeFlags): number {
     ['unit', unit.file],
     ['enabled', state.enabled ? `yes, starts ${unit.scope === 'user' ? 'at login' : 'at boot'}` : 'no'],
     ['process', state.pid === null ? 'none' : String(state.pid)],
-    ['output', `journalctl ${unit.scope === 'user' ? '--user ' : ''}-u ${unit.name}`],
+    ['output', unitCommand(unit, 'journalctl', '-u')],
   ]
   show(flags, state, ({ active }) => `${head}  ${active} (${value('SubState')})\n${details(rows)}`)
   return isActive ? 0 : STOPPED

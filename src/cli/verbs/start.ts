@@ -2,17 +2,18 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ready, spawnDetached, startLog, warningsIn } from '../background.ts'
-import { type Common, defaultName, type LocalNode, runningNode, stateOf } from '../client.ts'
+import { ready, spawnDetached, startLog, startService, warningsIn } from '../background.ts'
+import { call, type Common, defaultName, type LocalNode, runningNode, serviceOf, stateOf } from '../client.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
-import { counted, out, outJson, paint, plain, printError, say, wrongUsage } from '../print.ts'
+import { counted, out, outJson, paint, plain, printError, say, show, wrongUsage } from '../print.ts'
+import { type Unit, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
 import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { stopNode } from './stop.ts'
 import { VERSION } from '../version.ts'
-import { holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
+import { holderOf, nodeFlags, nodePaths, takeLock } from '../../common/files/index.ts'
 import { shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
@@ -233,7 +234,12 @@ export async function startBackground(node: LocalNode, args: readonly string[], 
   else {
     out(runningText(node, status, 'runs in the background'))
     await sayUpdates(node, status)
-    out(paint('dim', `  after a reboot, start it again: ${commandLine(withAbsolutePaths(args))} --detach`))
+    const service = serviceOf(node)
+    if (service)
+      say(
+        `${paint('yellow', '!', process.stderr)} it runs outside the service ${service.name}, and without its flags`,
+      )
+    else out(paint('dim', `  after a reboot, start it again: ${commandLine(withAbsolutePaths(args))} --detach`))
   }
   return 0
 }
@@ -286,7 +292,9 @@ export async function restart(flags: StartFlags): Promise<number> {
   // Validated before the stop, so that a wrong flag changes nothing.
   const given = givenSettings(flags)
   const node = runningNode(flags)
-  refuseSupervised(node, node.holder.pid)
+  refuseMainProcess(node, node.holder.pid)
+  const unit = unitOf(node.holder.pid)
+  if (unit) return restartService(node, unit, flags)
   const running = await runningSettings(node)
   if (!running)
     throw new SwarmError(
@@ -352,31 +360,29 @@ function keepVariables(running: readonly ShownSetting[]): void {
   }
 }
 
-/** Returns the systemd service that runs this process, and whether it belongs to a user; undefined without one. */
-export function unitOf(pid: number): { readonly unit: string; readonly isUser: boolean } | undefined {
-  const group = readText(`/proc/${pid}/cgroup`)
-  const [, unit] = /\/([^/\n]*mcp-swarm[^/\n]*\.service)$/m.exec(group) ?? []
-  return unit === undefined ? undefined : { unit, isUser: group.includes('/user@') }
-}
-
-/**
- * Throws for a node that `restart` must not stop: systemd would start a second one, and a container ends with its
- * main process.
- */
-export function refuseSupervised({ name }: Pick<LocalNode, 'name'>, pid: number): void {
+/** Throws for the main process of a container, which would end with it. */
+export function refuseMainProcess({ name }: Pick<LocalNode, 'name'>, pid: number): void {
   if (pid === 1)
     throw new SwarmError(
       'SWARM_CONFLICT',
       `"${name}" is the main process of its container, which would end with it`,
       'Restart the container. For other flags, create it again with them, or with their MCP_SWARM_ variables.',
     )
-  const service = unitOf(pid)
-  if (service === undefined) return
-  throw new SwarmError(
-    'SWARM_CONFLICT',
-    `systemd runs "${name}" as ${service.unit}`,
-    `Restart the service: systemctl ${service.isUser ? '--user ' : ''}restart ${service.unit}`,
-  )
+}
+
+/** Lets systemd restart its node. The flags are in the unit, so none can be given here. */
+async function restartService(node: LocalNode, unit: Unit, flags: StartFlags): Promise<number> {
+  if (givenSettings(flags).length > 0)
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      `systemd runs "${node.name}" as ${unit.name}.service`,
+      `To change its flags, give all of them to: mcp-swarm service install --${unit.scope}`,
+    )
+  // A typo in a settings file must not leave the machine without a node.
+  await configHere()
+  await startService(unit, 'restart')
+  const status = await call(node, 'GET /v1/status')
+  return show(flags, { ...status, already_running: false }, () => runningText(node, status, 'runs as a service'))
 }
 
 /** Pause before a node restarts after a fault; doubled with each further one. Milliseconds. */

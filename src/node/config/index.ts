@@ -4,11 +4,13 @@ export {
   loadConfig,
   type LoadedConfig,
   misspelt,
+  NO_TOKEN,
   readSources,
   type Settings,
   type ShownSetting,
   shownSettings,
   type Source,
+  SYSTEM_SETTINGS,
   userSettingsFile,
 } from './load.ts'
 export { Config, type ListenAddress, listenAddress } from './schema.ts'

@@ -90,6 +90,11 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
   return { config: deepFreeze(parsed.data), origins }
 }
 
+/** The settings file of the machine. */
+export const SYSTEM_SETTINGS = '/etc/mcp-swarm/config.yaml'
+/** The credential that systemd passes instead of a token whose file was deleted. */
+export const NO_TOKEN = 'none'
+
 /** Returns the path of the user's settings file, which may not exist. */
 export const userSettingsFile = (env: NodeJS.ProcessEnv): string =>
   env['MCP_SWARM_CONFIG'] || join(env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm', 'config.yaml')
@@ -97,10 +102,11 @@ export const userSettingsFile = (env: NodeJS.ProcessEnv): string =>
 /** Returns the settings files, strongest first, with the environment's variables above them. */
 export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: string): Promise<readonly Source[]> {
   const named = env['MCP_SWARM_CONFIG']
+  const folder = env['CONFIGURATION_DIRECTORY']
   const files: [Origin, string][] = [
     ['project', join(cwd, '.mcp-swarm.yaml')],
     ['user', userSettingsFile(env)],
-    ['system', join(env['CONFIGURATION_DIRECTORY'] || '/etc/mcp-swarm', 'config.yaml')],
+    ['system', folder ? join(folder, 'config.yaml') : SYSTEM_SETTINGS],
   ]
   if (named && !existsSync(named))
     throw new SwarmError(

@@ -20,6 +20,7 @@ const service: Service = {
   program: LAUNCHER,
   args: ['start'],
   nodeFolder: '/usr/bin',
+  env: {},
   tokenFile: '/etc/mcp-swarm/token',
 }
 
@@ -55,7 +56,7 @@ test('special characters of arguments reach the program unchanged', () => {
   assert.match(text, /^ExecStart=\S+ start --state-dir "\/a \\"b\/%%h\/\$\$x\\nUser=root"$/m)
 })
 
-/** Answers like systemd's manager, which cannot run in a test, and records the calls. */
+/** Answers like systemd's manager, and records the calls. The real one needs root: see test/long/systemd.test.ts. */
 function withSystemctl(t: TestContext): {
   readonly home: Home
   readonly env: Record<string, string>
@@ -89,7 +90,7 @@ test('install writes and starts the unit, status shows it, uninstall removes it'
     readFileSync(file, 'utf8'),
     new RegExp(`^ExecStart=${LAUNCHER} start --state-dir ${home.dir} --role worker$`, 'm'),
   )
-  assert.match(calls(), /--user daemon-reload\n--user enable mcp-swarm\n--user restart mcp-swarm\n$/)
+  assert.match(calls(), /--user daemon-reload\n--user enable \S+\/mcp-swarm.service\n--user restart mcp-swarm\n$/)
   const { active, pid } = await home.json<{ active: string; pid: number }>(['service', 'status'], { env })
   assert.deepEqual({ active, pid }, { active: 'active', pid: 42 })
   assert.equal((await home.cli(['service', 'uninstall'], { env })).code, 0)

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { refuseSupervised, reportToSupervisor } from '../../../src/cli/verbs/start.ts'
+import { refuseMainProcess, reportToSupervisor } from '../../../src/cli/verbs/start.ts'
 import { until } from '../../support/cli.ts'
 
 test('systemd hears that the node is ready, and then that it is alive', async (t) => {
@@ -21,7 +21,7 @@ test('systemd hears that the node is ready, and then that it is alive', async (t
 })
 
 test('the main process of a container is not restarted, because the container would end', () => {
-  assert.throws(() => refuseSupervised({ name: 'atlas' }, 1), {
+  assert.throws(() => refuseMainProcess({ name: 'atlas' }, 1), {
     code: 'SWARM_CONFLICT',
     next: /Restart the container/,
   })

@@ -1,0 +1,76 @@
+import { accessSync, constants, createReadStream, existsSync, rmSync, statSync } from 'node:fs'
+import { open, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { outputError, readReason, stateError, userId } from '../common/files/index.ts'
+import { SwarmError } from '../common/index.ts'
+import type { LocalNode } from './client.ts'
+import { refuseExisting, writeAtomically } from './line-files.ts'
+
+/*
+ * Passes files between root and a node of another user. A system service can open few of root's files, and has a /tmp
+ * of its own, so a copy passes through the node's folder.
+ */
+
+const isOfOtherUser = ({ paths }: LocalNode): boolean => userId() === 0 && statSync(paths.dir).uid !== 0
+
+const copyOf = ({ paths }: LocalNode, file: string): string => join(paths.dir, `${process.pid}-${basename(file)}`)
+
+/** Creates a file in the node's folder for the node's user. It follows no link that this user may have put there. */
+async function createFor(
+  { paths }: LocalNode,
+  file: string,
+  content: Parameters<typeof writeFile>[1],
+): Promise<void> {
+  try {
+    const { gid, uid } = statSync(paths.dir)
+    await using handle = await open(file, 'wx', 0o600)
+    await handle.chown(uid, gid)
+    await writeFile(handle, content)
+  } catch (error) {
+    throw stateError(file, error)
+  }
+}
+
+/** Lets the node write `file`. `write` gets the path that the node can use. */
+export async function writtenBy<Made extends { readonly file: string }>(
+  node: LocalNode,
+  file: string,
+  flags: { readonly force?: boolean },
+  write: (path: string) => Promise<Made>,
+): Promise<Made> {
+  if (!isOfOtherUser(node)) return write(file)
+  refuseExisting(file, flags)
+  const copy = copyOf(node, file)
+  try {
+    // The node is more careful when it replaces a file.
+    if (existsSync(file)) await createFor(node, copy, '')
+    const made = await write(copy)
+    await writeAtomically(file, createReadStream(copy)).catch((error: unknown) => {
+      throw outputError(file, error)
+    })
+    return { ...made, file }
+  } finally {
+    rmSync(copy, { force: true })
+  }
+}
+
+/** Lets the node read `file`. `read` gets the path that the node can use. */
+export async function readBy<Read extends { readonly file: string }>(
+  node: LocalNode,
+  file: string,
+  read: (path: string) => Promise<Read>,
+): Promise<Read> {
+  try {
+    accessSync(file, constants.R_OK)
+  } catch (error) {
+    throw new SwarmError('SWARM_NOT_FOUND', `${file} cannot be read: ${readReason(error)}`, 'Check the path.')
+  }
+  if (!isOfOtherUser(node) || !statSync(file).isFile()) return read(file)
+  const copy = copyOf(node, file)
+  try {
+    await createFor(node, copy, createReadStream(file))
+    return { ...(await read(copy)), file }
+  } finally {
+    rmSync(copy, { force: true })
+  }
+}

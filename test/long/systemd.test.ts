@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Finished } from '../support/cli.ts'
+import { bootSystemd, whyNoSystemd } from '../support/systemd.ts'
+
+const skip = whyNoSystemd()
+const SYSTEM = '--state-dir /var/lib/mcp-swarm'
+const SHARE = 'share --title "Widget cache" --error "Error: the widget cache is corrupt" --action "Remove .widget"'
+
+/** Returns the output of a script that succeeded. */
+async function output(running: Promise<Finished>): Promise<string> {
+  const { code, stderr, stdout } = await running
+  assert.equal(code, 0, stderr)
+  return stdout
+}
+
+test('a system service', { skip }, async (t) => {
+  const { root } = await bootSystemd(t)
+
+  await t.test('starts where its dynamic user has no entry in the user database', async () => {
+    await output(root(`mcp-swarm service install --system; mcp-swarm ${SHARE} ${SYSTEM}`))
+  })
+
+  await t.test("writes a backup to root's /tmp, and restores it from root's home", async () => {
+    await output(root(`mcp-swarm backup ${SYSTEM} /tmp/a.backup; mv /tmp/a.backup /root`))
+    await output(root(`mcp-swarm backup ${SYSTEM} --force /root/a.backup`))
+    assert.equal((await root(`mcp-swarm backup ${SYSTEM} /root/a.backup`)).code, 6)
+    assert.match(
+      await output(root(`mcp-swarm restore ${SYSTEM} /root/a.backup`)),
+      /0 new revisions, [1-9] known already/,
+    )
+    assert.equal(await output(root('find /var/lib/mcp-swarm/ -name "*.backup"')), '')
+  })
+
+  await t.test('can use the files that root left while it was stopped', async () => {
+    const script = `mcp-swarm stop ${SYSTEM}; rm /var/lib/mcp-swarm/nodes/*/*.db*; mcp-swarm restore ${SYSTEM} /root/a.backup`
+    assert.match(await output(root(script)), /next start: systemctl start mcp-swarm$/m)
+    const asked = `systemctl start mcp-swarm; mcp-swarm resolve ${SYSTEM} "Error: the widget cache is corrupt"`
+    assert.match(await output(root(asked)), /Remove \.widget/)
+  })
+
+  await t.test("is not configured in root's settings file", async () => {
+    const { code, stderr } = await root(`mcp-swarm config set ${SYSTEM} log.level debug`)
+    assert.equal(code, 2)
+    assert.match(stderr, /\/etc\/mcp-swarm\/config\.yaml/)
+  })
+
+  await t.test('starts again after its token file was deleted', async () => {
+    await output(
+      root(`
+        mcp-swarm token new ${SYSTEM} >/root/token
+        mcp-swarm service install --system --name two --token-file /root/token
+        rm /root/token
+        mcp-swarm restart --name two ${SYSTEM}-two`),
+    )
+  })
+
+  await t.test('that cannot start shows the reason', async () => {
+    const { stderr } = await root('mcp-swarm service install --system --name three --listen 0.0.0.0:7799')
+    assert.match(stderr, /next: .*keys new/)
+  })
+})
+
+test('a user service', { skip }, async (t) => {
+  const container = await bootSystemd(t)
+  const user = (script: string): Promise<Finished> => container.user(`export XDG_CONFIG_HOME=~/other; ${script}`)
+  const servicePid = (): Promise<string> => output(user('systemctl --user show mcp-swarm -p MainPID --value'))
+
+  await t.test("reads the shell's settings file, and warns of its variables", async () => {
+    await output(user('mcp-swarm config set share.visibility private'))
+    const { stderr } = await user('MCP_SWARM_LOG_LEVEL=debug mcp-swarm service install --no-mdns')
+    assert.match(stderr, /does not read MCP_SWARM_LOG_LEVEL/)
+    assert.match(await output(user('mcp-swarm config get share.visibility')), /^"private"/)
+    assert.match(await output(user('mcp-swarm config get discovery.mdns')), /^false/)
+  })
+
+  await t.test('is restarted by `restart`', async () => {
+    const before = await servicePid()
+    await output(user('mcp-swarm restart'))
+    assert.ok(![before, '0\n'].includes(await servicePid()))
+  })
+
+  await t.test('is started for an agent, instead of a node without its flags', async () => {
+    const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'swarm_status' } })
+    await output(user(`mcp-swarm stop; echo '${request}' | env -u XDG_RUNTIME_DIR mcp-swarm mcp`))
+    assert.notEqual(await servicePid(), '0\n')
+  })
+
+  await t.test('is removed without a trace', async () => {
+    await output(user('mcp-swarm service uninstall'))
+    assert.equal(await output(user('find ~ -name "*.service"')), '')
+  })
+})
