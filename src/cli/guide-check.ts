@@ -8,6 +8,7 @@ import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
+import { usersEnvironment } from './windows.ts'
 import type { FoundGuide } from '../engine/index.ts'
 import type { Guide } from '../render/index.ts'
 import { redact, type Risk, riskOf, RISKS, worse } from '../safety/index.ts'
@@ -129,7 +130,7 @@ function shell(command: string, cwd: string, msMax: number): Promise<CheckResult
     detached: !isWindows,
     stdio: ['ignore', 'pipe', 'pipe'],
     // Makes runners neither watch for changes nor ask questions, and print English.
-    env: { ...process.env, CI: 'true', NO_COLOR: '1', LANGUAGE: 'en' },
+    env: { ...usersEnvironment(), CI: 'true', NO_COLOR: '1', LANGUAGE: 'en' },
   })
   const kept = new HeadAndTail(OUTPUT_BYTES / 2, OUTPUT_BYTES / 2)
   child.stdout.on('data', (chunk: Buffer) => kept.push(chunk))

@@ -1,6 +1,5 @@
-import { execFile } from 'node:child_process'
 import { basename } from 'node:path'
-import { promisify } from 'node:util'
+import { runGit } from '../common/files/index.ts'
 import { ITEM_LIMITS as MAX, shellWord, SwarmError } from '../common/index.ts'
 import { counted, say } from './print.ts'
 
@@ -41,10 +40,8 @@ const RUNNERS: readonly (readonly [RegExp, (file: string) => string])[] = [
 
 /** Drafts a guide from the commits of a range such as `main..feature`: one step per commit, in order. */
 export async function draftGuide(range: string, cwd = process.cwd()): Promise<GuideDraft> {
-  const git = async (...args: readonly string[]): Promise<string> => {
-    const options = { cwd, maxBuffer: OUTPUT_BYTES, encoding: 'utf8' } as const
-    return (await promisify(execFile)('git', ['-c', 'core.quotePath=false', ...args], options)).stdout
-  }
+  const git = (...args: readonly string[]): Promise<string> =>
+    runGit(cwd, ['-c', 'core.quotePath=false', ...args], { maxBuffer: OUTPUT_BYTES })
   const shape = ['--reverse', '--no-merges', '--no-renames', '--name-status', '--format=%x1e%H%x1f%s%x1f%b%x1f']
   const log = git('log', ...shape, `--max-count=${COMMITS_MAX + 1}`, '--end-of-options', range, '--')
   const commits = commitsIn(

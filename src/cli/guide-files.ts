@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
-import { promisify } from 'node:util'
+import { runGit } from '../common/files/index.ts'
 
 /** The location of a guide's file in this project. */
 export interface PlacedFile {
@@ -34,9 +33,8 @@ const ASIDE = /(?:^|\/)(?:docs?|static|public|vendor|dist|examples?|fixtures|tes
 /** Returns a function that finds the files of a guide, also under the names that they have here. */
 export async function filesHere(folder: string): Promise<(named: string) => PlacedFile> {
   const git = async (...args: string[]): Promise<readonly string[]> => {
-    const options = { cwd: folder, timeout: GIT_MS_MAX, maxBuffer: LIST_BYTES, encoding: 'utf8' } as const
-    const { stdout } = await promisify(execFile)('git', args, options).catch(() => ({ stdout: '' }))
-    return stdout.split('\n').filter((file) => file !== '' && !ASIDE.test(file))
+    const files = await runGit(folder, args, { timeout: GIT_MS_MAX, maxBuffer: LIST_BYTES }).catch(() => '')
+    return files.split('\n').filter((file) => file !== '' && !ASIDE.test(file))
   }
   const [files, makers] = await Promise.all([
     git('ls-files', '-co', '--exclude-standard'),

@@ -25,10 +25,12 @@ export function settingsVariable(): Readonly<Record<string, string>> {
   return file ? { MCP_SWARM_CONFIG: resolve(file) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}
 }
 
-/** Returns the file of a program on the PATH. */
+/** Returns the file of a program on the PATH. On Windows `npm` is `npm.cmd`, and a path is completed in the same way. */
 export function which(program: string, mode: number = constants.X_OK): string | undefined {
-  for (const dir of (process.env['PATH'] ?? '').split(delimiter)) {
-    const file = join(dir, program)
+  const isWindows = process.platform === 'win32'
+  const folders = isWindows && /[\\/]/.test(program) ? [''] : (process.env['PATH'] ?? '').split(delimiter)
+  const endings = isWindows && !/\.(?:bat|cmd|exe)$/i.test(program) ? ['.exe', '.bat', '.cmd'] : ['']
+  for (const file of folders.flatMap((dir) => endings.map((ending) => join(dir, program + ending)))) {
     try {
       accessSync(file, mode)
       if (!statSync(file).isDirectory()) return file

@@ -4,6 +4,7 @@ import { FREQUENT, loadFrequent } from './frequent.ts'
 const [, , verb = '', ...rest] = process.argv
 
 async function main(): Promise<void> {
+  if (process.platform === 'win32') (await import('./windows.ts')).ignoreProgramsHere()
   if (verb === 'start') {
     const { copyFor } = await import('./own-copy.ts')
     const copy = copyFor(rest)

@@ -79,7 +79,7 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
     await owner.app.listen({ path: options.socket }).catch((error: unknown) => {
       throw socketError(options.socket, error)
     })
-    chmodSync(options.socket, 0o600)
+    if (process.platform !== 'win32') chmodSync(options.socket, 0o600)
     return { url, lanUrls, close }
   } catch (error) {
     // Only the listeners are closed: the caller may try another port with the same parts.

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { basename, isAbsolute, join } from 'node:path'
+import { basename, isAbsolute, join, sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
@@ -59,7 +59,7 @@ export function createBackups(parts: BackupsParts): Backups {
   const make = async (file: string, force: boolean): Promise<BackupView> => {
     // A part of the knowledge must not replace a complete backup.
     if (force && existsSync(file)) await engine.ask('catch-up', null)
-    if (file.startsWith(`${paths.backups}/`)) makeDirectory(paths.backups)
+    if (file.startsWith(paths.backups + sep)) makeDirectory(paths.backups)
     const { name, self: id, source, swarm, version } = parts
     return viewOf(await makeBackup(source, file, { at: clock.now(), version, node: { id, name }, swarm }, force))
   }

@@ -10,7 +10,9 @@ import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts
  * reason.
  */
 export function prepareFolders(state: StatePaths, paths: NodePaths): void {
-  for (const dir of [state.root, state.nodes, state.registry, paths.dir, dirname(paths.socket)]) {
+  // A named pipe is in no folder.
+  const place = process.platform === 'win32' ? paths.dir : dirname(paths.socket)
+  for (const dir of [state.root, state.nodes, state.registry, paths.dir, place]) {
     try {
       makeDirectory(dir)
       accessSync(dir, constants.W_OK | constants.X_OK)
@@ -18,13 +20,11 @@ export function prepareFolders(state: StatePaths, paths: NodePaths): void {
       throw stateError(dir, error)
     }
   }
-  const place = dirname(paths.socket)
   if (place !== paths.dir) refuseShared(place)
 }
 
 /** A socket outside the state directory is in /tmp, where another user could have created the folder first. */
 function refuseShared(dir: string): void {
-  if (process.platform === 'win32') return
   const { mode, uid } = statSync(dir)
   if (uid === process.getuid?.() && (mode & 0o022) === 0) return
   throw new SwarmError(

@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { runGit } from '../../common/files/index.ts'
 import { causeOf } from './cause.ts'
 import type { PastFix } from './transcripts.ts'
 import { changesIn } from './workspace.ts'
@@ -34,10 +33,8 @@ const PLAIN_DIFF = [
   '-U2',
 ]
 
-const git = async (cwd: string, ...args: readonly string[]): Promise<string> => {
-  const options = { cwd, timeout: GIT_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX, encoding: 'utf8' } as const
-  return (await promisify(execFile)('git', [...PLAIN_OUTPUT, ...args], options)).stdout
-}
+const git = (cwd: string, ...args: readonly string[]): Promise<string> =>
+  runGit(cwd, [...PLAIN_OUTPUT, ...args], { timeout: GIT_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX })
 
 /** Returns the fixes in the repository that contains a folder; none outside a repository. */
 export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {

@@ -1,10 +1,8 @@
-import { execFile } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
-import { promisify } from 'node:util'
-import { readText } from '../../common/files/index.ts'
+import { readText, runGit } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
 import { GENERATED } from './steps.ts'
 
@@ -273,8 +271,7 @@ async function projectRepository(
   return index && objects && form === '' ? { excluded, index, objects } : { excluded }
 }
 
-async function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
   const maxBuffer = args.includes('ls-files') ? NAMES_BYTES_MAX : DIFF_BYTES_MAX
-  const options = { cwd: root, timeout: GIT_MS_MAX, maxBuffer, encoding: 'utf8' } as const
-  return (await promisify(execFile)('git', args, { ...options, env: { PATH: process.env['PATH'], ...env } })).stdout
+  return runGit(root, args, { timeout: GIT_MS_MAX, maxBuffer, env: { PATH: process.env['PATH'], ...env } })
 }

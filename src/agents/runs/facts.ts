@@ -173,6 +173,7 @@ async function versionFrom(
       cwd,
       timeout: VERSION_MS_MAX,
       encoding: 'utf8',
+      windowsHide: true,
       // Version managers look for the project's version in the folder, and for their own files in the home directory.
       env: { PATH: path, HOME: homedir() },
     })

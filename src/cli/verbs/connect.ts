@@ -36,7 +36,7 @@ interface ConnectFlags extends Common {
 /** Returns the hook command. It uses curl if possible: Node.js starts 70 ms slower, and the agent waits for the hook. */
 function hookHere(launcher: string, flags: Common): HookCommand {
   const { socket } = pickNode(flags).paths
-  const hasCurl = process.platform !== 'win32' && which('curl') !== undefined
+  const hasCurl = which('curl') !== undefined
   // -q: without the user's .curlrc, which may add to the output.
   const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
   // Like the socket, these flags select the node whatever variables the agent has.
@@ -45,8 +45,8 @@ function hookHere(launcher: string, flags: Common): HookCommand {
     hasCurl
       ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`}`
       : [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node].map(shellWord).join(' ')
-  // Agents show an error at each command if a hook fails, as it does when the program is gone. Windows has no `true`.
-  return process.platform === 'win32' ? command : (form) => `${command(form)} || true`
+  // Agents show an error at each command if a hook fails, as it does when the program is gone.
+  return (form) => `${command(form)} || true`
 }
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the user's variables. */
@@ -102,7 +102,7 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
       changes: done.map(changeView),
       ...(tried instanceof Error ? { error: tried.message } : tried ? { test: tried } : {}),
     })
-  else report(done, tried, flags)
+  else report(done, tried, { ...flags, hooks: server.hook !== undefined })
   const hooked = flags.hooks ? [] : clients.filter((client) => hasHooks(client, flags.scope, place))
   if (hooked.length > 0)
     say(

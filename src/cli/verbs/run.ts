@@ -7,6 +7,7 @@ import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
 import { answerTo } from '../text-editor.ts'
+import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
@@ -114,7 +115,7 @@ export async function runBare(
   words: readonly string[],
   flags: Pick<RunFlags, 'pty'>,
 ): Promise<{ readonly code: number; readonly isStopped: boolean; readonly printed: () => string }> {
-  const [command = '', ...rest] = words
+  const [command = ''] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const printed = (): string => kept.end().bytes.toString('utf8')
   // The terminal sends Ctrl-C to the command too. This process waits for it to end.
@@ -129,12 +130,7 @@ export async function runBare(
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   let child: ChildProcess
   try {
-    child = script
-      ? spawnAtTerminal(script, words)
-      : spawn(command, rest, {
-          stdio: ['inherit', 'pipe', 'pipe'],
-          env: process.stdout.isTTY ? colourful(process.env) : process.env,
-        })
+    child = script ? spawnAtTerminal(script, words) : spawnWithPipes(words)
   } catch (error) {
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
     return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
@@ -177,6 +173,17 @@ export async function runBare(
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
+}
+
+function spawnWithPipes(words: readonly string[]): ChildProcess {
+  const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
+  const batch = batchArgs(words)
+  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : words
+  return spawn(program, args, {
+    stdio: ['inherit', 'pipe', 'pipe'],
+    env,
+    windowsVerbatimArguments: batch !== undefined,
+  })
 }
 
 /**

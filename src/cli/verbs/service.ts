@@ -257,6 +257,8 @@ function requireRoot({ scope }: Unit, verb: string): void {
 
 export async function serviceInstall(flags: StartFlags & ScopeFlags & { readonly print?: boolean }): Promise<number> {
   const unit = unitNamed(flags.system ? 'system' : 'user', flags)
+  if (process.platform === 'win32')
+    throw new SwarmError('SWARM_NOT_FOUND', 'there is no service for Windows', 'Use `mcp-swarm start --detach`.')
   await warnOfUnseenSettings(unit)
   if (process.platform === 'darwin') return installOnMac(unit, flags)
   const text = unitText(planned(unit, flags))

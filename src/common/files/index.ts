@@ -1,6 +1,7 @@
 export { agentHomes } from './agent-homes.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { fileToWrite, outputError } from './file-to-write.ts'
+export { runGit } from './git.ts'
 export { type Journal, openJournal } from './journal.ts'
 export { type Holder, holderOf, isOfOtherContainer, isRunning, lockNode, refuseCommand, takeLock } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'

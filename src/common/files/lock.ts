@@ -1,4 +1,4 @@
-import { linkSync, readFileSync, readlinkSync, renameSync, unlinkSync } from 'node:fs'
+import { closeSync, linkSync, openSync, readFileSync, readlinkSync, renameSync, unlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
@@ -64,7 +64,7 @@ export function holderOf(file: string): Holder | undefined {
  */
 export function takeLock(file: string, name: string, command?: string): () => void {
   for (let attempt = 0; attempt < 3; attempt++) {
-    if (create(file, command)) return () => release(file)
+    if (create(file, command)) return process.platform === 'win32' ? deleteAtExit(file) : () => release(file)
     const holder = holderOf(file)
     refuseCommand(holder, name)
     if (holder)
@@ -142,6 +142,18 @@ function removeStale(file: string): void {
 function create(file: string, command: string | undefined): boolean {
   const holder = { pid: process.pid, started: startOf(process.pid), namespace: pidNamespace(), command }
   return createSecret(file, Buffer.from(JSON.stringify(holder)), 'the lock')
+}
+
+/** The flag of Windows that deletes a file when it is closed. */
+const O_TEMPORARY = 0x40
+
+/**
+ * Lets Windows delete the lock however this process ends: there `stop` kills it, and its pid is soon used again.
+ * Returns a function that deletes it at once.
+ */
+function deleteAtExit(file: string): () => void {
+  const handles = [openSync(file, O_TEMPORARY)]
+  return () => handles.splice(0).forEach((handle) => closeSync(handle))
 }
 
 function release(file: string): void {

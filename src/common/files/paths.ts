@@ -47,7 +47,6 @@ export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
 
 export function nodePaths(state: StatePaths, name: string) {
   const dir = join(state.nodes, name)
-  const socket = join(dir, 'api.sock')
   return {
     dir,
     lock: join(dir, 'lock'),
@@ -109,9 +108,16 @@ export function nodePaths(state: StatePaths, name: string) {
     restore: join(dir, 'restore.backup'),
     /** Exists if that backup was given with `--private`. */
     restorePrivate: join(dir, 'restore.private'),
-    // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
-    socket: socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`),
+    socket: socketOf(dir),
   }
+}
+
+/** Returns the address of a node's local API: a Unix socket, or on Windows a named pipe, to which others cannot write. */
+function socketOf(dir: string): string {
+  if (process.platform === 'win32') return String.raw`\\.\pipe\mcp-swarm-${shortHash(dir.toLowerCase(), 12)}`
+  const socket = join(dir, 'api.sock')
+  // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
+  return socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`)
 }
 
 /** Returns ` --state-dir DIR` for a printed command, or nothing if commands find this node's folder without it. */

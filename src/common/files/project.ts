@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { projectName } from '../index.ts'
+import { runGit } from './git.ts'
 import { readText } from './read.ts'
 
 /** Git usually answers in milliseconds; the result is not worth a longer wait. */
@@ -49,13 +50,8 @@ export async function cloneHere(cwd = currentFolder()): Promise<Clone | undefine
 const REMOTE = /^(.+)\t(.+) \(fetch\)/gm
 
 /** Returns the output of Git; empty if it fails. */
-function git(cwd: string, ...args: readonly string[]): Promise<string> {
-  const { execFile } = process.getBuiltinModule('node:child_process')
-  const options = { timeout: GIT_MS_MAX, maxBuffer: 65_536, encoding: 'utf8' } as const
-  return new Promise((answer) => {
-    execFile('git', ['-C', cwd, ...args], options, (error, output) => answer(error ? '' : output.trim()))
-  })
-}
+const git = async (cwd: string, ...args: readonly string[]): Promise<string> =>
+  (await runGit(cwd, args, { timeout: GIT_MS_MAX, maxBuffer: 65_536 }).catch(() => '')).trim()
 
 /** Returns the nearest `.git`, which is a file in worktrees and submodules. */
 function gitFolderOf(folder: string): string | undefined {

@@ -1,0 +1,29 @@
+import { which } from './launcher.ts'
+
+/* How programs are started on Windows. */
+
+/** With this variable, Windows does not look for programs in the current folder. */
+const NOT_HERE = 'NoDefaultCurrentDirectoryInExePath'
+const OUR_VALUE = 'mcp-swarm'
+
+/** Keeps a `git.exe` in a cloned project from being run instead of Git. */
+export function ignoreProgramsHere(): void {
+  process.env[NOT_HERE] ??= OUR_VALUE
+}
+
+/** Undoes `ignoreProgramsHere` in the environment of a command that the user typed. */
+export function usersEnvironment(): NodeJS.ProcessEnv {
+  const { [NOT_HERE]: value, ...others } = process.env
+  return value === OUR_VALUE ? others : process.env
+}
+
+/** Returns the arguments of `cmd.exe` for a batch file such as `npm.cmd`, which no other program can run. */
+export function batchArgs([command = '', ...rest]: readonly string[]): readonly string[] | undefined {
+  const file = process.platform === 'win32' ? which(command) : undefined
+  if (file === undefined || !/\.(?:bat|cmd)$/i.test(file)) return undefined
+  return ['/d', '/s', '/c', `"${[file, ...rest].map(batchWord).join(' ')}"`]
+}
+
+/** Quotes a word. Programs interpret backslashes before a quote; `cmd.exe` still expands `%NAME%`, as for every caller. */
+export const batchWord = (word: string): string =>
+  /^[\w@+:./\\-]+$/.test(word) ? word : `"${word.replaceAll(/(\\*)("|$)/g, '$1$1$2$2')}"`

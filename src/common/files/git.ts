@@ -1,0 +1,14 @@
+import type { ExecFileOptions } from 'node:child_process'
+
+/** Runs Git in a folder and returns its output. Rejects when it fails; the error has its `stderr`. */
+export async function runGit(
+  cwd: string,
+  args: readonly string[],
+  limits: Pick<ExecFileOptions, 'env' | 'maxBuffer' | 'timeout'>,
+): Promise<string> {
+  // Loaded here, because most commands start no program.
+  const { execFile } = process.getBuiltinModule('node:child_process')
+  const { promisify } = process.getBuiltinModule('node:util')
+  // On Windows, each program that a background node starts would open a window.
+  return (await promisify(execFile)('git', args, { ...limits, cwd, encoding: 'utf8', windowsHide: true })).stdout
+}
