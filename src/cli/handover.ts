@@ -1,7 +1,7 @@
-import { accessSync, constants, createReadStream, existsSync, rmSync, statSync } from 'node:fs'
+import { createReadStream, existsSync, rmSync, statSync } from 'node:fs'
 import { open, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { outputError, readReason, stateError, userId } from '../common/files/index.ts'
+import { outputError, stateError, userId } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
 import type { LocalNode } from './client.ts'
 import { refuseExisting, writeAtomically } from './line-files.ts'
@@ -60,12 +60,9 @@ export async function readBy<Read extends { readonly file: string }>(
   file: string,
   read: (path: string) => Promise<Read>,
 ): Promise<Read> {
-  try {
-    accessSync(file, constants.R_OK)
-  } catch (error) {
-    throw new SwarmError('SWARM_NOT_FOUND', `${file} cannot be read: ${readReason(error)}`, 'Check the path.')
-  }
-  if (!isOfOtherUser(node) || !statSync(file).isFile()) return read(file)
+  if (!isOfOtherUser(node)) return read(file)
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+    throw new SwarmError('SWARM_NOT_FOUND', `the file ${file} does not exist`, 'Check the path.')
   const copy = copyOf(node, file)
   try {
     await createFor(node, copy, createReadStream(file))
