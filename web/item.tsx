@@ -103,6 +103,7 @@ function VersionLine({
   const [isOpen, setOpen] = useState(false)
   const { data, error } = useApi<Reply<'GET /v1/items/:id/diff'>>(
     isOpen ? `/v1/items/${id}/diff?to=${version.version}` : null,
+    null,
   )
   const restore = (): Promise<unknown> =>
     api('POST', `/v1/items/${id}/restore`, { body: { version: version.version } }).then(onRestored)

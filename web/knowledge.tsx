@@ -177,7 +177,7 @@ function VersionCard({
   readonly version: Version
   readonly keep: () => Promise<void>
 }): JSX.Element {
-  const { data, error } = useApi<{ readonly item: Item | null }>(`/v1/items/${id}/versions/${version.version}`)
+  const { data, error } = useApi<{ readonly item: Item | null }>(`/v1/items/${id}/versions/${version.version}`, null)
   return (
     <div class="card">
       <p>

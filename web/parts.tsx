@@ -14,11 +14,15 @@ export interface Loaded<Data> {
   readonly reload: () => void
 }
 
+/** Default interval of useApi, because other nodes, tabs and the terminal change what a page shows. */
+const REFRESH_MS = 10_000
+
 /**
  * Fetches a path of the API. Repeats the request every `everyMs` while the page is visible, and after a new sign-in or
- * connection. After an error the last data stays, unless the node says that it no longer exists.
+ * connection. After an error the last data stays, unless the node says that it no longer exists. `everyMs` is null for data that
+ * never changes.
  */
-export function useApi<Data>(path: string | null, everyMs?: number): Loaded<Data> {
+export function useApi<Data>(path: string | null, everyMs: number | null = REFRESH_MS): Loaded<Data> {
   const [state, setState] = useState<{ readonly path: string | null; readonly data?: Data; readonly error?: Error }>({
     path,
   })
@@ -48,10 +52,9 @@ export function useApi<Data>(path: string | null, everyMs?: number): Loaded<Data
     }
     const start = (): void => void load()
     start()
-    const timer = everyMs === undefined ? 0 : window.setInterval(start, everyMs)
+    const timer = everyMs === null ? 0 : window.setInterval(start, everyMs)
     // A link that was opened in a background tab loads when the tab is shown.
-    if (document.hidden || everyMs !== undefined)
-      document.addEventListener('visibilitychange', start, { once: everyMs === undefined })
+    document.addEventListener('visibilitychange', start)
     return () => {
       isCurrent = false
       document.removeEventListener('visibilitychange', start)

@@ -122,6 +122,18 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await button('Copy as command').waitFor()
   })
 
+  await t.test('an open item follows a change from elsewhere, and its form keeps the typed text', async () => {
+    const id = await share({ title: 'Stale', text: 'outdated advice' })
+    await open(`knowledge/${id}`)
+    await button('Edit').click()
+    await page.getByLabel('Text').fill('half typed')
+    await call('PATCH', `/v1/items/${id}`, { title: 'Fresh' })
+    // A return to the tab spares the wait for the next refresh.
+    await page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    await page.getByRole('heading', { name: 'Fresh' }).waitFor()
+    assert.equal(await page.getByLabel('Text').inputValue(), 'half typed')
+  })
+
   await t.test('a double click creates one key', async () => {
     await open('settings?tab=keys')
     await page.getByLabel('Label').fill('twice')
