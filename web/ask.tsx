@@ -61,11 +61,15 @@ export function Ask(): JSX.Element {
     question.value = { kind: 'resolve', text: linked }
     result.value = {}
   }, [linked])
+  // The back button would bring the linked error back, in place of a newer question.
+  const unlink = (): void => {
+    if (linked !== null) location.replace('#/ask')
+  }
   const { kind, text } = question.value
   const { answer, asked, error, isBusy = false } = result.value
   return (
     <>
-      <form onSubmit={ask}>
+      <form onSubmit={ask} onInput={unlink}>
         <fieldset class="row">
           <legend>Ask about</legend>
           {(['resolve', 'guide'] as const).map((one) => (

@@ -10,7 +10,7 @@ import { connection } from './live.ts'
 import { Metrics } from './metrics.tsx'
 import { Nodes } from './nodes.tsx'
 import { Problem, useApi } from './parts.tsx'
-import { route, ticket } from './route.ts'
+import { mayDiscard, route, ticket } from './route.ts'
 import { Settings } from './settings.tsx'
 import type { Status } from './types.ts'
 
@@ -71,7 +71,7 @@ function Frame(): JSX.Element {
           <span role="status" class={`connection ${state}`}>
             {isExpired ? 'signed out' : CONNECTION[state]}
           </span>
-          <button type="button" class="small" onClick={() => void signOut()}>
+          <button type="button" class="small" onClick={() => mayDiscard() && void signOut()}>
             Sign out
           </button>
         </span>

@@ -68,7 +68,7 @@ export function NodeSettings(): JSX.Element {
         </label>
       </p>
       {rows?.length === 0 && <Empty>No setting matches.</Empty>}
-      {rows && rows.length > 0 && (
+      {data && (
         <Table label="Settings" kind="stacked">
           <thead>
             <tr>
@@ -79,9 +79,10 @@ export function NodeSettings(): JSX.Element {
             </tr>
           </thead>
           <tbody>
-            {rows.map((one) => (
+            {data.settings.map((one) => (
               <Row
                 key={one.key}
+                isListed={rows?.includes(one) ?? false}
                 setting={one}
                 next={pending.includes(one) ? next.get(one.key) : undefined}
                 isInFile={next.get(one.key)?.from === file?.path}
@@ -102,6 +103,7 @@ const HIDDEN = '(set)'
 function Row({
   change,
   isInFile,
+  isListed,
   next,
   setting: { from, key, meaning, value },
 }: {
@@ -109,9 +111,11 @@ function Row({
   /** The value after the next start, if it differs. */
   readonly next: Setting | undefined
   readonly isInFile: boolean
+  /** False if the filter excludes the setting; the row stays while it is edited. */
+  readonly isListed: boolean
   /** Undefined if the caller may not change the file. */
   readonly change: ((body: object) => Promise<void>) | undefined
-}): JSX.Element {
+}): JSX.Element | null {
   const [text, setText] = useState<string>()
   const initial = textOf((next ?? { value }).value)
   const task = useTask()
@@ -120,6 +124,7 @@ function Row({
     await change?.({ key, value: to })
     setText(undefined)
   }
+  if (!isListed && text === undefined) return null
   return (
     <tr>
       <td class="wide">

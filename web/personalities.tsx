@@ -1,8 +1,9 @@
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import type { Personality } from '../src/personality/index.ts'
-import { api } from './api.ts'
+import { api, hasStatus } from './api.ts'
 import { Action, Badge, Empty, focusOnMount, Problem, submitTo, useApi, useTask } from './parts.tsx'
+import { mayDiscard } from './route.ts'
 import type { Reply } from './types.ts'
 
 /** Personalities of the swarm: how answers are worded. */
@@ -50,7 +51,11 @@ export function Personalities(): JSX.Element {
               <Action run={use(active?.swarm === name ? null : name)}>
                 {active?.swarm === name ? 'Stop using' : 'Use for the swarm'}
               </Action>
-              <button type="button" aria-label={`Edit ${name}`} onClick={() => setEdited(name)}>
+              <button
+                type="button"
+                aria-label={`Edit ${name}`}
+                onClick={() => name !== edited && mayDiscard() && setEdited(name)}
+              >
                 Edit
               </button>
               {changed && (
@@ -78,15 +83,18 @@ export function Personalities(): JSX.Element {
 }
 
 function Form({ name, onDone }: { readonly name: string; readonly onDone: () => void }): JSX.Element {
-  const loaded = useApi<Details>(`/v1/personalities/${name || 'neutral'}`)
+  const path = `/v1/personalities/${name || 'neutral'}`
+  const loaded = useApi<Details>(path, null)
   // The form keeps the version that it was opened with, so that saving detects another edit.
   const opened = useRef<Details>(undefined)
   const data = (opened.current ??= loaded.data)
+  /** The version of another edit, which the next save overwrites. */
+  const etag = useRef<Details['etag']>(undefined)
   const task = useTask()
   const [isChanged, setChanged] = useState(false)
   if (!data) return loaded.error ? <Problem error={loaded.error} /> : <p>Loading …</p>
   const { description, phrases, rules } = data.personality
-  const save = submitTo(task, (fields) => {
+  const save = submitTo(task, async (fields) => {
     const { description: text = '', name: given = name, rules: lines = '', ...typed } = fields
     const body = {
       // An edit keeps the fields that the form does not show, such as tone and translations.
@@ -95,11 +103,18 @@ function Form({ name, onDone }: { readonly name: string; readonly onDone: () => 
       rules: lines.split('\n').filter((line) => line.trim() !== ''),
       phrases: typed,
     }
-    const saved =
-      name === ''
-        ? api('POST', '/v1/personalities', { body })
-        : api('PUT', `/v1/personalities/${name}`, { body, headers: { 'if-match': `"${data.etag}"` } })
-    return saved.then(onDone)
+    if (name === '') return api('POST', '/v1/personalities', { body }).then(onDone)
+    try {
+      await api('PUT', path, { body, headers: { 'if-match': `"${etag.current ?? data.etag}"` } })
+      onDone()
+    } catch (error) {
+      if (!hasStatus(error, 409)) throw error
+      etag.current = (await api<Details>('GET', path)).etag
+      throw new Error(
+        `${name} was changed while you were editing it. Save again to overwrite it, or cancel to keep it.`,
+        { cause: error },
+      )
+    }
   })
   return (
     <form

@@ -8,6 +8,8 @@ export const ticket = signal<string | undefined>(undefined)
 
 /** Forms have the attribute `data-unsaved` while they hold changes. */
 const hasUnsaved = (): boolean => document.querySelector('[data-unsaved="true"]') !== null
+/** Returns true if nothing is unsaved, or the user agrees to lose it. */
+export const mayDiscard = (): boolean => !hasUnsaved() || confirm('Discard your unsaved changes?')
 addEventListener('beforeunload', (event) => {
   if (hasUnsaved()) event.preventDefault()
 })
@@ -18,7 +20,7 @@ function readHash(): void {
   if (found !== undefined) {
     history.replaceState(null, '', hash.value.startsWith('#/') ? hash.value : '#/')
     ticket.value = found
-  } else if (location.hash !== hash.value && hasUnsaved() && !confirm('Leave this page and discard your changes?')) {
+  } else if (location.hash !== hash.value && !mayDiscard()) {
     history.pushState(null, '', hash.value)
   }
   hash.value = location.hash

@@ -134,6 +134,39 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     assert.equal(await page.getByLabel('Text').inputValue(), 'half typed')
   })
 
+  await t.test('the back button keeps a question that replaced a linked one', async () => {
+    await open('ask?error=linked')
+    await page.locator('#question').fill('typed')
+    await page.getByRole('link', { name: 'Activity' }).click()
+    await sees('Audit log')
+    await page.goBack()
+    assert.equal(await page.locator('#question').inputValue(), 'typed')
+  })
+
+  await t.test('a filter keeps the setting that is being edited', async () => {
+    await open('settings?tab=node')
+    await button('Change specialize').click()
+    await page.getByLabel('specialize', { exact: true }).fill('rust, go')
+    await page.getByLabel('Filter').fill('backup')
+    await button('Change role').waitFor({ state: 'detached' })
+    assert.equal(await page.getByLabel('specialize', { exact: true }).inputValue(), 'rust, go')
+  })
+
+  await t.test('a personality survives other buttons, and can be saved after a conflict', async () => {
+    await open('settings?tab=voices')
+    await button('Edit terse').click()
+    await page.getByLabel('Description').fill('mine')
+    // Without a listener the browser dismisses each question.
+    await button('Edit pirate').click()
+    await button('Sign out').click()
+    const { personality } = await call<{ personality: object }>('GET', '/v1/personalities/terse')
+    await call('PUT', '/v1/personalities/terse', { ...personality, description: 'theirs' })
+    await button('Save for the swarm').click()
+    await sees('terse was changed while')
+    await button('Save for the swarm').click()
+    await sees('terse mine')
+  })
+
   await t.test('a double click creates one key', async () => {
     await open('settings?tab=keys')
     await page.getByLabel('Label').fill('twice')
