@@ -68,7 +68,9 @@ export const GuideText = ({
     <ol>
       {steps.map(({ do: what, files, pitfalls = [], risk, run, verify, why }) => (
         <li key={what}>
-          {what} {why && <small>{why}</small>}
+          <bdi>
+            {what} {why && <small>{why}</small>}
+          </bdi>
           <Paragraphs lines={[files && say.filesText(files), ...pitfalls.map(say.pitfallText)]} />
           {run && <Command run={run} risk={risk} />}
           {verify && <Check {...verify} />}

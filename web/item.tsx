@@ -42,7 +42,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
       {item && (
         <article>
           <h2>
-            {item.title} <Badge kind="">{item.kind}</Badge>{' '}
+            <bdi>{item.title}</bdi> <Badge kind="">{item.kind}</Badge>{' '}
             {item.scope && <Badge kind="">{item.scope.visibility}</Badge>}
           </h2>
           {item.trust && item.trust.state !== 'offered' && (

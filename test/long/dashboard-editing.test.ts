@@ -167,6 +167,21 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await sees('terse mine')
   })
 
+  await t.test('right-to-left text begins at the right, also with a Latin word in it', async () => {
+    const text = 'אין משתמש shop במסד'
+    await open(`knowledge/${await share({ title: text, text })}`)
+    await button('Edit').waitFor()
+    for (const selector of ['article h2', 'article .text']) {
+      const isFirstAtRight = await page.evaluate(`{
+        const node = document.createTreeWalker(document.querySelector('${selector}'), NodeFilter.SHOW_TEXT).nextNode()
+        const range = new Range()
+        const left = (at) => (range.setStart(node, at), range.setEnd(node, at + 1), range.getBoundingClientRect().left)
+        left(0) > left(node.length - 1)
+      }`)
+      assert.ok(isFirstAtRight, selector)
+    }
+  })
+
   await t.test('a double click creates one key', async () => {
     await open('settings?tab=keys')
     await page.getByLabel('Label').fill('twice')
