@@ -23,7 +23,7 @@ export const ItemText = ({
     {guide && <GuideText guide={guide} title={item.title} />}
     {qa && (
       <>
-        <p class="lead">{qa.question}</p>
+        {qa.question !== item.title && <p class="lead">{qa.question}</p>}
         <p class="text">{qa.response}</p>
       </>
     )}

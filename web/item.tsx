@@ -73,7 +73,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             <Action
               kind="danger"
               run={remove}
-              confirm={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions.`}
+              confirm={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions for a limited time (deletes.keep, a day by default).`}
             >
               Delete
             </Action>
@@ -184,7 +184,7 @@ function Edit({
       {hasSolution && (
         <>
           <label>
-            What to do <textarea name="action" rows={3} defaultValue={item.solution?.action ?? ''} />
+            What to do <textarea name="action" rows={3} defaultValue={item.solution?.action ?? ''} required />
           </label>
           <label>
             Cause <textarea name="cause" rows={2} defaultValue={item.solution?.cause ?? ''} />
@@ -199,6 +199,11 @@ function Edit({
       <label>
         Tags, separated by commas <input name="tags" defaultValue={item.tags?.join(', ') ?? ''} />
       </label>
+      <p>
+        <small>
+          To change other parts, such as commands, steps or an answer: <code>mcp-swarm knowledge edit {item.id}</code>
+        </small>
+      </p>
       {hasStatus(task.error, 409) ? (
         <p class="notice warn" role="alert">
           This item was changed while you were editing it. Check the current version above, then save again to apply

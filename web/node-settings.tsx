@@ -153,6 +153,9 @@ function Row({
             <button type="button" onClick={() => setText(undefined)}>
               Cancel
             </button>
+            {(from === 'the command line' || from.startsWith('MCP_SWARM_')) && (
+              <small>This saves to the settings file, but the value from {from} takes precedence.</small>
+            )}
             <Problem error={task.error} />
           </form>
         )}

@@ -217,6 +217,7 @@ function Keys(): JSX.Element {
       <Table label="Keys">
         <thead>
           <tr>
+            <th>Id</th>
             <th>Label</th>
             <th>Scope</th>
             <th>State</th>
@@ -227,6 +228,9 @@ function Keys(): JSX.Element {
         <tbody>
           {data?.keys.map(({ expires, id, last_used, local, name, scopes, state }) => (
             <tr key={id}>
+              <td>
+                <code>{id}</code>
+              </td>
               <td class="wide">{local ? 'programs of this user (api.key)' : name}</td>
               <td>{scopes.join(', ')}</td>
               <td>

@@ -182,6 +182,20 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     }
   })
 
+  await t.test('forms say what they cannot change, and a key has the id that the audit log uses', async () => {
+    const id = await share({ qa: { question: 'Which port?', response: '8443' } })
+    await open(`knowledge/${id}`)
+    await button('Edit').click()
+    await sees(`mcp-swarm knowledge edit ${id}`)
+    assert.equal(await page.locator('article .lead').count(), 0, 'the title is the question')
+    await open('settings?tab=node')
+    await button('Change name').click()
+    await sees('the command line takes precedence')
+    const { keys } = await call<{ keys: { id: string }[] }>('GET', '/v1/keys')
+    await open('settings?tab=keys')
+    await sees(keys[0]!.id)
+  })
+
   await t.test('a double click creates one key', async () => {
     await open('settings?tab=keys')
     await page.getByLabel('Label').fill('twice')
