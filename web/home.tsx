@@ -46,6 +46,7 @@ function noticesOf(
   all: readonly NodeView[],
   review: Review | undefined,
   conflicts: Conflicts | undefined,
+  withStages: readonly NodeView[] = [],
 ): readonly Notice[] {
   const toReview = review?.items.length ?? 0
   // The count in the status lacks the proposals of guests.
@@ -70,6 +71,12 @@ function noticesOf(
       kind: 'warn',
       text: `Run "mcp-swarm doctor" on ${status.node.name}: ${text}.`,
     })),
+    ...withStages
+      .filter(({ self, stage }) => !self && stage === 'degraded')
+      .map(({ name }): Notice => ({
+        kind: 'warn',
+        text: `${name} is degraded. Run "mcp-swarm doctor" on ${name} to see why.`,
+      })),
     away.length > 0 && {
       kind: 'warn',
       text: `${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not answer.`,
@@ -118,9 +125,11 @@ export function Home(): JSX.Element {
   const { data: review } = useApi<Review>('/v1/review', 30_000)
   const { data: conflicts } = useApi<Conflicts>('/v1/conflicts', 15_000)
   const { data: newest } = useApi<Page<Item>>('/v1/items?limit=6&kind=fix', 15_000)
+  // The live table lacks the stages of other nodes.
+  const { data: view } = useApi<Reply<'GET /v1/nodes'>>('/v1/nodes')
   const all = Object.values(nodes.value) as readonly NodeView[]
   if (!status) return <Problem error={error} />
-  const notices = noticesOf(status, all, review, conflicts)
+  const notices = noticesOf(status, all, review, conflicts, view?.nodes)
   const pending = joining?.pending ?? []
   return (
     <>

@@ -1,18 +1,33 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from './api.ts'
-import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Table, Time, useApi } from './parts.tsx'
+import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Table, useApi } from './parts.tsx'
 import { route } from './route.ts'
-import type { NodeView, Reply, Status } from './types.ts'
+import type { NodeView, Reply } from './types.ts'
+
+/** Says how many changes a node lacks or has in addition, compared with this node. */
+function lagText({ ahead, behind }: NodeView): string {
+  if (ahead === null || behind === null) return '–'
+  return (
+    [ahead > 0 && `lacks ${number(ahead)}`, behind > 0 && `has ${number(behind)} more`].filter(Boolean).join(', ') ||
+    'none'
+  )
+}
+
+const includes = (list: readonly { readonly id: string }[], id: string): boolean => list.some((one) => one.id === id)
 
 export function Nodes(): JSX.Element {
   const { data, error, reload } = useApi<Reply<'GET /v1/nodes'>>('/v1/nodes', 2_000)
-  const { data: status, error: statusError } = useApi<Status>('/v1/status', 2_000)
+  const {
+    data: coordination,
+    error: leaderError,
+    reload: reloadLeader,
+  } = useApi<Reply<'GET /v1/leader'>>('/v1/leader', 2_000)
   const [chosen] = route.value.rest
-  if (!data || !status) return <Problem error={error ?? statusError} />
-  const { coordination } = status
+  if (!data || !coordination) return <Problem error={error ?? leaderError} />
   const node = data.nodes.find(({ id }) => id === chosen)
-  const raftRoleOf = (id: string): string => (coordination.voters.some((voter) => voter.id === id) ? 'voter' : '–')
+  const raftRoleOf = (id: string): string =>
+    includes(coordination.voters, id) ? 'voter' : includes(coordination.standbys, id) ? 'standby' : '–'
   return (
     <>
       <Problem error={error} />
@@ -22,6 +37,12 @@ export function Nodes(): JSX.Element {
           : `No leader${coordination.reason ? `: ${coordination.reason}` : ''}`}{' '}
         · members: {coordination.members}, voters: {coordination.voters.length} · seen from {data.view.name}
       </p>
+      {coordination.recover_on && (
+        <p class="notice bad">
+          Start the missing voters. If they are lost for good, run <code>mcp-swarm recover</code> on{' '}
+          {coordination.recover_on.name ?? coordination.recover_on.id.slice(-6)}.
+        </p>
+      )}
       <Table label="Nodes">
         <thead>
           <tr>
@@ -32,7 +53,7 @@ export function Nodes(): JSX.Element {
             <th>Raft</th>
             <th class="figure">Round trip</th>
             <th class="figure">Items</th>
-            <th class="figure">Items behind</th>
+            <th>Lag</th>
             <th>Uptime</th>
             <th>Version</th>
           </tr>
@@ -43,7 +64,8 @@ export function Nodes(): JSX.Element {
               <td>
                 {one.id === coordination.leader?.id && '★ '}
                 <a href={`#/nodes/${one.id}`}>{one.name}</a> {one.self && <small>this node</small>}
-                {one.standing === 'guest' && <Badge kind="warn">guest</Badge>}
+                {one.standing === 'guest' && <Badge kind="warn">guest</Badge>}{' '}
+                {includes(coordination.draining, one.id) && <Badge kind="warn">drained</Badge>}
               </td>
               <td>
                 <Badge kind={one.health}>{one.health}</Badge>
@@ -51,9 +73,11 @@ export function Nodes(): JSX.Element {
               <td>{one.health === 'healthy' ? (one.stage ?? '–') : '–'}</td>
               <td>{one.role}</td>
               <td>{raftRoleOf(one.id)}</td>
-              <td class="figure">{one.rtt_ms === null || one.self ? '–' : `${Math.round(one.rtt_ms)} ms`}</td>
+              <td class="figure">
+                {one.rtt_ms === null || one.self || one.health !== 'healthy' ? '–' : `${Math.round(one.rtt_ms)} ms`}
+              </td>
               <td class="figure">{number(one.items)}</td>
-              <td class="figure">{one.behind ?? '–'}</td>
+              <td>{lagText(one)}</td>
               <td>{one.health === 'healthy' ? elapsed(one.since) : '–'}</td>
               <td>{one.version}</td>
             </tr>
@@ -61,9 +85,17 @@ export function Nodes(): JSX.Element {
         </tbody>
       </Table>
       {node && (
-        <NodeDetail key={node.id} node={node} isLeader={node.id === coordination.leader?.id} onDone={reload} />
+        <NodeDetail
+          key={node.id}
+          node={node}
+          isLeader={node.id === coordination.leader?.id}
+          isDraining={includes(coordination.draining, node.id)}
+          onDone={() => (reload(), reloadLeader())}
+        />
       )}
-      {chosen !== undefined && !node && <Empty>This node is not a member of the swarm.</Empty>}
+      {chosen !== undefined && !node && (
+        <Empty>The node of this link has left the swarm, or cannot be reached.</Empty>
+      )}
       {data.unreached.length > 0 && (
         <>
           <h2>Unreachable nodes</h2>
@@ -83,21 +115,20 @@ export function Nodes(): JSX.Element {
 }
 
 function NodeDetail({
+  isDraining,
   isLeader,
   node,
   onDone,
 }: {
   readonly node: NodeView
   readonly isLeader: boolean
+  readonly isDraining: boolean
   readonly onDone: () => void
 }): JSX.Element {
-  const { data: leader, reload } = useApi<Reply<'GET /v1/leader'>>('/v1/leader', 3_000)
   const change = (method: string, path: string, body?: object) => async (): Promise<void> => {
     await api(method, path, { body })
-    reload()
     onDone()
   }
-  const isDraining = leader?.draining.some(({ id }) => id === node.id) ?? false
   return (
     <section class="card" aria-label={node.name} tabIndex={-1} ref={focusOnMount}>
       <h2>{node.name}</h2>
@@ -108,7 +139,7 @@ function NodeDetail({
         </dd>
         <dt>Health</dt>
         <dd>
-          {node.health} since <Time at={node.health_since} />
+          {node.health} for {elapsed(node.health_since)}
         </dd>
         <dt>Addresses</dt>
         <dd>{[...new Set(node.addresses.map((one) => one.replace(/\/p2p\/.*$/, '')))].join(', ') || '–'}</dd>
@@ -136,7 +167,7 @@ function NodeDetail({
             <Action
               kind="danger"
               run={change('POST', `/v1/nodes/${node.id}/revoke`, {})}
-              confirm={`Revoke ${node.name}? Its certificate becomes invalid, and it cannot join again.`}
+              confirm={`Revoke ${node.name}? This cannot be undone: it is excluded from the swarm, and all items that it has shared are hidden on every node. To keep some, export them first.`}
             >
               Revoke
             </Action>

@@ -279,4 +279,23 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await page.reload()
     await page.locator('.connection.live').waitFor()
   })
+
+  await t.test('other nodes are shown as standby, drained, lacking changes or degraded', async () => {
+    await open('nodes')
+    const row = page.getByRole('row', { name: 'beta' })
+    await page.getByRole('cell', { name: 'standby' }).waitFor()
+    await row.getByRole('link').click()
+    await button('Revoke').click()
+    await page.getByRole('dialog').getByText('all items that it has shared are hidden').waitFor()
+    await button('Cancel').click()
+    await button('Drain').click()
+    await row.getByText('drained').waitFor()
+    // A real lag ends too soon to be seen.
+    const view = await call<{ nodes: object[] }>('GET', '/v1/nodes')
+    const nodes = view.nodes.map((node) => ({ ...node, ahead: 7, behind: 0, stage: 'degraded' }))
+    await page.route('**/v1/nodes', (route) => route.fulfill({ json: { ...view, nodes } }))
+    await row.getByText('lacks 7').waitFor()
+    await page.getByRole('link', { name: 'Home' }).first().click()
+    await sees('beta is degraded')
+  })
 })
