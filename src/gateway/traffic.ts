@@ -142,7 +142,8 @@ function resultOf(reply: object | undefined): RecentRequest['result'] {
   if (!reply) return 'failed'
   const { fixes, guide } = reply as Partial<Pick<Answer, 'fixes'> & Pick<GuideAnswer, 'guide'>>
   if (fixes) return verdictOf(fixes)
-  return guide === undefined ? 'done' : guide ? 'known' : 'nothing'
+  if (guide === undefined) return 'done'
+  return guide === null ? 'nothing' : guide.band === 'known' ? 'known' : 'possible'
 }
 
 /**

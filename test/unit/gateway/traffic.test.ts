@@ -12,14 +12,15 @@ test('requests are counted by minute, kind and result', () => {
   traffic.count('resolve', 3, { fixes: [{ band: 'similar' }] })
   traffic.count('resolve', 40, undefined)
   now += 60_000
-  traffic.count('guide', 7, { guide: { id: 'k' } })
+  traffic.count('guide', 7, { guide: { band: 'known' } })
+  traffic.count('guide', 7, { guide: { band: 'similar' } })
   traffic.count('guide', 7, { guide: null })
 
   const [before, then, last] = traffic.steps(3, 1)
   assert.deepEqual([before?.kinds.resolve.asked, before?.kinds.guide.asked], [0, 0])
   const { asked, failed, known } = then?.kinds.resolve ?? {}
   assert.deepEqual([asked, known, failed], [3, 1, 1])
-  assert.deepEqual([last?.kinds.guide.asked, last?.kinds.guide.known], [2, 1])
+  assert.deepEqual([last?.kinds.guide.asked, last?.kinds.guide.known], [3, 1])
   assert.equal(new Date(then?.at ?? 0).toISOString(), '2026-12-22T10:00:00.000Z')
   assert.equal(traffic.total.resolve.asked, 3)
 })
