@@ -3,8 +3,10 @@ groups:
   - name: mcp-swarm
     rules:
       - alert: McpSwarmDown
-        # Selects targets that were a node within the last day, whatever the name of the job.
-        expr: up == 0 and on (job, instance) last_over_time(mcp_swarm_start_time_seconds[1d])
+        # Selects targets that were a node within the last day, whatever the name of the job. ALERTS keeps it firing after that day.
+        expr: >-
+          up == 0 and on (job, instance)
+          (last_over_time(mcp_swarm_start_time_seconds[1d]) or ALERTS{alertname="McpSwarmDown"})
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -33,7 +35,11 @@ groups:
           summary: 'The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left: nothing is saved when it is full'
           description: 'Run mcp-swarm doctor to see the state directory, and free some space there.'
       - alert: McpSwarmNodeAway
-        expr: mcp_swarm_peers{health="dead"} > 0
+        # Fires only if a node reaches fewer nodes than Prometheus does, so a laptop that is not scraped may sleep.
+        expr: >-
+          mcp_swarm_peers{health="dead"} > 0 and on (job, instance)
+          sum by (job, instance) (mcp_swarm_peers{health="healthy"} or 0 * mcp_swarm_start_time_seconds) + 1
+          < scalar(count(mcp_swarm_start_time_seconds))
         for: 15m
         labels: { severity: warning }
         annotations:
