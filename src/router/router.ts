@@ -428,7 +428,9 @@ export class Router {
     return [...this.#views.values()].filter(({ id, isDrained, isFit }) => {
       const state = this.#peerOf(id)
       if (isOnServer ? state.modules.includes(MEMORY_FILE) : id !== (reporter ?? id)) return false
-      if (not.has(id) || !isFit || isDrained || state.isDraining || !state.isFree(this.#now)) return false
+      // A drained node still reports about itself.
+      const isOut = isDrained && (reporter === undefined || needs === 'memory')
+      if (not.has(id) || !isFit || isOut || state.isDraining || !state.isFree(this.#now)) return false
       return needs === undefined || state.modules.includes(needs)
     })
   }

@@ -26,6 +26,14 @@ test('workers come before backups before gateways; suspect, drained and draining
   assert.deepEqual(world.open, [node(1), node(4)])
 })
 
+test('a drained node is asked for its reports, but not for its memory', () => {
+  const world = new RouterWorld({ nodes: [{ isDrained: true }] })
+  world.reportLoad(node(0), { modules: ['memory', MEMORY_FILE, 'reports'] })
+  for (const module of ['memory', 'reports'])
+    runSteps(world.router.askModule({ module, input: QUESTION, reporter: node(0) }), () => {})
+  assert.deepEqual(world.open, [node(0)])
+})
+
 test('specialists are asked until they are busy', () => {
   const world = new RouterWorld({ nodes: workers(3), topics: { tsc: [node(2)] } })
   for (let n = 0; n < 40; n++) world.ask({ topic: 'tsc' })
