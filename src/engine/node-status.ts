@@ -114,6 +114,7 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
   const voters = groupMember
     ? [...new Set([...groupMember.config.voters, ...groupMember.config.outgoing])]
     : (leaderPosition?.voters ?? [])
+  const standbys = groupMember?.config.learners ?? leaderPosition?.standbys ?? []
   const [own, horizon] = [nameOf(self), groupMember?.state.jobs['horizon']]
   const listens = groupMember !== null && groupMember.kind !== 'observer' && status?.leader !== null
   return {
@@ -128,8 +129,9 @@ export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
     last_heartbeat_ms: listens ? (status?.sinceLeader ?? 0) * BEAT_MS : null,
     elections: coordinator.elections,
     voters: group(voters),
-    standbys: group(groupMember?.config.learners ?? leaderPosition?.standbys ?? []),
-    members: roster.length,
+    standbys: group(standbys),
+    // After a restart, the roster is incomplete until a leader says what is committed.
+    members: Math.max(roster.length, voters.length + standbys.length),
     lineage: groupMember?.lineage ?? null,
     generation: groupMember?.state.gen ?? 0,
     frozen: groupMember !== null && groupMember.state.frozen !== null,
