@@ -1,18 +1,10 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { lagText } from '../src/render/words.ts'
 import { api } from './api.ts'
 import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Table, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { NodeView, Reply } from './types.ts'
-
-/** Says how many changes a node lacks or has in addition, compared with this node. */
-function lagText({ ahead, behind }: NodeView): string {
-  if (ahead === null || behind === null) return '–'
-  return (
-    [ahead > 0 && `lacks ${number(ahead)}`, behind > 0 && `has ${number(behind)} more`].filter(Boolean).join(', ') ||
-    'none'
-  )
-}
 
 const includes = (list: readonly { readonly id: string }[], id: string): boolean => list.some((one) => one.id === id)
 
@@ -77,7 +69,7 @@ export function Nodes(): JSX.Element {
                 {one.rtt_ms === null || one.self || one.health !== 'healthy' ? '–' : `${Math.round(one.rtt_ms)} ms`}
               </td>
               <td class="figure">{number(one.items)}</td>
-              <td>{lagText(one)}</td>
+              <td>{lagText(one) ?? '–'}</td>
               <td>{one.health === 'healthy' ? elapsed(one.since) : '–'}</td>
               <td>{one.version}</td>
             </tr>

@@ -60,3 +60,9 @@ export const versionsText = (copies: number): string =>
 /** `age`: the time since the last question, such as "3 min". */
 export const elsewhereText = ({ nodes }: NonNullable<Answer['elsewhere']>, age: string): string =>
   `asked about on ${nodes} other ${nodes === 1 ? 'node' : 'nodes'}, last ${age} ago`
+
+/** Says how many changes another node lacks or has in addition; undefined if that is unknown. */
+export function lagText({ ahead, behind }: Readonly<Record<'ahead' | 'behind', number | null>>): string | undefined {
+  if (ahead === null || behind === null) return undefined
+  return [ahead > 0 && `lacks ${ahead}`, behind > 0 && `has ${behind} more`].filter(Boolean).join(', ') || 'none'
+}

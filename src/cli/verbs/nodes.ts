@@ -1,5 +1,6 @@
 import { lockNode, nodeFlags } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
+import { lagText } from '../../render/index.ts'
 import {
   call,
   type Common,
@@ -29,12 +30,6 @@ import {
 type Nodes = Reply<'GET /v1/nodes'>
 
 const COLOURS = { healthy: 'green', suspect: 'yellow', dead: 'red', left: 'dim' } as const
-
-const lagText = ({ ahead, behind }: Nodes['nodes'][number]): string => {
-  if (ahead === null || behind === null) return '-'
-  if (ahead === 0 && behind === 0) return 'none'
-  return [...(ahead > 0 ? [`lacks ${ahead}`] : []), ...(behind > 0 ? [`has ${behind} more`] : [])].join(', ')
-}
 
 export async function nodes(flags: Common): Promise<number> {
   const asked = runningNode(flags)
@@ -103,7 +98,7 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
       : `${node.rtt_ms} ms${node.through ? ` through ${plain(node.through)}` : ''}`,
     ageText(node.heard),
     String(node.items),
-    lagText(node),
+    lagText(node) ?? '-',
     isGone(node) ? '-' : since(node.since),
     plain(node.version),
     shortId(node.id),
