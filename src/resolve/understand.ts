@@ -236,7 +236,7 @@ const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning
 const ENTRY = /^\s*[-*•]\s+\w/
 /** The time and process id that a server prints before each line, and what git prints before lines of a server. */
 const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
-const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |\d+\s*\||\||\^|~)/
+const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
 const CARET = /^\s*[~^]+$/

@@ -9,7 +9,16 @@ import type { Detail, Problem } from '../understand.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
 import { decidingParams, hasNames, namesChecksum, namesDiffer, phrasesDiffer, symbolsDiffer } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
-import { hashesOf, isDistinctive, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
+import {
+  areSameTemplate,
+  hashesOf,
+  isDistinctive,
+  shareIn,
+  similarity,
+  templateWords,
+  unpackWords,
+  weightOf,
+} from './words.ts'
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {
@@ -110,7 +119,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     const standsOut = isLong && (shareIn(own, words) >= STANDS_OUT_SHARE || (ahead[at] ?? 0) >= STANDS_OUT_LEAD)
     return meta.faces.map((variant, nth): Comparison => {
       const isSample = nth === 0 && shown !== undefined
-      const isSameTemplate = variant.template !== '' && variant.template === primary?.template
+      const isSameTemplate = areSameTemplate(variant.template, primary?.template ?? '')
       const theirKey = codeKeyOf(variant)
       const templateSimilarity = similarity(template, templateWords(variant.template))
       const isExact = levels.has('exact')
@@ -282,11 +291,9 @@ function hitLevels(
  */
 function conflicts(primary: Occurrence | null, { template: theirs }: Variant): boolean {
   const ours = primary?.template ?? ''
-  if (ours === '' || theirs === '' || numbered(ours) === numbered(theirs)) return false
+  if (ours === '' || theirs === '' || areSameTemplate(ours, theirs)) return false
   return quoted(ours) !== quoted(theirs) || bare(ours) === bare(theirs)
 }
-/** A version of two parts, `8.0`, is read as a number. */
-const numbered = (template: string): string => template.replaceAll('<version>', '<n>').toLowerCase()
 /** Returns quoted words that identify the problem, in order. */
 const quoted = (template: string): string => (template.match(/'\w+'/g) ?? []).join(' ')
 const bare = (template: string): string => template.replaceAll(/<[a-z]+>/g, '').toLowerCase()

@@ -1,4 +1,4 @@
-import { clausesDiffer } from '../../common/index.ts'
+import { clausesDiffer, remembering } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
@@ -17,6 +17,7 @@ import {
 } from './names.ts'
 import { amountOf, comparisonOf, errorNumber, highestVersion, reportingService, unreachedService } from './numbers.ts'
 import {
+  areSameTemplate,
   DISTINCTIVE_WEIGHT_MIN,
   hashesOf,
   hasWord,
@@ -74,22 +75,45 @@ const SHARED_END_CHARS = 16
 
 /** Returns whether two messages give the same reason: one contains the other, or both end in it. */
 export function haveSameReason(ours: string, theirs: string): boolean {
-  const reason = contained(ours, theirs) ?? contained(theirs, ours) ?? sharedEnd(ours, theirs)
-  return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
+  const [a, b] = statementsOf(ours, theirs)
+  return identifies(contained(a, b) ?? contained(b, a) ?? sharedEnd(a, b))
+}
+
+const identifies = (reason: string): boolean =>
+  isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
+
+/** The beginning of advice, which programs reword from release to release. Any other sentence may give a reason. */
+const ADVICE =
+  /[.!;] (?:please|try|see|check|make sure|ensure|verify|use|run|add|set|define|specify|either|consider|contact|visit|refer|for more|you (?:can|may|should)|this means|it is possible)\b/i
+
+/** Returns a message without its advice, and the opening of that. A statement that identifies no problem keeps it. */
+const splitAdvice = remembering(
+  (template): { readonly statement: string; readonly opening?: string } => {
+    const hit = ADVICE.exec(template)
+    const statement = template.slice(0, hit?.index)
+    return hit && !KEYWORD.test(template.slice(hit.index)) && identifies(statement)
+      ? { statement, opening: hit[0] }
+      : { statement: template }
+  },
+  { charsMax: 1_000, totalMax: 50_000 },
+)
+
+/** Returns two messages without their advice, unless it opens alike: "Set PAY_KEY" and "Set MAIL_HOST" name causes. */
+function statementsOf(ours: string, theirs: string): readonly [string, string] {
+  const [a, b] = [splitAdvice(ours), splitAdvice(theirs)]
+  return a.opening === b.opening ? [ours, theirs] : [a.statement, b.statement]
 }
 
 /** Text after which a message begins. After a word it would be part of another sentence: `No MESSAGE`. */
 const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([])$/
-/** The end of a message with its closing brackets, or advice. Any other sentence may give a reason. */
-const AFTER_MESSAGE =
-  /^(?:\W{0,8}$|[.!] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
+/** The end of a message, with its closing brackets. */
+const AFTER_MESSAGE = /^\W{0,8}$/
 
-/** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`, `MESSAGE. Try again`. */
+/** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`. */
 function contained(inner: string, outer: string): string | undefined {
   const at = outer.toLowerCase().indexOf(inner.toLowerCase())
   if (at < 0 || !BEFORE_MESSAGE.test(outer.slice(0, at))) return undefined
-  const rest = outer.slice(at + inner.length)
-  return AFTER_MESSAGE.test(rest) && !KEYWORD.test(rest) ? inner : undefined
+  return AFTER_MESSAGE.test(outer.slice(at + inner.length)) ? inner : undefined
 }
 
 /** Returns the last parts that two messages share: `open db: REASON` and `migrate: connect: REASON`. */
@@ -130,7 +154,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const { excerpt, notes, primary, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${excerpt}`.toLowerCase()
-  const asked = templateWords(template)
   const deciding = decidingParams(primary)
   const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const service = unreachedService({ params, template })
@@ -178,7 +201,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
   const hasOtherValues = ({ variant, isConfirmed, own, shown }: Compared): boolean => {
-    const isSame = variant.template !== '' && variant.template === template
+    const isSame = areSameTemplate(variant.template, template)
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
     if (variant !== own) return isSame && !isConfirmed && !sharesName(deciding, own?.params)
     const theirNotes = unpackWords(shown.notes)
@@ -200,7 +223,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   }
 
   return (compared) => {
-    const theirs = templateWords(compared.variant.template)
+    const [ours, theirs] = statementsOf(template, compared.variant.template)
     // A message with a code may be a translation.
     const hasSameCode = primary?.code !== undefined && primary.code === compared.variant.code
     return (
@@ -215,7 +238,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherValues(compared) ||
       (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
-      differInReason(asked, theirs) ||
+      differInReason(templateWords(ours), templateWords(theirs)) ||
       differInOneWord(template, compared.variant.template, vocabulary, compared.words)
     )
   }

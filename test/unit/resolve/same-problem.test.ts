@@ -75,6 +75,25 @@ test('a message is another problem within a sentence, or before one that is no a
   assert.ok(!isKnown(`Error: Proxy refused the tunnel, so ${pkix}`, `Error: ${pkix}`))
 })
 
+test('reworded advice does not decide, but the same advice about another thing does', () => {
+  const sealed = (advice: string): string =>
+    `Error: The ledger was sealed by an auditor whose licence has lapsed. ${advice}`
+  assert.ok(isKnown(sealed('Use the renewal form to override'), sealed('Add a deputy through the portal')))
+  assert.ok(!isKnown(sealed('Set AUDIT_LICENCE_KEY'), sealed('Set DEPUTY_PORTAL_HOST')))
+  assert.ok(!isKnown(sealed('Use the renewal form'), sealed('Check the vault, which is unreachable')))
+  const short = (advice: string): string => `Error: Export halted. ${advice}`
+  assert.ok(!isKnown(short('Use the renewal form to override'), short('Add a deputy through the portal')))
+})
+
+test('capitals, the parts of a version and a source excerpt in a box do not decide', () => {
+  const swift = (version: string): string =>
+    `error: Module compiled with Swift ${version} cannot be imported by the Swift 5.9.2 compiler`
+  assert.ok(isKnown(swift('5.7.1'), swift('5.7')))
+  const excerpt = (file: string): string =>
+    `error: path "../../shared.typ" would escape the project root\n  ┌─ ${file}:1:9\n  │\n1 │ #include "../../shared.typ"`
+  assert.ok(isKnown(excerpt('src/orders.typ'), excerpt('services/billing/invoice.typ')))
+})
+
 test('addresses, fractions and codes of other things are no error numbers', () => {
   for (const [start, one, other] of [
     ['Failed to write flash memory of the target at', '0x80001000', '0x80002000'],
