@@ -8,6 +8,7 @@ import { git } from '../tools/git.ts'
 import { interpreters } from '../tools/interpreters.ts'
 import { jvm } from '../tools/java.ts'
 import { javascript } from '../tools/javascript.ts'
+import { media } from '../tools/media.ts'
 import { native } from '../tools/native.ts'
 import { network } from '../tools/network.ts'
 import { programs } from '../tools/programs.ts'
@@ -35,6 +36,7 @@ export const TOOLS: readonly Tool[] = [
   ...jvm,
   ...clouds,
   ...native,
+  ...media,
   ...network,
   ...systems,
   ...programs,

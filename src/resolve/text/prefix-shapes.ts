@@ -114,7 +114,7 @@ export const SHAPES: readonly Shape[] = [
   // act adds a bar to the output of a step. A tag before a message without names stays, as the only sign of what
   // failed: `[Redis] Error: Connection timeout`.
   shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: {3}\| ?| |$)`, {
-    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$/,
+    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|\S+ @ \w+|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$/,
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),
 ]

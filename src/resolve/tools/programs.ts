@@ -1,3 +1,4 @@
+import { KEYWORD_WEIGHT } from '../parse/generic.ts'
 import type { ContextReader, Tool } from '../parse/tool.ts'
 
 /** A usage line or help hint: `Usage: docker run [OPTIONS]`, `See 'kubectl get --help'`. */
@@ -10,6 +11,14 @@ const readProgramName: ContextReader = (draft, lines, at) => {
   return { ...draft, tool: draft.tool || tool || '', weight: 84 }
 }
 
+/** Reads the complaint that a program prints directly above its usage, whose rows may have any word. */
+const readAboveUsage: ContextReader = (draft, lines, at) => {
+  const message = lines[at - 1] ?? ''
+  return /^[a-z]+(?: [a-z]+){2}/.test(message) && !/version|copyright/i.test(message)
+    ? { ...draft, by: 'generic', message, weight: KEYWORD_WEIGHT + 2, start: at - 1, end: at }
+    : undefined
+}
+
 /** Usage errors from argparse, click, cobra, clap and getopt, and failure summaries from CI services. */
 export const programs: readonly Tool[] = [
   {
@@ -19,6 +28,7 @@ export const programs: readonly Tool[] = [
         /^(?:(?:Usage )?Error: |error: )?(?<message>(?:No such (?:option|command)|Missing (?:argument|option|command)|Got unexpected extra|[Uu]nknown (?:flag|shorthand flag|option|command)\b|required flag|flag needs an argument|unexpected argument|unrecognized subcommand|the following required arguments|Found argument).{0,400})/,
         readProgramName,
       ],
+      [/^[Uu]sage(?: of \S{1,200})?:/, readAboveUsage],
     ],
   },
   {

@@ -1,4 +1,5 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
+import type { Draft } from '../occurrence.ts'
 import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
 
 const TYPED =
@@ -99,6 +100,18 @@ const readElixirException: ContextReader = (draft, lines, at) => {
     weight: 94,
     end: endOf(lines, at + 1, /^\s|^$/, SPAN_LINES_MAX),
   }
+}
+
+/** An Erlang exit value: the reason, and the module and function of the first frame. */
+const EXIT_VALUE = /^\{(.{1,200}?)(?:\},\[|,\[\{(?:(\w{1,80}),'?([^,']{1,80}))?|\}?\)?$)/
+
+/** Adds the reason of an exit value. A bare one such as `undef` or `badarg` needs the function that failed. */
+function withErlangReason(draft: Draft, value: string): Draft | undefined {
+  const [, reason, module, name] = EXIT_VALUE.exec(value) ?? []
+  // `init` has said above which module it cannot load.
+  if (reason === undefined || module === 'init') return undefined
+  const place = reason === 'undef' ? `undefined function ${module}:${name}` : `${reason} in '${module}:${name}'`
+  return { ...draft, tool: 'erlang', message: name === undefined ? reason : place }
 }
 
 const php = { family: 'php', language: 'php' } as const
@@ -276,17 +289,29 @@ export const scripts: readonly Tool[] = [
         (draft) => ({ ...draft, tool: 'erlang', firstWins: true }),
       ],
       [
-        /init terminating in do_boot",? ?\(?\{(?<message>.{1,200}?)(?:\},\[|,\[\{|$)/,
-        (draft) => ({ ...draft, tool: 'erlang', type: 'init' }),
+        /^(?:escript: | {4}|(?:\S{0,80}\d> )?\*\* )exception (?:error|exit|throw): (?<message>.*?)(?: \(\S{1,200}\.erl[:,].{1,20}\))?$/,
+        (draft) => ({ ...draft, tool: 'erlang' }),
+      ],
+      [
+        /(?:init terminating in do_boot",?|Runtime terminating during boot) ?\(?(?<message>\{.*)/,
+        (draft) => withErlangReason({ ...draft, type: 'init' }, draft.message),
+      ],
+      [
+        /^Error in process <[\d.]{1,40}>(?: on node \S{1,200})? with exit value:(?<message>.*)/,
+        (draft, lines, at) =>
+          withErlangReason(
+            draft,
+            [draft.message, ...lines.slice(at + 1, at + 4)].map((line) => line.trim()).join(''),
+          ),
       ],
     ],
     wording: [
       [
-        /(no match of right hand side value: |no case clause matching: |no function clause matching in )(.{1,300}?)\s*$/,
+        /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(.{1,300}?)\s*$/,
         "$1'$2'",
       ],
       [/^(key )(.{1,100}) (not found in): .*$/, "$1'$2' $3"],
-      [/(undefined (?:function|variable) |^function )"?([\w.?!]{1,80}(?:\/\d{1,3})?)"?(?= |$)/, "$1'$2'"],
+      [/(undefined (?:function|variable) |^function )"?([\w.:?!]{1,80}(?:\/\d{1,3})?)"?(?= |$)/, "$1'$2'"],
     ],
   },
   {
