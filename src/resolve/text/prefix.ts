@@ -58,13 +58,19 @@ function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels):
 }
 
 /** A short message without a name, a host or a port. */
-const NAMELESS = /^[a-z](?:[a-z ,]|: (?! )){1,80}(?:\d{1,6} ?m?s)?\.?$/i
+const NAMELESS = /^[a-z](?:[a-z ,]|: (?! )){1,80}(?:\d{1,6} ?m?s|\([\w =:]{1,30}\))?\.?$/i
 
-/** Returns a line without its prefix. If only the prefix says which service was not reached, that name stays. */
+/** Words with which the client of any service reports that it has no connection left. */
+const EXHAUSTED = /\bpool\b|too many connections/i
+
+/** Returns a line without its prefix. If only the prefix says which service it is about, that name stays. */
 function afterPrefix({ after, layer }: Shape, line: string, hit: RegExpExecArray): string {
   const rest = line.slice(hit[0].length)
   const content = after === undefined ? rest : rest.replace(after, '')
-  const needsName = (layer === 'logger' || layer === 'bracket') && UNREACHED.test(content) && NAMELESS.test(content)
+  const needsName =
+    (layer === 'logger' || layer === 'bracket') &&
+    (UNREACHED.test(content) || EXHAUSTED.test(content)) &&
+    NAMELESS.test(content)
   return needsName ? `${serviceTag(hit[0]) ?? ''}${content}` : content
 }
 

@@ -94,6 +94,14 @@ test('capitals, the parts of a version and a source excerpt in a box do not deci
   assert.ok(isKnown(excerpt('src/orders.typ'), excerpt('services/billing/invoice.typ')))
 })
 
+test('an exhausted pool is another problem for another service', () => {
+  for (const message of ['Connection pool exhausted', 'Too many connections (max 20)']) {
+    const logged = (service: string): string => `2026-01-02 10:00:00 ERROR [${service}] ${message}`
+    assert.ok(!isKnown(logged('redis'), logged('postgres')), message)
+    assert.ok(isKnown(logged('redis'), logged('redis')), message)
+  }
+})
+
 test('addresses, fractions and codes of other things are no error numbers', () => {
   for (const [start, one, other] of [
     ['Failed to write flash memory of the target at', '0x80001000', '0x80002000'],
