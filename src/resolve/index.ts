@@ -30,6 +30,7 @@ export { languageOfTool, related, type Runtime } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
 export { asPrinted, plainWords, shareInText } from './plain.ts'
+export { isUnixProgram } from './tools/shells.ts'
 export { filledIn } from './slots.ts'
 export type {
   BrowseHit,

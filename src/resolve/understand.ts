@@ -179,8 +179,8 @@ const librariesIn = (text: string): readonly string[] => [
 ]
 const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
-/** Stack frames. */
-const FRAME = /^\s+at |^\s+File "|^\s+from \S+:\d+:in /
+/** Stack frames, and the last line of every Node.js crash. */
+const FRAME = /^Node\.js v[\d.]+$|^\s+at |^\s+File "|^\s+from \S+:\d+:in /
 
 /** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
 function linesAround(

@@ -3,6 +3,7 @@ import type { Item } from '../knowledge/index.ts'
 import {
   type Candidate,
   isDistinctive,
+  isUnixProgram,
   languageOf,
   languageOfTool,
   languagesDiffer,
@@ -20,6 +21,7 @@ import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import type { Pack } from './pack.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
+import { fittingRefusal } from './refusals.ts'
 import { caseOf } from './special-cases.ts'
 import { wordOrderSimilarity } from './word-order.ts'
 
@@ -93,7 +95,10 @@ export class Matcher {
 
   #matches(problem: Problem): readonly Match[] {
     const fingerprints = problem.query.fingerprints.filter((print) => !isOfOtherError(problem, print))
-    const candidates = this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) })
+    const candidates = fittingRefusal(
+      problem,
+      this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) }),
+    )
     const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
@@ -160,7 +165,7 @@ export class Matcher {
       const [theirs] = unpackMeta(meta).faces
       if (!theirs || !this.#forAnyNames.has(item)) return []
       const isOwn =
-        theirs.tool === 'shell' || related(tool, theirs.tool) || (type !== undefined && type === theirs.type)
+        related(theirs.tool, 'shell') || related(tool, theirs.tool) || (type !== undefined && type === theirs.type)
       const similarity = isOfAnyProgram || isOwn ? wordOrderSimilarity(template, theirs.template) : 0
       if (similarity < WORDING_MIN) return []
       const confidence = Math.round(100 * WORDING_CONFIDENCE * similarity) / 100
@@ -186,8 +191,9 @@ export class Matcher {
     // A distinctive message is the same problem, whichever client prints it.
     const isSpecific = !hasCase && isDistinctive(template)
     const isTyped = isSpecific || code !== undefined || (!tool && !type)
+    const isOfKnownProgram = by === 'tool' || isUnixProgram(tool ?? '')
     const fits = (id: ItemId, print: string): boolean =>
-      (isTyped || levelOf(print) !== 'message') && (by !== 'tool' || isSpecific || this.#isFor(id, tool ?? ''))
+      (isTyped || levelOf(print) !== 'message') && (!isOfKnownProgram || isSpecific || this.#isFor(id, tool ?? ''))
     // Any client passes on the messages of a database, also short ones.
     const isOfDatabase = (id: ItemId): boolean =>
       !hasCase && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'

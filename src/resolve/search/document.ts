@@ -25,8 +25,6 @@ const VARIANTS_MAX = 12
  * probability of 86 %.
  */
 const ANY_NAME_MIN = 5
-/** The last line of every Node.js crash. It is removed, so that unrelated crashes do not match by it. */
-const LAST_LINE = /^Node\.js v[\d.]+$/m
 /** Fingerprints of one item. */
 const DOCUMENT_FINGERPRINTS_MAX = 96
 
@@ -52,7 +50,7 @@ export function toDocument(
       ? { text: title }
       : sample === ''
         ? { report: { ...error, message: error.message ?? '' } }
-        : { text: withLastLine(sample.replace(LAST_LINE, ''), error) },
+        : { text: withLastLine(sample, error) },
   )
   const { detail } = problem
   const code = normalCode(error.code, error.tool ?? detail.primary?.tool ?? '')

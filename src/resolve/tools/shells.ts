@@ -53,6 +53,9 @@ const PROGRAMS = new Set(
     ' ',
   ),
 )
+/** Returns whether a program is a shell, or one of the Unix programs that scripts are made of. */
+export const isUnixProgram = (name: string): boolean => PROGRAMS.has(name) || /^(?:ba|da|z)?sh$/.test(name)
+
 /** Words besides `KEYWORD` that indicate an error from a GNU program. */
 const GNU_KEYWORD =
   /error|\bnot\b|operand|only |expects?\b|extra |range|overwrite|same file|itself|must |too |bad |exists|Is a |looks like/i

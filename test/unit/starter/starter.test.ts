@@ -56,6 +56,30 @@ test('a fix of a package manager is known for an error of the compiler that it r
   assert.deepEqual([fix?.band, /PyAudio/.test(fix?.title ?? '')], ['known', true])
 })
 
+test('a reason of the system from a Unix program gets no fix for another program or reason', () => {
+  for (const text of [
+    'grep: priv/y: Permission denied',
+    'wc: f: Permission denied',
+    "touch: cannot touch 'ro/x': Permission denied",
+    "rm: cannot remove 'f/x': Not a directory",
+    "rm: cannot remove 'old': No such file or directory",
+    "head: cannot open 'app.log' for reading: No such file or directory",
+    'bash: deploy.sh: No such file or directory',
+  ])
+    for (const { title } of starter.answer(understand({ text }), 3).fixes)
+      assert.match(title, /^(?:Linux|Shell): /, text)
+})
+
+test('the last line of a Node.js crash does not make fixes for Node.js match', () => {
+  assert.equal(firstOf('Error: Queue is full\n    at run (/srv/a.js:1:7)\n\nNode.js v24.1.0'), undefined)
+})
+
+test('a known fix is titled after the cause of its error', () => {
+  assert.match(firstOf('Your Ruby version is 3.4.1, but your Gemfile specified 2.7.8')?.title ?? '', /Ruby version/)
+  const cursor = 'From 6.5.0, xcb-cursor0 or libxcb-cursor0 is needed to load the Qt xcb platform plugin.'
+  assert.match(firstOf(`qt.qpa.plugin: ${cursor}`)?.title ?? '', /libxcb-cursor0/)
+})
+
 /** Errors as people meet them, in other surroundings than the samples. */
 const EVERYDAY: readonly (readonly [string, RegExp])[] = [
   ["Error: Cannot find module 'left-pad'", /npm install/],
