@@ -117,6 +117,8 @@ function withErlangReason(draft: Draft, value: string): Draft | undefined {
 const php = { family: 'php', language: 'php' } as const
 const ruby = { family: 'ruby', language: 'ruby' } as const
 const beam = { family: 'beam', language: 'elixir' } as const
+/** Length of a full row of Symfony's error box at 80 columns, the width without a terminal. */
+const BOX_ROW_CHARS = 77
 const PHP_LOCATION = String.raw`(?: in (?<file>(?:\/|[A-Za-z]:|phar:)\S{0,300}?|\S{1,200}\.(?:php|phtml|inc))(?: on line |:)(?<line>\d{1,7}))`
 
 /** PHP, Ruby, Elixir, Erlang and Perl. */
@@ -187,7 +189,7 @@ export const scripts: readonly Tool[] = [
           const rows = lines.slice(at + 1, end).filter((line) => !/^\s*(?:\[[\w\\]+\])?$/.test(line))
           // In a narrow terminal the box wraps in mid-word. Padding restores the trailing spaces that were trimmed.
           const width = Math.max(...rows.map(({ length }) => length))
-          const isWrapped = rows.filter(({ length }) => length === width).length > 1
+          const isWrapped = width === BOX_ROW_CHARS || rows.filter(({ length }) => length === width).length > 1
           const message = rows
             .slice(0, isWrapped ? 5 : 3)
             .map((line) => line.slice(2).padEnd(isWrapped ? width - 2 : width))
