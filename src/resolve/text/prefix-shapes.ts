@@ -114,17 +114,17 @@ export const SHAPES: readonly Shape[] = [
   // act adds a bar to the output of a step. A tag before a message without names stays, as the only sign of what
   // failed: `[Redis] Error: Connection timeout`.
   shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: {3}\| ?| |$)`, {
-    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|\S+ @ \w+|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$/,
+    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|\S{1,60} @ \w{1,20}|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$/,
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),
 ]
 
 function loggers(): Shape[] {
-  const thread = String.raw`(?: +\[(?!${LEVEL}\])[^\]\n]{1,60}\]){0,2}`
+  const thread = String.raw`(?: +\[(?!${LEVEL}\]|\S{1,60} @ )[^\]\n]{1,60}\]){0,2}`
   /** Thread and logger name after the level, separated from the message by a dash or colon: ` [main] com.a.App -`. */
   const name = String.raw`(?:(?: \[[\w. :/#-]{1,60}\])? +[\w.$-]{1,100}(?<!Error|Exception) +(?:-{1,2}|:)(?= |$))?`
   const gap = String.raw`(?: {0,8}[:|-] {0,2}| {1,8}|(?<=\])|(?=\[))`
-  const bracketed = String.raw`\[(?!Errno |WinError )[^\]\n]{0,80}\]`
+  const bracketed = String.raw`\[(?!Errno |WinError |\S{1,60} @ )[^\]\n]{0,80}\]`
   const enclosed = String.raw`(?:${bracketed}|\([\w .:-]{1,60}\)|\{[\w-]{0,40}\})`
   /** A thread, a process or a logger. A plain word could be the start of the message. */
   const field = String.raw`(?:${enclosed}|\w{1,40}(?:[./-]\w{1,40}){1,8}(?![\w./-]))`
