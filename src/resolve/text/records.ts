@@ -105,10 +105,21 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
     const value: unknown = JSON.parse(line)
     if (!isFields(value)) return undefined
     const has = (names: readonly string[]): boolean => names.some((name) => name in value)
-    return (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS)) ? value : undefined
+    const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
+    return isRecord ? fromMongodb(value) : undefined
   } catch {
     return undefined
   }
+}
+
+/** Returns a record of MongoDB with the usual names for its level and its error, and any other record as it is. */
+function fromMongodb(fields: Fields): Fields {
+  const level = 'ctx' in fields ? /^[FEWID]/.exec(text(fields['s']))?.[0] : undefined
+  if (level === undefined) return fields
+  // Routine records have errors too.
+  const { error, message } = isFields(fields['attr']) && 'FE'.includes(level) ? fields['attr'] : ({} as Fields)
+  const detail = message ?? error
+  return { ...fields, level, error: (isFields(detail) ? first(detail, ['errmsg', 'msg']) : detail) || undefined }
 }
 
 const isFields = (value: unknown): value is Fields =>
