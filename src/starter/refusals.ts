@@ -10,20 +10,22 @@ const GENERAL = /^(?:linux|bash)$/
 const reasonOf = (template: string): string | undefined => REASON.exec(template)?.[1]?.toLowerCase()
 
 /**
- * Returns the candidates that can apply if a text has only such a reason from a Unix program: fixes for the same reason that are for
- * this program, for any program on Linux, or for the same message. Other errors keep all candidates.
+ * Returns the candidates that can apply to a text with only such a reason, from a Unix program or an unknown one: fixes
+ * for the same message, and those for the same reason and that program or any. Other errors keep all candidates.
  */
-export function fittingRefusal(
-  { detail, occurrences }: Problem,
-  candidates: readonly Candidate[],
-): readonly Candidate[] {
-  const { template = '', tool = '' } = detail.primary ?? {}
+export function fittingRefusal(problem: Problem, candidates: readonly Candidate[]): readonly Candidate[] {
+  const { excerpt, primary } = problem.detail
+  const { template = '', tool = '' } = primary ?? {}
   const reason = reasonOf(template)
-  if (reason === undefined || !occurrences.every((one) => isUnixProgram(one.tool))) return candidates
+  const isBare = problem.occurrences.every((one) => (one.tool ? isUnixProgram(one.tool) : one.type === undefined))
+  if (reason === undefined || !isBare) return candidates
+  // A name and a reason have the template of a missing header, a missing script and much else.
   const isNameOnly = /^<\w+>: [\w ]+$/.test(template)
+  const fits = (other: string): boolean =>
+    related(tool, other) || (other !== '' && excerpt.includes(other)) || GENERAL.test(other)
   return candidates.filter(({ fingerprints, meta }) => {
-    const { template: theirs = '', tool: their = '' } = unpackMeta(meta).faces[0] ?? {}
     if (fingerprints.some((print) => !isNameOnly || levelOf(print) === 'exact')) return true
-    return reasonOf(theirs) === reason && (related(tool, their) || GENERAL.test(their))
+    const [theirs] = unpackMeta(meta).faces
+    return theirs !== undefined && reasonOf(theirs.template) === reason && fits(theirs.tool)
   })
 }

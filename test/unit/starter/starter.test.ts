@@ -64,6 +64,7 @@ test('a reason of the system from a Unix program gets no fix for another program
     "rm: cannot remove 'f/x': Not a directory",
     "rm: cannot remove 'old': No such file or directory",
     "head: cannot open 'app.log' for reading: No such file or directory",
+    'Error: open ca.pem: no such file or directory',
     'bash: deploy.sh: No such file or directory',
   ])
     for (const { title } of starter.answer(understand({ text }), 3).fixes)
