@@ -119,7 +119,8 @@ function fromMongodb(fields: Fields): Fields {
   // Routine records have errors too.
   const { error, message } = isFields(fields['attr']) && 'FE'.includes(level) ? fields['attr'] : ({} as Fields)
   const detail = message ?? error
-  return { ...fields, level, error: (isFields(detail) ? first(detail, ['errmsg', 'msg']) : detail) || undefined }
+  const reason = text(isFields(detail) ? first(detail, ['errmsg', 'msg']) : detail)
+  return { ...fields, level, ...(reason === '' ? {} : { error: { message: reason } }) }
 }
 
 const isFields = (value: unknown): value is Fields =>
