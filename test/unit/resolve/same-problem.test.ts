@@ -211,3 +211,16 @@ test('a repeat does not lack the folders of a message, unless something is missi
   assert.equal(lacks('The ledger was sealed by an auditor in'), 0)
   assert.notEqual(lacks('The sealed ledger of the auditor was not found at'), 0)
 })
+
+test('the error of a MongoDB server is among the attributes of its log record', () => {
+  const logged = (error: string): string =>
+    [
+      { s: 'E', ctx: 'initandlisten', msg: 'DBException in initAndListen, terminating', attr: { error } },
+      { s: 'I', ctx: 'initandlisten', msg: 'Stepping down the ReplicationCoordinator for shutdown' },
+    ]
+      .map((record) => JSON.stringify(record))
+      .join('\n')
+  const missing = 'NonExistentPath: Data directory /data/db not found'
+  assert.equal(understand({ text: logged(missing) }).primary?.message, missing)
+  assert.ok(!isKnown(logged(missing), logged('DBPathInUse: Unable to lock the lock file: /data/db/mongod.lock')))
+})
