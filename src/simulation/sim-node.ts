@@ -13,6 +13,7 @@ import {
   type Random,
   type Result,
   shortHash,
+  SwarmError,
 } from '../common/index.ts'
 import type { Revision } from '../knowledge/index.ts'
 import { sleepsAtTimes } from '../cluster/leadership/index.ts'
@@ -31,7 +32,7 @@ import type { Role } from '../cluster/membership/index.ts'
 import type { Faults } from './faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { Timeline } from './timeline.ts'
-import { MemoryDisk, openMemorySearch } from '../storage/index.ts'
+import { type Defer, MemoryDisk, openMemorySearch } from '../storage/index.ts'
 
 export interface SimNodeParts {
   readonly id: NodeId
@@ -65,6 +66,8 @@ const FLIP_BYTES = 400
 /** Thrown to crash a process between two effects. Like a broken invariant, it is not caught by a request. */
 class PlannedCrash extends BrokenInvariant {}
 
+const DISK_ERROR = new SwarmError('SWARM_STORE_IO', 'the disk failed')
+
 /** 2026-01-01: the start of every simulation. */
 export const EPOCH_MS = 1_767_225_600_000
 
@@ -80,6 +83,8 @@ export class SimNode {
   readonly #parts: SimNodeParts
   /** Takes effect at the next start. */
   role: Role
+  /** Probability that a read or a write of the knowledge, the index or the tasks fails. */
+  storeFailure = 0
   #skewMs: number
   #pausedUntil = 0
   /** Inputs that came during a pause. */
@@ -98,6 +103,8 @@ export class SimNode {
   readonly #shown: AnswerRecord[] = []
   /** Number of effects until a planned crash; 0 for none. */
   #effectsUntilCrash = 0
+  /** True from a planned crash until the process has ended: it answers no caller. */
+  #isCrashing = false
 
   constructor(parts: SimNodeParts) {
     this.id = parts.id
@@ -137,12 +144,14 @@ export class SimNode {
     this.#incarnation += 1
     const incarnation = this.#incarnation
     const defer = this.#defer(incarnation)
-    const { state, store } = this.#disk.openKnowledge(defer)
+    const { state, store } = this.#disk.openKnowledge(this.#failing(defer))
     // Every start builds the index again, as after the loss of its file.
-    const search = openMemorySearch({ defer: this.#defer(incarnation, this.#parts.faults().indexMsMax) })
+    const search = openMemorySearch({
+      defer: this.#failing(this.#defer(incarnation, this.#parts.faults().indexMsMax)),
+    })
     const stallable = (run: () => void): void =>
       defer(() => (this.#stalled ? void this.#stalled.push(() => stallable(run)) : run()))
-    const tasks = this.#disk.openTasks(stallable)
+    const tasks = this.#disk.openTasks(this.#failing(stallable))
     const raft = new MemoryRaftStore({
       defer: stallable,
       ...(this.#raft ? { durable: this.#raft.durable() } : {}),
@@ -265,7 +274,7 @@ export class SimNode {
   /** Sends a request without letting time pass. */
   ask(request: Request, done: Done<unknown>): void {
     const engine = this.#engine
-    if (engine) this.#survives(() => engine.request(request, done))
+    if (engine) this.#survives(() => engine.request(request, (result) => this.#isCrashing || done(result)))
   }
 
   /** Stops the process gracefully, transferring leadership first. */
@@ -314,7 +323,8 @@ export class SimNode {
   #countEffect(): void {
     if (this.#effectsUntilCrash === 0) return
     this.#effectsUntilCrash -= 1
-    if (this.#effectsUntilCrash === 0) throw new PlannedCrash()
+    this.#isCrashing = this.#effectsUntilCrash === 0
+    if (this.#isCrashing) throw new PlannedCrash()
   }
 
   /** Runs a step; returns false if the process crashed during it. */
@@ -342,6 +352,7 @@ export class SimNode {
   #end(): void {
     this.#incarnation += 1
     this.#effectsUntilCrash = 0
+    this.#isCrashing = false
     this.#backlog.length = 0
     this.#pausedUntil = 0
     this.#engine = undefined
@@ -383,6 +394,12 @@ export class SimNode {
         if (this.#incarnation === incarnation) this.#survives(run)
       })
     }
+  }
+
+  /** Fails some calls of a database. Draws no random number while none can fail, so that other runs stay the same. */
+  #failing(defer: Defer): Defer {
+    const isFailing = (): boolean => this.storeFailure > 0 && this.#parts.random.next() < this.storeFailure
+    return (run) => defer(() => run(isFailing() ? DISK_ERROR : undefined))
   }
 
   #clock(): Clock {

@@ -183,6 +183,12 @@ export class World {
     return this
   }
 
+  /** Sets the probability that a call to a database fails, on all nodes. */
+  failStores(storeFailure: number): this {
+    for (const node of this.#nodes.values()) node.storeFailure = storeFailure
+    return this
+  }
+
   /** Ends all faults and repairs what they left. */
   calmDown(): this {
     this.#faults = { ...NO_FAULTS, skewMsMax: this.#faults.skewMsMax }
@@ -195,7 +201,7 @@ export class World {
     }
     for (const name of this.names) this.#network.plug(name)
     for (const name of this.names) if (!this.node(name).engine) this.restart(name)
-    return this.heal()
+    return this.failStores(0).heal()
   }
 
   crash(name: string): this {

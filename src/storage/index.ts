@@ -1,7 +1,7 @@
 export { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from './backup.ts'
 export { openKnowledgeStore } from './knowledge-db.ts'
 export { openMemorySearch, openSearchIndex } from './search-db.ts'
-export { MemoryDisk } from './memory-disk.ts'
+export { type Defer, MemoryDisk } from './memory-disk.ts'
 export { openRequestStore } from './requests-db.ts'
 export { openRaftStore } from './raft-store.ts'
 export { countSharedSince, storedTexts } from './stored-texts.ts'

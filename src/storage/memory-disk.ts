@@ -1,3 +1,4 @@
+import { failed, type SwarmError } from '../common/index.ts'
 import type { KnowledgeStore, StoredRevision, StoreState } from '../knowledge/index.ts'
 import type { StoredTask, TaskStore } from '../router/tasks/index.ts'
 import { connectMemory } from './connection.ts'
@@ -9,8 +10,11 @@ import { taskCalls } from './requests-db.ts'
 import { requestsLayout, requestsService, storedTasks, type TaskMethods } from './requests-service.ts'
 import { type Call, type MethodCaller, type Methods, resultOf, type Service } from './worker.ts'
 
-/** Called once for each call of a store; `run` answers the oldest waiting call. To simulate a crash, do not call it. */
-type Defer = (run: () => void) => void
+/**
+ * Called once for each call of a store; `run` answers the oldest waiting call, or fails it with an error. To simulate a
+ * crash, do not call it.
+ */
+export type Defer = (run: (error?: SwarmError) => void) => void
 
 /** The databases of a simulated node, in memory and in this thread. They outlive the process that opened them. */
 export class MemoryDisk {
@@ -46,12 +50,13 @@ const close = (): Promise<void> => Promise.resolve()
 
 /** Calls are answered in the order in which they were made, whatever order `defer` picks. */
 function callerOf<Of extends Methods>(service: Service<Call<Of>>, defer: Defer): MethodCaller<Of> {
-  const waiting: (() => void)[] = []
+  const waiting: Parameters<Defer>[0][] = []
   return (method, args, done) => {
-    waiting.push(() => {
+    waiting.push((error) => {
+      if (error) return done(failed(error))
       const [answer] = service.answer([{ method, args }])
       if (answer) done(resultOf(answer) as Parameters<typeof done>[0])
     })
-    defer(() => waiting.shift()?.())
+    defer((error) => waiting.shift()?.(error))
   }
 }

@@ -2,6 +2,7 @@ import { failed, ok, SwarmError } from '../common/index.ts'
 import { DOCUMENT_VERSION, type SearchIndex } from '../resolve/index.ts'
 import { connectMemory } from './connection.ts'
 import { callMethod } from './database-service.ts'
+import type { Defer } from './memory-disk.ts'
 import { searchHandler, searchLayout, type SearchMethods, type SearchOptions } from './search-service.ts'
 import { type Call, methodCaller, type MethodCaller, portOf, WorkerClient, workerEntry } from './worker.ts'
 
@@ -35,7 +36,7 @@ export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex
  * Opens a search index in memory and in this thread: for the simulation and tests.
  * `defer` runs each call: it decides when a call is answered.
  */
-export function openMemorySearch({ defer }: { readonly defer: (run: () => void) => void }): SearchIndex {
+export function openMemorySearch({ defer }: { readonly defer: Defer }): SearchIndex {
   const db = connectMemory(searchLayout)
   const { methods } = searchHandler(db)
   const answer = db.transaction((method: keyof SearchMethods, args: readonly unknown[]): unknown =>
@@ -43,7 +44,8 @@ export function openMemorySearch({ defer }: { readonly defer: (run: () => void) 
   )
   return {
     ...searchCalls((method, args, done) =>
-      defer(() => {
+      defer((error) => {
+        if (error) return done(failed(error))
         const closed = new SwarmError('SWARM_STOPPING', 'the search index is closed')
         done(db.open ? ok(answer(method, args) as never) : failed(closed))
       }),

@@ -34,17 +34,20 @@ const ONE_OWNER: TrustParts = { facts: () => ({ owner: 'all', admitted: 0, stand
  * 1. all nodes hold the same revisions, to the byte;
  * 2. no acknowledged revision or vote is missing, except those that were forgotten with a deleted item;
  * 3. no deleted item is back, unless a node wrote it without knowing of the deletion;
- * 4. the present version of each item is the greatest, and others that no version replaces are shown as conflicts.
+ * 4. the present version of each item is the greatest, and others that no version replaces are shown as conflicts;
+ * 5. every node lists all items that are not deleted.
  */
 export function simulateKnowledge({
   nodes,
   seed,
+  storeFailure = 0,
 }: {
   readonly seed: number
   readonly nodes: number
+  readonly storeFailure?: number
 }): KnowledgeVerdict {
   const life = new KnowledgeSimulation(seed, nodes)
-  life.trouble()
+  life.trouble(storeFailure)
   return life.judge()
 }
 
@@ -86,8 +89,8 @@ class KnowledgeSimulation {
     this.#absent = nodes > 2 && random.next() < 0.6 ? this.#world.names.at(-1) : undefined
   }
 
-  trouble(): void {
-    const world = this.#world
+  trouble(storeFailure: number): void {
+    const world = this.#world.failStores(storeFailure)
     for (let second = 0; second < TROUBLE_S; second++) {
       if (second === 15 && this.#absent !== undefined) this.#leave(this.#absent)
       this.#suffer()
@@ -113,6 +116,7 @@ class KnowledgeSimulation {
       forgotten += Number(this.#judgeItem(item, writes, held.get(item) ?? []))
     const conflicts = [...held.values()].filter((versions) => versionsOf(versions).copies.length > 0).length
     for (const name of world.names) this.#judgeConflicts(name, conflicts)
+    for (const name of world.names) this.#judgeIndex(name, held)
     return { transcript: world.transcript, writes: this.#writers.counts, forgotten, conflicts }
   }
 
@@ -173,6 +177,17 @@ class KnowledgeSimulation {
       after = page.next
     }
     assert(shown.size === conflicts, `${name} shows ${shown.size} conflicts of ${conflicts}`)
+  }
+
+  #judgeIndex(name: string, held: ReadonlyMap<ItemId, readonly Revision[]>): void {
+    const live = [...held].flatMap(([item, versions]) => (versionsOf(versions).winner?.deleted ? [] : [item]))
+    const listed = (): string =>
+      this.#world
+        .wait(name, 'list', { limit: 200 })
+        .items.map(({ id }) => id)
+        .sort()
+        .join()
+    this.#world.runUntil(() => listed() === live.sort().join(), { ticksMax: 100 })
   }
 
   /** Keeps the member away until the end, so that the others forget deletions without it. */

@@ -33,13 +33,21 @@ export interface RequestsVerdict {
  * one. Then everything is repaired. Throws unless each client whose task was accepted got an answer, and all nodes show the
  * same one at the end: the one that the client saw, unless the swarm was divided and both halves answered.
  */
-export function simulateTasks({ nodes, seed }: { readonly seed: number; readonly nodes: number }): RequestsVerdict {
+export function simulateTasks({
+  nodes,
+  seed,
+  storeFailure = 0,
+}: {
+  readonly seed: number
+  readonly nodes: number
+  readonly storeFailure?: number
+}): RequestsVerdict {
   const random = seededRandom(seed ^ 0x7_e9)
   const faults = drawTrouble(random)
   const world = simulate({ seed, nodes, faults })
   world.run(50)
   world.share('a', { error: 'ENOSPC: no space left on device, write', action: 'rotate the logs' })
-  world.run(20)
+  world.run(20).failStores(storeFailure)
   const clients: Client[] = []
   for (let second = 0; second < TROUBLE_S; second++) {
     suffer(world, faults)
@@ -108,6 +116,8 @@ class Client {
   judge(isWhole: boolean): void {
     const seen = this.answer
     if (seen === null) return
+    assert(seen.state !== 'done' || seen.answer !== null, `${this.#name} saw ${taskText(seen)} without an answer`)
+    assert(seen.state !== 'failed' || seen.problem !== null, `${this.#name} saw ${taskText(seen)} without a reason`)
     const [first = seen, ...others] = this.#world.alive.map((name) =>
       this.#world.wait(name, 'get-request', { id: seen.id, asker: ASKER, waitMs: 0, past: null }),
     )
