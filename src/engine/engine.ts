@@ -120,6 +120,8 @@ export class Engine {
   readonly #backlog = new Backlog()
   #running = false
   #stopped = false
+  /** The exception that ended the engine. */
+  #fault: { readonly error: unknown } | undefined
   #ticks = 0
   #nextProbeTick = 0
   #lastWrite = NO_CALLER
@@ -210,7 +212,8 @@ export class Engine {
       modules: parts.modules ?? [],
       questions: parts.questions ?? 'redacted',
       hasPrivateItems: () => this.#replica.items > this.#replica.itemsVisible,
-      send: (to, message) => this.#perform([{ do: 'send', to, message }]),
+      // A question that cannot be encoded fails only its request.
+      send: (to, message) => this.#do({ do: 'send', to, message }),
       warn: (text) => this.#note('warn', text),
       search: ({ about, input }, done) => {
         if (input.trace !== undefined) this.#note('debug', `request ${input.trace}: searches for another node`)
@@ -295,14 +298,14 @@ export class Engine {
     if (this.#running) return true
     this.#running = true
     try {
-      for (let next = this.#inbox.shift(); next; next = this.#inbox.shift()) this.#step(next)
-      this.#parts.hurry?.()
-    } catch (error) {
-      this.#parts.fault?.(error)
-      throw error
+      this.#orEnd(() => {
+        for (let next = this.#inbox.shift(); next && !this.#fault; next = this.#inbox.shift()) this.#step(next)
+        this.#parts.hurry?.()
+      })
     } finally {
       this.#running = false
     }
+    if (this.#fault) throw this.#fault.error
     return true
   }
 
@@ -364,7 +367,7 @@ export class Engine {
   /** Transfers leadership before a stop. True when that is done or not needed. */
   handOver(): boolean {
     if (this.#stopped) return true
-    this.#perform(this.#coordinator.handOver())
+    this.#context.coordinate((coordinator) => coordinator.handOver())
     this.#router.report({ open: this.#runner.open, late: 0, draining: true })
     return this.#coordinator.hasHandedOver
   }
@@ -532,8 +535,8 @@ export class Engine {
 
   /** Stores a batch of a backup, like revisions from a peer. */
   *#restore({ first, isOwn, revisions }: RestoreInput): Steps<Restored> {
-    // The backup may contain sequence numbers that this node would otherwise reuse.
-    if (first) this.#perform([{ do: 'renew-origin' }])
+    // The backup may contain sequence numbers that this node would otherwise reuse. A full disk fails only this request.
+    if (first) this.#perform(this.#replica.useOrigin(this.#parts.renewOrigin()))
     const { effects, good } = this.#replica.restore(revisions, isOwn)
     const refused = revisions.length - good
     const commit = effects
@@ -567,6 +570,7 @@ export class Engine {
       changes: new ItemQueue(),
       random,
       coordinator: this.#coordinator,
+      coordinate: (step) => this.#orEnd(() => this.#perform(step(this.#coordinator))),
       admission,
       tasks: this.#tasks,
       behind: () => this.#backlog.size,
@@ -634,10 +638,29 @@ export class Engine {
   }
 
   #perform(effects: readonly Effect[]): void {
-    for (const effect of effects) this.#do(effect)
+    this.#orEnd(() => {
+      for (const effect of effects) this.#do(effect)
+    })
+  }
+
+  /**
+   * Runs work that must not stop halfway, because a core's memory would be ahead of its disk. An exception ends the
+   * engine for good, whoever catches it: no further input is taken, and no further effect is performed.
+   */
+  #orEnd(work: () => void): void {
+    try {
+      work()
+    } catch (error) {
+      this.#fault ??= { error }
+      this.#stopped = true
+      this.#parts.fault?.(error)
+      this.#runner.stop(stopping())
+      throw error
+    }
   }
 
   #do(effect: Effect): void {
+    if (this.#fault) return
     const { onEvent, raft, reopen, store, transport } = this.#parts
     switch (effect.do) {
       case 'commit':

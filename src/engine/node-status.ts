@@ -3,9 +3,10 @@ import type { JobEvent } from './swarm-jobs.ts'
 import { type AuditEvent, isItemId, type ItemId, type NodeId, nodeOf } from '../common/index.ts'
 import type { Member } from '../cluster/membership/index.ts'
 import { millisOf, type Replica, type StoredRevision } from '../knowledge/index.ts'
-import { type Coordinator, nodeOfMember } from '../cluster/leadership/index.ts'
+import { nodeOfMember } from '../cluster/leadership/index.ts'
 import type { MemberId } from '../raft/index.ts'
 import { BEAT_MS } from './beats.ts'
+import type { CoordinatorView } from './request-context.ts'
 
 export type NodeStage =
   | 'initializing'
@@ -93,7 +94,7 @@ export function syncStatus(
   }
 }
 
-export function leaderView(coordinator: Coordinator, self: NodeId): LeaderView {
+export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderView {
   const { peers, reason, recoverer, groupMember, leaderPosition } = coordinator
   const leader = leaderPosition?.leader ?? coordinator.leader
   const roster = Object.values(groupMember?.state.roster ?? {})
@@ -175,7 +176,7 @@ export class LeaderReporter {
   }
 
   /** Called with each tick. */
-  check(coordinator: Coordinator, self: NodeId, emit: (event: LeaderEvent) => void): void {
+  check(coordinator: CoordinatorView, self: NodeId, emit: (event: LeaderEvent) => void): void {
     const led = coordinator.leaderPosition?.leader ?? coordinator.leader
     if (!this.tick(led, led !== null && coordinator.nameOf(led) !== null)) return
     const { leader, reason, term } = leaderView(coordinator, self)

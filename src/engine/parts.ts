@@ -70,6 +70,6 @@ export interface EngineParts {
   /** Called after each input: the next beat may be due earlier. See `beatMs`. */
   readonly hurry?: () => void
   readonly onEvent: (event: NodeEvent) => void
-  /** Called when a core throws and may be inconsistent, so the node must stop. The error is then rethrown. */
+  /** Called when an exception has ended the engine, so the node must stop. The error is then rethrown. */
   readonly fault?: (error: unknown) => void
 }

@@ -149,7 +149,7 @@ export class RequestRunner {
     try {
       next = step()
     } catch (error) {
-      // An exception fails only this request, because no core was in mid-step.
+      // Fails only this request. If the exception interrupted effects, the engine has ended already.
       this.#running.delete(request)
       return this.settle(request, failed(asSwarmError(error)))
     }
@@ -165,7 +165,6 @@ export class RequestRunner {
     try {
       next.value(() => resume(() => running.steps.next()))
     } catch (error) {
-      // The call may have changed Raft's state in memory without writing it to disk, so the node must not continue.
       if (error instanceof BrokenInvariant) throw error
       // Thrown into the request, so that it releases what it holds.
       resume(() => running.steps.throw(error))
@@ -203,6 +202,12 @@ export interface JobsReport {
   readonly digest?: { readonly text: string; readonly digest: { readonly day: string; readonly isPart: boolean } }
 }
 
+/** The part of the coordinator that changes nothing. */
+export type CoordinatorView = Pick<
+  Coordinator,
+  'elections' | 'groupMember' | 'leader' | 'leaderPosition' | 'nameOf' | 'peers' | 'reason' | 'recoverer' | 'state'
+>
+
 /** The context of request handlers: this node's ports, cores and trust data. */
 export interface RequestContext {
   readonly self: NodeId
@@ -214,7 +219,9 @@ export interface RequestContext {
   readonly answers: AnswerCache
   readonly changes: ItemQueue
   readonly random: Random
-  readonly coordinator: Coordinator
+  readonly coordinator: CoordinatorView
+  /** Runs a step of the coordinator and performs its effects. An exception in either ends the node. */
+  readonly coordinate: (step: (coordinator: Coordinator) => readonly Effect[]) => void
   /** Absent in simulations where every peer is a member. */
   readonly admission: Admission | undefined
   readonly tasks: TaskService
@@ -248,6 +255,7 @@ export interface RequestContext {
   /** Stores a batch of a backup. */
   readonly restore: (input: RestoreInput) => Steps<Restored>
   readonly jobs: () => Steps<JobsReport>
+  /** Performs the effects of another core. An exception ends the node. */
   readonly perform: (effects: readonly Effect[]) => void
   readonly pause: (ticks: number) => Steps<void>
   readonly note: (level: 'info' | 'warn', text: string) => void

@@ -131,18 +131,18 @@ export function* drainNode(
   return yield* command(node, { do: 'drain', node: memberNamed(name, membersOf(node)).node, on })
 }
 
-export function recover(
-  { coordinator, perform }: RequestContext,
-  { look }: { readonly look: boolean },
-): RecoveryPoint {
-  const { effects, result } = coordinator.recover(look)
-  perform(effects)
-  return unwrap(result)
-}
+export const recover = ({ coordinate }: RequestContext, { look }: { readonly look: boolean }): Steps<RecoveryPoint> =>
+  waitFor((done) =>
+    coordinate((coordinator) => {
+      const { effects, result } = coordinator.recover(look)
+      done(result)
+      return effects
+    }),
+  )
 
 /** Leaves the swarm permanently. Replies within 3 s, with the reason if this node is still a member. */
-export const leave = ({ coordinator, perform }: RequestContext): Steps<LeaveResult> =>
-  waitFor((done) => perform(coordinator.leave(done)))
+export const leave = ({ coordinate }: RequestContext): Steps<LeaveResult> =>
+  waitFor((done) => coordinate((coordinator) => coordinator.leave(done)))
 
 /** Counts one use of a join token. Fails if no use is left or there is no leader. */
 export function redeem(node: RequestContext, { node: joining, ticket, until, uses }: Redeem, done: Done<void>): void {
@@ -165,20 +165,22 @@ export function ban(node: RequestContext, isRevoked: (node: NodeId) => boolean):
 }
 
 export function sendCommand(
-  { coordinator, perform }: RequestContext,
+  { coordinate }: RequestContext,
   key: string,
   command: Command,
   done: Done<Reply> = () => {},
 ): void {
-  perform(coordinator.ask(key, { do: 'command', command }, done))
+  coordinate((coordinator) => coordinator.ask(key, { do: 'command', command }, done))
 }
 
 /** `key`: an idempotency key; random by default. */
 function askLeader(node: RequestContext, what: string, question: AskBody, key: string | null = null): Steps<Reply> {
-  const { coordinator, perform, random, self } = node
+  const { coordinate, random, self } = node
   const part = (): string => random.below(0x1_0000_0000).toString(16)
   return waitFor((done) =>
-    perform(coordinator.ask(key ?? `${what} ${self.slice(-8)} ${part()}${part()}`, question, done)),
+    coordinate((coordinator) =>
+      coordinator.ask(key ?? `${what} ${self.slice(-8)} ${part()}${part()}`, question, done),
+    ),
   )
 }
 

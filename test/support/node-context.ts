@@ -49,6 +49,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   askModule: unused,
   restore: unused,
   jobs: unused,
+  coordinate: unused,
   perform: unused,
   behind: () => 0,
   isCaughtUp: () => true,
