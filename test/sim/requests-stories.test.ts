@@ -220,6 +220,15 @@ suite('durable tasks', () => {
     for (const name of ['a', first, second]) assert.equal(look(world, name, id).epoch, 2, name)
   })
 
+  test('a holder that cannot store the result keeps its copy, and takes the task over', () => {
+    const world = swarm(2)
+    const { id } = post(world)
+    world.node('b').storeFailure = 1
+    world.runUntil(() => world.status('a').lasting.open === 0, { ticksMax: 200 }).run(5)
+    world.failStores(0).retire('a').run(5)
+    assert.equal(ended(world, 'b', id).state, 'done')
+  })
+
   test('a full node refuses tasks, and accepts them again when there is room', () => {
     const world = swarm(1)
     const accepted: TaskRequestView[] = []

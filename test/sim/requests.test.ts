@@ -14,3 +14,12 @@ test('every accepted task is answered once, whatever happens to its nodes', () =
   }
   for (const [what, sum] of Object.entries(sums)) assert.ok(sum > 0, `no run had a task that was ${what}`)
 })
+
+for (const [seed, promise] of [
+  [100_002, 'a holder shows no result that it could not store'],
+  [100_100, 'a repeated write keeps an answer that could not be read'],
+  [100_130, 'a repeated request is not accepted before it is on a disk'],
+] as const)
+  test(`when calls to the databases fail, ${promise}`, () => {
+    simulateTasks({ seed, nodes: 2 + (seed % 4), storeFailure: [0.02, 0.1, 0.3][seed % 3] ?? 0 })
+  })

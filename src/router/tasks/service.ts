@@ -142,8 +142,11 @@ export class TaskService extends Tasks {
           const { entry, view } = found
           if (!maySee(asker, view)) throw UNKNOWN
           const isChanged = past !== null && (past.epoch !== view.epoch || past.step !== view.step)
-          if (view.ended !== null || (isAccepted ? found.isPlaced : isLate || isChanged))
-            return entry ? yield* waitFor((done) => this.show(entry, done)) : view
+          if (view.ended !== null || (isAccepted ? found.isPlaced : isLate || isChanged)) {
+            const shown = entry ? yield* waitFor<TaskView | undefined>((done) => this.show(entry, done)) : view
+            if (shown) return shown
+            continue
+          }
         }
         // A node that has the task may be away for a moment.
         if (isLate) throw isAccepted ? NO_SECOND : found === null || peers.isAnyGone() ? AWAY : UNKNOWN
@@ -193,7 +196,8 @@ export class TaskService extends Tasks {
     const entry = index.get(what.id)
     if (!entry) return reply([], [])
     if (what.do === 'head') return reply([headOf(entry, parts.self)], [])
-    if (what.do === 'view') return this.show(entry, (result) => reply([], result.ok ? [result.value] : []))
+    if (what.do === 'view')
+      return this.show(entry, (result) => reply([], result.ok && result.value ? [result.value] : []))
     if (entry.task.owner !== parts.self) return reply([], [])
     this.cancelEntry(entry, (result) => reply([], result.ok ? [result.value] : []))
   }
@@ -230,7 +234,7 @@ export class TaskService extends Tasks {
       if (best && !(entry && isSame(best.head, entry.task))) {
         if (entry && isOver(entry.task) && best.head.placed) this.forget(entry)
         const view = (yield* this.#ask([best.node], { do: 'view', id })).get(best.node)?.views[0]
-        return view ? { view, isPlaced: view.holder === null || view.copies > 1 } : null
+        return view ? { view, isPlaced: best.head.placed && (view.holder === null || view.copies > 1) } : null
       }
       if (!entry && answers.size < asked.length) return null
     }

@@ -146,17 +146,21 @@ export class Tasks {
     return viewOf(entry, this.parts.self, answer, this.#isGone(entry.task.owner))
   }
 
-  /** Returns a task with its answer. Stores `seen` first, because an answer that a caller has seen must win. */
-  show(entry: Entry, done: Done<TaskView>): void {
+  /**
+   * Returns a task with its answer; undefined if this version was replaced or could not be stored meanwhile. Stores
+   * `seen` first, because an answer that a caller has seen must win.
+   */
+  show(entry: Entry, done: Done<TaskView | undefined>): void {
     const { task } = entry
     if (!isOver(task) || !task.sealed) return done(ok(this.view(entry)))
     this.#texts(entry, (texts) => {
+      if (this.index.get(task.id) !== entry) return done(ok(undefined))
       if (!texts.ok) return done(texts)
       const answer = texts.value?.answer ?? null
       if (entry.task.seen) return done(ok(this.view(entry, answer)))
       entry.task = { ...entry.task, seen: true }
-      this.#write(entry, {}, (written) => {
-        if (!written.ok) return done(written)
+      // A full disk does not withhold the answer: the second node stores the flag too.
+      this.#write(entry, {}, () => {
         const { holder, owner } = entry.task
         const second = owner === this.parts.self ? holder : owner
         if (second !== null) this.#outbox.to(second).heads.add(task.id)
@@ -258,7 +262,7 @@ export class Tasks {
   }
 
   /** Writes the next step of a task; the holder gets it when it is on this disk. */
-  #change(entry: Entry, fields: Partial<Task>, texts: Partial<TaskTexts> = {}): void {
+  #change(entry: Entry, fields: Partial<Task>, texts = unwrittenTexts(entry)): void {
     const task = { ...entry.task, ...fields, step: entry.task.step + 1 }
     entry.task = task
     entry.changed = this.#tick
@@ -351,7 +355,7 @@ export class Tasks {
     if (entry.isResumed) return this.#resume(entry)
     if (entry.disk < 0 && this.#tick % RESEND_TICKS === 0) {
       entry.disk = 0
-      return this.#change(entry, {}, { input: entry.input, answer: entry.answer })
+      return this.#change(entry, {})
     }
     if (!isOver(entry.task) && entry.callers.length > 0 && this.#tick - entry.since >= ACCEPT_TICKS)
       return this.#refuseCallers(entry, NO_SECOND)
@@ -472,12 +476,27 @@ export class Tasks {
     if (over) this.#live.delete(id)
     else this.#live.add(id)
     this.#write(entry, { ...(over ? { answer: answer ?? null } : {}), input: text }, (result) => {
-      // Forgets a copy that could not be stored: the owner finds another holder, and readers ask the peers.
-      if (!result.ok) return this.index.get(id) === entry ? this.forget(entry) : undefined
+      if (!result.ok) return this.index.get(id) === entry ? this.#revertCopy(entry, mine) : undefined
       entry.disk = kept.step
       this.#outbox.to(from).marks.push([id, kept.epoch, kept.step])
     })
     this.#changed({ task: kept, answer: answer ?? null })
+  }
+
+  /**
+   * Gives up a copy that could not be stored; the owner sends it again, or finds another holder. An earlier copy of
+   * the open task stays, since it may be the only one besides the owner's.
+   */
+  #revertCopy(entry: Entry, earlier: Entry | undefined): void {
+    if (
+      !earlier ||
+      earlier.task.owner === this.parts.self ||
+      isOver(earlier.task) ||
+      earlier.disk !== earlier.task.step
+    )
+      return this.forget(entry)
+    this.index.put(earlier)
+    this.#live.add(earlier.task.id)
   }
 
   /** Compares a peer's version with the local one. The peer is the owner, the holder, or runs release 0.1.0. */
@@ -589,6 +608,13 @@ export class Tasks {
     }
   }
 }
+
+/**
+ * Returns the texts that the disk may lack, because the write of the current step failed or is pending. An answer that
+ * is not in memory is left as it is on the disk.
+ */
+const unwrittenTexts = ({ answer, disk, input, task }: Entry): Partial<TaskTexts> =>
+  disk === task.step ? {} : { input, ...(answer === null ? {} : { answer }) }
 
 /** Returns the size of a text as a JSON string, UTF-8 bytes. */
 export const quotedBytes = (text: string): number => utf8Length(JSON.stringify(text))
