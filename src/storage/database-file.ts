@@ -65,6 +65,9 @@ export class ChecksumError extends Error {
 /** True when the file itself is damaged, not its disk, directory or permissions. */
 export const isDamage = (thrown: unknown): boolean => /^SQLITE_(CORRUPT|NOTADB)/.test(codeOf(thrown))
 
+/** True when another connection held a lock for too long. */
+export const isLocked = (thrown: unknown): boolean => /^SQLITE_(BUSY|LOCKED)/.test(codeOf(thrown))
+
 /** Converts an error of SQLite or the file system to a coded error with a reason and a remedy. */
 export function explain(thrown: unknown, file: string): SwarmError {
   if (thrown instanceof SwarmError) return thrown
@@ -83,7 +86,7 @@ export function explain(thrown: unknown, file: string): SwarmError {
       `${file} cannot be opened for writing (${reason})`,
       `Check that ${dirname(file)} is a writable directory.`,
     )
-  if (/^SQLITE_(BUSY|LOCKED)/.test(code))
+  if (isLocked(thrown))
     return new SwarmError(
       'SWARM_STORE_IO',
       `another process kept ${file} locked for too long`,

@@ -1,7 +1,7 @@
 import { type Call, type Methods, type Service, wireError, type WireResult } from './worker.ts'
 import type { Database } from 'better-sqlite3'
 import { checkpointAtOnce, disconnect } from './connection.ts'
-import { explain, isDamage, markSuspect, sizeOf } from './database-file.ts'
+import { explain, isDamage, isLocked, markSuspect, sizeOf } from './database-file.ts'
 
 interface DatabaseHandler<Of extends Methods> {
   readonly methods: Of
@@ -29,6 +29,7 @@ export function databaseService<Of extends Methods>(
   const checkpoint = db.memory ? undefined : new IdleCheckpoint(db, file)
   const beginReading = db.prepare('BEGIN')
   const commit = db.prepare('COMMIT')
+  const isWrite = ({ method }: Call<Of>): boolean => writes.includes(method)
 
   /**
    * Answers all calls in one transaction (group commit): one sync for many writes, and reads see earlier writes.
@@ -38,14 +39,17 @@ export function databaseService<Of extends Methods>(
   function answer(calls: readonly Call<Of>[]): readonly WireResult[] {
     const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
     try {
-      return calls.some(({ method }) => writes.includes(method)) ? writing(run) : reading(run)
+      return calls.some(isWrite) ? writing(run) : reading(run)
     } catch (thrown) {
       // SQLite itself ends the transaction when the disk is full.
       if (db.inTransaction) db.exec('ROLLBACK')
       abandon?.()
-      if (calls.length > 1) return calls.flatMap((call) => answer([call]))
+      const failure = { ok: false, error: wireError(explain(thrown, file)) } as const
+      // Each write would wait for the lock again, and the reads behind it too.
+      if (calls.length > 1)
+        return calls.flatMap((call) => (isLocked(thrown) && isWrite(call) ? failure : answer([call])))
       if (isDamage(thrown)) markSuspect(file)
-      return [{ ok: false, error: wireError(explain(thrown, file)) }]
+      return [failure]
     }
   }
 

@@ -74,12 +74,13 @@ function check(file: string, size: number): string | undefined {
 
 /** The knowledge store's methods over an open database. */
 function knowledgeHandler(db: Database.Database) {
-  const { begin, end, methods } = knowledgeWrites(db)
+  const { abandon, begin, end, methods } = knowledgeWrites(db)
   return {
     methods: { ...knowledgeReads(db), ...methods, ...copying(db) },
     writes: Object.keys(methods) as (keyof typeof methods)[],
     begin,
     end,
+    abandon,
   }
 }
 export type KnowledgeMethods = ReturnType<typeof knowledgeHandler>['methods']

@@ -253,6 +253,10 @@ export function knowledgeWrites(db: Database) {
       countCopies()
       for (const one of countNames) setCounter.run(counts[one], one)
     },
+    /** Starts over with the histories, because the failed transaction may have trimmed some. */
+    abandon(): void {
+      historyCursor = ''
+    },
     /** Adds a row of a damaged file, under its old number if that is free. Returns false when it exists already. */
     restore(row: RevisionRow): boolean {
       if (known.get(row.origin, row.seq) !== undefined) return false

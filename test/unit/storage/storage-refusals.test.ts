@@ -115,6 +115,26 @@ test('a full disk: the commit is undone, reads work, and later writes succeed', 
   assert.equal(taken?.ok && (taken.value as CommitIndex).items, 40)
 })
 
+test('a file that another program has locked costs a batch one time-out, and its reads are answered', (t) => {
+  const db = connect(join(scratch(t), 'knowledge.db'), knowledgeLayout)
+  const service = knowledgeService(db, db.name)
+  const other = new Database(db.name)
+  t.after(() => [other.close(), service.close()])
+  db.pragma('busy_timeout = 1')
+  other.exec('BEGIN IMMEDIATE')
+  const { mock } = t.mock.method(db, 'exec')
+  const answers = service.answer([
+    { method: 'commit', args: [revisions(1, 1)] },
+    { method: 'commit', args: [revisions(2, 2)] },
+    { method: 'after', args: [0, 100] },
+  ])
+  assert.deepEqual(
+    answers.map((one) => (one.ok ? 'ok' : one.error.code)),
+    ['SWARM_STORE_IO', 'SWARM_STORE_IO', 'ok'],
+  )
+  assert.equal(mock.calls.filter((call) => call.arguments[0] === 'BEGIN IMMEDIATE').length, 1)
+})
+
 test('a backup starts although a write in the same batch fails on a full disk', async (t) => {
   const dir = scratch(t)
   const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
