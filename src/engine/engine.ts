@@ -150,8 +150,16 @@ export class Engine {
       secret: parts.reconcile.secret,
       digest: () => this.#replica.digest,
     })
-    const watch = this.#reconciler
-    this.#replica = new Replica({ identity, origin, priority: PRIORITY[role], clock, state, mayLeave, watch })
+    this.#replica = new Replica({
+      identity,
+      origin,
+      priority: PRIORITY[role],
+      clock,
+      state,
+      mayLeave,
+      versions: (item) => this.#trust.ledger.claims(item),
+      watch: this.#reconciler,
+    })
     this.#trust = new TrustService({ self: identity.self, clock, state, trust: trustParts(parts) })
     const heads = (items: readonly ItemId[]): Steps<readonly StoredRevision[]> =>
       this.#trust.heads(parts.store, items)

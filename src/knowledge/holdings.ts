@@ -29,6 +29,18 @@ export interface SetWatch {
   remove(hash: string): void
 }
 
+type Version = Pick<Revision, 'hlc' | 'origin'>
+
+export interface HoldingsParts {
+  readonly state: StoreState
+  /** Returns whether a body written by this node may be sent to peers unchanged. Default: always. */
+  readonly mayLeave?: (body: string) => boolean
+  /** Returns the stored versions of an item. Default: none, so they count in their order of arrival. */
+  readonly versions?: (item: ItemId) => readonly Version[]
+  /** Observes the set of public revisions. */
+  readonly watch?: SetWatch
+}
+
 /**
  * Tracks the revisions that this node holds or knows to be collected, and derives the version vector and digest that
  * peers see.
@@ -43,6 +55,7 @@ export class Holdings {
   /** This node's current and former ids. Private origins never replicate, so each one here belongs to this node. */
   readonly #ownIds: Set<NodeId>
   readonly #mayLeave: (body: string) => boolean
+  readonly #versions: (item: ItemId) => readonly Version[]
   /** Items whose newest version by this node is private. */
   readonly #private = new Set<ItemId>()
   readonly #have: Map<OriginId, SeqRanges>
@@ -58,7 +71,8 @@ export class Holdings {
   /** Own revisions that are withheld, by origin and number. They are not in the sum. */
   readonly #withheld = new Map<OriginId, Map<number, Withheld>>()
 
-  constructor(self: NodeId, state: StoreState, mayLeave: (body: string) => boolean, watch?: SetWatch) {
+  constructor(self: NodeId, { mayLeave = () => true, state, versions = () => [], watch }: HoldingsParts) {
+    this.#versions = versions
     this.#watch = watch
     this.#have = new Map(state.have)
     this.#gone = { sure: new Map(state.gone.sure), reported: new Map(state.gone.reported) }
@@ -67,7 +81,7 @@ export class Holdings {
     this.#mayLeave = mayLeave
     const { claims } = state
     this.#ownIds = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
-    const own = claims.filter(({ origin }) => this.#ownIds.has(nodeOf(origin)))
+    const own = claims.filter((claim) => this.#isOwn(claim))
     for (const claim of own.sort((a, b) => a.hlc - b.hlc)) this.#noteOwnWrite(claim)
   }
 
@@ -104,9 +118,11 @@ export class Holdings {
   }
 
   hold(revision: Revision, hash: string): void {
-    const { origin, seq } = revision
+    const { hlc, item, origin, seq } = revision
     if (isPrivateOrigin(origin)) this.#ownIds.add(nodeOf(origin))
-    if (this.#ownIds.has(nodeOf(origin))) this.#noteOwnWrite(revision)
+    // A backup or a peer may bring a version that a later one has replaced.
+    const isLater = (one: Version): boolean => one.hlc > hlc && this.#isOwn(one)
+    if (isItemId(item) && this.#isOwn(revision) && !this.#versions(item).some(isLater)) this.#noteOwnWrite(revision)
     this.#have.set(origin, withRange(this.held(origin), seq, seq))
     const known = this.#known.get(origin)
     if (known) this.#known.set(origin, withRange(known, seq, seq))
@@ -218,6 +234,10 @@ export class Holdings {
 
   get hidesSome(): boolean {
     return this.#withheld.size > 0
+  }
+
+  #isOwn({ origin }: Version): boolean {
+    return this.#ownIds.has(nodeOf(origin))
   }
 
   #noteOwnWrite({ deleted, item, origin }: Pick<Revision, 'item' | 'origin' | 'deleted'>): void {

@@ -17,13 +17,13 @@ import {
 import { HybridClock, millisOf, STAMP_MAX } from './clock.ts'
 import { type Contradiction, Contradictions, DeferredRevisions } from './side-table.ts'
 import { fromWire, type KnowledgeMessage, onWire, type ReplicaEffect, type SumFor } from './messages.ts'
-import { Holdings, type SetWatch } from './holdings.ts'
+import { Holdings, type HoldingsParts } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
 import { ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
 import { countOf, holds, lastOf, missingFrom, withRange } from './ranges.ts'
 import type { Draft, Revision, UnsignedRevision } from './revision.ts'
 import { signAll, Signatures } from './signatures.ts'
-import type { Collected, CommitReport, Numbers, SeqRanges, StoreState } from './store.ts'
+import type { Collected, CommitReport, Numbers, SeqRanges } from './store.ts'
 import { Writes } from './writes.ts'
 
 /*
@@ -56,17 +56,12 @@ const TICK_MS = 100
 /** Rate limit of gossip per origin; revisions beyond it are pulled later, at this node's pace. */
 const GOSSIP_LIMIT = { quota: 20_000, windowMs: 10_000 }
 
-export interface ReplicaParts {
+export interface ReplicaParts extends HoldingsParts {
   readonly identity: Identity
   readonly origin: OriginId
   /** Part of every revision written here; breaks ties between equal stamps. */
   readonly priority: number
   readonly clock: Clock
-  readonly state: StoreState
-  /** Returns whether a body written by this node may be sent to peers unchanged. Default: always. */
-  readonly mayLeave?: (body: string) => boolean
-  /** Observes the set of public revisions. */
-  readonly watch?: SetWatch
 }
 
 /** Difference between this node and a peer, in revisions. */
@@ -124,7 +119,8 @@ export class Replica {
   #conflicts: number
 
   /** Closures must not capture `state`: it is large and would stay in memory. */
-  constructor({ clock, identity, mayLeave = () => true, origin, priority, state, watch }: ReplicaParts) {
+  constructor(parts: ReplicaParts) {
+    const { clock, identity, origin, priority, state } = parts
     const { shelf } = state
     this.#signatures = new Signatures(identity)
     this.#origin = origin
@@ -138,7 +134,7 @@ export class Replica {
     }
     this.#writes = new Writes(writing)
     this.#privateWrites = new Writes(writing)
-    this.#holdings = new Holdings(identity.self, state, mayLeave, watch)
+    this.#holdings = new Holdings(identity.self, parts)
     this.#deferred = new DeferredRevisions(shelf)
     this.#contradictions = new Contradictions(shelf)
     this.#gc = new GarbageCollection(shelf)

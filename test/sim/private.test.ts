@@ -165,3 +165,14 @@ test('a gateway offers its private fix also when the swarm knows another one', (
     ['rotate the logs', 'buy a larger disk'],
   )
 })
+
+test('an item that was published stays public when its private version is restored later', () => {
+  const world = simulate({ seed: 3, nodes: 2 })
+  const { id } = world.run(30).share('a', { error: ERROR, action: 'rotate the logs', visibility: 'private' })
+  world.wait('a', 'widen', { id, visibility: 'swarm' })
+  const revisions = world.node('a').disk.rows.map(({ revision }) => revision)
+  assert.equal(world.run(30).wait('b', 'restore', { revisions, first: true, isOwn: true }).added, 1)
+  const outcome = world.wait('b', 'outcome', { of: id, result: 'worked', verified: true })
+  const { rows } = world.run(30).node('a').disk
+  assert.ok(rows.some(({ revision }) => revision.item === outcome.id))
+})
