@@ -684,11 +684,16 @@ export class Engine {
           PAGE_BYTES_MAX,
           this.#queued((result) => this.#perform(this.#replica.loaded(effect.token, result))),
         )
-      case 'sum':
+      case 'sum': {
+        const { promise, to, until } = effect
+        let promised: Result<void> = ok(undefined)
+        // The store answers in the order of the calls.
+        if (promise) store.shelve([promise], [], (result) => (promised = result))
         return store.sum(
-          effect.until,
-          this.#queued((result) => this.#perform(this.#replica.summed(effect.until, effect.to, result))),
+          until,
+          this.#queued((sum) => this.#perform(this.#replica.summed(until, to, promised.ok ? sum : promised))),
         )
+      }
       case 'collect':
         return store.collect(effect.until, this.#collected)
       case 'drop':

@@ -23,6 +23,10 @@ export interface GcWatermark {
 
 /** Retry interval of a node whose sum differs, ticks of 100 ms. */
 const RETRY_TICKS = 50
+/** Retry interval after the store failed, ticks. Each try reads the whole store. */
+const FAILED_TICKS = 200
+
+type StoreCall = Extract<ReplicaEffect, { do: 'sum' | 'collect' | 'drop' }>
 
 interface Peers {
   /** Peers that sent their version vector and have collected up to this stamp. */
@@ -36,12 +40,11 @@ export class GarbageCollection {
   #applied: string
   #agreed: number
   #wanted: GcWatermark | null = null
-  /** A newer watermark, which waits until the store has finished its work on `#wanted`. */
+  /** The next watermark, which waits until the store has finished its work on `#wanted`. */
   #queued: GcWatermark | null = null
-  #busy: 'sum' | 'collect' | 'drop' | null = null
+  /** The call in progress. It is repeated while the store has more to do. */
+  #call: StoreCall | null = null
   #isBehind = false
-  /** The last `drop`, which is repeated until the store has finished it. */
-  #drop: readonly ReplicaEffect[] = []
   #tick = 0
   #removed = 0
 
@@ -65,24 +68,29 @@ export class GarbageCollection {
 
   tick(peers: Peers): readonly ReplicaEffect[] {
     this.#tick += 1
-    if (!this.#wanted || !this.#isBehind || this.#busy !== null || this.#tick % RETRY_TICKS !== 0) return []
+    if (!this.#wanted || this.#call) return []
+    if (this.#queued) return this.#tick % FAILED_TICKS === 0 ? this.#beginQueued() : []
+    if (!this.#isBehind || this.#tick % RETRY_TICKS !== 0) return []
     const { stamp } = this.#wanted
     const upToDate = peers.collected(stamp)
     if (upToDate.length === 0) return []
-    this.#busy = 'drop'
-    this.#drop = [{ do: 'drop', numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))), until: stamp }]
-    return this.#drop
+    return this.#start({
+      do: 'drop',
+      numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))),
+      until: stamp,
+    })
   }
 
   summed(result: Result<string>): readonly ReplicaEffect[] {
-    if (this.#busy !== 'sum' || !this.#wanted) return []
-    this.#busy = null
-    if (result.ok && result.value === this.#wanted.sum) return this.#collect(this.#wanted)
+    if (this.#call?.do !== 'sum' || !this.#wanted) return []
+    if (!result.ok) return this.#startOver()
+    if (result.value === this.#wanted.sum) return this.#start({ do: 'collect', until: this.#wanted.stamp })
+    this.#call = null
     if (this.#queued) return this.#beginQueued()
     this.#isBehind = true
     const text =
       'deleted items were removed for good while this node was away: it compares its items with the other nodes'
-    return result.ok ? [{ do: 'note', level: 'info', text }] : []
+    return [{ do: 'note', level: 'info', text }]
   }
 
   /** Handles the result of a `collect` or a `drop`. `how`: `sure` after collecting, `reported` after dropping. */
@@ -90,17 +98,15 @@ export class GarbageCollection {
     readonly how: 'sure' | 'reported'
     readonly effects: readonly ReplicaEffect[]
   } {
-    const how = this.#busy === 'drop' ? 'reported' : 'sure'
-    const collecting = this.#busy === 'collect'
-    this.#busy = null
-    const wanted = this.#wanted
-    if (!wanted || !result.ok) {
-      // `tick` retries, unless a newer watermark comes first.
-      this.#isBehind = wanted !== null
-      return { how, effects: this.#beginQueued() }
-    }
+    const [call, wanted] = [this.#call, this.#wanted]
+    const how = call?.do === 'drop' ? 'reported' : 'sure'
+    this.#call = null
+    if (!call || !wanted) return { how, effects: [] }
+    // `tick` repeats a failed `drop`, unless a newer watermark comes first.
+    if (!result.ok) return { how, effects: call.do === 'drop' ? this.#beginQueued() : this.#startOver() }
     this.#removed += result.value.removed.length
-    if (result.value.more) return { how, effects: collecting ? this.#collect(wanted) : this.#dropMore() }
+    if (result.value.more)
+      return { how, effects: call.do === 'drop' && this.#queued ? this.#beginQueued() : this.#start(call) }
     this.#agreed = wanted.stamp
     this.#applied = textOf(wanted)
     this.#isBehind = false
@@ -115,24 +121,24 @@ export class GarbageCollection {
 
   #beginQueued(): readonly ReplicaEffect[] {
     const mark = this.#queued
-    if (!mark || this.#busy !== null) return []
+    if (!mark || this.#call) return []
     this.#queued = null
     if (mark.stamp < this.#agreed) return []
     this.#wanted = mark
     this.#isBehind = false
-    this.#busy = 'sum'
-    return [{ do: 'sum', until: mark.stamp, to: null }]
+    return this.#start({ do: 'sum', until: mark.stamp, to: null })
   }
 
-  #dropMore(): readonly ReplicaEffect[] {
-    if (this.#queued) return this.#beginQueued()
-    this.#busy = 'drop'
-    return this.#drop
+  #start(call: StoreCall): readonly ReplicaEffect[] {
+    this.#call = call
+    return [call]
   }
 
-  #collect({ stamp }: GcWatermark): readonly ReplicaEffect[] {
-    this.#busy = 'collect'
-    return [{ do: 'collect', until: stamp }]
+  /** Queues the watermark again after a failure. Its sum is checked again, because revisions may arrive meanwhile. */
+  #startOver(): readonly ReplicaEffect[] {
+    this.#call = null
+    this.#queued ??= this.#wanted
+    return []
   }
 }
 

@@ -125,8 +125,11 @@ export type SumFor = { readonly peer: NodeId; readonly id: number } | null
 export type ReplicaEffect =
   | { readonly do: 'commit'; readonly token: number; readonly revisions: readonly Revision[] }
   | ({ readonly do: 'read'; readonly token: number } & SeqRange)
-  /** Compute the sum of everything up to this stamp, for a peer or for garbage collection. */
-  | { readonly do: 'sum'; readonly until: number; readonly to: SumFor }
+  /**
+   * Compute the sum of everything up to this stamp, for a peer or for garbage collection. `promise` is stored first;
+   * if that fails, so does the sum.
+   */
+  | { readonly do: 'sum'; readonly until: number; readonly to: SumFor; readonly promise?: SideTableEntry }
   | { readonly do: 'collect'; readonly until: number }
   | { readonly do: 'drop'; readonly numbers: Numbers; readonly until: number }
   | { readonly do: 'unmark-gone' }

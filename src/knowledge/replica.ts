@@ -562,10 +562,8 @@ export class Replica {
     if (this.#deferred.all.some(({ hlc }) => hlc <= until)) return refuse('it has deferred revisions of that time')
     if (!this.isCaughtUp) return refuse('it is not in sync yet')
     const floor = this.#clock.neverBelow(until)
-    this.#effects.push(
-      { do: 'shelve', put: [{ kind: 'mark', key: FLOOR, body: String(floor) }], remove: [] },
-      { do: 'sum', until, to: { peer: from, id } },
-    )
+    const promise = { kind: 'mark', key: FLOOR, body: String(floor) } as const
+    this.#effects.push({ do: 'sum', until, to: { peer: from, id }, promise })
   }
 
   #stamp({ above, item }: Draft): number {

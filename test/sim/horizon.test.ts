@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
+import { type Done, failed, SwarmError } from '../../src/common/index.ts'
 import type { World } from '../../src/simulation/index.ts'
+import { MemoryDisk } from '../../src/storage/index.ts'
 import { collected, item, KEEP_S, known, remove, returnAfterCollection, swarm } from './horizon.ts'
 
 const rows = (world: World, name: string): number => world.node(name).disk.rows.length
@@ -51,4 +53,33 @@ test('a new node gets the present items and brings no deleted ones back', () => 
   world.crash('a').crash('b').crash('c').restart('a')
   world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
   assert.deepEqual([known(world, 'a', lost), known(world, fresh, lost)], [false, false])
+})
+
+/** Fails a method of the knowledge stores while `isFailing` returns true. */
+function failing(t: TestContext, method: 'collect' | 'shelve', isFailing: () => boolean): void {
+  const { openKnowledge } = MemoryDisk.prototype
+  t.mock.method(MemoryDisk.prototype, 'openKnowledge', function (this: MemoryDisk, defer: (run: () => void) => void) {
+    const { state, store } = openKnowledge.call(this, defer)
+    const call = (...args: unknown[]): void =>
+      isFailing()
+        ? defer(() => (args.at(-1) as Done<never>)(failed(new SwarmError('SWARM_DISK_FULL', 'the disk is full'))))
+        : Reflect.apply(store[method], store, args)
+    return { state, store: { ...store, [method]: call } }
+  })
+}
+
+test('a collection that failed is repeated without waiting for the next watermark', (t) => {
+  let calls = 0
+  failing(t, 'collect', () => ++calls === 1)
+  const world = swarm(5, 1).runUntil(() => calls === 1, { ticksMax: 700 })
+  world.runUntil((now) => collected(now, 'a') > 0, { ticksMax: KEEP_S * 10 - 50 })
+})
+
+test('a node sends no checksum while it cannot store the promise that goes with it', (t) => {
+  let isFull = true
+  failing(t, 'shelve', () => isFull)
+  const world = swarm(6, 1).run(700)
+  assert.deepEqual([collected(world, 'a'), world.status('a').coordination.members], [0, 1])
+  isFull = false
+  world.runUntil((now) => collected(now, 'a') > 0, { ticksMax: 700 })
 })

@@ -432,13 +432,13 @@ test('a member that sent its checksum never writes below that date again', () =>
   const effects = replica.receive(b, { kind: 'cut', id: 2, until })
   assert.deepEqual(
     effects.map((effect) => effect.do),
-    ['shelve', 'sum'],
+    ['sum'],
   )
   const [answer] = of(replica.summed(until, { peer: b, id: 2 }, ok('0'.repeat(64))), 'send')
   assert.ok(answer?.message.kind === 'cut-sum' && answer.message.sum === '0'.repeat(64))
   now -= 500_000
-  const [shelve] = of(effects, 'shelve')
-  for (const node of [replica, newReplica('a', () => now, { shelf: shelve?.put ?? [] })]) {
+  const shelf = of(effects, 'sum').flatMap(({ promise }) => promise ?? [])
+  for (const node of [replica, newReplica('a', () => now, { shelf })]) {
     const [write] = of(node.record(1, draft('x')), 'commit')
     assert.ok((write?.revisions[0]?.hlc ?? 0) > until)
   }
@@ -472,8 +472,8 @@ test('signatures cover every field', () => {
 test('a request for an earlier checksum does not lower the stored promise', () => {
   const promise = { kind: 'mark', key: 'never-before', body: '900000' } as const
   const replica = newReplica('a', undefined, { shelf: [promise] })
-  const [shelve] = of(replica.receive(b, { kind: 'cut', id: 1, until: 5 }), 'shelve')
-  assert.deepEqual(shelve?.put, [promise])
+  const [sum] = of(replica.receive(b, { kind: 'cut', id: 1, until: 5 }), 'sum')
+  assert.deepEqual(sum?.promise, promise)
 })
 
 /** Returns a replica that has asked `b` for five revisions, and the page that answers it. */
