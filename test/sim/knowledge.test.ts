@@ -16,3 +16,8 @@ test('replication loses no acknowledged write, brings no deleted item back, and 
   }
   assert.ok(forgotten > 0 && conflicts > 0, 'no run had a forgotten deletion and a conflict')
 })
+
+test('replication and the index recover from failed reads and writes', () => {
+  for (let seed = 1; seed <= effort(1, 3); seed++)
+    simulateKnowledge({ seed, nodes: nodesOf(seed), storeFailure: 0.2 })
+})
