@@ -1,14 +1,13 @@
 import { z } from 'zod'
 import { type NodeId, type OriginId, PAGE_REVISIONS_MAX, type Result } from '../common/index.ts'
-import { joined } from './ranges.ts'
+import { joined, missingFrom } from './ranges.ts'
 import { origin, Revision } from './revision.ts'
-import type { Numbers, SideTableEntry, StoredRevision } from './store.ts'
+import type { Numbers, SeqRanges, SideTableEntry, StoredRevision } from './store.ts'
 
 /** Ranges in one entry of a version vector. An origin with more has several entries. */
 const RANGES_MAX = 1000
 /**
- * Ranges of a message up to which origins get further entries: 720 kB, which fit into a frame. The rest is cut off;
- * reconciliation finds those revisions.
+ * Ranges of a message up to which origins get further entries: 720 kB, which fit into a frame. The rest is cut off.
  */
 const MESSAGE_RANGES_MAX = 40_000
 /** Origins in a version vector. A node rarely changes its origin, so more mean that a peer invents them. */
@@ -88,9 +87,19 @@ type Entries = z.infer<typeof Heads>['have']
 
 /**
  * Splits a version vector and its collected part into entries. An origin's first ranges go last, because release 0.1.0
- * reads only the last entry of each origin.
+ * reads only the last entry of each origin. If not all fit, the collected numbers that the peer (`theirs`) does not
+ * know come first: it would ask for them forever.
  */
-export function onWire(have: Numbers, gone: Numbers): { readonly have: Entries; readonly gone: Entries } {
+export function onWire(
+  have: Numbers,
+  gone: Numbers,
+  theirs: ReadonlyMap<OriginId, SeqRanges>,
+): { readonly have: Entries; readonly gone: Entries } {
+  const isCut = [...have, ...gone].reduce((sum, [, all]) => sum + all.length, RANGES_MAX) > MESSAGE_RANGES_MAX
+  const unknownFirst = ([from, all]: Numbers[number]): Numbers[number] => {
+    const unknown = missingFrom(theirs.get(from) ?? [], all)
+    return [from, [...unknown, ...missingFrom(unknown, all)]]
+  }
   let room = [...have, ...gone].reduce((left, [, all]) => left - Math.min(all.length, RANGES_MAX), MESSAGE_RANGES_MAX)
   const entriesOf = ([from, all]: Numbers[number]): Entries => {
     const entries: Entries = []
@@ -101,7 +110,7 @@ export function onWire(have: Numbers, gone: Numbers): { readonly have: Entries; 
     }
     return entries
   }
-  return { have: have.flatMap(entriesOf), gone: gone.flatMap(entriesOf) }
+  return { have: have.flatMap(entriesOf), gone: (isCut ? gone.map(unknownFirst) : gone).flatMap(entriesOf) }
 }
 
 /** Joins the entries of each origin. */

@@ -35,7 +35,7 @@ export function joined(ranges: SeqRanges): SeqRanges {
 }
 
 export const holds = (ranges: SeqRanges, seq: number): boolean =>
-  ranges.some(([from, to]) => from <= seq && seq <= to)
+  (ranges[indexWhere(ranges, ([, to]) => to >= seq)]?.[0] ?? Infinity) <= seq
 
 /** Returns the parts of `theirs` that are not in `mine`, ascending. */
 export function missingFrom(mine: SeqRanges, theirs: SeqRanges): SeqRanges {

@@ -531,7 +531,9 @@ export class Replica {
   /** Returns true, and warns once, when an origin has reached its limit of revisions. */
   #isFlooding(origin: OriginId): boolean {
     if (this.#flooding.has(origin)) return true
-    if (countOf(this.#holdings.held(origin)) < ORIGIN_REVISIONS_MAX) return false
+    const held = this.#holdings.held(origin)
+    // Counting goes through all ranges, and this runs for every revision.
+    if (lastOf(held) < ORIGIN_REVISIONS_MAX || countOf(held) < ORIGIN_REVISIONS_MAX) return false
     this.#flooding.add(origin)
     this.#warn(`${nodeOf(origin)} wrote ${ORIGIN_REVISIONS_MAX} revisions, the maximum: no more are accepted`)
     return true
@@ -632,7 +634,7 @@ export class Replica {
   #sendHeads(peer: NodeId, reply: boolean): void {
     this.#exchanged.set(peer, this.#tick)
     const { advertised } = this.#holdings
-    const { gone, have } = onWire(advertised.have, advertised.gone)
+    const { gone, have } = onWire(advertised.have, advertised.gone, this.#pulls.of(peer))
     const collected = this.#gc.agreed
     this.#send(peer, {
       kind: 'heads',

@@ -9,15 +9,16 @@ import { newReplica, of } from '../../support/replica.ts'
 
 const ORIGIN = originId(nodeId('a'), '00000001')
 
-/** Returns the version vector of a node that holds the odd numbers from `first` on, and has collected the even ones. */
-function headsWith(gaps: number, first = 1) {
+/** Returns a node that holds the odd numbers from `first` on, and has collected the even ones. */
+function replicaWith(gaps: number, first = 1) {
   const each = (from: number) => Array.from({ length: gaps }, (_, at) => [from + 2 * at, from + 2 * at] as const)
-  const replica = newReplica('a', undefined, {
+  return newReplica('a', undefined, {
     have: new Map([[ORIGIN, each(first)]]),
     gone: { sure: new Map([[ORIGIN, each(first + 1)]]), reported: new Map() },
   })
-  return Heads.parse(of(replica.up(nodeId('b')), 'send')[0]?.message)
 }
+const headsWith = (gaps: number, first = 1) =>
+  Heads.parse(of(replicaWith(gaps, first).up(nodeId('b')), 'send')[0]?.message)
 
 test('a new node learns of all gaps, and pulls whole pages across them', () => {
   const replica = newReplica('b')
@@ -38,4 +39,13 @@ test('a release that reads one entry for each origin gets the first thousand ran
 
 test('a version vector with too many gaps is cut to fit into a frame', () => {
   assert.ok(encode(headsWith(100_000, 1_000_001)).length < FRAME_BYTES_MAX)
+})
+
+test('a version vector that is cut starts with the gaps that the peer does not know yet', () => {
+  const replica = replicaWith(50_000)
+  const peer = nodeId('b')
+  replica.up(peer)
+  const [answer] = of(replica.receive(peer, { kind: 'heads', have: [[ORIGIN, [[1, 78_000]]]], reply: true }), 'send')
+  const gone = new Set(Heads.parse(answer?.message).gone?.flatMap(([, ranges]) => ranges.map(([from]) => from)))
+  assert.ok([2, 78_002, 100_000].every((seq) => gone.has(seq)))
 })
