@@ -91,7 +91,10 @@ export class TestSwarm {
         },
         handleJoinRequest: (peer, from, request) =>
           new Promise((resolve) => {
-            admission.handleJoinRequest(peer, from, JSON.parse(request), (reply) => resolve(JSON.stringify(reply)))
+            const effects = admission.handleJoinRequest(peer, from, JSON.parse(request), (reply) =>
+              resolve(JSON.stringify(reply)),
+            )
+            for (const effect of effects) if (effect.do === 'decide') effect.done?.({ ok: true, value: undefined })
           }),
       },
     }

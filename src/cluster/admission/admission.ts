@@ -73,6 +73,7 @@ export const SAME_SWARM = 'it is a member of this swarm already'
 export const MAY_NOT_ADMIT = 'this node may not admit machines; another one of its swarm may'
 /** Admission reason for a node that is already a member; such an admission is neither logged nor audited. */
 const ALREADY_MEMBER = 'it is a member'
+const NOT_STORED = 'the member cannot write to its disk; `mcp-swarm status` there says why'
 /** Number of member certificates to remember; more than any swarm has. */
 const KNOWN_MAX = 2_000
 
@@ -442,8 +443,8 @@ export class Admission {
     if (!ticket.roles.includes(request.role))
       return refuse(`the token admits ${ticket.roles.join(', ')}, not ${request.role}`)
     const token = { id: ticketId(ticket), by: ticket.by }
-    const enter = (): void =>
-      reply(this.#admit(peer, request, ticket.roles, `token ${token.id}`, from, { guest: false, token }))
+    const admit = (): JoinReply => this.#admit(peer, request, ticket.roles, `token ${token.id}`, from)
+    const enter = (): void => this.#admitAfter({ about: peer, guest: false, token }, admit, reply)
     if (ticket.uses === 0) return enter()
     this.#effects.push({
       do: 'redeem',
@@ -468,7 +469,9 @@ export class Admission {
     if (!asked) return reply({ is: 'refused', why: 'too many machines wait already' })
     if (asked.approved) {
       const { guest, roles } = asked.approved
-      return reply(this.#admit(peer, request, roles, guest ? 'approved as a guest' : 'approved', from, { guest }))
+      if (!guest) return reply(this.#admit(peer, request, roles, 'approved', from, { guest }))
+      const admit = (): JoinReply => this.#admit(peer, request, roles, 'approved as a guest', from)
+      return this.#admitAfter({ about: peer, guest }, admit, reply)
     }
     if (asked.isNew) {
       const { name, words } = asked.isNew
@@ -479,6 +482,14 @@ export class Admission {
       this.#audit('member-asked', `node ${peer}`, name, `from ${from}`)
     }
     reply({ is: 'pending', swarm: this.#parts.swarm, why: 'a user must approve it' })
+  }
+
+  /** Admits a node once the decision is on disk: without it a guest would be a full member. */
+  #admitAfter(decision: GuestDecision, admit: () => JoinReply, reply: (reply: JoinReply) => void): void {
+    const done: Done<void> = (result) =>
+      // A node that may admit but not decide has nothing to store.
+      reply(result.ok || result.error.code === 'SWARM_FORBIDDEN' ? admit() : { is: 'refused', why: NOT_STORED })
+    this.#effects.push({ do: 'decide', decision, done })
   }
 
   #admit(

@@ -12,7 +12,7 @@ import {
   type Situation,
   words,
 } from '../../../../src/cluster/admission/index.ts'
-import type { NodeId } from '../../../../src/common/index.ts'
+import { failed, type NodeId, ok, type Result, SwarmError } from '../../../../src/common/index.ts'
 import { createIdentity, generateNodeKey, type NodeKey } from '../../../../src/network/index.ts'
 import { TestSwarm } from '../../../support/test-swarm.ts'
 
@@ -20,6 +20,8 @@ const DAY = 86_400_000
 
 /** A swarm with a settable clock, and a node that may admit others. */
 class Office {
+  /** The store's answer to a record of a node's standing. */
+  stored: Result<void> = ok(undefined)
   now = 1_800_000_000_000
   readonly swarm = new TestSwarm('office', { now: () => this.now })
   readonly key = generateNodeKey()
@@ -51,6 +53,7 @@ class Office {
       request,
       (reported) => (reply = reported),
     )
+    for (const effect of effects) if (effect.do === 'decide') effect.done?.(this.stored)
     return { reply, effects }
   }
 
@@ -183,8 +186,23 @@ test('the uses of a token are counted in the swarm', () => {
   assert.ok(redeem && heard === undefined, 'nothing before the leader has answered')
   assert.deepEqual([redeem.redeem.uses, redeem.redeem.node], [1, beta.self])
   redeem.done({ ok: true, value: undefined })
+  for (const effect of office.admission.tick()) if (effect.do === 'decide') effect.done?.(office.stored)
   assert.equal(said(heard), 'admitted')
   assert.ok(office.askToJoin(gamma, { role: 'worker', ticket: token.for(gamma.self) }).reply === undefined)
+})
+
+test('a node that may be a guest is not admitted while its standing cannot be stored', () => {
+  const office = new Office()
+  const [beta, gamma] = [generateNodeKey(), generateNodeKey()]
+  const ticket = office.ticket(0).for(gamma.self)
+  office.askToJoin(beta)
+  assert.ok(office.admission.approve(beta.self, null, 'owner', true).result.ok)
+  const replies = (): unknown[] =>
+    [office.askToJoin(beta), office.askToJoin(gamma, { role: 'worker', ticket })].map(({ reply }) => reply?.is)
+  office.stored = failed(new SwarmError('SWARM_DISK_FULL', 'the disk is full'))
+  assert.deepEqual([replies(), replies()].flat(), ['refused', 'refused', 'refused', 'refused'])
+  office.stored = ok(undefined)
+  assert.deepEqual(replies(), ['admitted', 'admitted'])
 })
 
 test('a forged token, or one of a revoked member, admits no node', () => {
