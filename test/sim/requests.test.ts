@@ -19,6 +19,7 @@ for (const [seed, promise] of [
   [100_002, 'a holder shows no result that it could not store'],
   [100_100, 'a repeated write keeps an answer that could not be read'],
   [100_130, 'a repeated request is not accepted before it is on a disk'],
+  [102_032, 'a result with one copy is not replaced after a caller has seen it'],
 ] as const)
   test(`when calls to the databases fail, ${promise}`, () => {
     simulateTasks({ seed, nodes: 2 + (seed % 4), storeFailure: [0.02, 0.1, 0.3][seed % 3] ?? 0 })

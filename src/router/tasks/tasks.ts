@@ -122,8 +122,7 @@ export class Tasks {
    * changes the owner or the holder.
    */
   mayHaveDiverged({ since, task }: Entry): boolean {
-    const hasMoved = task.epoch > 1 || task.others.length > 0
-    return task.named || (isOver(task) && (hasMoved || since <= this.#peersChangedAt))
+    return task.named || (isOver(task) && (hasMoved(task) || since <= this.#peersChangedAt))
   }
 
   /** Accepts a task; `done` is called when it is on two disks, or on one if there is no other node. */
@@ -159,9 +158,13 @@ export class Tasks {
       const answer = texts.value?.answer ?? null
       if (entry.task.seen) return done(ok(this.view(entry, answer)))
       entry.task = { ...entry.task, seen: true }
-      // A full disk does not withhold the answer: the second node stores the flag too.
-      this.#write(entry, {}, () => {
+      this.#write(entry, {}, (written) => {
         const { holder, owner } = entry.task
+        // A full disk withholds the answer only if no second node stores the flag, and an earlier one may run the task.
+        if (!written.ok && holder === null && hasMoved(task)) {
+          entry.task = { ...entry.task, seen: false }
+          return done(written)
+        }
         const second = owner === this.parts.self ? holder : owner
         if (second !== null) this.#outbox.to(second).heads.add(task.id)
         done(ok(this.view(entry, answer)))
@@ -608,6 +611,9 @@ export class Tasks {
     }
   }
 }
+
+/** Returns whether a task has changed its owner or its holder. */
+const hasMoved = ({ epoch, others }: Task): boolean => epoch > 1 || others.length > 0
 
 /**
  * Returns the texts that the disk may lack, because the write of the current step failed or is pending. An answer that
