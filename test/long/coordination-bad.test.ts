@@ -129,6 +129,7 @@ test('without a majority: missing voters are named, knowledge works, and recover
     (view) => view.reason?.includes('no quorum') === true,
   )
   assert.match(reason ?? '', /(alpha, gamma|gamma, alpha) cannot/)
+  assert.equal((await group.look('beta')).members, 3)
   assert.match(
     (await home.cli(['doctor'])).stdout,
     /! leader +no leader: no quorum: 1 of 3[\s\S]*→ start the missing voters; if they are lost for good, on beta: mcp-swarm recover/,
