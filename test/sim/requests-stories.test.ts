@@ -197,6 +197,16 @@ suite('durable tasks', () => {
     assert.equal(new Set(answers).size, 1, fourth)
   })
 
+  test('two nodes that run in turn both answer, and the first answer stays when they meet', () => {
+    const world = swarm(2)
+    const { id } = post(world)
+    const first = ended(world.crash('b'), 'a', id)
+    const second = ended(world.crash('a').restart('b'), 'b', id)
+    assert.deepEqual([first.node, first.copies, second.node], ['a', 1, 'b'])
+    world.restart('a').run(100)
+    for (const name of world.names) assert.equal(look(world, name, id).node, 'a', name)
+  })
+
   for (const role of ['owner', 'holder'] as const)
     test(`one answer stays after an outage of the ${role} that closes no connection`, () => {
       const world = swarm(4)
