@@ -1,4 +1,4 @@
-import { clausesDiffer, remembering } from '../../common/index.ts'
+import { clausesDiffer } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
@@ -75,45 +75,22 @@ const SHARED_END_CHARS = 16
 
 /** Returns whether two messages give the same reason: one contains the other, or both end in it. */
 export function haveSameReason(ours: string, theirs: string): boolean {
-  const [a, b] = statementsOf(ours, theirs)
-  return identifies(contained(a, b) ?? contained(b, a) ?? sharedEnd(a, b))
-}
-
-const identifies = (reason: string): boolean =>
-  isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
-
-/** The beginning of advice, which programs reword from release to release. Any other sentence may give a reason. */
-const ADVICE =
-  /[.!;] (?:please|try|see|check|make sure|ensure|verify|use|run|add|set|define|specify|either|consider|contact|visit|refer|for more|you (?:can|may|should)|this means|it is possible)\b/i
-
-/** Returns a message without its advice, and the opening of that. A statement that identifies no problem keeps it. */
-const splitAdvice = remembering(
-  (template): { readonly statement: string; readonly opening?: string } => {
-    const hit = ADVICE.exec(template)
-    const statement = template.slice(0, hit?.index)
-    return hit && !KEYWORD.test(template.slice(hit.index)) && identifies(statement)
-      ? { statement, opening: hit[0] }
-      : { statement: template }
-  },
-  { charsMax: 1_000, totalMax: 50_000 },
-)
-
-/** Returns two messages without their advice, unless it opens alike: "Set PAY_KEY" and "Set MAIL_HOST" name causes. */
-function statementsOf(ours: string, theirs: string): readonly [string, string] {
-  const [a, b] = [splitAdvice(ours), splitAdvice(theirs)]
-  return a.opening === b.opening ? [ours, theirs] : [a.statement, b.statement]
+  const reason = contained(ours, theirs) ?? contained(theirs, ours) ?? sharedEnd(ours, theirs)
+  return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
 }
 
 /** Text after which a message begins. After a word it would be part of another sentence: `No MESSAGE`. */
 const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([])$/
-/** The end of a message, with its closing brackets. */
-const AFTER_MESSAGE = /^\W{0,8}$/
+/** The end of a message with its closing brackets, or advice. Any other sentence may give a reason. */
+const AFTER_MESSAGE =
+  /^(?:\W{0,8}$|[.!] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
 
-/** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`. */
+/** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`, `MESSAGE. Try again`. */
 function contained(inner: string, outer: string): string | undefined {
   const at = outer.toLowerCase().indexOf(inner.toLowerCase())
   if (at < 0 || !BEFORE_MESSAGE.test(outer.slice(0, at))) return undefined
-  return AFTER_MESSAGE.test(outer.slice(at + inner.length)) ? inner : undefined
+  const rest = outer.slice(at + inner.length)
+  return AFTER_MESSAGE.test(rest) && !KEYWORD.test(rest) ? inner : undefined
 }
 
 /** Returns the last parts that two messages share: `open db: REASON` and `migrate: connect: REASON`. */
@@ -154,6 +131,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const { excerpt, notes, primary, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${excerpt}`.toLowerCase()
+  const asked = templateWords(template)
   const deciding = decidingParams(primary)
   const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const service = unreachedService({ params, template })
@@ -223,7 +201,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   }
 
   return (compared) => {
-    const [ours, theirs] = statementsOf(template, compared.variant.template)
+    const theirs = templateWords(compared.variant.template)
     // A message with a code may be a translation.
     const hasSameCode = primary?.code !== undefined && primary.code === compared.variant.code
     return (
@@ -238,7 +216,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherValues(compared) ||
       (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
-      differInReason(templateWords(ours), templateWords(theirs)) ||
+      differInReason(asked, theirs) ||
       differInOneWord(template, compared.variant.template, vocabulary, compared.words)
     )
   }

@@ -44,6 +44,9 @@ const shape = (layer: string, pattern: string, more: Partial<Shape> = {}): Shape
 const unique = (layer: string, pattern: string, more: Partial<Shape> = {}): Shape =>
   shape(layer, `^${pattern}`, { unique: true, ...more })
 
+/** The inside of a tag that FFmpeg puts before a line, which is no prefix: `[libx264 @ 0x55919608b640]`. */
+export const FFMPEG_TAG = String.raw`[^\]\n]{1,80} @ (?:0x[\da-f]{6,16}|[\da-f]{8,16})`
+
 /** All shapes: collectors before loggers, longer before shorter ones. */
 export const SHAPES: readonly Shape[] = [
   shape('quote', '^> ?', { not: /^> (?:[@\w./-]+@\d|Task :|nx run )/ }),
@@ -114,17 +117,19 @@ export const SHAPES: readonly Shape[] = [
   // act adds a bar to the output of a step. A tag before a message without names stays, as the only sign of what
   // failed: `[Redis] Error: Connection timeout`.
   shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: {3}\| ?| |$)`, {
-    not: /^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|\S{1,60} @ \w{1,20}|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$/,
+    not: new RegExp(
+      String.raw`^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|${FFMPEG_TAG}|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$`,
+    ),
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),
 ]
 
 function loggers(): Shape[] {
-  const thread = String.raw`(?: +\[(?!${LEVEL}\]|\S{1,60} @ )[^\]\n]{1,60}\]){0,2}`
+  const thread = String.raw`(?: +\[(?!${LEVEL}\]|${FFMPEG_TAG})[^\]\n]{1,60}\]){0,2}`
   /** Thread and logger name after the level, separated from the message by a dash or colon: ` [main] com.a.App -`. */
   const name = String.raw`(?:(?: \[[\w. :/#-]{1,60}\])? +[\w.$-]{1,100}(?<!Error|Exception) +(?:-{1,2}|:)(?= |$))?`
   const gap = String.raw`(?: {0,8}[:|-] {0,2}| {1,8}|(?<=\])|(?=\[))`
-  const bracketed = String.raw`\[(?!Errno |WinError |\S{1,60} @ )[^\]\n]{0,80}\]`
+  const bracketed = String.raw`\[(?!Errno |WinError |${FFMPEG_TAG})[^\]\n]{0,80}\]`
   const enclosed = String.raw`(?:${bracketed}|\([\w .:-]{1,60}\)|\{[\w-]{0,40}\})`
   /** A thread, a process or a logger. A plain word could be the start of the message. */
   const field = String.raw`(?:${enclosed}|\w{1,40}(?:[./-]\w{1,40}){1,8}(?![\w./-]))`

@@ -1,8 +1,9 @@
 import { KEYWORD } from '../parse/generic.ts'
 import { type ContextReader, endOf, findBelow, type Tool } from '../parse/tool.ts'
+import { FFMPEG_TAG } from '../text/prefix-shapes.ts'
 
-/** The parts of FFmpeg that a line is from: `[libx264 @ 0x55919608b640] `. */
-const FFMPEG_PART = String.raw`(?:\[[^\]]{1,80} @ (?:0x)?[\da-f]{6,16}\] ){1,2}`
+/** The parts of FFmpeg that a line is from. */
+const FFMPEG_PART = String.raw`(?:\[${FFMPEG_TAG}\] ){1,2}`
 const FROM_PART = new RegExp(`^${FFMPEG_PART}`)
 const FAILED = new RegExp(`^(?:${FFMPEG_PART})?(?:Error |Could not write |Conversion failed)`)
 /** Lines between a cause and the first failure that it leads to, such as a list of the supported formats. */
@@ -26,7 +27,7 @@ export const media: readonly Tool[] = [
       /^(?<message>Stream map '.{0,80}' matches no streams)/,
     ],
     wrappers: [
-      /^(?:\[.{1,120}\] )?(?<message>Error opening (?:in|out)put files?:? .*|Conversion failed!|(?:Task finished|Terminating thread) with (?:error|return) code.*|Error (?:sending frames to|while opening encoder|submitting a packet|initializing output stream) .*|Could not open encoder before EOF|Nothing was written into output file.*)/,
+      /^(?:\[.{1,120}\] )?(?<message>Error opening (?:in|out)put (?:files: .*|file .*\.$)|Conversion failed!|(?<=\] )(?:Task finished|Terminating thread) with (?:error|return) code.*|Error (?:sending frames to|while opening encoder|submitting a packet|initializing output stream) .*|Could not open encoder before EOF|Nothing was written into output file.*)/,
     ],
   },
 ]

@@ -1,4 +1,4 @@
-import { KEYWORD_WEIGHT } from '../parse/generic.ts'
+import { KEYWORD, KEYWORD_WEIGHT } from '../parse/generic.ts'
 import type { ContextReader, Tool } from '../parse/tool.ts'
 
 /** A usage line or help hint: `Usage: docker run [OPTIONS]`, `See 'kubectl get --help'`. */
@@ -14,6 +14,8 @@ const readProgramName: ContextReader = (draft, lines, at) => {
 /** Reads the complaint that a program prints directly above its usage, whose rows may have any word. */
 const readAboveUsage: ContextReader = (draft, lines, at) => {
   const message = lines[at - 1] ?? ''
+  // After another complaint, the line describes the program.
+  if (lines.slice(Math.max(0, at - 4), Math.max(0, at - 1)).some((line) => KEYWORD.test(line))) return undefined
   return /^[a-z]+(?: [a-z]+){2}/.test(message) && !/version|copyright/i.test(message)
     ? { ...draft, by: 'generic', message, weight: KEYWORD_WEIGHT + 2, start: at - 1, end: at }
     : undefined
@@ -28,7 +30,7 @@ export const programs: readonly Tool[] = [
         /^(?:(?:Usage )?Error: |error: )?(?<message>(?:No such (?:option|command)|Missing (?:argument|option|command)|Got unexpected extra|[Uu]nknown (?:flag|shorthand flag|option|command)\b|required flag|flag needs an argument|unexpected argument|unrecognized subcommand|the following required arguments|Found argument).{0,400})/,
         readProgramName,
       ],
-      [/^[Uu]sage(?: of \S{1,200})?:/, readAboveUsage],
+      [/^[Uu]sage(?: of \S{1,200})?:(?! {0,8}\d)/, readAboveUsage],
     ],
   },
   {

@@ -309,7 +309,7 @@ export const scripts: readonly Tool[] = [
     ],
     wording: [
       [
-        /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(.{1,300}?)\s*$/,
+        /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(?!\{error,\w{1,40}\})(.{1,300}?)\s*$/,
         "$1'$2'",
       ],
       [/^(key )(.{1,100}) (not found in): .*$/, "$1'$2' $3"],

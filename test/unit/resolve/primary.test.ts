@@ -217,3 +217,14 @@ test('spans count lines of the original text', () => {
   const { primary } = understand({ text: [...rows, 'api:build: done', 'web:build: end'].join('\n') })
   assert.deepEqual(primary?.span, [3, 3])
 })
+
+test("lines that only resemble FFmpeg's or a usage text do not change the error", () => {
+  for (const [text, message] of [
+    ["[root @ web01] Error: Cannot find module 'express'", "Cannot find module 'express'"],
+    ['Error opening input file data.csv\nmake: *** [all] Error 1', 'Error opening input file data.csv'],
+    ['checking disk and memory\nUsage: 93%\nupload failed: quota exceeded', 'upload failed: quota exceeded'],
+    ['cannot read the ledger\nthis tool converts ledgers\nUsage: convert FILE', 'cannot read the ledger'],
+  ] as const)
+    assert.equal(understand({ text }).primary?.message, message)
+  assert.notEqual(understand({ text: 'Task finished with error code 3: vault is sealed' }).primary?.tool, 'ffmpeg')
+})

@@ -75,14 +75,17 @@ test('a message is another problem within a sentence, or before one that is no a
   assert.ok(!isKnown(`Error: Proxy refused the tunnel, so ${pkix}`, `Error: ${pkix}`))
 })
 
-test('reworded advice does not decide, but the same advice about another thing does', () => {
-  const sealed = (advice: string): string =>
-    `Error: The ledger was sealed by an auditor whose licence has lapsed. ${advice}`
-  assert.ok(isKnown(sealed('Use the renewal form to override'), sealed('Add a deputy through the portal')))
-  assert.ok(!isKnown(sealed('Set AUDIT_LICENCE_KEY'), sealed('Set DEPUTY_PORTAL_HOST')))
-  assert.ok(!isKnown(sealed('Use the renewal form'), sealed('Check the vault, which is unreachable')))
-  const short = (advice: string): string => `Error: Export halted. ${advice}`
-  assert.ok(!isKnown(short('Use the renewal form to override'), short('Add a deputy through the portal')))
+test('other advice after the same statement may name another cause', () => {
+  const incomplete = (advice: string): string =>
+    `Error: The application configuration is incomplete for the production environment. ${advice}`
+  assert.ok(!isKnown(incomplete('Set STRIPE_SECRET_KEY'), incomplete('Please set DATABASE_URL')))
+  assert.ok(!isKnown(incomplete('Run pod install'), incomplete('Add a selector to the service')))
+})
+
+test('the reason in an error tuple of Erlang decides', () => {
+  const unmatched = (value: string): string => `escript: exception error: no match of right hand side value ${value}`
+  assert.ok(!isKnown(unmatched('{error,enoent}'), unmatched('{error,eacces}')))
+  assert.ok(isKnown(unmatched('{ok,[1]}'), unmatched('{ok,[2]}')))
 })
 
 test('capitals, the parts of a version and a source excerpt in a box do not decide', () => {
