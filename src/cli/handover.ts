@@ -5,13 +5,16 @@ import { outputError, stateError, userId } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
 import type { LocalNode } from './client.ts'
 import { refuseExisting, writeAtomically } from './line-files.ts'
+import { unitOf } from './units.ts'
 
 /*
- * Passes files between root and a node of another user. A system service can open few of root's files, and has a /tmp
- * of its own, so a copy passes through the node's folder.
+ * Passes files between root and a system service. The service can open few of root's files, and has a /tmp of its own,
+ * so a copy passes through the node's folder.
  */
 
-const isOfOtherUser = ({ paths }: LocalNode): boolean => userId() === 0 && statSync(paths.dir).uid !== 0
+/** Any other node opens the file itself, so that a backup belongs to its user. */
+const needsCopy = ({ holder, paths }: LocalNode): boolean =>
+  userId() === 0 && holder !== undefined && unitOf(holder.pid)?.scope === 'system' && statSync(paths.dir).uid !== 0
 
 const copyOf = ({ paths }: LocalNode, file: string): string => join(paths.dir, `${process.pid}-${basename(file)}`)
 
@@ -38,7 +41,7 @@ export async function writtenBy<Made extends { readonly file: string }>(
   flags: { readonly force?: boolean },
   write: (path: string) => Promise<Made>,
 ): Promise<Made> {
-  if (!isOfOtherUser(node)) return write(file)
+  if (!needsCopy(node)) return write(file)
   refuseExisting(file, flags)
   const copy = copyOf(node, file)
   try {
@@ -60,7 +63,7 @@ export async function readBy<Read extends { readonly file: string }>(
   file: string,
   read: (path: string) => Promise<Read>,
 ): Promise<Read> {
-  if (!isOfOtherUser(node)) return read(file)
+  if (!needsCopy(node)) return read(file)
   if (!statSync(file, { throwIfNoEntry: false })?.isFile())
     throw new SwarmError('SWARM_NOT_FOUND', `the file ${file} does not exist`, 'Check the path.')
   const copy = copyOf(node, file)

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type NodePaths, readText } from '../common/files/index.ts'
+import { type NodePaths, readText, userId } from '../common/files/index.ts'
 
 /* Finds the systemd units that run nodes. */
 
@@ -18,14 +18,32 @@ export interface UnitFile extends Unit {
   readonly file: string
 }
 
-/** Returns the unit that `service install` writes, with `--name` if `node` is given. */
-export function unitAt(scope: ServiceScope, node?: string): UnitFile {
-  const name = node === undefined ? 'mcp-swarm' : `mcp-swarm-${node}`
+/** First words of a unit that `service install` wrote and may replace. */
+export const WRITTEN = '# Written by `mcp-swarm service install`.'
+
+function fileOf({ name, scope }: Unit): string {
   const folder =
     scope === 'system'
       ? '/etc/systemd/system'
       : join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'systemd/user')
-  return { name, scope, file: join(folder, `${name}.service`) }
+  return join(folder, `${name}.service`)
+}
+
+/** Returns the text of a unit that `service install` wrote; an empty one for any other unit. */
+export function installedText(unit: Unit): string {
+  try {
+    const text = readText(fileOf(unit))
+    return text.startsWith(WRITTEN) ? text : ''
+  } catch {
+    // This user has no home folder.
+    return ''
+  }
+}
+
+/** Returns the unit that `service install` writes, with `--name` if `node` is given. */
+export function unitAt(scope: ServiceScope, node?: string): UnitFile {
+  const name = node === undefined ? 'mcp-swarm' : `mcp-swarm-${node}`
+  return { name, scope, file: fileOf({ name, scope }) }
 }
 
 /** Returns the state directory of a system service. */
@@ -38,17 +56,19 @@ export function unitFor({ dir }: NodePaths, names: readonly (string | undefined)
   for (const name of names) {
     const system = unitAt('system', name)
     if (systemFolder(system) === root) return existsSync(system.file) ? system : undefined
-    const user = unitAt('user', name)
-    if (flag.test(readText(user.file))) return user
+    const user = { name: system.name, scope: 'user' } as const
+    if (flag.test(installedText(user))) return user
   }
   return undefined
 }
 
-/** Returns the unit that runs this process. */
-export function unitOf(pid: number): Unit | undefined {
+/** Returns the unit that runs this process, and whether this user may control it. */
+export function unitOf(pid: number): (Unit & { readonly isOwn: boolean }) | undefined {
   const group = readText(`/proc/${pid}/cgroup`)
   const [, name] = /\/([^/\n]*mcp-swarm[^/\n]*)\.service$/m.exec(group) ?? []
-  return name === undefined ? undefined : { name, scope: group.includes('/user@') ? 'user' : 'system' }
+  if (name === undefined) return undefined
+  const [, user] = /\/user@(\d+)/.exec(group) ?? []
+  return { name, scope: user === undefined ? 'system' : 'user', isOwn: Number(user ?? 0) === userId() }
 }
 
 /** Returns the arguments of `systemctl` or `journalctl` for the manager of a unit. */

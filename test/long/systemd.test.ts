@@ -55,6 +55,14 @@ test('a system service', { skip }, async (t) => {
     )
   })
 
+  await t.test('that only has a node among its processes is not restarted', async () => {
+    const { code, stderr } = await root(`
+      systemd-run --unit=runner-mcp-swarm -p Type=forking -E HOME -E PATH mcp-swarm start --detach
+      mcp-swarm restart`)
+    assert.equal(code, 6)
+    assert.match(stderr, /systemctl restart runner-mcp-swarm/)
+  })
+
   await t.test('that cannot start shows the reason', async () => {
     const { stderr } = await root('mcp-swarm service install --system --name three --listen 0.0.0.0:7799')
     assert.match(stderr, /next: .*keys new/)
@@ -80,6 +88,18 @@ test('a user service', { skip }, async (t) => {
     assert.ok(![before, '0\n'].includes(await servicePid()))
   })
 
+  await t.test("is not taken for root's own", async () => {
+    const { code, stderr } = await container.root(
+      'XDG_CONFIG_HOME=/home/user/other mcp-swarm restart --state-dir /home/user/.local/state/mcp-swarm',
+    )
+    assert.equal(code, 6, stderr)
+  })
+
+  await t.test('owns the backup that root asks for', async () => {
+    const script = 'mcp-swarm backup --state-dir /home/user/.local/state/mcp-swarm /home/user/a.backup >&2'
+    assert.equal(await output(container.root(`${script}; stat -c %U /home/user/a.backup`)), 'user\n')
+  })
+
   await t.test('is started for an agent, instead of a node without its flags', async () => {
     const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'swarm_status' } })
     await output(user(`mcp-swarm stop; echo '${request}' | env -u XDG_RUNTIME_DIR mcp-swarm mcp`))
@@ -89,5 +109,16 @@ test('a user service', { skip }, async (t) => {
   await t.test('is removed without a trace', async () => {
     await output(user('mcp-swarm service uninstall'))
     assert.equal(await output(user('find ~ -name "*.service"')), '')
+  })
+
+  await t.test('is installed where ~/.config is a link to XDG_CONFIG_HOME', async () => {
+    await output(user('rm -r ~/.config; ln -s other ~/.config; mcp-swarm service install'))
+  })
+
+  await t.test('is not looked for by a user without a home folder', async () => {
+    const { code, stderr } = await container.root(
+      'setpriv --reuid 4711 env -u HOME mcp-swarm status --state-dir /tmp/none',
+    )
+    assert.equal(code, 3, stderr)
   })
 })

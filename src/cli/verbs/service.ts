@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { startService } from '../background.ts'
@@ -8,6 +8,7 @@ import { launcherHere, settingsVariable } from '../launcher.ts'
 import { type Detail, details, out, paint, say, show, wrongUsage } from '../print.ts'
 import {
   inScope,
+  installedText,
   type ServiceScope,
   systemFolder,
   type Unit,
@@ -16,6 +17,7 @@ import {
   type UnitFile,
   unitOf,
   unitWord,
+  WRITTEN,
 } from '../units.ts'
 import { givenSettings, startArgs, type StartFlags } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
@@ -35,9 +37,6 @@ export interface Service extends Unit {
   /** Absolute path of a file with a token for joining a swarm. */
   readonly tokenFile: string | undefined
 }
-
-/** First words of a unit that `service install` wrote and may replace. */
-export const WRITTEN = '# Written by `mcp-swarm service install`.'
 
 /** Exit codes for errors that a restart cannot fix: a wrong flag, token or setting. */
 const FINAL_EXITS = '2 5 78'
@@ -274,8 +273,9 @@ export async function serviceInstall(flags: StartFlags & ScopeFlags & { readonly
   mkdirSync(dirname(unit.file), { recursive: true })
   writeFileSync(unit.file, text)
   systemctl(unit, 'daemon-reload')
-  // By its path, because the manager may not have this shell's XDG_CONFIG_HOME.
-  systemctl(unit, 'enable', unit.file)
+  // The manager may lack this shell's XDG_CONFIG_HOME, or reach the same file through a link.
+  const loaded = systemctl(unit, 'show', unit.name, '--property=FragmentPath', '--value').trim()
+  systemctl(unit, 'enable', loaded !== '' && realpathSync(loaded) === realpathSync(unit.file) ? loaded : unit.file)
   // Also starts a stopped service, and applies a changed unit to a running one.
   await startService(unit, 'restart')
   const isUser = unit.scope === 'user'
@@ -359,7 +359,7 @@ function planned(unit: Unit, flags: StartFlags): Service {
 
 function refuseForeign(unit: UnitFile): void {
   const { file } = unit
-  if (!existsSync(file) || readFileSync(file, 'utf8').startsWith(WRITTEN)) return
+  if (!existsSync(file) || installedText(unit) !== '') return
   throw new SwarmError(
     'SWARM_CONFLICT',
     `${file} exists, and this command did not write it`,

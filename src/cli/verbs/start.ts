@@ -7,7 +7,7 @@ import { call, type Common, defaultName, type LocalNode, runningNode, serviceOf,
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { counted, out, outJson, paint, plain, printError, say, show, wrongUsage } from '../print.ts'
-import { type Unit, unitOf } from '../units.ts'
+import { installedText, type Unit, unitCommand, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
 import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
@@ -294,7 +294,10 @@ export async function restart(flags: StartFlags): Promise<number> {
   const node = runningNode(flags)
   refuseMainProcess(node, node.holder.pid)
   const unit = unitOf(node.holder.pid)
-  if (unit) return restartService(node, unit, flags)
+  if (unit?.isOwn && installedText(unit) !== '') return restartService(node, unit, flags)
+  // Any other unit may run more than the node, as a CI runner does.
+  if (unit)
+    throw runBySystemd(node, unit, `Restart the service as its owner: ${unitCommand(unit, 'systemctl', 'restart')}`)
   const running = await runningSettings(node)
   if (!running)
     throw new SwarmError(
@@ -370,12 +373,15 @@ export function refuseMainProcess({ name }: Pick<LocalNode, 'name'>, pid: number
     )
 }
 
+const runBySystemd = (node: LocalNode, unit: Unit, next: string): SwarmError =>
+  new SwarmError('SWARM_CONFLICT', `systemd runs "${node.name}" as ${unit.name}.service`, next)
+
 /** Lets systemd restart its node. The flags are in the unit, so none can be given here. */
 async function restartService(node: LocalNode, unit: Unit, flags: StartFlags): Promise<number> {
   if (givenSettings(flags).length > 0)
-    throw new SwarmError(
-      'SWARM_CONFLICT',
-      `systemd runs "${node.name}" as ${unit.name}.service`,
+    throw runBySystemd(
+      node,
+      unit,
       `To change its flags, give all of them to: mcp-swarm service install --${unit.scope}`,
     )
   // A typo in a settings file must not leave the machine without a node.
