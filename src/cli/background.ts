@@ -102,6 +102,8 @@ export async function startService(unit: Unit, verb: 'restart' | 'start'): Promi
   const env = { XDG_RUNTIME_DIR: `/run/user/${userId()}`, ...process.env }
   const run = async (program: string, ...args: readonly string[]): Promise<string> =>
     (await promisify(execFile)(program, inScope(unit, ...args), { env })).stdout
+  // The limit of starts per minute is meant for failures, but counts every start. Fails for a unit that is not loaded.
+  await run('systemctl', 'reset-failed', unit.name).catch(() => '')
   const since = `--since=@${Date.now() / 1000}`
   try {
     await run('systemctl', verb, unit.name)

@@ -188,7 +188,13 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
   ]
   const startingLog = startLog(here)
   const service = serviceOf(here)
-  if (service) await startService(service, 'start').catch((error: unknown) => log(messageOf(error)))
+  try {
+    if (service) await startService(service, 'start')
+    // A start does nothing while the stopped node's process is still ending.
+    if (service && !pickNode(flags).holder) await startService(service, 'restart')
+  } catch (error) {
+    log(messageOf(error))
+  }
   if (!service || !pickNode(flags).holder)
     await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
   const started = pickNode(flags)

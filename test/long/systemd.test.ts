@@ -82,7 +82,17 @@ test('a user service', { skip }, async (t) => {
     assert.match(await output(user('mcp-swarm config get discovery.mdns')), /^false/)
   })
 
-  await t.test('is restarted by `restart`', async () => {
+  const dropIn = (text: string): Promise<string> =>
+    output(
+      user(`
+        mkdir -p $XDG_RUNTIME_DIR/systemd/user/mcp-swarm.service.d
+        printf '${text}\\n' >$XDG_RUNTIME_DIR/systemd/user/mcp-swarm.service.d/test.conf
+        systemctl --user daemon-reload`),
+    )
+
+  await t.test('is restarted by `restart`, also beyond its limit of starts', async () => {
+    await dropIn('[Unit]\\nStartLimitBurst=1')
+    await output(user('mcp-swarm restart'))
     const before = await servicePid()
     await output(user('mcp-swarm restart'))
     assert.ok(![before, '0\n'].includes(await servicePid()))
@@ -101,13 +111,15 @@ test('a user service', { skip }, async (t) => {
   })
 
   await t.test('is started for an agent, instead of a node without its flags', async () => {
+    // For a moment after `stop`, systemd still takes the service for active.
+    await dropIn('[Service]\\nRemainAfterExit=yes')
     const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'swarm_status' } })
     await output(user(`mcp-swarm stop; echo '${request}' | env -u XDG_RUNTIME_DIR mcp-swarm mcp`))
     assert.notEqual(await servicePid(), '0\n')
   })
 
-  await t.test('is removed without a trace', async () => {
-    await output(user('mcp-swarm service uninstall'))
+  await t.test('is removed without a trace while it is stopped', async () => {
+    await output(user('systemctl --user stop mcp-swarm; mcp-swarm service uninstall'))
     assert.equal(await output(user('find ~ -name "*.service"')), '')
   })
 

@@ -275,7 +275,11 @@ export async function serviceInstall(flags: StartFlags & ScopeFlags & { readonly
   systemctl(unit, 'daemon-reload')
   // The manager may lack this shell's XDG_CONFIG_HOME, or reach the same file through a link.
   const loaded = systemctl(unit, 'show', unit.name, '--property=FragmentPath', '--value').trim()
-  systemctl(unit, 'enable', loaded !== '' && realpathSync(loaded) === realpathSync(unit.file) ? loaded : unit.file)
+  systemctl(
+    unit,
+    'enable',
+    existsSync(loaded) && realpathSync(loaded) === realpathSync(unit.file) ? loaded : unit.file,
+  )
   // Also starts a stopped service, and applies a changed unit to a running one.
   await startService(unit, 'restart')
   const isUser = unit.scope === 'user'
@@ -404,7 +408,9 @@ export function serviceUninstall(flags: ScopeFlags): number {
   requireSystemd(unit)
   requireRoot(unit, 'uninstall')
   refuseForeign(unit)
-  systemctl(unit, 'disable', '--now', unit.name)
+  // Not `disable --now`: systemd cannot stop a linked unit once it is disabled.
+  systemctl(unit, 'stop', unit.name)
+  systemctl(unit, 'disable', unit.name)
   rmSync(unit.file)
   systemctl(unit, 'daemon-reload')
   const { file: removed, name, scope } = unit

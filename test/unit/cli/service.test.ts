@@ -90,12 +90,12 @@ test('install writes and starts the unit, status shows it, uninstall removes it'
     readFileSync(file, 'utf8'),
     new RegExp(`^ExecStart=${LAUNCHER} start --state-dir ${home.dir} --role worker$`, 'm'),
   )
-  assert.match(calls(), /--user daemon-reload\n--user enable \S+\/mcp-swarm.service\n--user restart mcp-swarm\n$/)
+  assert.match(calls(), /daemon-reload\n.*\n--user enable \S+\/mcp-swarm.service\n.*\n--user restart mcp-swarm\n$/)
   const { active, pid } = await home.json<{ active: string; pid: number }>(['service', 'status'], { env })
   assert.deepEqual({ active, pid }, { active: 'active', pid: 42 })
   assert.equal((await home.cli(['service', 'uninstall'], { env })).code, 0)
   assert.equal(existsSync(file), false)
-  assert.match(calls(), /--user disable --now mcp-swarm\n--user daemon-reload\n$/)
+  assert.match(calls(), /--user stop mcp-swarm\n--user disable mcp-swarm\n--user daemon-reload\n$/)
   assert.equal((await home.cli(['service', 'uninstall'], { env })).code, 4)
 })
 
