@@ -757,7 +757,9 @@ export class Engine {
       case 'redeem':
         return redeem(this.#context, effect.redeem, effect.done)
       case 'decide':
-        return this.#run(decideGuest(this.#context, effect.decision), effect.done)
+        return this.#run(decideGuest(this.#context, effect.decision), (result) =>
+          this.#perform(effect.done?.(result) ?? []),
+        )
       case 'audit':
         return onEvent({ type: 'audit', ...plainDeep(effect.auditEvent) })
       case 'forget':

@@ -11,6 +11,7 @@ import {
   type Identity,
   nodeId,
   type NodeId,
+  ok,
   type Random,
   seededRandom,
   shortHash,
@@ -212,8 +213,10 @@ class AdmissionWorld {
           node.disk = effect.kept
           node.known = new Set(effect.kept.revocations.map((one) => one.node))
           break
-        case 'redeem':
         case 'decide':
+          this.#perform(node, effect.done?.(ok(undefined)) ?? [])
+          break
+        case 'redeem':
         case 'note':
         case 'audit':
           break

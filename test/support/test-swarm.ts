@@ -3,15 +3,25 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   Admission,
+  type AdmissionEffect,
   CERTIFICATE_MS,
   issue,
   issuerOf,
   Authority,
   type StoredAdmission,
 } from '../../src/cluster/admission/index.ts'
-import type { Clock } from '../../src/common/index.ts'
+import { type Clock, ok, type Result } from '../../src/common/index.ts'
 import { createIdentity, encodeNodeKey, type GroupKey, keyOfSeed, type NodeKey } from '../../src/network/index.ts'
 import type { Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
+
+/** Answers the decisions among `effects` with the store's result. Returns `effects` and those that follow. */
+export const storeDecisions = (
+  effects: readonly AdmissionEffect[],
+  stored: Result<void> = ok(undefined),
+): readonly AdmissionEffect[] => [
+  ...effects,
+  ...effects.flatMap((effect) => (effect.do === 'decide' ? (effect.done?.(stored) ?? []) : [])),
+]
 
 /** A swarm with its own key, for tests. It gives real certificates to the nodes that it admits. */
 export class TestSwarm {
@@ -94,7 +104,7 @@ export class TestSwarm {
             const effects = admission.handleJoinRequest(peer, from, JSON.parse(request), (reply) =>
               resolve(JSON.stringify(reply)),
             )
-            for (const effect of effects) if (effect.do === 'decide') effect.done?.({ ok: true, value: undefined })
+            storeDecisions(effects)
           }),
       },
     }

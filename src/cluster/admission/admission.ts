@@ -277,7 +277,7 @@ export class Admission {
     return this.#drain()
   }
 
-  /** Handles the join request of an unknown peer; `reply` is called once, now or when the leader has answered. */
+  /** Handles the join request of an unknown peer; `reply` is called once, now or later. */
   handleJoinRequest(
     peer: NodeId,
     from: string,
@@ -301,9 +301,11 @@ export class Admission {
     else if (this.#isMember(peer, parsed.data.role))
       reply(this.#admit(peer, parsed.data, this.#known.get(peer)?.roles ?? [], ALREADY_MEMBER, from))
     else if (parsed.data.ticket) this.#joinByTicket(peer, from, parsed.data, parsed.data.ticket, reply)
-    else if (this.#parts.policy === 'open')
-      reply(this.#admit(peer, parsed.data, rolesFor(parsed.data.role), 'open admission', from, { guest: true }))
-    else this.#joinByApproval(peer, from, parsed.data, reply)
+    else if (this.#parts.policy === 'open') {
+      const admit = (): JoinReply =>
+        this.#admit(peer, parsed.data, rolesFor(parsed.data.role), 'open admission', from)
+      this.#admitAfter({ about: peer, guest: true }, admit, reply)
+    } else this.#joinByApproval(peer, from, parsed.data, reply)
     return this.#drain()
   }
 
@@ -469,9 +471,12 @@ export class Admission {
     if (!asked) return reply({ is: 'refused', why: 'too many machines wait already' })
     if (asked.approved) {
       const { guest, roles } = asked.approved
-      if (!guest) return reply(this.#admit(peer, request, roles, 'approved', from, { guest }))
-      const admit = (): JoinReply => this.#admit(peer, request, roles, 'approved as a guest', from)
-      return this.#admitAfter({ about: peer, guest }, admit, reply)
+      const decision = { about: peer, guest }
+      const admit = (): JoinReply =>
+        this.#admit(peer, request, roles, guest ? 'approved as a guest' : 'approved', from)
+      if (guest) return this.#admitAfter(decision, admit, reply)
+      reply(admit())
+      return void this.#effects.push({ do: 'decide', decision })
     }
     if (asked.isNew) {
       const { name, words } = asked.isNew
@@ -486,20 +491,15 @@ export class Admission {
 
   /** Admits a node once the decision is on disk: without it a guest would be a full member. */
   #admitAfter(decision: GuestDecision, admit: () => JoinReply, reply: (reply: JoinReply) => void): void {
-    const done: Done<void> = (result) =>
+    const done = (result: Result<void>): readonly AdmissionEffect[] => {
       // A node that may admit but not decide has nothing to store.
       reply(result.ok || result.error.code === 'SWARM_FORBIDDEN' ? admit() : { is: 'refused', why: NOT_STORED })
+      return this.#drain()
+    }
     this.#effects.push({ do: 'decide', decision, done })
   }
 
-  #admit(
-    node: NodeId,
-    { name, role }: JoinRequest,
-    roles: readonly Role[],
-    how: string,
-    from: string,
-    decision?: Omit<GuestDecision, 'about'>,
-  ): JoinReply {
+  #admit(node: NodeId, { name, role }: JoinRequest, roles: readonly Role[], how: string, from: string): JoinReply {
     const issuer = this.#issuer
     if (!issuer) return { is: 'refused', why: 'this node may not admit machines any more' }
     // Roles as approved, possibly fewer than the node asked for.
@@ -510,7 +510,6 @@ export class Admission {
     const { certificate, mandates } = issue(swarm, issuer, { node, name, roles: allowed, owner, admitted }, clock)
     this.joinRequests.entered(node)
     this.#remember(certificate)
-    if (decision) this.#effects.push({ do: 'decide', decision: { about: node, ...decision } })
     if (how !== ALREADY_MEMBER) {
       // The log redacts the word after "token" as a secret.
       this.#note('info', `${name} (${node}) was admitted: ${how.replace('token', 'by the token with id')}`)

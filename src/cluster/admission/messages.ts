@@ -9,7 +9,7 @@ import {
   Vote,
 } from './certificate.ts'
 import { node } from '../membership/index.ts'
-import type { AuditEvent, Done, NodeId } from '../../common/index.ts'
+import type { AuditEvent, Done, NodeId, Result } from '../../common/index.ts'
 import type { TrustLists } from './authority.ts'
 
 /** Revocations in one message; with the longest chains it still fits a frame. */
@@ -73,7 +73,12 @@ export type AdmissionEffect =
   | { readonly do: 'keep'; readonly kept: StoredAdmission }
   /** Ask the leader to count one use of a token; `done` gets the answer. */
   | { readonly do: 'redeem'; readonly redeem: Redeem; readonly done: Done<void> }
-  | { readonly do: 'decide'; readonly decision: GuestDecision; readonly done?: Done<void> }
+  /** Store a decision; `done` gets the result, and returns further effects. */
+  | {
+      readonly do: 'decide'
+      readonly decision: GuestDecision
+      readonly done?: (result: Result<void>) => readonly AdmissionEffect[]
+    }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }
   | { readonly do: 'audit'; readonly auditEvent: AuditEvent }
 

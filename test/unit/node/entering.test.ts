@@ -14,7 +14,7 @@ import { SwarmEntry, type SendJoinRequest } from '../../../src/node/swarm-entry.
 import { currentSwarm, openMembership } from '../../../src/node/membership.ts'
 import { generateNodeKey, type NodeKey } from '../../../src/network/index.ts'
 import { scratch } from '../../support/swarm.ts'
-import { TestSwarm } from '../../support/test-swarm.ts'
+import { storeDecisions, TestSwarm } from '../../support/test-swarm.ts'
 
 /*
  * Any program may answer a machine that wants to join. These tests check which answers it accepts, with real
@@ -32,12 +32,13 @@ class Door {
   answer(who: NodeKey, request: string): string {
     this.asked += 1
     let answer = ''
-    this.admission.handleJoinRequest(
+    const effects = this.admission.handleJoinRequest(
       who.self,
       '/ip4/10.0.0.2/tcp/1',
       JSON.parse(request),
       (reply) => (answer = JSON.stringify(reply)),
     )
+    storeDecisions(effects)
     return answer
   }
   approve(): void {

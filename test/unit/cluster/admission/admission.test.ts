@@ -14,7 +14,7 @@ import {
 } from '../../../../src/cluster/admission/index.ts'
 import { failed, type NodeId, ok, type Result, SwarmError } from '../../../../src/common/index.ts'
 import { createIdentity, generateNodeKey, type NodeKey } from '../../../../src/network/index.ts'
-import { TestSwarm } from '../../../support/test-swarm.ts'
+import { storeDecisions, TestSwarm } from '../../../support/test-swarm.ts'
 
 const DAY = 86_400_000
 
@@ -53,8 +53,7 @@ class Office {
       request,
       (reported) => (reply = reported),
     )
-    for (const effect of effects) if (effect.do === 'decide') effect.done?.(this.stored)
-    return { reply, effects }
+    return { effects: storeDecisions(effects, this.stored), reply }
   }
 
   ticket(
@@ -186,7 +185,7 @@ test('the uses of a token are counted in the swarm', () => {
   assert.ok(redeem && heard === undefined, 'nothing before the leader has answered')
   assert.deepEqual([redeem.redeem.uses, redeem.redeem.node], [1, beta.self])
   redeem.done({ ok: true, value: undefined })
-  for (const effect of office.admission.tick()) if (effect.do === 'decide') effect.done?.(office.stored)
+  storeDecisions(office.admission.tick())
   assert.equal(said(heard), 'admitted')
   assert.ok(office.askToJoin(gamma, { role: 'worker', ticket: token.for(gamma.self) }).reply === undefined)
 })
@@ -536,7 +535,7 @@ test('a node that revokes its admitter stays, with all nodes that it admitted', 
     const there = office.swarm.admission(beta, { kept, policy: 'open' })
     const inside: JoinReply[] = []
     const request = { v: 1, swarm: null, of: null, name: 'gamma', role: 'auto', version: '1', ticket: null }
-    there.handleJoinRequest(gamma.self, 'x', request, (reported) => inside.push(reported))
+    storeDecisions(there.handleJoinRequest(gamma.self, 'x', request, (reported) => inside.push(reported)))
     const [entry] = inside
     assert.ok(entry?.is === 'admitted')
     assert.ok(there.revoke(office.key.self, withAdmitted, 'owner').result.ok)
