@@ -132,7 +132,7 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
     voters: group(voters),
     standbys: group(standbys),
     // After a restart, the roster is incomplete until a leader says what is committed.
-    members: Math.max(roster.length, voters.length + standbys.length),
+    members: Math.max(roster.length, new Set([...voters, ...standbys].map(nodeOfMember)).size),
     lineage: groupMember?.lineage ?? null,
     generation: groupMember?.state.gen ?? 0,
     frozen: groupMember !== null && groupMember.state.frozen !== null,
