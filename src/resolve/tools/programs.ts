@@ -14,8 +14,9 @@ const readProgramName: ContextReader = (draft, lines, at) => {
 /** Reads the complaint that a program prints directly above its usage, whose rows may have any word. */
 const readAboveUsage: ContextReader = (draft, lines, at) => {
   const message = lines[at - 1] ?? ''
-  // After another complaint, the line describes the program.
-  if (lines.slice(Math.max(0, at - 4), Math.max(0, at - 1)).some((line) => KEYWORD.test(line))) return undefined
+  // After another complaint, the line describes the program. Gradle and npm begin their own lines with ">".
+  const earlier = lines.slice(Math.max(0, at - 4), Math.max(0, at - 1))
+  if (earlier.some((line) => !line.startsWith('> ') && KEYWORD.test(line))) return undefined
   return /^[a-z]+(?: [a-z]+){2}/.test(message) && !/version|copyright/i.test(message)
     ? { ...draft, by: 'generic', message, weight: KEYWORD_WEIGHT + 2, start: at - 1, end: at }
     : undefined
