@@ -652,8 +652,8 @@ export class Engine {
   }
 
   /**
-   * Runs work that must not stop halfway, because a core's memory would be ahead of its disk. An exception ends the
-   * engine for good, whoever catches it: no further input is taken, and no further effect is performed.
+   * Runs work that must not stop halfway, because the state in memory would be newer than the disk. If it throws, the
+   * engine stops permanently, even if a caller catches the error.
    */
   #orEnd(work: () => void): void {
     try {

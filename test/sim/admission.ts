@@ -3,6 +3,7 @@ import {
   type AdmissionEffect,
   type Certificate,
   issue,
+  JOIN_REQUEST_VERSION,
   type StoredAdmission,
   type Signer,
 } from '../../src/cluster/admission/index.ts'
@@ -21,6 +22,17 @@ import { decode, encode, streamClassOf } from '../../src/engine/index.ts'
 import { drawFaults } from '../../src/simulation/faults.ts'
 import { SimNetwork } from '../../src/simulation/network.ts'
 import { Timeline } from '../../src/simulation/timeline.ts'
+
+/** The join request of a new machine without a token. */
+export const BETA_REQUEST = {
+  v: JOIN_REQUEST_VERSION,
+  swarm: null,
+  of: null,
+  name: 'beta',
+  role: 'auto',
+  version: '1',
+  ticket: null,
+}
 
 /*
  * Runs the core of admission on several nodes: members that may admit and others, joining nodes, revocations at any node, a

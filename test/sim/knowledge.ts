@@ -6,6 +6,13 @@ import { isOne } from '../../src/simulation/swarm.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
 import { byItem, isQuiet, rowsOf, type Written, Writers } from './writers.ts'
 
+export interface RunOptions {
+  readonly seed: number
+  readonly nodes: number
+  /** Probability that a call to a database fails. */
+  readonly storeFailure?: number
+}
+
 /** Duration of the faults, virtual seconds. */
 const TROUBLE_S = 60
 /** Largest errors of clocks, milliseconds: of machines that keep time, of one that was off for long, and of wrong dates. */
@@ -37,15 +44,7 @@ const ONE_OWNER: TrustParts = { facts: () => ({ owner: 'all', admitted: 0, stand
  * 4. the present version of each item is the greatest, and others that no version replaces are shown as conflicts;
  * 5. every node lists all items that are not deleted.
  */
-export function simulateKnowledge({
-  nodes,
-  seed,
-  storeFailure = 0,
-}: {
-  readonly seed: number
-  readonly nodes: number
-  readonly storeFailure?: number
-}): KnowledgeVerdict {
+export function simulateKnowledge({ nodes, seed, storeFailure = 0 }: RunOptions): KnowledgeVerdict {
   const life = new KnowledgeSimulation(seed, nodes)
   life.trouble(storeFailure)
   return life.judge()

@@ -2,6 +2,7 @@ import { assert, pick, type Result, seededRandom } from '../../src/common/index.
 import type { TaskRequestView } from '../../src/engine/index.ts'
 import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/world.ts'
+import type { RunOptions } from './knowledge.ts'
 
 /** Duration of the faults, virtual seconds. */
 const TROUBLE_S = 40
@@ -33,15 +34,7 @@ export interface RequestsVerdict {
  * one. Then everything is repaired. Throws unless each client whose task was accepted got an answer, and all nodes show the
  * same one at the end: the one that the client saw, unless the swarm was divided and both halves answered.
  */
-export function simulateTasks({
-  nodes,
-  seed,
-  storeFailure = 0,
-}: {
-  readonly seed: number
-  readonly nodes: number
-  readonly storeFailure?: number
-}): RequestsVerdict {
+export function simulateTasks({ nodes, seed, storeFailure = 0 }: RunOptions): RequestsVerdict {
   const random = seededRandom(seed ^ 0x7_e9)
   const faults = drawTrouble(random)
   const world = simulate({ seed, nodes, faults })

@@ -1,20 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Admission, issue, JOIN_REQUEST_VERSION, type JoinReply } from '../../../src/cluster/admission/index.ts'
+import { Admission, issue, type JoinReply } from '../../../src/cluster/admission/index.ts'
 import { nodeId } from '../../../src/common/index.ts'
 import { simulate } from '../../../src/simulation/index.ts'
-import { simSigner } from '../../sim/admission.ts'
+import { BETA_REQUEST, simSigner } from '../../sim/admission.ts'
 
 const BETA = nodeId('beta')
-const REQUEST = {
-  v: JOIN_REQUEST_VERSION,
-  swarm: null,
-  of: null,
-  name: 'beta',
-  role: 'auto',
-  version: '1',
-  ticket: null,
-}
 
 /** Starts a lone node with open admission. `join` returns its reply to beta, and the members on its disk at that time. */
 function openSwarm() {
@@ -36,9 +27,13 @@ function openSwarm() {
   }).run(20)
   function join(): unknown {
     let outcome: unknown
-    world.ask('a', { kind: 'join-request', input: { peer: BETA, from: '10.0.0.7', request: REQUEST } }, (result) => {
-      outcome = [result.ok ? (result.value as JoinReply).is : result.error.code, stored]
-    })
+    world.ask(
+      'a',
+      { kind: 'join-request', input: { peer: BETA, from: '10.0.0.7', request: BETA_REQUEST } },
+      (result) => {
+        outcome = [result.ok ? (result.value as JoinReply).is : result.error.code, stored]
+      },
+    )
     world.runUntil(() => outcome !== undefined, { ticksMax: 20 })
     return outcome
   }

@@ -4,7 +4,6 @@ import * as fc from 'fast-check'
 import {
   Admission,
   type AdmissionEffect,
-  JOIN_REQUEST_VERSION,
   type JoinRequest,
   type JoinReply,
   proveTicket,
@@ -14,6 +13,7 @@ import {
 } from '../../../../src/cluster/admission/index.ts'
 import { failed, type NodeId, ok, type Result, SwarmError } from '../../../../src/common/index.ts'
 import { createIdentity, generateNodeKey, type NodeKey } from '../../../../src/network/index.ts'
+import { BETA_REQUEST } from '../../../sim/admission.ts'
 import { storeDecisions, TestSwarm } from '../../../support/test-swarm.ts'
 
 const DAY = 86_400_000
@@ -37,16 +37,7 @@ class Office {
     host = '10.0.0.7',
   ): { reply: JoinReply | undefined; effects: readonly AdmissionEffect[] } {
     let reply: JoinReply | undefined
-    const request = {
-      v: JOIN_REQUEST_VERSION,
-      swarm: null,
-      of: null,
-      name: 'beta',
-      role: 'auto',
-      version: '1',
-      ticket: null,
-      ...over,
-    }
+    const request = { ...BETA_REQUEST, ...over }
     const effects = this.admission.handleJoinRequest(
       who.self,
       `/ip4/${host}/tcp/1`,
