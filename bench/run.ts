@@ -31,7 +31,7 @@ const DEFAULT_BENCHES = [
   'bootstrap',
 ]
 /** Files that benches import or start. */
-const HELPERS = ['added', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
+const HELPERS = ['added', 'files-counter', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
 const benches = globSync('*.ts', { cwd: import.meta.dirname })
   .map((file) => basename(file, '.ts'))
   .filter((one) => !HELPERS.includes(one))
