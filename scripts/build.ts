@@ -2,7 +2,17 @@
  * Bundles the sources into dist/, which needs no packages: the command line in small chunks that are loaded when a
  * command needs them, the storage workers, native modules of every system, the dashboard and Swagger UI.
  */
-import { copyFileSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -120,6 +130,9 @@ writeFileSync(join(dist, FREQUENT_CACHE), compiled.createCachedData())
 
 const packages = fileURLToPath(new URL('../node_modules/', import.meta.url))
 cpSync(join(packages, 'better-sqlite3/prebuilds'), join(dist, 'prebuilds'), { recursive: true })
+// `scripts/install` compiles the module where the one from npm does not load.
+const ownSqlite = join(packages, 'better-sqlite3/build/Release/better_sqlite3.node')
+if (existsSync(ownSqlite)) copyFileSync(ownSqlite, join(dist, `prebuilds/${process.platform}-${process.arch}.node`))
 for (const system of ['darwin-x64+arm64', 'linux-arm64', 'linux-x64', 'win32-x64'])
   cpSync(join(packages, 'classic-level/prebuilds', system), join(dist, 'level/prebuilds', system), {
     recursive: true,

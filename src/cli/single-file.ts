@@ -7,6 +7,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { getAsset, getRawAsset } from 'node:sea'
 import { temporaryFolder, userId } from '../common/files/index.ts'
+import { asSwarmError } from '../common/index.ts'
 import { type Manifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
 import { VERSION } from './version.ts'
 
@@ -30,12 +31,19 @@ function unpack(): string | undefined {
       for (const reason of reasons) console.error(`! ${reason}; the program runs from ${folder}`)
       return folder
     } catch (error) {
+      const { code, message, next = '' } = asSwarmError(error)
+      if (code === 'SWARM_RUNTIME') return refuse(message, next)
       reasons.push(reasonOf(error))
     }
   }
-  console.error(`error: mcp-swarm cannot unpack itself: ${reasons.join('; ')}`)
-  console.error('  next: set TMPDIR to a folder that is writable and not mounted with noexec')
-  return undefined
+  return refuse(
+    `mcp-swarm cannot unpack itself: ${reasons.join('; ')}`,
+    'set TMPDIR to a folder that is writable and not mounted with noexec',
+  )
+}
+
+function refuse(why: string, next: string): undefined {
+  console.error(`error: ${why}\n  next: ${next}`)
 }
 
 /** Returns a private folder inside the temporary folder, and checks it, since others can write to its parent. */

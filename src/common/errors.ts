@@ -54,7 +54,7 @@ export const errorTable = {
   SWARM_RAFT_NEWER: { http: 500, exit: 1, retry: false, title: 'The Raft log was written by a newer version' },
   SWARM_RAFT_FOREIGN: { http: 500, exit: 1, retry: false, title: 'The Raft log belongs to another swarm' },
   SWARM_BAD_CONFIG: { http: 500, exit: 78, retry: false, title: 'The configuration is not valid' },
-  SWARM_RUNTIME: { http: 500, exit: 78, retry: false, title: 'This version of Node.js cannot run mcp-swarm' },
+  SWARM_RUNTIME: { http: 500, exit: 78, retry: false, title: 'This system cannot run mcp-swarm' },
   SWARM_BAD_TOKEN: { http: 400, exit: 5, retry: false, title: 'The swarm token is not valid' },
   SWARM_MEMORY_DOWN: { http: 503, exit: 69, retry: true, title: 'The memory cannot be reached' },
   SWARM_EMBEDDINGS: { http: 502, exit: 1, retry: true, title: 'The embedding endpoint does not work' },
@@ -120,7 +120,15 @@ export const messageOf = (thrown: unknown): string => (thrown instanceof Error ?
 /** Converts any thrown value to a coded error, so that users never see a bare stack trace. */
 export function asSwarmError(thrown: unknown): SwarmError {
   if (thrown instanceof SwarmError) return thrown
-  return new SwarmError('SWARM_INTERNAL', messageOf(thrown), undefined, { cause: thrown })
+  const why = messageOf(thrown)
+  if (codeOf(thrown) === 'ERR_DLOPEN_FAILED' && why.includes('GLIBC'))
+    return new SwarmError(
+      'SWARM_RUNTIME',
+      'its C library is too old for the SQLite module, which needs glibc 2.34 unless it is compiled here',
+      'Run ./scripts/up in a clone of mcp-swarm on this machine; it compiles the module.',
+      { cause: thrown },
+    )
+  return new SwarmError('SWARM_INTERNAL', why, undefined, { cause: thrown })
 }
 
 /** The result of a port: an expected failure is a value, not an exception. */

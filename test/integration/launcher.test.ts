@@ -90,6 +90,33 @@ test("the installed Node is preferred to the system's", { skip: process.platform
   assert.equal(run(launcher, [], path).out, 'own\n')
 })
 
+const canMount = spawnSync('unshare', ['--mount', 'mount', '-t', 'tmpfs', 'none', '/etc']).status === 0
+
+test(
+  "without glibc, as on Alpine or NixOS, the system's Node is used if the installed one does not run",
+  { skip: !canMount && 'needs root on Linux' },
+  (t) => {
+    const { launcher, path, root } = tree(t)
+    const own = join(root, `node_modules/node-linux-${process.arch}/bin`)
+    mkdirSync(own, { recursive: true })
+    const command = 'mount -t tmpfs none /etc && PATH=$0 exec "$1"'
+    const start = (): ReturnType<typeof run> =>
+      run('unshare', ['--mount', 'sh', '-c', command, path, launcher], process.env['PATH'] ?? '')
+    script(join(own, 'node'), 'echo own')
+    assert.equal(start().out, 'own\n')
+    writeFileSync(join(own, 'node'), '#!/lib/missing-loader\n')
+    const refused = start()
+    assert.equal(refused.code, 78)
+    assert.match(refused.err, /next: install Node\.js 24 from the packages of this system/)
+    script(join(path, 'node'), '[ "$1" = --version ] && echo v24.0.0 || echo system')
+    assert.equal(start().out, 'system\n')
+    // An agent may have another PATH than the shell that ran scripts/install.
+    mkdirSync(join(root, 'node_modules/.bin'))
+    script(join(root, 'node_modules/.bin/node'), 'echo chosen')
+    assert.equal(start().out, 'chosen\n')
+  },
+)
+
 test('a bundle older than the sources is not used', (t) => {
   const { launcher, path, root } = tree(t)
   script(join(path, 'node'), '[ "$1" = --version ] && echo v24.0.0 || echo "$1"')

@@ -94,8 +94,8 @@ const modules = (): Promise<readonly Check[]> =>
         await load()
         return ok(name, 'the native module loads')
       } catch (error) {
-        const [detail = ''] = (error as Error).message.split('\n')
-        return problem(name, detail, 'install mcp-swarm again on this machine')
+        const { next = 'install mcp-swarm again on this machine', why } = asSwarmError(error)
+        return problem(name, why.split('\n')[0] ?? '', next)
       }
     }),
   )
