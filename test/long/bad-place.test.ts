@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -179,6 +180,18 @@ test('a missing key is created again, and the start says so', async (t) => {
   assert.equal(code, 0)
   assert.match(stderr, /node\.key was missing and was created again/)
   assert.match((await home.cli(['resolve'], { input: THERE })).stdout, /npm install left-pad/)
+})
+
+test('doctor names all keys that others can read, and a file system without permissions as a cause', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  assert.equal((await home.cli(['stop'])).code, 0)
+  chmodSync(join(home.dir, 'swarm.key'), 0o644)
+  chmodSync(join(home.dir, 'nodes/alpha/node.key'), 0o777)
+  const { code, stdout } = await home.cli(['doctor'])
+  assert.equal(code, 10)
+  assert.match(stdout, /✗ keys .*swarm\.key can be read by others \(mode 644\)\n +→ chmod 600 \S+\n/)
+  assert.match(stdout, /node\.key can be read by others \(mode 777\)\n +→ chmod 600 .*has no permissions/)
 })
 
 test('one of many nodes that take over a stale lock runs', async (t) => {

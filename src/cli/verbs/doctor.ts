@@ -2,7 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname, isAbsolute } from 'node:path'
 import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../agents/connect/index.ts'
-import { cloneHere, fileReason, makeDirectory, nodeFlags, PROJECT_SETTING } from '../../common/files/index.ts'
+import {
+  cloneHere,
+  fileReason,
+  makeDirectory,
+  nodeFlags,
+  PROJECT_SETTING,
+  readSecret,
+} from '../../common/files/index.ts'
 import { asSwarmError, CLOCK_SKEW_MS_MAX, membershipWarning, messageOf, projectName } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
 import { misspelt } from '../../node/config/index.ts'
@@ -59,6 +66,7 @@ export async function doctor(flags: Common & { readonly secrets?: boolean }): Pr
     await config(flags),
     ...(await embeddings()),
     ...folder(stateOf(flags).root),
+    ...keyFiles(node, flags),
     ...(await running(node)),
     ...(node.holder ? await secretChecks(node, flags.secrets) : []),
     ...agentChecks(node, flags),
@@ -168,6 +176,19 @@ function folder(root: string): readonly Check[] {
       ? ok('disk', free)
       : problem('disk', free, 'free some space: nothing can be saved when the disk is full'),
   ]
+}
+
+/** Returns a problem for each key file that a start would refuse. */
+function keyFiles({ paths }: LocalNode, flags: Common): readonly Check[] {
+  return [stateOf(flags).swarmKey, paths.identity, paths.membership, paths.apiKey, paths.keys].flatMap((file) => {
+    try {
+      readSecret(file, 'the file', Infinity)
+      return []
+    } catch (error) {
+      const { next, why } = asSwarmError(error)
+      return [problem('keys', why, next)]
+    }
+  })
 }
 
 async function running(node: LocalNode): Promise<readonly Check[]> {

@@ -17,6 +17,8 @@ import { stateError } from './state-error.ts'
 
 /** A secret has a few lines; a larger file is something else. Bytes. */
 const SECRET_BYTES_MAX = 4096
+const NO_PERMISSIONS =
+  ' (if that changes nothing, its file system has no permissions, as exFAT or a shared folder: use another --state-dir)'
 
 /** Returns a temporary name next to `file`. Loads `node:crypto` lazily, as `hash.ts` does. */
 const draftOf = (file: string): string =>
@@ -33,7 +35,8 @@ export function readSecret(file: string, what: string, bytesMax = SECRET_BYTES_M
       throw new SwarmError(
         'SWARM_STATE_DIR',
         `${what} ${file} can be read by others (mode ${(mode & 0o777).toString(8)})`,
-        `chmod 600 ${file}`,
+        // An executable key suggests a file system that shows the same mode for all files.
+        `chmod 600 ${file}${mode & 0o100 ? NO_PERMISSIONS : ''}`,
       )
     }
     if (size > bytesMax) {
