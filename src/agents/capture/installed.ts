@@ -101,9 +101,14 @@ const pnpmPackages: Reader = (file) => {
   // Since pnpm 11, a document with the packages of pnpm itself may come first.
   const text = file.split(/^---$/m).at(-1) ?? ''
   const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
-  const direct = [root, ...Object.values(fields(importers))]
-    .flatMap(dependenciesOf)
-    .map(([name, entry]): Entry => [name, String(isObject(entry) ? entry['version'] : entry).split('_')[0]])
+  const direct = [root, ...Object.values(fields(importers))].flatMap(dependenciesOf).map(([name, entry]): Entry => {
+    // The version of an alias begins with the name of its package.
+    const version = String(isObject(entry) ? entry['version'] : entry).replace(
+      /^(?!\d+\.\d)\/?(?:@[\w.-]+\/)?[\w.-]+[@/]/,
+      '',
+    )
+    return [name, version.split('_')[0]]
+  })
   // Format 5 has `/name/1.0.0_peers`, format 6 `/name@1.0.0(peers)`, format 9 no slash.
   const all = linesWith(/^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)[@/](\d+\.\d[\da-z.+-]*)/gim)(text)
   return [...direct, ...all.map(([name, version]): Entry => [name, version, true])]
@@ -203,7 +208,7 @@ const LOCKFILES: readonly (readonly [file: string, language: string, reader: Rea
     'dart',
     linesWith(/^ {2}(\w+):\r?\n(?: {4}.*\r?\n){0,12}? {4}version: "([^"]+)"/gm, /dependency: transitive/),
   ],
-  ['mix.lock', 'elixir', linesWith(/"(\w+)": \{:hex, :\w+, "([^"]+)"/g)],
+  ['mix.lock', 'elixir', linesWith(/"(\w+)": \{(?::hex, :\w+,|:git, .*\btag:) "([^"]+)"/g)],
   ['gradle.lockfile', 'java', gradlePackages],
   ['pom.xml', 'java', mavenPackages],
   ['requirements.txt', 'python', linesWith(/^ *([\w.-]+) *(?:\[[\w, -]*\] *)?== *([^\s;*]+)(?![^\s;])/gm)],

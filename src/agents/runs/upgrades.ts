@@ -76,10 +76,16 @@ export class Upgrades {
   }
 }
 
+/** The major version is a part of a Go module's name: `github.com/golang-jwt/jwt/v5`, `gopkg.in/yaml.v3`. */
+const withoutMajor = (name: string): string => name.replace(/(?<=^\w+\..*\/.*)[./]v\d+$/, '')
+
 /** Returns the packages whose version changed, the largest changes first. */
 export function changesBetween(before: Versions, after: Versions): Changes {
+  const gone = new Map(
+    Object.entries(before).flatMap(([name, from]) => (name in after ? [] : [[withoutMajor(name), from]])),
+  )
   const changed = Object.entries(after).flatMap(([name, to]) => {
-    const from = before[name]
+    const from = before[name] ?? gone.get(withoutMajor(name))
     return from === undefined || from === to ? [] : [[name, [from, to]] as const]
   })
   return Object.fromEntries(changed.toSorted(([, a], [, b]) => levelOf(a) - levelOf(b)))

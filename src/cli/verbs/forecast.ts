@@ -4,7 +4,7 @@ import { basename, dirname, join, posix } from 'node:path'
 import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText } from '../../common/files/index.ts'
-import { asSwarmError, decodeConsole, SwarmError } from '../../common/index.ts'
+import { asSwarmError, codeOf, decodeConsole, SwarmError } from '../../common/index.ts'
 import { annotate, type CiFlags, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import { sayLag } from '../lag.ts'
@@ -188,6 +188,8 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
     try {
       return run(...args)
     } catch (error) {
+      if (codeOf(error) === 'ENOENT')
+        throw wrongUsage('Git is not installed', 'Install it, or name two lockfiles: mcp-swarm forecast OLD NEW')
       const said = String((error as { readonly stderr?: unknown }).stderr ?? error)
       throw wrongUsage(
         `git: ${said.trim().split('\n')[0]}`,

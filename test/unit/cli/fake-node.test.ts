@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { promisify } from 'node:util'
@@ -122,6 +122,11 @@ test('forecast counts no downgrade when one of two copies of a package comes or 
   writeFileSync(join(home.dir, 'old'), `${one}a@^2:\n  version "2.0.0"\nb@^2:\n  version "2.0.0"\n`)
   writeFileSync(join(home.dir, 'yarn.lock'), `${one}b@^1:\n  version "1.0.0"\nb@^2:\n  version "2.0.0"\n`)
   assert.equal((await home.cli(['forecast', 'old', 'yarn.lock'])).stdout, '0 packages changed\n')
+})
+
+test('forecast says that Git is missing', async (t) => {
+  const { stderr } = await new Home(t).cli(['forecast'], { env: { PATH: dirname(process.execPath) } })
+  assert.match(stderr, /Git is not installed/)
 })
 
 test('the deletion of a private item does not speak of other nodes', async (t) => {

@@ -111,6 +111,9 @@ test("of several versions in a lockfile, the project's own comes first, else the
       'optionalDependencies:\n  a: 2.0.0_b@1.0.0\npackages:\n  /a/2.0.0_b@1.0.0:\n  /a/3.0.0:\n',
       '2.0.0,3.0.0',
     ],
+    ['pnpm-lock.yaml', `${pnpm}        version: '@b/c@2.0.0(d@1.0.0)'\n`, '2.0.0'],
+    ['pnpm-lock.yaml', 'dependencies:\n  a: /b/2.0.0_d@1.0.0\n', '2.0.0'],
+    ['mix.lock', '  "a": {:git, "https://example.org/a.git", "f62b", [tag: "v2.0.0"]},\n', '2.0.0'],
     // A merge has left a dependency twice.
     ['yarn.lock', `${berry}\n"b@workspace:.":\n  version: 1\n  dependencies:\n    a: ^9\n    a: ^4\n`, '4.1.1,9.0.0'],
     ['go.mod', 'require ()\nrequire a v1.0.0\nexclude (\n\ta v0.9.0\n)\n', '1.0.0'],

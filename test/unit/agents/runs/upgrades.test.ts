@@ -14,6 +14,15 @@ test('a failure after an upgrade is blamed on the package that it names, else on
   assert.deepEqual(blamedFor('1 test failed', many), {}, 'any of them may be the cause')
 })
 
+test('a new major version of a Go module is an upgrade, unless the old one stays', () => {
+  const before = { 'a.org/b': '1.1.0', 'gopkg.in/c.v2': '2.4.0', 'a.org/d/v4': '4.5.0' }
+  const after = { 'a.org/b/v2': '2.0.0', 'gopkg.in/c.v3': '3.0.1', 'a.org/d/v4': '4.5.0', 'a.org/d/v5': '5.0.0' }
+  assert.deepEqual(changesBetween(before, after), {
+    'a.org/b/v2': ['1.1.0', '2.0.0'],
+    'gopkg.in/c.v3': ['2.4.0', '3.0.1'],
+  })
+})
+
 test('an upgrade of a Python package is found under each spelling of its name', () => {
   const upgrades = new Upgrades({ now: () => 0 }, { lines: [], append: () => {}, close: async () => {} })
   for (const language of ['python', 'javascript'])
