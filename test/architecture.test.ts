@@ -80,7 +80,7 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   personality: { may: ['common'], packages: ['zod'], pure: true },
   memory: { may: ['common', 'resolve', 'safety'], packages: ['zod'], pure: true },
-  'memory/embeddings': { may: ['common', 'resolve', 'safety'], packages: [] },
+  'memory/embeddings': { may: ['common', 'memory', 'resolve', 'safety'], packages: [] },
   storage: {
     may: ['common', 'common/files', 'knowledge', 'raft', 'resolve', 'router/tasks'],
     packages: ['better-sqlite3'],

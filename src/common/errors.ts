@@ -114,6 +114,18 @@ export function connectionHint(code: string): string | undefined {
   return undefined
 }
 
+/** Returns why `fetch` could not connect, which only the innermost cause of its error says. */
+export function fetchFailure(thrown: unknown): { readonly why: string; readonly hint: string | undefined } {
+  if (thrown instanceof Error && thrown.cause instanceof Error && codeOf(thrown) === '')
+    return fetchFailure(thrown.cause)
+  const status = /^Proxy response \((\d+)\)/.exec(messageOf(thrown))?.[1]
+  if (status === undefined) return { why: codeOf(thrown) || messageOf(thrown), hint: connectionHint(codeOf(thrown)) }
+  return {
+    why: `the proxy answered with status ${status}`,
+    hint: 'Check HTTPS_PROXY or HTTP_PROXY with its password, or add the host to NO_PROXY.',
+  }
+}
+
 /** Returns the message of any thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown))
 

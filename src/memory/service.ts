@@ -556,7 +556,7 @@ const filterOf = ({ only, projects, tag }: Extract<MemoryOp, { op: 'list' | 'sea
 })
 
 /** A text that every working model accepts. */
-const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]
+export const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]
 
 /** A text that the model refuses gets a vector of zeros, so that it does not hold up the others forever. */
 async function embedded(embedder: MemoryEmbedder, texts: EmbeddedTexts): Promise<readonly MemoryVector[]> {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { asSwarmError, connectionHint, failed, ok, type Result, SwarmError } from '../../common/index.ts'
+import { asSwarmError, failed, fetchFailure, ok, type Result, SwarmError } from '../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../resolve/index.ts'
-import { outbound } from '../../safety/index.ts'
+import { PROBE } from '../index.ts'
 import { InternalError, permanentError, TransientError, refusal, retryAfter, vectorsIn } from './answer.ts'
 
 export interface EndpointOptions {
@@ -22,9 +22,6 @@ const RETRY_MS = 250
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
 /** Longest text that is sent, as docs/security.md promises. UTF-16 units. */
 const TEXT_CHARS_MAX = 2_000
-
-/** A text that every working model accepts. */
-const PROBE = [outbound('endpoint', 'swarm', 'ready?').value]
 
 type Urgency = Parameters<Embedder['embed']>[1]
 
@@ -146,13 +143,10 @@ async function explainingErrors<T>(url: string, waitMs: number, run: () => Promi
     return await run()
   } catch (thrown) {
     if (thrown instanceof SwarmError) throw thrown
-    const { cause, name } = thrown as { readonly cause?: { readonly code?: string }; readonly name?: string }
-    if (name === 'TimeoutError') throw new TransientError('SWARM_TIMEOUT', `no answer from ${url} in ${waitMs} ms`)
-    throw new TransientError(
-      'SWARM_EMBEDDINGS',
-      `${url} cannot be reached (${cause?.code ?? (thrown as Error).message})`,
-      connectionHint(cause?.code ?? '') ?? 'Start the endpoint, or check embeddings.url.',
-    )
+    if ((thrown as Error).name === 'TimeoutError')
+      throw new TransientError('SWARM_TIMEOUT', `no answer from ${url} in ${waitMs} ms`)
+    const { hint = 'Start the endpoint, or check embeddings.url.', why } = fetchFailure(thrown)
+    throw new TransientError('SWARM_EMBEDDINGS', `${url} cannot be reached (${why})`, hint)
   }
 }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { asSwarmError, codeOf, connectionHint, plainDeep, SwarmError } from '../../common/index.ts'
+import { asSwarmError, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
 import type { DraftedGuide, Exchange } from '../../engine/index.ts'
 
@@ -54,11 +54,9 @@ export class Adviser {
     const failed = (error: Error): never => {
       if (error instanceof SwarmError) throw error
       if (error.name === 'TimeoutError') throw unusable(`no answer within ${timeoutMs} ms`)
-      const code = codeOf(error.cause)
+      const { hint = 'Check adviser.url.', why } = fetchFailure(error)
       // The hint goes into the reason, because the log shows only that.
-      throw unusable(
-        `it cannot be reached (${code || error.message}). ${connectionHint(code) ?? 'Check adviser.url.'}`,
-      )
+      throw unusable(`it cannot be reached (${why}). ${hint}`)
     }
     const response = await fetch(`${url.replace(/\/+$/, '')}/chat/completions`, {
       method: 'POST',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, setGlobalProxyFromEnv } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
@@ -109,4 +109,14 @@ test('the log names a certificate that is not trusted, and NODE_EXTRA_CA_CERTS',
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/v1`
   const { notes } = await drafted(new Adviser({ url, model: 'small', key: undefined, timeoutMs: 5_000 }), 'build')
   assert.match(notes.join(), /SELF_SIGNED_CERT.*NODE_EXTRA_CA_CERTS/)
+})
+
+test('a proxy that refuses the connection is named', async (t) => {
+  const proxy = createServer().listen(0, '127.0.0.1')
+  proxy.on('connect', (_request, socket) => socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n'))
+  await once(proxy, 'listening')
+  t.after(() => proxy.close())
+  t.after(setGlobalProxyFromEnv({ https_proxy: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` }))
+  const adviser = new Adviser({ url: 'https://model.invalid/v1', model: 'small', key: undefined, timeoutMs: 5_000 })
+  assert.match((await drafted(adviser, 'build')).notes.join(), /the proxy answered with status 407.*HTTPS_PROXY/)
 })
