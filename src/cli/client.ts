@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { Readable } from 'node:stream'
@@ -19,7 +19,7 @@ import {
   statePaths,
 } from '../common/files/index.ts'
 import { wrongUsage } from './print.ts'
-import { type Unit, unitCommand, unitFor } from './units.ts'
+import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
 import type { ProblemDocument, ReplyOf } from '../gateway/index.ts'
 
@@ -116,11 +116,33 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
   if (node.holder) return { ...node, holder: node.holder }
   if (isOfOtherContainer(node.paths.lock))
     throw new SwarmError('SWARM_NO_NODE', `"${node.name}" was started outside this sandbox or container`, OUTSIDE)
+  const { root } = stateOf(common)
+  if (isForbidden(root))
+    throw new SwarmError(
+      'SWARM_NO_NODE',
+      `you have no access to ${root}`,
+      'Run the command as its owner, or with sudo.',
+    )
+  const system = unitAt('system', common.name)
+  const service = serviceOf(node)
+  const orSystem =
+    !service && existsSync(system.file)
+      ? ` For the system service, use sudo and --state-dir ${systemFolder(system)}`
+      : ''
   throw new SwarmError(
     'SWARM_NO_NODE',
-    `"${node.name}" is not running in ${stateOf(common).root}`,
-    `Start it with \`${startCommand(node)}\`${serviceOf(node) ? '' : ', or with --detach in the background'}.`,
+    `"${node.name}" is not running in ${root}`,
+    `Start it with \`${startCommand(node)}\`${service ? '' : ', or with --detach in the background'}.${orSystem}`,
   )
+}
+
+function isForbidden(folder: string): boolean {
+  try {
+    accessSync(folder, constants.X_OK)
+    return false
+  } catch (error) {
+    return codeOf(error) === 'EACCES'
+  }
 }
 
 /**

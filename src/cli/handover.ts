@@ -2,7 +2,7 @@ import { createReadStream, existsSync, rmSync, statSync } from 'node:fs'
 import { open, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { outputError, stateError, userId } from '../common/files/index.ts'
-import { SwarmError } from '../common/index.ts'
+import { asSwarmError, SwarmError } from '../common/index.ts'
 import type { LocalNode } from './client.ts'
 import { refuseExisting, writeAtomically } from './line-files.ts'
 import { unitOf } from './units.ts'
@@ -69,7 +69,11 @@ export async function readBy<Read extends { readonly file: string }>(
   const copy = copyOf(node, file)
   try {
     await createFor(node, copy, createReadStream(file))
-    return { ...(await read(copy)), file }
+    const result = await read(copy).catch((error: unknown) => {
+      const { code, next, why } = asSwarmError(error)
+      throw why.includes(copy) ? new SwarmError(code, why.split(copy).join(file), next) : error
+    })
+    return { ...result, file }
   } finally {
     rmSync(copy, { force: true })
   }

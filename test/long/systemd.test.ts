@@ -15,7 +15,7 @@ async function output(running: Promise<Finished>): Promise<string> {
 }
 
 test('a system service', { skip }, async (t) => {
-  const { root } = await bootSystemd(t)
+  const { root, user } = await bootSystemd(t)
 
   await t.test('starts where its dynamic user has no entry in the user database', async () => {
     await output(root(`mcp-swarm service install --system; mcp-swarm ${SHARE} ${SYSTEM}`))
@@ -30,6 +30,16 @@ test('a system service', { skip }, async (t) => {
       /0 new revisions, [1-9] known already/,
     )
     assert.equal(await output(root('find /var/lib/mcp-swarm/ -name "*.backup"')), '')
+  })
+
+  await t.test("names root's file if it is no backup", async () => {
+    const { stderr } = await root(`echo text >/root/notes; mcp-swarm restore ${SYSTEM} /root/notes`)
+    assert.match(stderr, / \/root\/notes is not a backup/)
+  })
+
+  await t.test('tells an ordinary user to use sudo', async () => {
+    assert.match((await user(`mcp-swarm restart ${SYSTEM}`)).stderr, /no access to \/var\/lib\/mcp-swarm\n.*sudo/)
+    assert.match((await user('mcp-swarm restart')).stderr, new RegExp(`use sudo and ${SYSTEM}`))
   })
 
   await t.test('can use the files that root left while it was stopped', async () => {
