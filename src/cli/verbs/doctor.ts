@@ -279,9 +279,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
   const items = `${counted(knowledge.items, 'item')}, ${knowledge.missing} still to be fetched`
   const aboutVectors =
     vectorsText(vectors) ?? `${counted(vectors.items, 'item')} in ${vectors.space}, without a model`
-  const isCutOff =
-    swarm.nodes <= 1 &&
-    discovery.some(({ detail, source }) => source === 'join' && !detail.endsWith('no address was given'))
+  const isCutOff = swarm.nodes <= 1 && discovery.some(({ tried = [] }) => tried.length > 0)
   const findPeers = isCutOff
     ? 'check that a node runs at an address in the line "join", and that this machine can reach it'
     : 'start another node; across networks: mcp-swarm start --join HOST:PORT'

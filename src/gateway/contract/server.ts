@@ -139,7 +139,15 @@ const Status = replyShape({
   }),
   state_dir: text,
   listening: z.array(text),
-  discovery: list({ source: text, found: count, detail: text, ok: z.boolean() }),
+  discovery: list({
+    source: text,
+    found: count,
+    detail: text,
+    ok: z.boolean(),
+    tried: list({ address: text, outcome: text })
+      .optional()
+      .describe('For the source `join`: each address with its last result.'),
+  }),
   refusals: list({ id: text, name: text, why: text })
     .optional()
     .describe('Nodes that refuse a connection with this one, or are refused.'),
