@@ -140,6 +140,9 @@ function Requests(): JSX.Element {
   )
 }
 
+/** The report masks numbers and directories. A question without them may miss the known fix. */
+const MASKED = /#|…\//
+
 /** Lists the errors that were looked up on any node in the last week. */
 function Errors(): JSX.Element {
   const { data, error } = useApi<Report>('/v1/report', 30_000)
@@ -167,7 +170,11 @@ function Errors(): JSX.Element {
               <tr key={`${tool}${message}`}>
                 <td class="wide">
                   {tool && <Badge kind="">{tool}</Badge>}{' '}
-                  <a href={`#/ask?error=${encodeURIComponent(message)}`}>{message}</a>
+                  {MASKED.test(message) ? (
+                    message
+                  ) : (
+                    <a href={`#/ask?error=${encodeURIComponent(message)}`}>{message}</a>
+                  )}
                 </td>
                 <td class="figure">
                   {before === 0 ? <Badge kind="">new</Badge> : rising && <Badge kind="warn">rising</Badge>}{' '}

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import { ErrorAnswer, GoalAnswer } from './answer.tsx'
-import { api } from './api.ts'
+import { api, session } from './api.ts'
 import { Copy, focusOnMount, Problem, useApi } from './parts.tsx'
 import { route } from './route.ts'
 import type { Answer, GuideAnswer, Status } from './types.ts'
@@ -41,6 +41,16 @@ const result = signal<{
   readonly answer?: Answer | GuideAnswer
   readonly asked?: typeof question.value
 }>({})
+
+// The question may contain secrets, so it is in the storage of this tab only while the page reloads.
+const DRAFT = 'mcp-swarm.question'
+addEventListener('pagehide', () => {
+  if (session.value !== 'none' && question.value.text !== '')
+    sessionStorage.setItem(DRAFT, JSON.stringify(question.value))
+})
+const draft = sessionStorage.getItem(DRAFT)
+if (draft !== null) question.value = JSON.parse(draft) as typeof question.value
+addEventListener('pageshow', () => sessionStorage.removeItem(DRAFT))
 
 function ask(event: Event): void {
   event.preventDefault()

@@ -40,19 +40,26 @@ function forDoctor({
   return problems.filter((one) => typeof one === 'string')
 }
 
+/** Returns the names of the nodes that were not reached since the start. One that was set up again has an old id too. */
+function unreachedIn(view: Reply<'GET /v1/nodes'> | undefined, all: readonly NodeView[]): readonly string[] {
+  const named = view?.unreached.filter(({ id, name }) => name !== id && !all.some((one) => one.name === name))
+  return [...new Set(named?.map(({ name }) => name))]
+}
+
 /** Returns the current problems, worst first, each with one action. */
 function noticesOf(
   status: Status,
   all: readonly NodeView[],
   review: Review | undefined,
   conflicts: Conflicts | undefined,
-  withStages: readonly NodeView[] = [],
+  view: Reply<'GET /v1/nodes'> | undefined,
 ): readonly Notice[] {
   const toReview = review?.items.length ?? 0
   // The count in the status lacks the proposals of guests.
   const toChoose = conflicts?.conflicts.length ?? 0
   const { coordination, degraded, swarm } = status
-  const away = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
+  const silent = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
+  const away = [...silent, ...unreachedIn(view, all)]
   const reachable = coordination.voters.filter(({ connected, id }) => connected || id === status.node.id).length
   const tolerated = reachable - Math.floor(coordination.voters.length / 2) - 1
   const notices: readonly (Notice | false)[] = [
@@ -71,7 +78,7 @@ function noticesOf(
       kind: 'warn',
       text: `Run "mcp-swarm doctor" on ${status.node.name}: ${text}.`,
     })),
-    ...withStages
+    ...(view?.nodes ?? [])
       .filter(({ self, stage }) => !self && stage === 'degraded')
       .map(({ name }): Notice => ({
         kind: 'warn',
@@ -125,11 +132,12 @@ export function Home(): JSX.Element {
   const { data: review } = useApi<Review>('/v1/review', 30_000)
   const { data: conflicts } = useApi<Conflicts>('/v1/conflicts', 15_000)
   const { data: newest } = useApi<Page<Item>>('/v1/items?limit=6&kind=fix', 15_000)
-  // The live table lacks the stages of other nodes.
+  // The live table lacks the stages of other nodes, and the nodes that were not reached since the start.
   const { data: view } = useApi<Reply<'GET /v1/nodes'>>('/v1/nodes')
   const all = Object.values(nodes.value) as readonly NodeView[]
   if (!status) return <Problem error={error} />
-  const notices = noticesOf(status, all, review, conflicts, view?.nodes)
+  const notices = noticesOf(status, all, review, conflicts, view)
+  const unreached = unreachedIn(view, all).length
   const pending = joining?.pending ?? []
   return (
     <>
@@ -158,13 +166,13 @@ export function Home(): JSX.Element {
       ))}
       {notices.length + pending.length === 0 && !error && <p class="notice good">No problems found.</p>}
       {status.helped && <Helped {...status.helped} />}
-      <Tiles status={status} all={all} />
+      <Tiles status={status} all={all} unreached={unreached} />
       <div class="columns">
         <div>
           <section class="card" aria-labelledby="map">
             <h2 id="map">Swarm</h2>
             <SwarmMap nodes={all} leader={status.coordination.leader?.id} self={status.node.id} />
-            {all.length === 1 && (
+            {all.length + unreached === 1 && (
               <Empty>
                 This is the only node. Start another node on any machine on this network: <code>mcp-swarm start</code>
               </Empty>
@@ -224,7 +232,15 @@ function Helped({ item, people }: { readonly item: string; readonly people: numb
   )
 }
 
-function Tiles({ all, status }: { readonly status: Status; readonly all: readonly NodeView[] }): JSX.Element {
+function Tiles({
+  all,
+  status,
+  unreached,
+}: {
+  readonly status: Status
+  readonly all: readonly NodeView[]
+  readonly unreached: number
+}): JSX.Element {
   const { data } = useApi<Reply<'GET /v1/activity'>>('/v1/activity?nodes=all&minutes=1440', 30_000)
   const { data: report } = useApi<Report>('/v1/report', 60_000)
   const asked =
@@ -238,7 +254,7 @@ function Tiles({ all, status }: { readonly status: Status; readonly all: readonl
   return (
     <div class="tiles">
       <a href="#/nodes">
-        <b>{present === 0 ? '…' : `${healthy}/${present}`}</b>
+        <b>{present === 0 ? '…' : `${healthy}/${present + unreached}`}</b>
         nodes healthy
       </a>
       <a href="#/knowledge">

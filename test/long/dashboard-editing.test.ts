@@ -143,6 +143,23 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     assert.equal(await page.locator('#question').inputValue(), 'typed')
   })
 
+  await t.test('a reload keeps the question, and leaves it in no storage', async () => {
+    await open('ask')
+    await page.locator('#question').fill('typed')
+    await page.reload()
+    assert.equal(await page.locator('#question').inputValue(), 'typed')
+    assert.doesNotMatch(await page.evaluate('JSON.stringify([location.href, localStorage, sessionStorage])'), /typed/)
+  })
+
+  await t.test('an error whose numbers are masked is not a link to a question', async () => {
+    for (const error of ['Error: burrow 7 is full', 'Error: the burrow is wet'])
+      await call('POST', '/v1/resolve', { error })
+    await open('activity?tab=errors')
+    await page.getByRole('link', { name: 'the burrow is wet' }).waitFor()
+    await sees('burrow # is full')
+    assert.equal(await page.getByRole('link', { name: 'is full' }).count(), 0)
+  })
+
   await t.test('a filter keeps the setting that is being edited', async () => {
     await open('settings?tab=node')
     await button('Change specialize').click()
@@ -293,9 +310,11 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     // A real lag ends too soon to be seen.
     const view = await call<{ nodes: object[] }>('GET', '/v1/nodes')
     const nodes = view.nodes.map((node) => ({ ...node, ahead: 7, behind: 0, stage: 'degraded' }))
-    await page.route('**/v1/nodes', (route) => route.fulfill({ json: { ...view, nodes } }))
+    const unreached = [{ id: 'id-of-gamma', name: 'gamma', addresses: [], last_error: null }]
+    await page.route('**/v1/nodes', (route) => route.fulfill({ json: { ...view, nodes, unreached } }))
     await row.getByText('lacks 7').waitFor()
     await page.getByRole('link', { name: 'Home' }).first().click()
     await sees('beta is degraded')
+    await sees('gamma does not answer')
   })
 })
