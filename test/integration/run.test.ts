@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
@@ -82,6 +82,21 @@ test(
     assert.equal(await atTerminal(new Home(t), command, { SHELL: '/bin/sh' }), '[/bin/false][a\\b!]')
   },
 )
+
+test('Ctrl-Z suspends run, and fg resumes it', { skip: process.platform !== 'linux' }, async (t) => {
+  const terminal = spawn('script', ['-qec', 'bash --norc', '/dev/null'], { env: new Home(t).env })
+  t.after(() => terminal.kill('SIGKILL'))
+  let text = ''
+  terminal.stdout.on('data', (chunk: Buffer) => (text += String(chunk)))
+  const type = (keys: string, answer: RegExp): Promise<unknown> => {
+    terminal.stdin.write(keys)
+    return until(String(answer), () => answer.test(text))
+  }
+  await type(`'${LAUNCHER}' run -- sh -c 'echo "<$0>"; read word; echo "<$word>"; exit 7' ready\n`, /<ready>/)
+  await type('\x1a', /Stopped/)
+  await type('fg; echo "<$?>"\n', /Stopped[^]*fg;[^]*ready\r\n/)
+  await type('typed\n', /<typed>[^]*<7>/)
+})
 
 test('run looks up no fix when it is told to stop', async (t) => {
   const stopped = await new Home(t).cli(['run', '--', 'sh', '-c', 'echo Error: half done; kill $PPID; exec sleep 60'])

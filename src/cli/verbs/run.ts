@@ -6,6 +6,7 @@ import { call, type Common, environmentHeader, type Reply, runningNode } from '.
 import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
+import { spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
 import { answerTo } from '../text-editor.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
@@ -108,7 +109,7 @@ async function isWanted(question: string): Promise<boolean> {
 }
 
 /**
- * Runs the command. On a terminal it gets a terminal of its own (`script` of util-linux), so that colours and prompts work.
+ * Runs the command. On a terminal it gets a terminal of its own.
  * After the command has exited, a signal ends this process at once with the command's exit code.
  */
 export async function runBare(
@@ -123,18 +124,19 @@ export async function runBare(
   let isStopped = false
   const pass = (signal: NodeJS.Signals): void => {
     isStopped = true
-    child.kill(signal)
+    started.kill(signal)
   }
   process.on('SIGTERM', pass).on('SIGHUP', pass)
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
-  let child: ChildProcess
+  let started: Started
   try {
-    child = script ? spawnAtTerminal(script, words) : spawnWithPipes(words)
+    started = script ? spawnAtTerminal(script, words) : spawnWithPipes(words)
   } catch (error) {
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
     return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
   }
+  const { child } = started
   // If the reader has stopped (`| head`), the command meets a closed pipe, as it would without this process.
   for (const name of ['stdout', 'stderr'] as const)
     process[name].once('error', ({ code }: NodeJS.ErrnoException) => {
@@ -175,27 +177,16 @@ export async function runBare(
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
 }
 
-function spawnWithPipes(words: readonly string[]): ChildProcess {
+function spawnWithPipes(words: readonly string[]): Started {
   const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
   const batch = batchArgs(words)
   const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : words
-  return spawn(program, args, {
+  const child = spawn(program, args, {
     stdio: ['inherit', 'pipe', 'pipe'],
     env,
     windowsVerbatimArguments: batch !== undefined,
   })
-}
-
-/**
- * Starts a command through `script`, which passes it to $SHELL. The user's shell is not used for that: fish and tcsh
- * read quotes differently, and their start-up files would change PATH.
- */
-function spawnAtTerminal(script: string, words: readonly string[]): ChildProcess {
-  const { SHELL: own = '/bin/sh' } = process.env
-  return spawn(script, ['-qefc', `SHELL=${[own, ...words].map(quote).join(' ')}`, '/dev/null'], {
-    stdio: ['inherit', 'pipe', 'inherit'],
-    env: { ...process.env, SHELL: which('bash') ?? '/bin/sh' },
-  })
+  return { child, kill: (signal) => child.kill(signal) }
 }
 
 /** Prints why a command could not be started. Returns the exit code that a shell would. */
@@ -266,8 +257,6 @@ function colourful(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     ...env,
   }
 }
-
-const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
 
 /** Returns true for a missing command. Node.js reports EACCES if a folder of PATH is not accessible. */
 const isNowhere = (command: string): boolean => !command.includes('/') && which(command, constants.F_OK) === undefined

@@ -1,0 +1,96 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { constants } from 'node:os'
+import type { Duplex } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { which } from './launcher.ts'
+
+/* Runs a command in a pseudo-terminal of `script` (util-linux), so that colours and prompts work although its output is read. */
+
+export interface Started {
+  readonly child: ChildProcess
+  /** Sends a signal to the command. */
+  kill(signal: NodeJS.Signals): void
+}
+
+/** Time for the last output of a suspended command, and for a signal that comes with SIGCONT. Milliseconds. */
+const SETTLE_MS = 100
+
+const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
+
+/**
+ * Returns a bash script that runs a command as a job: the kernel lets Ctrl-Z suspend only a job of a shell. It writes
+ * the job's process group to descriptor 3, then an empty line for each suspension, which lasts until it reads one. Ctrl-Z
+ * would end a loop, hence the recursion.
+ */
+const asJob = (command: string): string =>
+  [
+    'trap : TERM; exec 4>&2 2>/dev/null',
+    'follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; read -u 3; fg >/dev/null; follow $?; }',
+    `(echo $BASHPID >&3; exec 2>&4 3>&- 4>&-; ${command}); follow $?`,
+  ].join('; ')
+
+const stty = (argument: string): string =>
+  spawnSync('stty', [argument], { stdio: ['inherit', 'pipe', 'ignore'], encoding: 'utf8' }).stdout?.trim() ?? ''
+
+/**
+ * Starts a command through `script`, which passes it to $SHELL. The user's shell is not used for that: fish and tcsh
+ * read quotes differently, and their start-up files would change PATH.
+ */
+export function spawnAtTerminal(script: string, words: readonly string[]): Started {
+  const { SHELL: own = '/bin/sh' } = process.env
+  const bash = which('bash')
+  const command = `SHELL=${[own, ...words].map(quote).join(' ')}`
+  const normalMode = stty('-g')
+  const child = spawn(
+    script,
+    ['-qefc', bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command, '/dev/null'],
+    {
+      stdio: ['inherit', 'pipe', 'inherit', bash ? 'pipe' : 'ignore'],
+      env: { ...process.env, SHELL: bash ?? '/bin/sh' },
+    },
+  )
+  const job = child.stdio[3] as Duplex | null
+  let group: number | undefined
+  let ending: NodeJS.Signals | undefined
+
+  /** Suspends this process with its group, as Ctrl-Z would have, and resumes the job after `fg`. */
+  const suspend = async (): Promise<void> => {
+    await sleep(SETTLE_MS)
+    const rawMode = stty('-g')
+    stty(normalMode)
+    // `script` blocks SIGTSTP, and must not read what is typed for the shell.
+    child.kill('SIGSTOP')
+    process.kill(0, 'SIGTSTP')
+    await sleep(SETTLE_MS)
+    if (ending) {
+      // After `kill %1`, `script` would wait for `fg` to reset the terminal, unless it has lost its parent.
+      job?.write('\n')
+      process.exit(128 + constants.signals[ending])
+    }
+    child.kill('SIGSTOP')
+    // After `bg`, the kernel suspends this call until `fg`.
+    stty(rawMode)
+    child.kill('SIGCONT')
+    child.kill('SIGWINCH')
+    job?.write('\n')
+  }
+  job?.on('error', () => {})
+  job?.on('data', (chunk: Buffer) => {
+    for (const line of String(chunk).split('\n').slice(0, -1))
+      if (line === '') void suspend()
+      else group = Number(line)
+  })
+  return {
+    child,
+    kill(signal) {
+      ending = signal
+      try {
+        if (group) process.kill(-group, signal)
+        else child.kill(signal)
+      } catch {
+        // The command has ended, or belongs to another user.
+        child.kill(signal)
+      }
+    },
+  }
+}
