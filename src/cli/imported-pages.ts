@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import { readText, replaceSecret } from '../common/files/index.ts'
+import { namesIn, readText, replaceSecret } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
 import type { PageItem } from './markdown-items.ts'
 
@@ -9,16 +9,31 @@ import type { PageItem } from './markdown-items.ts'
  * section. An item's id is derived from its first text, so the new text alone does not lead to it.
  */
 
-/** A section at the last import. Only hashes are stored, because the page may contain secrets. */
+/** A section at an import. Only hashes are stored, because the page may contain secrets. */
 interface Section {
   readonly text: string
   /** Kind and heading. */
   readonly name: string
+  /** The text without its heading, equal on every page. Earlier releases did not store it. */
+  readonly body?: string
   /** Undefined until the node has taken the section. */
   readonly id?: string | undefined
+  /** True once it has left the page. It may return, as with another branch. */
+  readonly isGone?: true
 }
 
 const hashOf = (...parts: readonly unknown[]): string => shortHash(JSON.stringify(parts), 16)
+
+function sectionsIn(file: string): readonly Section[] {
+  const stored = readJson(readText(file))
+  return Array.isArray(stored) ? stored : []
+}
+
+const copyKey = ({ body, name }: Section): string => `${name} ${body}`
+
+/** Returns the sections of all pages, for a page that was moved, or is in another clone. */
+export const importedSections = (folder: string): ReadonlyMap<string, Section> =>
+  new Map(namesIn(folder).flatMap((name) => sectionsIn(join(folder, name)).map((one) => [copyKey(one), one])))
 
 /** One import of one page. */
 export class PageImport {
@@ -30,43 +45,53 @@ export class PageImport {
   readonly isNew: boolean
   readonly #file: string
   readonly #sections: readonly { readonly now: Section; readonly old: Section | undefined }[]
+  readonly #unmatched: readonly Section[]
 
   /** `folder` has a file for each page. `scope`: visibility and project; each has items of its own. */
-  constructor(folder: string, page: string, items: readonly PageItem[], scope: readonly unknown[]) {
+  constructor(
+    folder: string,
+    page: string,
+    items: readonly PageItem[],
+    scope: readonly unknown[],
+    elsewhere: ReadonlyMap<string, Section>,
+  ) {
     const key = hashOf(realpathSync(page), scope)
     this.#file = join(folder, `${key}.json`)
-    const stored = readJson(readText(this.#file))
-    const before: readonly Section[] = Array.isArray(stored) ? stored : []
-    const sections = items.map((item) => ({
-      item,
-      now: { text: hashOf(key, item), name: hashOf(item.kind, item.kind === 'note' || item.title) },
-    }))
-    // Equal texts are matched first, because several sections may have one heading.
+    const before = sectionsIn(this.#file)
+    const sections = items.map((item) => {
+      const now = {
+        text: hashOf(key, item),
+        name: hashOf(item.kind, item.kind === 'note' || item.title),
+        body: hashOf(scope, { ...item, title: undefined, slug: undefined }),
+      }
+      return { item, now, old: before.find(({ text }) => text === now.text) }
+    })
+    // Texts are matched before headings, because several sections may have one heading.
     const left = before.filter(({ text }) => !sections.some(({ now }) => now.text === text))
-    const take = (name: string): Section | undefined => {
-      const at = left.findIndex((one) => one.name === name)
+    const take = (isSame: (one: Section) => boolean): Section | undefined => {
+      const at = left.findIndex(isSame)
       return at < 0 ? undefined : left.splice(at, 1)[0]
     }
-    const matched = sections.map(({ item, now }) => ({
-      item,
-      now,
-      old: before.find(({ text }) => text === now.text) ?? take(now.name),
-    }))
-    this.lines = matched.map(({ item, now, old }) => {
+    for (const one of sections) one.old ??= take(({ body }) => body === one.now.body)
+    for (const one of sections) one.old ??= take(({ isGone, name }) => name === one.now.name && !isGone)
+    this.lines = sections.map(({ item, now, old }) => {
       // Without a time, a line does not undo what a user edited or deleted.
       const at = old && old.text !== now.text ? Date.now() : undefined
-      return JSON.stringify({ ...item, id: old?.id, provenance: { section: now.text, at } })
+      const id = (old ?? elsewhere.get(copyKey(now)))?.id
+      return JSON.stringify({ ...item, id, provenance: { section: now.text, at } })
     })
-    this.gone = left
+    this.gone = left.filter(({ isGone }) => !isGone)
     this.isNew = before.length === 0
-    this.#sections = matched.map(({ now, old }) => ({ now, old }))
+    this.#sections = sections
+    this.#unmatched = left
   }
 
   /** Saves the ids that the node reported. A section that it refused keeps its earlier entry. */
   save(ids: Readonly<Record<string, string>>): void {
-    const text = JSON.stringify(
-      this.#sections.flatMap(({ now, old }) => (ids[now.text] ? { ...now, id: ids[now.text] } : (old ?? []))),
-    )
+    const text = JSON.stringify([
+      ...this.#sections.flatMap(({ now, old }) => (ids[now.text] ? { ...now, id: ids[now.text] } : (old ?? []))),
+      ...this.#unmatched.map((one) => ({ ...one, isGone: true })),
+    ])
     if (text !== readText(this.#file)) replaceSecret(this.#file, Buffer.from(text), 'the list of imported sections')
   }
 }

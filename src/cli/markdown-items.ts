@@ -19,10 +19,13 @@ export type PageItem =
 
 /** Returns the items of a page; none for one without text. `name` is its title if it has none. */
 export function itemsOfPage(name: string, page: string): readonly PageItem[] {
-  const [, front = '', body = ''] = /^(---\n.*?\n---\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
+  const [, front = '', body = ''] = /^(--- *\n.*?\n--- *\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
   const all = withHeadings([...blocksOf(body.trim())])
   const top = all.find(({ heading }) => heading?.level === 1 && heading.text !== '')?.heading?.text
-  const title = (top ?? /^title: +(["']?)(\w.*)\1$/m.exec(front)?.[2] ?? name).slice(0, ITEM_LIMITS.titleMax)
+  const title = (top ?? /^title: +(["']?)([\p{L}\p{N}_].*?)\1 *$/mu.exec(front)?.[2] ?? name).slice(
+    0,
+    ITEM_LIMITS.titleMax,
+  )
   const sections = sectionsOf(all).map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
@@ -69,7 +72,7 @@ function* blocksOf(body: string): Generator<Block> {
 
 /** Headings with `#`, in HTML, and underlined. */
 const HEADING =
-  /^(?:(#{1,6})[ \t](.+)|<h([1-6])\b[^>]*>\n?(.+)\n?<\/h\3>|([\p{L}\p{N}"`].*)\n(?:(={3,})|-{3,}) *)(?=\n|$)/u
+  /^(?:(#{1,6})[ \t\u00a0](.+)|<h([1-6])\b[^>]*>\n?(.+)\n?<\/h\3>|([\p{L}\p{N}"`].*)\n(?:(={3,})|-{3,}) *)(?=\n|$)/u
 
 /** Joins the lines of each heading to one block. */
 function withHeadings(lines: readonly Block[]): readonly Block[] {

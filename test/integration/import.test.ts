@@ -46,6 +46,14 @@ test('importing a page again updates the items of changed sections, and no other
   const said = await imported('a.md', `new\n${fix('http', 'kill')}${guide('generate')}`)
   assert.match(said, new RegExp(`newer or deleted here: 2[^]*removed or renamed.*delete ${inserted}\\n$`))
 
+  const renamed = `${fix('ssh', 'third').replace('Port', 'Busy')}${guide('third').replace('a service', 'a job')}`
+  await imported('d.md', `${fix('ssh', 'first')}${guide('first')}`)
+  await imported('d.md', `${fix('ssh', 'third')}${guide('third')}`)
+  assert.match(await imported('d.md', renamed), /^imported 0 new items and 2 newer versions.*\n$/)
+  await imported('d.md', 'another branch')
+  assert.match(await imported('d.md', renamed), /^imported 0 new items from/)
+  assert.match(await imported('moved.md', renamed), /^imported 0 new items from/)
+
   await imported('c.md', 'mine', '--visibility', 'private')
   await imported('c.md', 'published', '--visibility', 'private')
   const { mine, published = '' } = await ids()

@@ -17,7 +17,7 @@ import {
   stateOf,
 } from '../client.ts'
 import { readBy, writtenBy } from '../handover.ts'
-import { PageImport } from '../imported-pages.ts'
+import { importedSections, PageImport } from '../imported-pages.ts'
 import { sayLag } from '../lag.ts'
 import {
   countLines,
@@ -67,9 +67,9 @@ export async function importItems(
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
   const { imports } = pickNode(flags).paths
-  const pages = (file === undefined ? undefined : markdownFiles(file))?.map(
-    (page) => new PageImport(imports, page, pageItems(page), [visibility, project]),
-  )
+  const files = file === undefined ? undefined : markdownFiles(file)
+  const elsewhere = files ? importedSections(imports) : new Map()
+  const pages = files?.map((page) => new PageImport(imports, page, pageItems(page), [visibility, project], elsewhere))
   if (pages?.length === 0)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',

@@ -162,3 +162,12 @@ test('long lines take time in proportion to their length', () => {
   // About 0.1 s; with quadratic patterns, over 20 s.
   assert.ok(process.cpuUsage(before).user < 3_000_000)
 })
+
+test('invisible spaces do not hide front matter or a heading', () => {
+  const page =
+    '--- \ntitle: Übersicht \n--- \nIntro\n\n##\u00a0Port\n```\nError: the port is already in use\n```\nStop it.'
+  assert.deepEqual(
+    itemsOfPage('file', page).map(({ kind, title }) => `${kind} ${title}`),
+    ['note Übersicht', 'fix Port'],
+  )
+})
