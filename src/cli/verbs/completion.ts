@@ -2,7 +2,7 @@ import type { Command, Option } from 'commander'
 import { CLIENTS } from '../../agents/connect/index.ts'
 import { out } from '../print.ts'
 
-/* Completion scripts for shells. They list all commands, so that the tab key does not start Node.js. */
+/* Completion scripts for shells. They list all commands, so that the tab key does not start Node.js. The shell completes the command after `--` itself. */
 
 type Shell = 'bash' | 'zsh' | 'fish'
 
@@ -84,7 +84,10 @@ _mcp_swarm() {
   local cur=\${COMP_WORDS[COMP_CWORD]} prev=\${COMP_WORDS[COMP_CWORD-1]} at= words= flags= i
   COMPREPLY=()
   for ((i = 1; i < COMP_CWORD; i++)); do
-    [[ \${COMP_WORDS[i]} == -- ]] && return
+    if [[ \${COMP_WORDS[i]} == -- ]]; then
+      declare -F _command_offset >/dev/null && _command_offset $((i + 1))
+      return
+    fi
     case "$at/\${COMP_WORDS[i]}" in
       ${paths(places, ' | ')}) at=$at/\${COMP_WORDS[i]} ;;
     esac
@@ -111,8 +114,11 @@ complete -o default -F _mcp_swarm mcp-swarm
 _mcp_swarm() {
   local at= word
   local -a found flags
+  local -i end=\${words[(ie)--]}
+  if (( end < CURRENT )); then
+    shift end words; (( CURRENT -= end )); _normal; return
+  fi
   for word in "\${(@)words[2,CURRENT-1]}"; do
-    [[ $word == -- ]] && { _files; return }
     case "$at/$word" in
       ${paths(places, ' | ')}) at=$at/$word ;;
     esac
@@ -146,6 +152,7 @@ compdef _mcp_swarm mcp-swarm
 function __mcp_swarm_at
   set -l at ''
   for word in (commandline -opc)[2..-1]
+    test "$word" = --; and return 1
     switch "$at/$word"
       case ${paths(places, ' ')}
         set at "$at/$word"
@@ -153,6 +160,7 @@ function __mcp_swarm_at
   end
   test "$at" = "$argv[1]"
 end
+complete -c mcp-swarm -n 'contains -- -- (commandline -opc)' -a '(complete -C (commandline -cp | string replace -r "^.*? -- " ""))'
 ${places.flatMap(fishLines).join('\n')}
 `,
 }

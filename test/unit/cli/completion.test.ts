@@ -42,6 +42,11 @@ for (const shell of installed)
     assert.deepEqual({ status, stderr }, { status: 0, stderr: '' })
   })
 
+test('fish completes the command after --', { skip: !installed.includes('fish') }, () => {
+  const code = `'${LAUNCHER}' completion fish | source; complete -c tool -l fast; complete -C 'mcp-swarm run -- tool --'`
+  assert.equal(spawnSync('fish', ['-Nc', `function tool; end; ${code}`], { encoding: 'utf8' }).stdout, '--fast\n')
+})
+
 test('help shows the help of a subcommand', async (t) => {
   const { code, stdout } = await new Home(t).cli(['help', 'knowledge', 'edit'])
   assert.equal(code, 0)
