@@ -37,7 +37,7 @@ export function manPage(): string {
     return [
       `.SS ${roff(`${name} ${command.usage()}`)}`,
       roff(command.description()),
-      ...(details === '' ? [] : [`.PP\n${roff(details.replaceAll(/\n+/g, '\n'))}`]),
+      ...(details === '' ? [] : details.split(/\n+/).map((paragraph) => `.PP\n${roff(paragraph)}`)),
       ...flags,
       `.PP\n.EX\n${roff(example)}\n.EE`,
     ].join('\n')

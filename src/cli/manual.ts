@@ -43,7 +43,7 @@ $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
   explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Lists the three best matching built-in fixes too. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
-  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, where Ctrl-Z does not suspend it; with --no-pty it does.
+  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, where Ctrl-Z and fg work; to run it in the background (& or bg), add --no-pty.
 
 If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
 
@@ -66,7 +66,7 @@ Exit code 4: no difference explains it.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too. A failure after the code was edited counts only if its message names the package. Members that are offline are named. Other machines do not answer a guest.
+  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package. Members that are offline are named. Other machines do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
@@ -148,7 +148,7 @@ $ mcp-swarm restore /backups/alpha.backup`,
 $ mcp-swarm export items.ndjson`,
   import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
 
-On a Markdown page (.md, .mdx, .markdown), each section that quotes an error message in its heading or before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note. When you import the same file again, a changed section updates its item; the item of a removed or renamed section is named, and stays until you delete it.
+On a Markdown page (.md, .mdx, .markdown), each section that quotes an error message in its heading or before its advice becomes a fix for that error. A section whose heading names a task, such as "Adding a service", and that has one numbered list becomes a guide. The rest of the page is a note. When you import the same file again, a section with a changed text or heading updates its item. If both changed, or the section was removed, its item is named, and stays until you delete it. Update a page from one machine: another one does not know which items its sections became.
 $ mcp-swarm import items.ndjson
 $ mcp-swarm import notes/
 $ mcp-swarm import --project TROUBLESHOOTING.md`,
