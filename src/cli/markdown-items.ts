@@ -54,18 +54,24 @@ interface Block {
 
 const textOf = (blocks: readonly Block[]): string => blocks.map(({ text }) => text).join('\n')
 
+/** Yields the blocks that a reader of the page sees: no comments, and no tags of collapsed sections. */
 function* blocksOf(body: string): Generator<Block> {
+  let isComment = false
   let open: { readonly mark: string; readonly language: string; readonly lines: string[] } | undefined
   for (const line of body.split('\n')) {
     const [, mark, language = ''] = /^\s*(`{3,9}(?!.*`)|~{3,9}) ?([\w+-]*)/.exec(line) ?? []
-    if (open) {
+    if (isComment || (!open && /^ {0,3}<!--/.test(line))) {
+      const [, ...after] = line.split('-->')
+      isComment = after.length === 0
+      if (after.join('').trim() !== '') yield { text: after.join('-->') }
+    } else if (open) {
       open.lines.push(line)
       if (!mark?.startsWith(open.mark)) continue
       const text = open.lines.slice(1, -1).join('\n').trim()
       yield { text: open.lines.join('\n'), code: { language: open.language, text } }
       open = undefined
     } else if (mark) open = { mark, language: language.toLowerCase(), lines: [line] }
-    else yield { text: line }
+    else if (!/^\s*<\/?details(?: open)?>\s*$/.test(line)) yield { text: line }
   }
   if (open) yield { text: open.lines.join('\n') }
 }
@@ -84,13 +90,23 @@ function withHeadings(lines: readonly Block[]): readonly Block[] {
     // Authors also put a rule directly below a sentence, a step or a paragraph.
     const isRule = underlined && !double && (lines[at - 1]?.text || /^\d+[.)] |[.!:`]$/.test(underlined))
     const level = marks?.length ?? Number(tag ?? (double ? 1 : 2))
-    if (text === '' || isRule) blocks.push(line)
+    if (text === '' || isRule) blocks.push(withSummary(line))
     else {
       blocks.push({ text, heading: { level, text: withoutMarkup(marked ?? tagged ?? underlined ?? '') } })
       at += text.split('\n').length - 1
     }
   }
   return blocks
+}
+
+/** Words of a summary that only invites a click: "Show the full error". */
+const INVITATION = /\b(?:click|expand|show|full|example|output|details)\b/i
+
+/** Makes a heading of the summary of a collapsed section, if that names a failure. */
+function withSummary(line: Block): Block {
+  const text = withoutMarkup(/^\s*(?:<details>\s*)?<summary>(.+)<\/summary>\s*$/.exec(line.text)?.[1] ?? '')
+  const isProblem = (isMessage(text) || / fails\b/.test(text)) && !INVITATION.test(text)
+  return isProblem ? { ...line, heading: { level: 6, text } } : line
 }
 
 const TARGET = String.raw`(?:\([^()]*\)|\[[^[\]]*\])`
@@ -150,6 +166,7 @@ const OUTPUT = new Set([
   'bash',
   'sh',
   'shell',
+  'shell-session',
   'powershell',
 ])
 const WORDS_MIN = 3

@@ -171,3 +171,23 @@ test('invisible spaces do not hide front matter or a heading', () => {
     ['note Übersicht', 'fix Port'],
   )
 })
+
+test('a comment is not imported, unless it is code', () => {
+  const hidden = '<!--\n## Old\n```\nError: the port is not found\n```\nObsolete.\n-->'
+  const code = '```html\n<!-- kept -->\n```'
+  assert.deepEqual(itemsOfPage('file', `${hidden}\n<!-- lint -->Text\n${code}`), [
+    { kind: 'note', title: 'file', text: `Text\n${code}` },
+  ])
+})
+
+test('a collapsed section is a fix of its own if its summary names a failure', () => {
+  const collapsed = (summary: string, name: string): string =>
+    `<details>\n<summary>${summary}</summary>\n\n\`\`\`shell-session\nError: ${name} is not found\n\`\`\`\nInstall it.\n</details>\n`
+  const page = `## FAQ\n${collapsed('The build fails', 'a')}${collapsed('<b>Cannot start it</b>', 'b')}## Tests\n${collapsed('Show the full error', 'c')}`
+  const fixes = itemsOfPage('file', page).filter((one) => one.kind === 'fix')
+  assert.deepEqual(
+    fixes.map(({ title }) => title),
+    ['The build fails', 'Cannot start it', 'Tests'],
+  )
+  assert.equal(fixes[0]?.action, 'Install it.')
+})
