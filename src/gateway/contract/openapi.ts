@@ -163,6 +163,9 @@ function problem(status: number, schemas: Schemas): Json {
   }
 }
 
+/** Without this schema, generated clients encode a body of JSON lines as one JSON string. */
+const BYTES = { type: 'string', format: 'binary' }
+
 function operation(route: string, contract: (typeof contracts)[string], schemas: Schemas): Json {
   const [method = '', path = ''] = route.split(' ')
   const id = operationIdOf(route)
@@ -194,7 +197,13 @@ function operation(route: string, contract: (typeof contracts)[string], schemas:
     ...(scope === 'open' ? { security: [] } : { description: `Needs the scope \`${scope}\`.` }),
     ...(parameters.length > 0 ? { parameters } : {}),
     ...(contract.body
-      ? { requestBody: { required: true, description: contract.body.what, content: { [contract.body.type]: {} } } }
+      ? {
+          requestBody: {
+            required: true,
+            description: contract.body.what,
+            content: { [contract.body.type]: contract.body.type === 'application/json' ? {} : { schema: BYTES } },
+          },
+        }
       : {}),
     ...(body
       ? {

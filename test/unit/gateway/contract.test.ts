@@ -106,3 +106,7 @@ test('a probe gives its reason only over the unix socket', async () => {
     assert.equal(body.includes('/home/ana'), kind === 'socket')
   }
 })
+
+test('a body of JSON lines is described as bytes, which generated clients send unchanged', () => {
+  assert.match(JSON.stringify(openapi('1')), /"application\/x-ndjson":\{"schema":\{"type":"string","format":"binary"/)
+})
