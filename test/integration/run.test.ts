@@ -98,6 +98,12 @@ test('Ctrl-Z suspends run, and fg resumes it', { skip: process.platform !== 'lin
   await type('typed\n', /<typed>[^]*<7>/)
 })
 
+test('at a terminal, SIGHUP reaches the command', { skip: process.platform !== 'linux' }, async (t) => {
+  const script = 'trap "echo cleaned; exit" HUP; kill -HUP $0; sleep 9 & wait'
+  const command = `exec '${LAUNCHER}' run -- sh -c '${script}' $$`
+  assert.match(await atTerminal(new Home(t), command, { SHELL: '/bin/sh' }), /cleaned/)
+})
+
 test('run looks up no fix when it is told to stop', async (t) => {
   const stopped = await new Home(t).cli(['run', '--', 'sh', '-c', 'echo Error: half done; kill $PPID; exec sleep 60'])
   assert.deepEqual(stopped, { code: 143, stdout: 'Error: half done\n', stderr: '' })
