@@ -31,7 +31,7 @@ function report(): void {
 
 report()
 const threads = new BroadcastChannel('files')
-threads.onmessage = report
+threads.addEventListener('message', report)
 threads.unref()
 if (isMainThread) {
   process.on('exit', report)

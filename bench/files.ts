@@ -29,7 +29,7 @@ await bench(async (scope) => {
       .slice(0, -1)
       .map((line) => JSON.parse(line) as Report)
 
-  const [command = '', ...args] = [...machine.on, ...PROGRAM, 'start', '--name', 'alpha']
+  const [command, ...args] = [...machine.on, ...PROGRAM, 'start', '--name', 'alpha']
   const node = spawn(command, args, { env: envFor('node'), stdio: 'ignore' })
   const isUp = async (): Promise<boolean> => (await home.status().catch(() => undefined))?.swarm.searching === false
   await until('the node answers', isUp)
