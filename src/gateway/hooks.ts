@@ -17,7 +17,6 @@ import {
   placeOfError,
   ranUntilTimeout,
   textIn,
-  warmUpParsers,
   withoutWrapping,
 } from '../agents/capture/index.ts'
 import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
@@ -64,6 +63,9 @@ const AFTER = /^(?:PostToolUse|AfterTool)/
 /** `mcp-swarm run` and `ci` report their commands themselves. */
 const WRAPPED_BY_RUN = /\bmcp-swarm\S*\s+(?:run|ci)\b/
 
+/** Errors to warm up with, like those of built-in fixes. V8 compiles a pattern to machine code at its second use. */
+const SAMPLES = ["Error: Cannot find module 'warm-up'\n    at run (/app/a.js:1:1)", 'sh: 1: warm-up: not found']
+
 interface HookOutput {
   readonly text: string | undefined
   readonly draft?: string | undefined
@@ -106,6 +108,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const startTimes = new RecentMap<string, number>(EVENTS_MAX)
   /** Notices of captured fixes that each session has not received yet. */
   const pendingNotices = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
+  const preloaded = new RecentMap<string | undefined, true>(CONTEXTS_MAX)
   const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
 
   /** Events without a session share no context. */
@@ -202,18 +205,27 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
   }
 
+  /** Loads the built-in fixes and the lockfiles, and compiles the code of a question. That takes longer than the hook of a failure waits. */
+  const preload = ({ event: { cwd, session_id: session }, isOwner }: HookCall): void => {
+    preloaded.set(session, true)
+    for (const text of SAMPLES)
+      askAgain('resolve', { text, exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT }).catch(
+        () => undefined,
+      )
+    if (isOwner && cwd !== undefined) void environmentOf(cwd, '').catch(logError)
+  }
+
   const handleEvent = async (call: HookCall): Promise<HookOutput> => {
     const { event, isOwner, onDelivered, place } = call
     const { cwd, hook_event_name: name } = event
     const command = commandOf(event)
     const isWatched = isOwner && cwd !== undefined && command !== undefined && !WRAPPED_BY_RUN.test(command)
+    // An agent that starts the node sends SessionStart before the node runs, so any first event counts.
+    if (name === 'SessionStart' || (name !== RUN && !preloaded.get(event.session_id)))
+      onDelivered(() => preload(call))
     if (name === 'SessionStart') {
       // Also sent when the agent has compacted its context.
       contexts.delete(contextKey(event))
-      // Preloads the built-in fixes and the lockfiles, because loading takes longer than a failure's hook waits.
-      onDelivered(() => void ask('list', { starter: true, limit: 1 }).catch(() => undefined))
-      onDelivered(warmUpParsers)
-      if (isOwner && cwd !== undefined) onDelivered(() => void environmentOf(cwd, '').catch(logError))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING

@@ -29,4 +29,3 @@ export {
 } from './installed.ts'
 export { bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'
-export { warmUpParsers } from './warm-up.ts'

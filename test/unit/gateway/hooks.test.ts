@@ -9,6 +9,8 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import type { Captured, CommandRun } from '../../../src/agents/capture/index.ts'
+import { TEST_AGENT } from '../../../src/common/index.ts'
+import type { ResolveInput } from '../../../src/engine/index.ts'
 import { until } from '../../support/cli.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 import { realGateway } from '../../support/real-gateway.ts'
@@ -146,28 +148,27 @@ test('the failure that run reports is not counted as another question', async (t
   t.after(() => app.close())
   for (const name of ['Run', 'PostToolUseFailure'])
     await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, error: ERROR } })
-  assert.deepEqual(asked, ['not counted', 'counted'])
+  // The rest are the questions that warm the node up.
+  assert.deepEqual(asked.slice(0, 2), ['not counted', 'counted'])
 })
 
-test('the built-in fixes are loaded when a session starts, before its first failure', async (t) => {
-  const asked = Promise.withResolvers<unknown>()
-  const ask = (...what: unknown[]): Promise<unknown> => {
-    asked.resolve(what)
-    return Promise.resolve({ items: [], next: null })
-  }
-  const {
-    app: { app },
-    local,
-  } = gatewayBench({ behind: { ask: ask as never } })
+test('the first event of a session warms the node up with uncounted questions, also without SessionStart', async (t) => {
+  const asked: unknown[] = []
+  const askAgain = async (_: string, { agent, isLocal }: ResolveInput) => (asked.push([agent, isLocal]), ANSWER)
+  const { app } = gatewayBench({ kind: 'socket', behind: { askAgain: askAgain as never } }).app
   t.after(() => app.close())
-  const { statusCode } = await app.inject({
-    method: 'POST',
-    url: '/v1/hooks',
-    headers: { authorization: `Bearer ${local}` },
-    payload: { hook_event_name: 'SessionStart', session_id: 's' },
-  })
-  assert.equal(statusCode, 200)
-  assert.deepEqual(await asked.promise, ['list', { starter: true, limit: 1 }])
+  const counts: number[] = []
+  for (const [name, session] of [
+    ['SessionStart', 'early'],
+    ['PreToolUse', 'early'],
+    ['PreToolUse', 'late'],
+    ['PreToolUse', 'late'],
+  ]) {
+    await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, session_id: session } })
+    counts.push(asked.length)
+  }
+  assert.deepEqual(counts, [2, 2, 4, 4])
+  assert.deepEqual(asked[0], [TEST_AGENT, true])
 })
 
 test("the start of a session reads the project's lockfiles, before a failure waits for them", async (t) => {
