@@ -80,11 +80,11 @@ function addFunctions(db: Database.Database, { functions = {} }: Layout): void {
     db.function(name, { deterministic: true, varargs: true }, compute as (...args: unknown[]) => unknown)
 }
 
-/** Checkpoints and truncates the WAL, without waiting for other readers: waiting would delay all calls. */
-export function checkpointAtOnce(db: Database.Database): void {
+/** Runs SQL without waiting for the locks of other programs: waiting would delay all calls. */
+export function execAtOnce(db: Database.Database, sql: string): void {
   db.pragma('busy_timeout = 0')
   try {
-    db.pragma('wal_checkpoint(TRUNCATE)')
+    db.exec(sql)
   } finally {
     db.pragma(`busy_timeout = ${BUSY_MS}`)
   }

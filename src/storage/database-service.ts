@@ -1,6 +1,6 @@
 import { type Call, type Methods, type Service, wireError, type WireResult } from './worker.ts'
 import type { Database } from 'better-sqlite3'
-import { checkpointAtOnce, disconnect } from './connection.ts'
+import { disconnect, execAtOnce } from './connection.ts'
 import { explain, isDamage, isLocked, markSuspect, sizeOf } from './database-file.ts'
 
 interface DatabaseHandler<Of extends Methods> {
@@ -30,6 +30,8 @@ export function databaseService<Of extends Methods>(
   const beginReading = db.prepare('BEGIN')
   const commit = db.prepare('COMMIT')
   const isWrite = ({ method }: Call<Of>): boolean => writes.includes(method)
+  /** True from a time-out for the write lock until it is free. Writes do not wait then, since reads queue behind them. */
+  let isLockedOut = false
 
   /**
    * Answers all calls in one transaction (group commit): one sync for many writes, and reads see earlier writes.
@@ -44,6 +46,7 @@ export function databaseService<Of extends Methods>(
       // SQLite itself ends the transaction when the disk is full.
       if (db.inTransaction) db.exec('ROLLBACK')
       abandon?.()
+      isLockedOut ||= isLocked(thrown)
       const failure = { ok: false, error: wireError(explain(thrown, file)) } as const
       // Each write would wait for the lock again, and the reads behind it too.
       if (calls.length > 1)
@@ -63,7 +66,9 @@ export function databaseService<Of extends Methods>(
 
   function writing<Value>(run: () => Value): Value {
     // IMMEDIATE takes the write lock here; taken later, it could be refused without waiting.
-    db.exec('BEGIN IMMEDIATE')
+    if (isLockedOut) execAtOnce(db, 'BEGIN IMMEDIATE')
+    else db.exec('BEGIN IMMEDIATE')
+    isLockedOut = false
     begin?.()
     const value = run()
     end?.()
@@ -107,7 +112,7 @@ export class IdleCheckpoint {
 
   #empty(): void {
     try {
-      if (!this.#db.inTransaction) checkpointAtOnce(this.#db)
+      if (!this.#db.inTransaction) execAtOnce(this.#db, 'PRAGMA wal_checkpoint(TRUNCATE)')
     } catch {
       // The next write reports the error.
     }

@@ -133,6 +133,13 @@ test('a file that another program has locked costs a batch one time-out, and its
     ['SWARM_STORE_IO', 'SWARM_STORE_IO', 'ok'],
   )
   assert.equal(mock.calls.filter((call) => call.arguments[0] === 'BEGIN IMMEDIATE').length, 1)
+
+  const write = (): boolean | undefined => service.answer([{ method: 'commit', args: [revisions(1, 1)] }])[0]?.ok
+  const pragma = t.mock.method(db, 'pragma').mock
+  const skippedWaits = (): number => pragma.calls.filter((call) => call.arguments[0] === 'busy_timeout = 0').length
+  assert.deepEqual([write(), skippedWaits()], [false, 1], 'later writes do not wait for the same lock')
+  other.exec('ROLLBACK')
+  assert.deepEqual([write(), write(), skippedWaits()], [true, true, 2])
 })
 
 test('a backup starts although a write in the same batch fails on a full disk', async (t) => {
