@@ -71,8 +71,6 @@ const CHECK_EVERY_MS = 60_000
 export const SAME_SWARM = 'it is a member of this swarm already'
 /** Reply of a member that may not admit others, such as a worker. */
 export const MAY_NOT_ADMIT = 'this node may not admit machines; another one of its swarm may'
-/** Admission reason for a node that is already a member; such an admission is neither logged nor audited. */
-const ALREADY_MEMBER = 'it is a member'
 const NOT_STORED = 'the member cannot write to its disk; `mcp-swarm status` there says why'
 /** Number of member certificates to remember; more than any swarm has. */
 const KNOWN_MAX = 2_000
@@ -299,7 +297,7 @@ export class Admission {
     else if (this.joinRequests.isBlocked(peer)) refuse('this node is blocked here')
     else if (!this.#issuer) refuse(MAY_NOT_ADMIT)
     else if (this.#isMember(peer, parsed.data.role))
-      reply(this.#admit(peer, parsed.data, this.#known.get(peer)?.roles ?? [], ALREADY_MEMBER, from))
+      reply(this.#admit(peer, parsed.data, this.#known.get(peer)?.roles ?? [], 'it is a member', from))
     else if (parsed.data.ticket) this.#joinByTicket(peer, from, parsed.data, parsed.data.ticket, reply)
     else if (this.#parts.policy === 'open') {
       const admit = (): JoinReply =>
@@ -508,9 +506,11 @@ export class Admission {
     const before = this.#known.get(node)
     const [owner, admitted] = [before?.owner ?? node, before?.admitted ?? clock.now()]
     const { certificate, mandates } = issue(swarm, issuer, { node, name, roles: allowed, owner, admitted }, clock)
+    // A node asks again when the reply is late, so several of its requests may end here.
+    const isNew = !this.#isMember(node, role)
     this.joinRequests.entered(node)
     this.#remember(certificate)
-    if (how !== ALREADY_MEMBER) {
+    if (isNew) {
       // The log redacts the word after "token" as a secret.
       this.#note('info', `${name} (${node}) was admitted: ${how.replace('token', 'by the token with id')}`)
       const detail = `${node} from ${from}: ${how}; ${allowed.join(', ')}`

@@ -160,8 +160,10 @@ function flatten(thrown: unknown): Error[] {
   return thrown instanceof Error ? [thrown, ...flatten(thrown.cause)] : []
 }
 
-/** Time-out; the node may have to ask its leader first. */
+/** Time-out; the node may have to wait 5 s for its leader, and 5 s for a locked database. Milliseconds. */
 const JOIN_REQUEST_MS_MAX = 12_000
+/** Time-out of an address at which no connection opens, before the next one is asked. Milliseconds. */
+const CONNECT_MS_MAX = 6_000
 
 export type JoinRequestResult =
   | { readonly ok: true; readonly peer: NodeId; readonly answer: string }
@@ -189,15 +191,22 @@ async function sendOnce(key: NodeKey, address: string, request: string): Promise
     transports: [tcp(), ...sockets],
     connectionEncrypters: [joinHandshake(request, (peer, answer) => (heard = { peer, answer }))],
     connectionMonitor: { enabled: false },
+    connectionManager: { addressDialTimeout: JOIN_REQUEST_MS_MAX },
     // The Noise handshake requires a common muxer, although nothing follows the answer.
     streamMuxers: [yamux()],
   })
+  const silent = new AbortController()
+  const timer = setTimeout(() => silent.abort(), CONNECT_MS_MAX)
   try {
-    await node.dial(multiaddr(address), { signal: AbortSignal.timeout(JOIN_REQUEST_MS_MAX) })
+    await node.dial(multiaddr(address), {
+      signal: silent.signal,
+      onProgress: ({ type }) => type.startsWith('upgrader:') && clearTimeout(timer),
+    })
   } catch (thrown) {
     // The handshake ends the connection itself, also after an answer.
     if (heard === undefined) return { ok: false, why: explainDial(thrown) }
   } finally {
+    clearTimeout(timer)
     await node.stop()
   }
   return heard === undefined ? { ok: false, why: 'it did not answer' } : { ok: true, ...heard }

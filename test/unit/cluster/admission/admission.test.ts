@@ -251,6 +251,13 @@ test('open admission accepts every request, and writes it to the audit log', () 
   )
 })
 
+test('a node that asks again before the reply is admitted once in the audit log', () => {
+  const { admission } = new Office({ policy: 'open' })
+  const { self } = generateNodeKey()
+  const waiting = [1, 2].flatMap(() => admission.handleJoinRequest(self, 'x', BETA_REQUEST, () => {}))
+  assert.equal(storeDecisions(waiting).filter((effect) => effect.do === 'audit').length, 1)
+})
+
 test('a revocation disconnects the node at once, and reaches offline nodes with the first message', () => {
   const office = new Office()
   const [beta, gamma] = [generateNodeKey(), generateNodeKey()]
