@@ -24,10 +24,10 @@ const PREFIXES = [
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
   /(?:select|insert into|update|delete from|(?:create|alter|drop) table) ["`*].{1,1500}? - (?=[A-Za-z])/,
-  // Programs that run Git
-  /fatal: /,
+  // Programs that run Git, and Selenium in Python
+  /fatal: |Message: (?=.{20})/,
   // MySQL
-  /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
+  /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) |Error Code: \d{4}\. /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
   // PostgreSQL
   new RegExp(
@@ -61,6 +61,11 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
+  // Rails repeats the statement.
+  /: (?:SELECT|INSERT INTO|UPDATE|DELETE FROM|(?:CREATE|ALTER) TABLE) .{0,40}`.*/,
+  // nginx describes the request. The backend stays if it is unreachable, or has a protocol such as FastCGI.
+  /(?<!to upstream), client: \S{1,45}, server: (?!.{0,2000}upstream: "(?!http)).*/,
+  /, client: \S{1,45}, server: .{0,2000}?(?=, upstream: ")/,
   // Laravel's log
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
@@ -105,6 +110,8 @@ const ENCLOSING = [
   // An exception as Python, Laravel and Node.js print its value, if that is one message and no key
   /^(?:\d{1,2} +)?[\w.\\]{1,120}(?:Error|Exception)(?:::)?\(["'](?=\S{1,200} )(?!.{1,2000}["'], )(.{12,})["'],?\)$/,
   /^(?:\{ )?\[Error: (.{12,}?)\](?: \w{1,40}: .{1,300})?$/,
+  // Visual Studio puts the message of an exception in quotes.
+  /^'([A-Z]\S{0,40} .{20,}[.)])'$/,
   // Tasks of .NET, Celery and asyncio
   /^One or more errors occurred\. \((.+)\)$/,
   /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,

@@ -10,7 +10,7 @@ const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error)|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error| as )|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =
@@ -23,7 +23,7 @@ const TYPED_WITHIN =
 /** A label on its own line; the message is on the next. */
 const LABEL_ALONE = /^\s*(?:\S{1,300}\.xml(?::[\d:-]{1,30})? )?(?:fatal error|error|fatal)[:!]?$/i
 /** An error type on its own line; the message follows, sometimes after a rule of asterisks. Prisma's follows much later. */
-const TYPE_ALONE = /^(?!Prisma)((?:\w{1,80}\.){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
+const TYPE_ALONE = /^(?!Prisma)((?:\w{1,80}(?:\.|::)){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
   /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
@@ -181,10 +181,10 @@ export const generic: Reader = {
 
 /** Decoration before a message: source locations, progress bars, symbols and labels. */
 const DECORATION =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯×▸✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )(?:[\w ]{1,20}|[a-z]\w{0,40}(?:\.\w{1,40}){1,6})\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|[Ee]rror:|Caused by:|Unhandled [Ee]xception:|Uncaught(?: \(in promise\))?(?= Error: )|\(Xcode\):) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯×▸✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )(?:[\w ]{1,20}|[a-z]\w{0,40}(?:\.\w{1,40}){1,6})\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|WARNING:|[Ee]rror:|Caused by:|Unhandled [Ee]xception:|Uncaught(?: \(in promise\))?(?= Error: )|\(Xcode\):) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
-  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{1,4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:[]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
+  /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{1,4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled|uncaught) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:[]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
 /** Text after a message: an opening brace, or the type or SQLSTATE in parentheses. */
 const TRAILER = /(?: ?\{| \((?:SQLSTATE \w{5}|(?:[A-Z]\w*::)?[A-Z]\w*(?:Error|Exception|NotFound))\))$/
 /** Minimum length at which a reason identifies the problem without its preamble. */
@@ -317,7 +317,7 @@ const ROUTINE = [
   'Failed to hardlink files',
   'Deprecated Gradle features were used',
   'Defaulting to user installation',
-  'Manifest\\.lock: No such file',
+  '(?:Manifest|Podfile)\\.lock: No such file',
   'Sentry is attempting to send',
   'Could not connect to debugging client',
   'because its extensions are not built',

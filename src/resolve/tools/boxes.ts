@@ -91,7 +91,9 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
   const isLikely =
     from === 1 &&
     /^[^#]/.test(paragraph) &&
-    /^(?:Failed to |Error |Unsupported |Invalid |Required |No |Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(
+    // Its titles are no sentences, unlike the usage errors of click.
+    !/[.?]$/.test(draft.message) &&
+    /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(
       draft.message,
     )
   if (!isTerraform && !isLikely) return undefined

@@ -50,7 +50,7 @@ export const containers: readonly Tool[] = [
       /^(?:ERROR: |failed to solve: )?(?<message>(?:Error: )?(?:[Dd]ockerfile parse error|(?:COPY|ADD) failed|unable to prepare context|failed to read dockerfile|failed to build: ).{1,400})/,
 
       /^(?<message>(?:toomanyrequests|denied): .{3,400})/,
-      /^(?:standard_init_linux\.go:\d+: )?(?<message>exec (?:user process caused:?|\/?\S{1,200}:) .{3,200})/,
+      /^(?:standard_init_linux\.go:\d+: )?(?<message>exec (?:user process caused:?|(?!error:)\S{1,200}:) .{3,200})/,
     ],
   },
   {

@@ -176,6 +176,7 @@ export const jvm: readonly Tool[] = [
     wrappers: [
       // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
       [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 47 })],
+      /^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED(?= in \d))/,
     ],
   },
   {

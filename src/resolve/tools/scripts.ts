@@ -290,6 +290,7 @@ export const scripts: readonly Tool[] = [
         /^(?<file>[^\s:]{1,300}\.(?:erl|hrl|yrl|xrl)):(?<line>\d{1,7})(?::\d{1,6})?: (?!Warning)(?<message>.*)$/,
         (draft) => ({ ...draft, tool: 'erlang', firstWins: true }),
       ],
+      [/^[Cc]ould not start kernel pid \(\w{1,40}\) \((?<message>.*)\)$/, (draft) => ({ ...draft, tool: 'erlang' })],
       [
         /^(?:escript: | {4}|(?:\S{0,80}\d> )?\*\* )exception (?:error|exit|throw): (?<message>.*?)(?: \(\S{1,200}\.erl[:,].{1,20}\))?$/,
         (draft) => ({ ...draft, tool: 'erlang' }),

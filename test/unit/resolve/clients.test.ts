@@ -19,6 +19,8 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     '2026/01/02 10:00:00 query carts: Error 1146 (42S02): %s',
     'java.sql.SQLSyntaxErrorException: (conn=12) %s',
     'ActiveRecord::StatementInvalid: Mysql2::Error: %s',
+    'ActiveRecord::StatementInvalid: Mysql2::Error: %s: SELECT `carts`.* FROM `carts`',
+    'Error Code: 1146. %s',
     'SQLSTATE[42S02]: Base table or view not found: 1146 %s (Connection: mysql, SQL: select * from `carts`)',
     'PHP Fatal error:  Uncaught mysqli_sql_exception: %s in /srv/shop/a.php:3',
     'MySqlConnector.MySqlException (0x80004005): %s',
@@ -121,6 +123,14 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     node(
       String.raw`ApiException [Error]: HTTP-Code: 403${'\n'}Message: Unknown API Status Code!${'\n'}Body: "{\"kind\":\"Status\",\"message\":\"%s\",\"code\":403}"`,
     ),
+  ],
+  'The browser of the kiosk could not be started.': [
+    python('selenium.common.exceptions.WebDriverException: Message: %s'),
+    'Selenium::WebDriver::Error::UnknownError:\n  %s',
+    "System.InvalidOperationException: '%s'",
+    '2026-01-02 03:04:05,123 ERROR Uncaught exception: %s',
+    '2026-01-02 03:04:05.123 UTC [12] WARNING:  %s',
+    '2026/01/02 03:04:05 [error] 7#7: *2 %s, client: 10.0.0.2, server: shop, request: "GET / HTTP/1.1", host: "shop"',
   ],
   'Bind for 0.0.0.0:80 failed: port is already allocated': [
     node('Error: (HTTP code 500) server error - %s'),
