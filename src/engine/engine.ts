@@ -4,6 +4,7 @@ import {
   BoundedQueue,
   type Done,
   failed,
+  ITEM_BYTES_MAX,
   type ItemId,
   type NodeId,
   ok,
@@ -68,6 +69,8 @@ const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
 const NO_CALLER = 0
+/** Time from a failed write to a test write, which ends `degraded` on a node where nobody writes. Ticks. */
+const TEST_WRITE_TICKS = 50
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
 export type Input =
@@ -83,7 +86,7 @@ export type Input =
   | { readonly kind: 'refused'; readonly peer: NodeId }
   | { readonly kind: 'frame'; readonly peer: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** A redacted new version of one of this node's items. */
+  /** A revision to write without the checks of a request, as simulated faulty or newer nodes do. */
   | { readonly kind: 'rewritten'; readonly draft: Draft }
   /** The reply of a port; `take` hands it to the caller. */
   | { readonly kind: 'reply'; readonly take: () => void }
@@ -134,6 +137,7 @@ export class Engine {
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
   #storeFailure: string | null = null
+  #testWriteTick = Infinity
 
   /** `state`: the store's content at opening. It is not retained, because it grows with the store. */
   constructor(parts: EngineParts, state: StoreState) {
@@ -414,6 +418,7 @@ export class Engine {
         this.#checkedRow = this.#storedRow
         if (this.#collisions.tick(this.#storedRow, this.#indexer.isComplete))
           this.#run(this.#collisions.recheck(this.#context))
+        if (this.#ticks >= this.#testWriteTick) this.#testWrite()
         this.#indexer.tick()
         this.#embeddings.tick()
         this.#jobs.tick()
@@ -621,14 +626,29 @@ export class Engine {
     }
   }
 
-  #committed(token: number, result: Result<CommitReport>): void {
+  /** Notes whether the store takes writes. After a failure a test write is due, but it would not find damage. */
+  #wrote(result: Result<unknown>): void {
+    const mayRecover = !result.ok && result.error.code !== 'SWARM_STORE_CORRUPT'
+    this.#testWriteTick = mayRecover ? this.#ticks + TEST_WRITE_TICKS : Infinity
     const trouble = result.ok ? null : result.error.message
-    if (trouble !== this.#storeFailure) {
-      this.#storeFailure = trouble
-      if (trouble === null) this.#note('info', 'the store takes writes again')
-      else this.#note('warn', `the store refuses writes: ${trouble}`)
-      this.#updateStage()
-    }
+    if (trouble === this.#storeFailure) return
+    this.#storeFailure = trouble
+    if (trouble === null) this.#note('info', 'the store takes writes again')
+    else this.#note('warn', `the store refuses writes: ${trouble}`)
+    this.#updateStage()
+  }
+
+  /** Writes and removes an entry of the largest item's size, because a small one may still fit on a full disk. */
+  #testWrite(): void {
+    const { store } = this.#parts
+    const entries = [{ kind: 'mark', key: 'test-write', body: ' '.repeat(ITEM_BYTES_MAX) }] as const
+    const wrote = this.#queued<void>((result) => this.#wrote(result))
+    this.#testWriteTick = Infinity
+    store.shelve(entries, entries, (result) => (result.ok ? store.shelve([], entries, wrote) : wrote(result)))
+  }
+
+  #committed(token: number, result: Result<CommitReport>): void {
+    this.#wrote(result)
     const stored = result.ok ? result.value.stored.map(({ revision }) => revision) : []
     // Done before callers are answered, so that their answers reflect this commit.
     this.#version += 1
@@ -705,7 +725,7 @@ export class Engine {
       case 'shelve':
         return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
       case 'rewrite':
-        return rewrite(store, effect.revision, (draft) => this.#enqueue({ kind: 'rewritten', draft }))
+        return this.#run(rewrite(this.#context, store, effect.revision))
       case 'send':
         if (effect.to === this.#parts.identity.self) return this.#receive(effect.to, effect.message)
         if (effect.message.kind === 'pull') this.#limiter.expect(effect.to)

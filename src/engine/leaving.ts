@@ -1,6 +1,14 @@
 import { holdsSecret, redact, redactDeep } from '../safety/index.ts'
-import { type Draft, following, Item, type KnowledgeStore, type Revision } from '../knowledge/index.ts'
-import { isItemId, ITEM_BYTES_MAX, readJson, remembering, utf8Length } from '../common/index.ts'
+import {
+  type Draft,
+  following,
+  Item,
+  type KnowledgeStore,
+  type Revision,
+  type StoredRevision,
+} from '../knowledge/index.ts'
+import { isItemId, ITEM_BYTES_MAX, readJson, remembering, type Steps, utf8Length, waitFor } from '../common/index.ts'
+import type { RequestContext } from './request-context.ts'
 
 /** Cached, because every peer fetches the same new revisions. */
 const secretsIn = remembering(
@@ -28,12 +36,22 @@ export function withoutSecrets(old: Revision): Draft | undefined {
   return utf8Length(text) <= ITEM_BYTES_MAX ? { item, body: text, deleted: false, ...following([old]) } : undefined
 }
 
-/** rewrite drafts a redacted version of an item, unless a newer version exists. */
-export function rewrite(store: KnowledgeStore, old: Revision, done: (draft: Draft) => void): void {
+/** Pause after a failed rewrite. Ticks. */
+const RETRY_TICKS = 50
+
+/** rewrite stores a redacted version of an item, unless a newer version exists. It retries while the store fails. */
+export function* rewrite(node: RequestContext, store: KnowledgeStore, old: Revision): Steps<void> {
+  const { item, origin, seq } = old
   const draft = withoutSecrets(old)
-  if (draft === undefined || !isItemId(old.item)) return
-  store.heads([old.item], (result) => {
-    const head = result.ok ? result.value[0]?.revision : undefined
-    if (head?.origin === old.origin && head.seq === old.seq) done(draft)
-  })
+  if (draft === undefined || !isItemId(item)) return
+  for (;;) {
+    try {
+      return yield* node.changes.inTurn(item, function* () {
+        const [head] = yield* waitFor<readonly StoredRevision[]>((done) => store.heads([item], done))
+        if (head?.revision.origin === origin && head.revision.seq === seq) yield* node.record(draft)
+      })
+    } catch {
+      yield* node.pause(RETRY_TICKS)
+    }
+  }
 }

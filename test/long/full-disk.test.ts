@@ -79,10 +79,8 @@ test('a full disk: writes are refused, reading works, and no confirmed item is l
   await assertFound(home, [0, kept >> 1])
 
   rmSync(ballast)
-  const again = await share(api.socket, kept)
-  assert.equal(again.status, 201)
-  // The log of the swarm's coordination is checked again after some seconds.
   await until('it serves again', async () => (await home.status()).stage !== 'degraded')
+  assert.equal((await share(api.socket, kept)).status, 201)
   assert.equal((await home.status()).knowledge.items, kept + 1)
   await assertFound(home, [kept - 1, kept])
 
