@@ -8,7 +8,7 @@ import {
   revisionHash,
   SetSum,
 } from '../common/index.ts'
-import { holds, joined, missingFrom, withRange } from './ranges.ts'
+import { holds, joined, missingFrom, numbersOf, united } from './ranges.ts'
 import type { Revision } from './revision.ts'
 import type { Collected, Numbers, SeqRanges, StoreState } from './store.ts'
 
@@ -117,16 +117,21 @@ export class Holdings {
     return known
   }
 
-  hold(revision: Revision, hash: string): void {
-    const { hlc, item, origin, seq } = revision
-    if (isPrivateOrigin(origin)) this.#ownIds.add(nodeOf(origin))
-    // A backup or a peer may bring a version that a later one has replaced.
-    const isLater = (one: Version): boolean => one.hlc > hlc && this.#isOwn(one)
-    if (isItemId(item) && this.#isOwn(revision) && !this.#versions(item).some(isLater)) this.#noteOwnWrite(revision)
-    this.#have.set(origin, withRange(this.held(origin), seq, seq))
-    const known = this.#known.get(origin)
-    if (known) this.#known.set(origin, withRange(known, seq, seq))
-    if (!isPrivateOrigin(origin)) this.#add(hash)
+  /** Adds stored revisions, each with its content address. */
+  hold(entries: readonly (readonly [Revision, string])[]): void {
+    for (const [revision, hash] of entries) {
+      const { hlc, item, origin } = revision
+      if (!isPrivateOrigin(origin)) this.#add(hash)
+      else if (!this.#isOwn(revision)) this.#adopt(nodeOf(origin))
+      // A backup or a peer may bring a version that a later one has replaced.
+      const isLater = (one: Version): boolean => one.hlc > hlc && this.#isOwn(one)
+      if (isItemId(item) && this.#isOwn(revision) && !this.#versions(item).some(isLater)) this.#noteOwnWrite(revision)
+    }
+    for (const [origin, ranges] of numbersOf(entries.map(([revision]) => revision))) {
+      this.#have.set(origin, united(this.held(origin), ranges))
+      const known = this.#known.get(origin)
+      if (known) this.#known.set(origin, united(known, ranges))
+    }
   }
 
   /** Removes a revision that the store replaced by another with the same sequence number. */
@@ -137,8 +142,7 @@ export class Holdings {
   /** Removes collected revisions. `sure`: this node verified the watermark; `reported`: it relied on its peers. */
   forget(removed: Collected['removed'], how: 'sure' | 'reported'): void {
     for (const { hash, origin, seq } of removed) this.#deleted(origin, seq, hash)
-    for (const [origin, revisions] of Map.groupBy(removed, (one) => one.origin)) {
-      const ranges = joined(revisions.map(({ seq }) => [seq, seq]))
+    for (const [origin, ranges] of numbersOf(removed)) {
       this.#have.set(origin, missingFrom(ranges, this.held(origin)))
       if (this.held(origin).length === 0) this.#have.delete(origin)
       this.#mark(how, origin, ranges)
@@ -240,6 +244,16 @@ export class Holdings {
     return this.#ownIds.has(nodeOf(origin))
   }
 
+  /** Adds a former id of this node, under which it may have published private items. */
+  #adopt(id: NodeId): void {
+    this.#ownIds.add(id)
+    for (const item of this.#private) {
+      const own = this.#versions(item).filter((one) => this.#isOwn(one))
+      const newest = own.sort((a, b) => a.hlc - b.hlc).at(-1)
+      if (newest && !isPrivateOrigin(newest.origin)) this.#private.delete(item)
+    }
+  }
+
   #noteOwnWrite({ deleted, item, origin }: Pick<Revision, 'item' | 'origin' | 'deleted'>): void {
     if (!isItemId(item)) return
     if (isPrivateOrigin(origin) && !deleted) this.#private.add(item)
@@ -270,7 +284,7 @@ export class Holdings {
 
   #mark(how: 'sure' | 'reported', origin: OriginId, ranges: SeqRanges): void {
     const gone = this.#gone[how]
-    gone.set(origin, joined([...(gone.get(origin) ?? []), ...ranges]))
+    gone.set(origin, united(gone.get(origin) ?? [], ranges))
     this.#known.delete(origin)
     this.#advertised = undefined
   }

@@ -1,6 +1,6 @@
 import { BoundedMap, type NodeId, type OriginId, PAGE_REVISIONS_MAX } from '../common/index.ts'
 import type { SeqRange } from './messages.ts'
-import { joined, missingFrom, withRange } from './ranges.ts'
+import { joined, lastOf, missingFrom, united, withRange } from './ranges.ts'
 import type { Numbers, SeqRanges } from './store.ts'
 
 /** Limit of revisions per origin: more than a person or an agent writes in a lifetime. */
@@ -132,7 +132,7 @@ export class Pulls {
   /** Union of what connected peers hold. */
   union(): ReadonlyMap<OriginId, SeqRanges> {
     for (const origin of this.#changed) {
-      const ranges = [...this.#peers.values()].map((peer) => liveOf(peer, origin)).reduce(united, [])
+      const ranges = [...this.#peers.values()].map((peer) => liveOf(peer, origin)).reduce(unionOf, [])
       if (ranges.length > 0) this.#union.set(origin, ranges)
       else this.#union.delete(origin)
     }
@@ -201,44 +201,44 @@ export class Pulls {
     const fetched = Map.groupBy(pulls, ({ origin }) => origin)
     const lacking = new Map<OriginId, SeqRanges>()
     for (const [origin, theirs] of this.union()) {
-      let mine = here(origin)
-      for (const { from, to } of fetched.get(origin) ?? []) mine = withRange(mine, from, to)
-      if (missingFrom(mine, theirs).length > 0) lacking.set(origin, mine)
+      const mine = united(here(origin), fetched.get(origin)?.map(({ from, to }) => [from, to]) ?? [])
+      if (missingFrom(mine, theirs, 1).length > 0) lacking.set(origin, mine)
     }
     return lacking
   }
 }
 
 /**
- * Returns the first page that a peer holds and this node lacks. With more gaps than can be pulled at once, it spans the
- * numbers that the peer has collected.
+ * Returns the first page that a peer holds and this node lacks. With more gaps in it than can be pulled at once, it spans
+ * the numbers between them, which are mostly collected.
  */
 function gapOf(peer: Peer, lacking: ReadonlyMap<OriginId, SeqRanges>): SeqRange | undefined {
   for (const [origin, mine] of lacking) {
-    const gaps = missingFrom(mine, liveOf(peer, origin))
-    const from = gaps[0]?.[0]
-    if (from === undefined) continue
-    const last = from + PAGE_REVISIONS_MAX - 1
-    const inPage = (ranges: SeqRanges = []): SeqRanges => ranges.filter(([start]) => start >= from && start <= last)
-    const [span] = joined([...inPage(gaps), ...(gaps.length > PULLS_PER_PEER ? inPage(peer.gone.get(origin)) : [])])
-    return { origin, from, to: Math.min(span?.[1] ?? from, last) }
+    const gaps = missingFrom(mine, liveOf(peer, origin), PAGE_REVISIONS_MAX)
+    const [first] = gaps
+    if (!first) continue
+    const last = first[0] + PAGE_REVISIONS_MAX - 1
+    const inPage = gaps.filter(([from]) => from <= last)
+    return { origin, from: first[0], to: Math.min(inPage.length > PULLS_PER_PEER ? lastOf(inPage) : first[1], last) }
   }
   return undefined
 }
 
 /** Returns the union of two sets of ranges. Peers mostly hold the same, so there is little to add. */
-function united(all: SeqRanges, more: SeqRanges): SeqRanges {
-  const added = missingFrom(all, more)
-  const [only] = added
-  if (!only) return all
-  return added.length === 1 ? withRange(all, ...only) : joined([...all, ...added])
-}
+const unionOf = (all: SeqRanges, more: SeqRanges): SeqRanges =>
+  all.length === 0 ? more : united(all, missingFrom(all, more))
 
 const isSame = (a: SeqRanges, b: SeqRanges): boolean =>
   a.length === b.length && a.every(([from, to], at) => b[at]?.[0] === from && b[at][1] === to)
 
-const liveOf = ({ gone, have }: Peer, origin: OriginId): SeqRanges => {
+/** Cached for each list of held ranges, because every pull needs it. A peer's `gone` changes only with its `have`. */
+const lives = new WeakMap<SeqRanges, SeqRanges>()
+
+function liveOf({ gone, have }: Peer, origin: OriginId): SeqRanges {
   const held = have.get(origin) ?? []
   const lost = gone.get(origin)
-  return lost ? missingFrom(lost, held) : held
+  if (!lost) return held
+  const live = lives.get(held) ?? missingFrom(lost, held)
+  lives.set(held, live)
+  return live
 }

@@ -1,15 +1,25 @@
-import type { SeqRanges } from './store.ts'
+import type { Revision } from './revision.ts'
+import type { Numbers, SeqRanges } from './store.ts'
 
 /** Returns the ranges with `from..to` added; adjacent ranges are joined. */
-export function withRange(ranges: SeqRanges, from: number, to: number): SeqRanges {
-  if (from > to) return ranges
+export const withRange = (ranges: SeqRanges, from: number, to: number): SeqRanges => united(ranges, [[from, to]])
+
+/** Returns the ranges with `more` added, given in any order. Each call copies them all, so callers add in batches. */
+export function united(ranges: SeqRanges, more: SeqRanges): SeqRanges {
+  const added = joined(more)
+  const from = added[0]?.[0]
+  if (from === undefined) return ranges
   const first = indexWhere(ranges, ([, end]) => end >= from - 1)
-  const touched = ranges.slice(
-    first,
-    indexWhere(ranges, ([start]) => start > to + 1),
-  )
-  return ranges.toSpliced(first, touched.length, ...joined([...touched, [from, to]]))
+  const after = indexWhere(ranges, ([start]) => start > lastOf(added) + 1)
+  return ranges.slice(0, first).concat(joined([...ranges.slice(first, after), ...added]), ranges.slice(after))
 }
+
+/** Returns the sequence numbers of revisions, by origin. */
+export const numbersOf = (revisions: readonly Pick<Revision, 'origin' | 'seq'>[]): Numbers =>
+  [...Map.groupBy(revisions, ({ origin }) => origin)].map(([origin, all]) => [
+    origin,
+    joined(all.map(({ seq }) => [seq, seq])),
+  ])
 
 /** Finds the first range from which on a test holds, by bisection: each collected deletion leaves one more range. */
 function indexWhere(ranges: SeqRanges, isReached: (range: SeqRanges[number]) => boolean): number {
@@ -37,23 +47,29 @@ export function joined(ranges: SeqRanges): SeqRanges {
 export const holds = (ranges: SeqRanges, seq: number): boolean =>
   (ranges[indexWhere(ranges, ([, to]) => to >= seq)]?.[0] ?? Infinity) <= seq
 
-/** Returns the parts of `theirs` that are not in `mine`, ascending. */
-export function missingFrom(mine: SeqRanges, theirs: SeqRanges): SeqRanges {
+/** Returns the first `limit` parts of `theirs` that are not in `mine`, ascending. Skips covered ranges by bisection. */
+export function missingFrom(mine: SeqRanges, theirs: SeqRanges, limit = Infinity): SeqRanges {
   const missing: [number, number][] = []
-  let index = 0
-  for (const [from, to] of theirs) {
-    let next = from
-    while (index > 0 && (mine[index - 1]?.[1] ?? 0) >= from) index -= 1
-    for (; index < mine.length && next <= to; index++) {
-      const [start, end] = mine[index] as readonly [number, number]
-      if (end < next) continue
-      if (start > to) break
-      if (start > next) missing.push([next, start - 1])
-      next = end + 1
-    }
-    if (next <= to) missing.push([next, to])
+  for (let next = 1, ours = 0, at = 0; missing.length < limit;) {
+    at = indexFrom(theirs, at, next)
+    const range = theirs[at]
+    if (!range) break
+    next = Math.max(next, range[0])
+    ours = indexFrom(mine, ours, next)
+    const [start, end] = mine[ours] ?? BEYOND
+    const to = start > next ? Math.min(range[1], start - 1) : end
+    if (start > next) missing.push([next, to])
+    next = to + 1
   }
   return missing
+}
+
+const BEYOND = [Infinity, Infinity] as const
+
+/** Returns the index of the first range that ends at `seq` or later. It is `at` or a later one, mostly the next. */
+function indexFrom(ranges: SeqRanges, at: number, seq: number): number {
+  if ((ranges[at] ?? BEYOND)[1] >= seq) return at
+  return (ranges[at + 1] ?? BEYOND)[1] >= seq ? at + 1 : indexWhere(ranges, ([, to]) => to >= seq)
 }
 
 export const lastOf = (ranges: SeqRanges): number => ranges.at(-1)?.[1] ?? 0

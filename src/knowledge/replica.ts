@@ -20,7 +20,7 @@ import { fromWire, type KnowledgeMessage, onWire, type ReplicaEffect, type SumFo
 import { Holdings, type HoldingsParts } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
 import { ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
-import { countOf, holds, lastOf, missingFrom, withRange } from './ranges.ts'
+import { countOf, holds, lastOf, missingFrom, numbersOf, united } from './ranges.ts'
 import type { Draft, Revision, UnsignedRevision } from './revision.ts'
 import { signAll, Signatures } from './signatures.ts'
 import type { Collected, CommitReport, Numbers, SeqRanges } from './store.ts'
@@ -473,18 +473,17 @@ export class Replica {
 
   /** Returns the sequence numbers that are held, collected or deferred. */
   #here(origin: OriginId): SeqRanges {
-    let ranges = this.#holdings.known(origin)
-    for (const [from, to] of this.#deferred.numbers(origin)) ranges = withRange(ranges, from, to)
-    return ranges
+    return united(this.#holdings.known(origin), this.#deferred.numbers(origin))
   }
 
   /** Returns the sequence numbers that need no pull: those of `#here`, and those being written to disk. */
   #hereOrComing(origin: OriginId): SeqRanges {
     if (this.#flooding.has(origin)) return [[1, Number.MAX_SAFE_INTEGER]]
-    let ranges = this.#here(origin)
-    for (const { coming } of this.#commits.values())
-      for (const [from, to] of coming.get(origin) ?? []) ranges = withRange(ranges, from, to)
-    return ranges
+    return united(this.#here(origin), this.#coming(origin))
+  }
+
+  #coming(origin: OriginId): SeqRanges {
+    return [...this.#commits.values()].flatMap(({ coming }) => coming.get(origin) ?? [])
   }
 
   #page(from: NodeId, id: number, revisions: readonly Revision[]): void {
@@ -492,13 +491,15 @@ export class Replica {
     if (!pull) return
     const wanted = revisions.filter(({ origin, seq }) => origin === pull.origin && pull.from <= seq && seq <= pull.to)
     const good = this.#accept(from, wanted)
-    // A peer that sent nothing of what it claimed is not asked for it again until its next version vector.
-    if (good === 0 || good < revisions.length) this.#pulls.forget(from, pull.origin)
+    // A peer that did not send what it claimed is not asked again until its next version vector. The first number tells:
+    // later ones may be collected, or held here already.
+    if (good < revisions.length || !wanted.some(({ seq }) => seq === pull.from)) this.#pulls.forget(from, pull.origin)
   }
 
   /** Commits revisions that are new and correctly signed. Returns how many were valid, known ones included. */
   #accept(from: NodeId, revisions: readonly Revision[], { withPrivate } = { withPrivate: false }): number {
     const known = new Map<OriginId, SeqRanges>()
+    const taken = new Set<string>()
     const fresh: (readonly [Revision, string])[] = []
     let good = 0
     for (const revision of revisions) {
@@ -506,14 +507,14 @@ export class Replica {
       if ((isPrivateOrigin(origin) && !withPrivate) || this.#isFlooding(origin)) continue
       const held = known.get(origin) ?? this.#hereOrComing(origin)
       known.set(origin, held)
-      if (holds(held, seq)) {
+      if (holds(held, seq) || taken.has(`${origin} ${seq}`)) {
         good += 1
         continue
       }
       const hash = this.#check(from, revision)
       if (hash === undefined) continue
       good += 1
-      known.set(origin, withRange(held, seq, seq))
+      taken.add(`${origin} ${seq}`)
       if (revision.hlc <= STAMP_MAX) fresh.push([revision, hash])
       else this.#defer(revision)
     }
@@ -548,10 +549,10 @@ export class Replica {
 
   /** Commits deferred revisions with a valid stamp. Release 0.1.0 deferred all that were more than a minute ahead. */
   #commitDeferred(): void {
-    const waiting = this.#deferred.all.filter(({ hlc, origin, seq }) => {
-      const coming = [...this.#commits.values()].flatMap((commit) => commit.coming.get(origin) ?? [])
-      return hlc <= STAMP_MAX && !coming.some(([from, to]) => from <= seq && seq <= to)
-    })
+    const waiting = this.#deferred.all.filter(
+      ({ hlc, origin, seq }) =>
+        hlc <= STAMP_MAX && !this.#coming(origin).some(([from, to]) => from <= seq && seq <= to),
+    )
     if (waiting.length > 0) this.#commit(waiting.map((revision) => [revision, revisionHash(revision)]))
   }
 
@@ -582,21 +583,18 @@ export class Replica {
   }
 
   #commit(entries: readonly (readonly [Revision, string])[]): void {
-    const coming = new Map<OriginId, SeqRanges>()
     for (const [revision] of entries) {
-      const { hlc, origin, seq } = revision
-      this.#clock.observe(hlc)
+      this.#clock.observe(revision.hlc)
       this.#noteRecord(revision)
-      coming.set(origin, withRange(coming.get(origin) ?? [], seq, seq))
     }
     this.#token += 1
     const revisions = entries.map(([revision]) => revision)
-    this.#commits.set(this.#token, { revisions, hashes: new Map(entries), coming })
+    this.#commits.set(this.#token, { revisions, hashes: new Map(entries), coming: new Map(numbersOf(revisions)) })
     this.#effects.push({ do: 'commit', token: this.#token, revisions })
   }
 
   #hold({ hashes, revisions }: Commit, { conflicts, displaced, items, stored }: CommitReport): void {
-    for (const { revision } of stored) this.#holdings.hold(revision, hashes.get(revision) ?? revisionHash(revision))
+    this.#holdings.hold(stored.map(({ revision }) => [revision, hashes.get(revision) ?? revisionHash(revision)]))
     for (const revision of displaced) this.#holdings.displaced(revision)
     const taken = this.#deferred.taken(revisions)
     if (taken.length > 0) this.#effects.push({ do: 'shelve', put: [], remove: taken })

@@ -176,3 +176,19 @@ test('an item that was published stays public when its private version is restor
   const { rows } = world.run(30).node('a').disk
   assert.ok(rows.some(({ revision }) => revision.item === outcome.id))
 })
+
+test('an item that a later identity published stays public when the private items of both are restored', () => {
+  const world = simulate({ seed: 3, nodes: 3 })
+  const restore = (from: string, to: string): void => {
+    const revisions = world.node(from).disk.rows.map(({ revision }) => revision)
+    world.run(30).wait(to, 'restore', { revisions, first: true, isOwn: true })
+  }
+  const { id } = world.run(30).share('a', { error: ERROR, action: 'rotate the logs', visibility: 'private' })
+  restore('a', 'b')
+  world.wait('b', 'widen', { id, visibility: 'swarm' })
+  world.share('b', { error: 'TypeError: x is not a function', action: 'import it', visibility: 'private' })
+  restore('b', 'c')
+  const outcome = world.wait('c', 'outcome', { of: id, result: 'worked', verified: true })
+  const { rows } = world.run(30).node('a').disk
+  assert.ok(rows.some(({ revision }) => revision.item === outcome.id))
+})

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { FRAME_BYTES_MAX, nodeId, originId } from '../../../src/common/index.ts'
 import { encode } from '../../../src/engine/wire.ts'
 import { Heads } from '../../../src/knowledge/index.ts'
-import { newReplica, of } from '../../support/replica.ts'
+import { draft, newReplica, of } from '../../support/replica.ts'
 
 /* Version vectors of an origin whose revisions were collected in many places. */
 
@@ -28,8 +28,20 @@ test('a new node learns of all gaps, and pulls whole pages across them', () => {
   assert.equal(of(effects, 'mark-gone')[0]?.numbers[0]?.[1].length, 2_500)
   assert.deepEqual(
     of(effects, 'send').flatMap(({ message }) => (message.kind === 'pull' ? [[message.from, message.to]] : [])),
-    [0, 1, 2, 3].map((page) => [page * 256 + 1, page * 256 + 256]),
+    [0, 1, 2, 3].map((page) => [page * 256 + 1, page * 256 + 255]),
   )
+})
+
+test('pulls span gaps that the version vector had no room for, until a page lacks its first number', () => {
+  const [peer, odd] = [nodeId('a'), Array.from({ length: 100 }, (_, at) => 2 * at + 1)]
+  const replica = newReplica('b', undefined, { have: new Map([[ORIGIN, odd.map((seq) => [seq, seq] as const)]]) })
+  replica.up(peer)
+  const [pull] = of(replica.receive(peer, { kind: 'heads', have: [[ORIGIN, [[1, 200]]]], reply: false }), 'send')
+  assert.deepEqual(pull?.message, { kind: 'pull', id: 1, origin: ORIGIN, from: 2, to: 200 })
+  const held = odd
+    .slice(1)
+    .map((seq) => ({ v: 1 as const, ...draft('x'), origin: ORIGIN, seq, hlc: 1, priority: 1, sig: '' }))
+  assert.deepEqual(of(replica.receive(peer, { kind: 'page', id: 1, revisions: held }), 'send'), [])
 })
 
 test('a release that reads one entry for each origin gets the first thousand ranges', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { holds, joined, lastOf, missingFrom, withRange } from '../../../src/knowledge/ranges.ts'
+import { holds, joined, lastOf, missingFrom, united, withRange } from '../../../src/knowledge/ranges.ts'
 import type { SeqRanges } from '../../../src/knowledge/store.ts'
 
 /** A simple reference: a set of numbers. */
@@ -42,6 +42,16 @@ test('the difference of ranges is the difference of the sets', () => {
       )
     }),
     { numRuns: 500 },
+  )
+})
+
+test('a limited difference is the start of the whole one, and a union has the numbers of both', () => {
+  fc.assert(
+    fc.property(sets, sets, fc.nat(5), (one, other, limit) => {
+      const [mine, theirs] = [ofNumbers(one), ofNumbers(other)]
+      assert.deepEqual(missingFrom(mine, theirs, limit), missingFrom(mine, theirs).slice(0, limit))
+      assert.deepEqual(united(mine, theirs.toReversed()), joined([...mine, ...theirs]))
+    }),
   )
 })
 
