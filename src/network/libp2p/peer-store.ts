@@ -36,11 +36,39 @@ export async function openPeerStore(
   }
 }
 
+type Key = Parameters<LevelDatastore['get']>[0]
+type Options = Parameters<LevelDatastore['get']>[1]
+
+/**
+ * Keeps in memory what the disk refuses. libp2p writes to the peer store for every new stream, and resets the stream if
+ * that fails: a node with a full disk could not connect to any other.
+ */
+class PeerDatastore extends LevelDatastore {
+  readonly #unsaved = new Map<string, Uint8Array>()
+
+  override async put(key: Key, value: Uint8Array, options?: Options): Promise<Key> {
+    await super.put(key, value, options).then(
+      () => this.#unsaved.delete(String(key)),
+      () => this.#unsaved.set(String(key), value),
+    )
+    return key
+  }
+
+  override async get(key: Key, options?: Options): Promise<Uint8Array> {
+    return this.#unsaved.get(String(key)) ?? super.get(key, options)
+  }
+
+  override async delete(key: Key, options?: Options): Promise<void> {
+    this.#unsaved.delete(String(key))
+    await super.delete(key, options).catch(() => {})
+  }
+}
+
 async function open(directory: string): Promise<LevelDatastore> {
   // Opened here because the datastore hides the reason of a failure.
   const level = new Level<string, Uint8Array>(directory, { keyEncoding: 'utf8', valueEncoding: 'view' })
   await level.open()
-  const store = new LevelDatastore(level)
+  const store = new PeerDatastore(level)
   await store.open()
   return store
 }
