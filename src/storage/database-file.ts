@@ -84,7 +84,7 @@ export function explain(thrown: unknown, file: string): SwarmError {
     return new SwarmError(
       'SWARM_STATE_DIR',
       `${file} cannot be opened for writing (${reason})`,
-      `Check that ${dirname(file)} is a writable directory.`,
+      `Check that ${dirname(file)} is a writable directory.${code.startsWith('SQLITE_CANTOPEN') ? ' If it is, too many files may be open (ulimit -n).' : ''}`,
     )
   if (isLocked(thrown))
     return new SwarmError(

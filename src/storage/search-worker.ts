@@ -1,24 +1,34 @@
 import { statSync } from 'node:fs'
 import { openSearchFile, type SearchMethods, type SearchOptions } from './search-service.ts'
-import { type Call, hostWorker } from './worker.ts'
+import { explain } from './database-file.ts'
+import { type Call, hostWorker, type WireError, wireError } from './worker.ts'
 
 hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
   const inodeNow = (): number | undefined => statSync(options.file, { throwIfNoEntry: false })?.ino
   let { service, state } = openSearchFile(options)
   let inode = inodeNow()
+  /** Why no index is open; the next check of the indexer tries again. */
+  let failure: WireError | undefined
+  const reopen = (): void => {
+    try {
+      if (!failure) service.close()
+      service = openSearchFile(options).service
+      inode = inodeNow()
+      failure = undefined
+    } catch (thrown) {
+      failure = wireError(explain(thrown, options.file))
+    }
+  }
   return {
     state,
     service: {
       answer: (calls) => {
         // Creates a new index when the file was removed or replaced: later writes to it would be lost.
-        if (calls.some(({ method }) => method === 'standing') && inodeNow() !== inode) {
-          service.close()
-          service = openSearchFile(options).service
-          inode = inodeNow()
-        }
-        return service.answer(calls)
+        if (calls.some(({ method }) => method === 'standing') && (failure || inodeNow() !== inode)) reopen()
+        const error = failure
+        return error ? calls.map(() => ({ ok: false, error })) : service.answer(calls)
       },
-      close: () => service.close(),
+      close: () => failure ?? service.close(),
     },
   }
 })
