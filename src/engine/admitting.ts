@@ -116,6 +116,13 @@ export function revoke(
 ) {
   const { name, node: id } = knownMember(node, called)
   const { spared } = decide(node, (admission) => admission.revoke(id, withAdmitted, actor))
+  const failure = node.admissionFailure()
+  if (failure)
+    throw new SwarmError(
+      failure.code,
+      `${name} is revoked, but a restart of this node may undo that: ${failure.why}`,
+      'Make that disk writable; the node then saves the revocation automatically.',
+    )
   /** `admitted`: names of the nodes that the revoked node had admitted and that remain members. */
   return { node: id, name, admitted: spared }
 }

@@ -26,6 +26,7 @@ import {
   type StoreState,
 } from '../knowledge/index.ts'
 import type { PeopleHelped } from '../knowledge/trust/index.ts'
+import type { StoredAdmission } from '../cluster/admission/index.ts'
 import { Coordinator, type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
 import { isGone, type Member, Members, type Role } from '../cluster/membership/index.ts'
 import { type NodeView, Router } from '../router/index.ts'
@@ -71,6 +72,8 @@ const COUNT_TICKS = 10
 const NO_CALLER = 0
 /** Time from a failed write to a test write, which ends `degraded` on a node where nobody writes. Ticks. */
 const TEST_WRITE_TICKS = 50
+/** Interval for saving the state of admission again after a failure. Ticks. */
+const SAVE_TICKS = 10
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
 export type Input =
@@ -138,6 +141,8 @@ export class Engine {
   readonly #stage: Stage
   #storeFailure: string | null = null
   #testWriteTick = Infinity
+  /** The state of admission, while the disk refuses it. */
+  #unsaved: { readonly kept: StoredAdmission; readonly error: SwarmError } | undefined
 
   /** `state`: the store's content at opening. It is not retained, because it grows with the store. */
   constructor(parts: EngineParts, state: StoreState) {
@@ -391,6 +396,7 @@ export class Engine {
   stop(): void {
     if (this.#stopped) return
     this.#stage.set('draining')
+    if (this.#unsaved) this.#keep(this.#unsaved.kept)
     this.#perform(this.#members.goodbye())
     this.#stopped = true
     this.#runner.stop(stopping())
@@ -427,6 +433,7 @@ export class Engine {
         this.#route(input.lateMs ?? 0)
         if (admission) {
           this.#perform(admission.tick())
+          if (this.#unsaved && this.#ticks % SAVE_TICKS === 0) this.#keep(this.#unsaved.kept)
           if (this.#ticks % BAN_TICKS === 0) ban(this.#context, (node) => admission.isRevoked(node))
         }
         this.#leaderReporter.check(this.#coordinator, this.#parts.identity.self, this.#parts.onEvent)
@@ -585,6 +592,7 @@ export class Engine {
       coordinator: this.#coordinator,
       coordinate: (step) => this.#orEnd(() => this.#perform(step(this.#coordinator))),
       admission,
+      admissionFailure: () => this.#unsaved?.error,
       tasks: this.#tasks,
       behind: () => this.#backlog.size,
       isCaughtUp: () => this.#replica.isCaughtUp && this.#backlog.isEmpty(this.#ticks, this.#roster.length === 1),
@@ -645,6 +653,19 @@ export class Engine {
     const wrote = this.#queued<void>((result) => this.#wrote(result))
     this.#testWriteTick = Infinity
     store.shelve(entries, entries, (result) => (result.ok ? store.shelve([], entries, wrote) : wrote(result)))
+  }
+
+  /** Saves the state of admission. A failure is retried, or a restart would undo revocations. */
+  #keep(kept: StoredAdmission): void {
+    const before = this.#unsaved
+    try {
+      this.#parts.keepAdmission?.(kept)
+      this.#unsaved = undefined
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error
+      this.#unsaved = { kept, error }
+      if (!before) this.#note('warn', error.message)
+    }
   }
 
   #committed(token: number, result: Result<CommitReport>): void {
@@ -773,7 +794,7 @@ export class Engine {
       case 'cut':
         return transport.disconnect(effect.peer, effect.why)
       case 'keep':
-        return this.#parts.keepAdmission?.(effect.kept)
+        return this.#keep(effect.kept)
       case 'redeem':
         return redeem(this.#context, effect.redeem, effect.done)
       case 'decide':
@@ -865,6 +886,7 @@ export class Engine {
   get #reason(): string | null {
     const { trouble } = this.#indexer
     if (this.#storeFailure !== null) return this.#storeFailure
+    if (this.#unsaved) return this.#unsaved.error.message
     if (trouble !== null) return `the search index is incomplete: ${trouble}`
     const { blocked } = this.#coordinator
     return blocked === null ? null : `no vote: ${blocked}`

@@ -17,7 +17,7 @@ export interface EngineParts {
   readonly identity: Identity
   /** Absent in simulations where every peer is a member. */
   readonly admission?: Admission
-  /** Writes the state of admission to the disk. */
+  /** Writes the state of admission to the disk. Throws a SwarmError if that fails. */
   readonly keepAdmission?: (kept: Extract<AdmissionEffect, { do: 'keep' }>['kept']) => void
   readonly name: string
   readonly role: Role

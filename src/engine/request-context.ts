@@ -224,6 +224,8 @@ export interface RequestContext {
   readonly coordinate: (step: (coordinator: Coordinator) => readonly Effect[]) => void
   /** Absent in simulations where every peer is a member. */
   readonly admission: Admission | undefined
+  /** Why the state of admission is not on the disk; undefined if it is. */
+  readonly admissionFailure: () => SwarmError | undefined
   readonly tasks: TaskService
   /** Revisions that this node lacks, of connected nodes and of a backup being restored. */
   readonly behind: () => number

@@ -306,7 +306,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     {
       identity,
       admission,
-      keepAdmission: (kept) => trying(() => keepMembership(paths, kept)),
+      keepAdmission: (kept) => keepMembership(paths, kept),
       name,
       role,
       version,

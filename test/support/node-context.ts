@@ -43,6 +43,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   changes: new ItemQueue(),
   random: seededRandom(1),
   admission: undefined,
+  admissionFailure: () => undefined,
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- not used by these tests
   coordinator: undefined as never,
   tasks: undefined as never,

@@ -49,11 +49,12 @@ export function smallDisk(t: TestContext, size: string): string | undefined {
 export function homeOnDisk(
   t: TestContext,
   size: string,
+  on: readonly string[] = [],
 ): { readonly home: Home; readonly disk: string; remount(how: 'ro' | 'rw'): boolean } | undefined {
   const disk = mounted(t, size)
   if (!disk) return undefined
   // Hooks run in order: the nodes stop first, then the disk is removed.
-  const home = new Home(t, [], disk)
+  const home = new Home(t, on, disk)
   goneAfter(t, disk)
   return { home, disk, remount: (how) => remount(disk, how) }
 }

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { appendFileSync, existsSync, linkSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { Home, until } from '../support/cli.ts'
+import { openNetwork, whyNoNetwork } from '../support/netns.ts'
+import { assertRefused } from '../support/refusal.ts'
+import { homeOnDisk } from '../support/small-disk.ts'
+import { TestSwarm } from '../support/test-swarm.ts'
+
+/* A disk that fills while something else happens, and has space again later. */
+
+const skip = whyNoNetwork() ?? false
+const ERROR = 'Error: the ledger is sealed'
+
+/** Starts anna on a small disk. The machine of bert is a member of her swarm, and does not run yet. */
+async function twoMachines(t: TestContext) {
+  const network = openNetwork(t, { hosts: 2, multicastRoute: true })
+  const there = homeOnDisk(t, '24m', network.on(0))
+  if (!there) return undefined
+  const [anna, bert, swarm] = [there.home, new Home(t, network.on(1)), new TestSwarm()]
+  for (const home of [anna, bert]) swarm.provision(home.dir)
+  await anna.start('anna')
+  await until('anna serves', async () => (await anna.status()).stage === 'serving')
+  const ballast = join(there.disk, 'ballast')
+  return {
+    anna,
+    bert,
+    fill: (): void => assert.throws(() => appendFileSync(ballast, Buffer.alloc(24 << 20)), /ENOSPC/),
+    free: (): void => rmSync(ballast),
+    recovered: () => until('anna recovers', async () => (await anna.status()).stage !== 'degraded'),
+  }
+}
+
+test('a node with a full disk connects to other nodes, and saves a revocation later', { skip }, async (t) => {
+  const machines = await twoMachines(t)
+  if (!machines) return
+  const { anna, bert, fill, free, recovered } = machines
+  assert.equal((await anna.cli(['share', '--error', ERROR, '--action', 'unseal it'])).code, 0)
+  fill()
+  // The last page of a file has some room left, which several connections use up.
+  for (let start = 0; start < 3; start++) {
+    await bert.start('bert')
+    await until('bert is connected', async () => (await anna.status()).swarm.nodes === 2, 20_000)
+    await until('bert has the fix', async () => (await bert.status()).knowledge.items === 1, 20_000)
+    await bert.cli(['stop'])
+    fill()
+  }
+
+  const revoked = await anna.cli(['nodes', 'remove', 'bert', '--revoke'])
+  assertRefused(revoked, 'SWARM_DISK_FULL', /a restart of this node may undo that/)
+  await until('anna is degraded', async () => (await anna.status()).stage === 'degraded')
+  free()
+  await recovered()
+  process.kill((await anna.status()).node.pid, 'SIGKILL')
+  await until('anna is gone', async () => (await anna.cli(['status'])).code === 3)
+  await Promise.all([anna.start('anna'), bert.start('bert')])
+  await until('bert is refused', async () => /was refused: it was revoked/.test((await anna.cli(['logs'])).stdout))
+})
+
+test('an index that is removed from a full disk is built again when there is space', { skip }, async (t) => {
+  const machines = await twoMachines(t)
+  if (!machines) return
+  const { anna, fill, free, recovered } = machines
+  assert.equal((await anna.cli(['share', '--error', ERROR, '--action', 'unseal it'])).code, 0)
+  const files = ['', '-wal', '-shm'].map((end) => join(anna.dir, `nodes/anna/search.db${end}`))
+  // Second names keep the space in use.
+  for (const file of files) linkSync(file, `${file}.kept`)
+  fill()
+  for (const file of files) rmSync(file)
+  await until('the index fails', async () => /search index/.test((await anna.status()).reason ?? ''))
+  free()
+  await recovered()
+  assert.ok(existsSync(files[0] ?? ''))
+  await until('it is found', async () => (await anna.cli(['resolve', ERROR])).stdout.includes('unseal it'))
+})
