@@ -190,8 +190,9 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   function schedule(step: number): void {
     const wait = BURST_MS[step] ?? BEAT_MS * (0.8 + 0.4 * random.next())
     cancel = timers.after(wait, () => {
-      beat()
+      // Scheduled first: a beat throws while no file descriptor is free to list the interfaces.
       schedule(step + 1)
+      beat()
     })
   }
 

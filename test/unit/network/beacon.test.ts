@@ -151,6 +151,17 @@ suite('behaviour', () => {
     }
   }
 
+  test('beacons continue after one could not be made', () => {
+    let isFailing = false
+    const looks = () => (isFailing ? assert.fail('too many open files') : { founded: 5, alone: true })
+    const { run, sent } = staged({ looks })
+    isFailing = true
+    assert.throws(() => run(1_000))
+    isFailing = false
+    run(1_000)
+    assert.ok(sent.length > 1)
+  })
+
   test('a beacon is sent at once, some more soon after, and then every 5 s', () => {
     const { sent, run } = staged()
     run(60_000)
