@@ -245,6 +245,8 @@ const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
 const NOTES_MAX = 4
 /** Four words in a row, unlike a path or the row of a table. */
 const SENTENCE = /(?:\b[A-Za-z]{1,20} ){3}[a-z]/
+/** The first name in quotes. */
+const NAME = /(?<=\s['"`])[\w@][\w@/-]{1,80}(?=['"`])/
 /** Lines in which a heading's reason is looked for. */
 const HEADING_LINES = 12
 
@@ -265,7 +267,9 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   const isHeading = primary.message.endsWith(':') && indent(lines[primary.start + 1] ?? '') <= depth
   const below = isHeading ? lines.slice(primary.start + 1, primary.start + HEADING_LINES) : []
   const reason = below.find((line) => SENTENCE.test(line) && !FRAME_OR_SOURCE.test(line))
-  if (reason !== undefined) return wordsBeside(primary, [reason])
+  // The same sentence about another name shares no word.
+  if (reason !== undefined)
+    return wordsBeside(primary, [reason]).map((word) => `${NAME.exec(reason)?.[0] ?? ''}${word}`)
   const hasBlankLine = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
   for (const full of lines.slice(primary.start + (hasBlankLine ? 2 : 1))) {
     const line = full.replace(SERVER_PREFIX, '')

@@ -79,11 +79,11 @@ export function haveSameReason(ours: string, theirs: string): boolean {
   return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
 }
 
-/** Text after which a message begins. After a word it would be part of another sentence: `No MESSAGE`. */
-const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([])$/
-/** The end of a message with its closing brackets, or advice. Any other sentence may give a reason. */
+/** Punctuation or a place before a message. After a word it would be part of another sentence: `No MESSAGE`. */
+const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([]|<(?:url|path|time)> )$/
+/** The end of a message with its closing brackets and its place, or advice. Any other sentence may give a reason. */
 const AFTER_MESSAGE =
-  /^(?:\W{0,8}$|[.!] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
+  /^(?:\W{0,8}(?:(?:at |in )?<(?:url|path)>\W{0,8})?$|[.!]? (?-i:If) |[.!;] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
 
 /** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`, `MESSAGE. Try again`. */
 function contained(inner: string, outer: string): string | undefined {

@@ -159,7 +159,7 @@ export function isOwnName(
 const EXPLAINING_WEIGHT_MIN = 45
 /** Messages about a dependency or an option, each of which has its own fix. */
 const ABOUT_OTHERS =
-  /\b(?:options?|arg|depend\w+|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
+  /\b(?:options?|arg|depend(?:s|enc\w+)|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
 
 const explainsItself = (template: string): boolean =>
   weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN &&

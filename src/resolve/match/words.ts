@@ -98,9 +98,13 @@ export const templateWords = remembering(
   { charsMax: 1_000, totalMax: 50_000 },
 )
 
-/** Returns whether two templates are the same, except for capitals. A version of two parts, `8.0`, is read as a number. */
+/** Returns whether two templates differ only in capitals and punctuation. A version such as `8.0` is a number. */
 export const areSameTemplate = (a: string, b: string): boolean => a !== '' && folded(a) === folded(b)
-const folded = (template: string): string => template.replaceAll('<version>', '<n>').toLowerCase()
+const folded = (template: string): string =>
+  template
+    .replaceAll('<version>', '<n>')
+    .replaceAll(/[,:;] /g, ' ')
+    .toLowerCase()
 
 /** Messages about a service that cannot be reached. */
 export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i

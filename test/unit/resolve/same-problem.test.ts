@@ -227,3 +227,43 @@ test('the error of a MongoDB server is among the attributes of its log record', 
   assert.equal(understand({ text: logged(missing) }).primary?.message, missing)
   assert.ok(!isKnown(logged(missing), logged('DBPathInUse: Unable to lock the lock file: /data/db/mongod.lock')))
 })
+
+test('a place before or after a message, advice and punctuation do not decide', () => {
+  const message = 'The ledger was sealed by an auditor whose licence has lapsed'
+  const isSame = (text: string): number | undefined => {
+    const item = itemId('fix')
+    const { meta } = toDocument(fix(`Error: ${message}`), item, 1)
+    return judged(understand({ text }), [{ item, row: 1, score: 1, fingerprints: [], meta }])[0]?.best.features.same
+  }
+  for (const text of [
+    `Error: Fetching https://shop.example/ledger ${message}`,
+    `Error: Forbidden (${message}.): /accounts/login`,
+    `Error: ${message}; please renew it`,
+    `Error: ${message}. If it was renewed, restart the till`,
+    `Error: ${message.replace('sealed', 'sealed,')}`,
+  ])
+    assert.equal(isSame(text), 1, text)
+  assert.equal(isSame(`Error: ${message} if the vault is remote`), 0)
+})
+
+test('the name in the sentence below a heading decides', () => {
+  const unbound = (name: string): string =>
+    `Uncaught Error: Template parse errors:\nCan't bind to '${name}' since it isn't a known property of 'div'.`
+  assert.ok(isKnown(unbound('teaKind'), `compiling\n${unbound('teaKind')}`))
+  assert.ok(!isKnown(unbound('teaKind'), unbound('cartLink')))
+})
+
+test('"dependent" does not make a long message one about a dependency', () => {
+  const grouped = (column: string): string =>
+    `ERROR 1055 (42000): Expression #1 of SELECT list is not in GROUP BY clause and contains nonaggregated column '${column}' which is not functionally dependent on columns in GROUP BY clause; this is incompatible with sql_mode=only_full_group_by`
+  assert.ok(isKnown(grouped('shop.carts.id'), grouped('bakery.ovens.name')))
+})
+
+test('the server and the request in the log of nginx do not decide, but the kind of backend does', () => {
+  const logged = (server: string, backend: string): string =>
+    `2026/01/02 03:04:05 [error] 7#7: *2 upstream sent too big header while reading response header from upstream, client: 10.0.0.2, server: ${server}, request: "GET /${server} HTTP/1.1", upstream: "${backend}", host: "${server}"`
+  const template = (text: string): string | undefined => understand({ text }).primary?.template
+  const shared = logged('shop', 'http://10.0.0.3:8080/')
+  assert.ok(isKnown(shared, logged('bakery', 'http://10.0.0.9:3000/')))
+  assert.notEqual(template(shared), template(logged('shop', 'fastcgi://10.0.0.3:9000')))
+})
