@@ -106,10 +106,13 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const { ask, askAgain, capture, clock, comparison, log } = parts
   const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
   const startTimes = new RecentMap<string, number>(EVENTS_MAX)
-  /** Notices of captured fixes that each session has not received yet. */
+  /** Notices that each session gets after its next command. */
   const pendingNotices = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
   const preloaded = new RecentMap<string | undefined, true>(CONTEXTS_MAX)
   const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
+
+  const addNotice = (session: string | undefined, text: string): void =>
+    void pendingNotices.set(session, [...(pendingNotices.get(session) ?? []), text])
 
   /** Events without a session share no context. */
   const contextOf = (event: Event): Context => {
@@ -199,7 +202,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (event.hook_event_name === RUN) return (await Promise.all([captured, recorded]))[0] ?? NOTHING
     const noted = captured.then((kept) => {
       if (!kept?.item) return kept && { ...kept, text: `${kept.text} ${ASK_USER}` }
-      pendingNotices.set(event.session_id, [...(pendingNotices.get(event.session_id) ?? []), kept.text])
+      addNotice(event.session_id, kept.text)
       return undefined
     })
     return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
@@ -215,20 +218,27 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (isOwner && cwd !== undefined) void environmentOf(cwd, '').catch(logError)
   }
 
+  /** Makes up for a missed SessionStart: an agent that starts the node sends it before the node runs. */
+  const startLate = async (call: HookCall): Promise<void> => {
+    const { cwd, session_id: session } = call.event
+    preload(call)
+    const briefing = call.isOwner && cwd !== undefined && session ? await capture.briefing(cwd) : undefined
+    if (briefing) addNotice(session, briefing)
+  }
+
   const handleEvent = async (call: HookCall): Promise<HookOutput> => {
     const { event, isOwner, onDelivered, place } = call
     const { cwd, hook_event_name: name } = event
     const command = commandOf(event)
     const isWatched = isOwner && cwd !== undefined && command !== undefined && !WRAPPED_BY_RUN.test(command)
-    // An agent that starts the node sends SessionStart before the node runs, so any first event counts.
-    if (name === 'SessionStart' || (name !== RUN && !preloaded.get(event.session_id)))
-      onDelivered(() => preload(call))
     if (name === 'SessionStart') {
+      onDelivered(() => preload(call))
       // Also sent when the agent has compacted its context.
       contexts.delete(contextKey(event))
       return { text: isOwner && cwd !== undefined ? await capture.briefing(cwd) : undefined }
     }
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING
+    if (name !== RUN && !preloaded.get(event.session_id)) onDelivered(() => void startLate(call).catch(logError))
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return NOTHING
     const started = `${event.session_id}\n${command}`

@@ -404,6 +404,22 @@ test('a session whose start comes twice gets one briefing, and another after a c
   assert.deepEqual(said, [true, false, true, true])
 })
 
+test('a session that began before the node gets its briefing once, after a command', async (t) => {
+  const capture = { ...gatewayBench().parts.capture, briefing: async () => 'Learned' }
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  t.after(() => app.close())
+  const briefed = async (session: string, names: readonly string[]): Promise<readonly boolean[]> => {
+    const said: boolean[] = []
+    for (const name of names) {
+      const payload = { hook_event_name: name, session_id: session, cwd: '/shop', tool_input: { command: 'make' } }
+      said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('Learned'))
+    }
+    return said
+  }
+  assert.deepEqual(await briefed('late', ['PreToolUse', 'PostToolUse', 'PostToolUse']), [false, true, false])
+  assert.deepEqual(await briefed('early', ['SessionStart', 'PreToolUse', 'PostToolUse']), [true, false, false])
+})
+
 test('a failure that comes again gets the next known fix', async () => {
   const { send } = realGateway()
   const error = 'Error: the ledger of the shop is sealed'
