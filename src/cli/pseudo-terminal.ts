@@ -20,13 +20,13 @@ const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
 /**
  * Returns a bash script that runs a command as a job: the kernel lets Ctrl-Z suspend only a job of a shell. It writes
  * the job's process group to descriptor 3, then an empty line for each suspension, which lasts until it reads one. Ctrl-Z
- * would end a loop, hence the recursion.
+ * would end a loop, hence the recursion. It allows for an exported TMOUT or SHELLOPTS (`set -e`).
  */
 const asJob = (command: string): string =>
   [
     'trap : TERM; exec 4>&2 2>/dev/null',
-    'follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; read -u 3; fg >/dev/null; follow $?; }',
-    `(echo $BASHPID >&3; exec 2>&4 3>&- 4>&-; ${command}); follow $?`,
+    '_follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; TMOUT= read -u 3; fg >/dev/null || _follow $?; }',
+    `(echo $BASHPID >&3; set +m; exec 2>&4 3>&- 4>&-; ${command}) || _follow $?`,
   ].join('; ')
 
 const stty = (argument: string): string =>
@@ -37,24 +37,25 @@ const stty = (argument: string): string =>
  * read quotes differently, and their start-up files would change PATH.
  */
 export function spawnAtTerminal(script: string, words: readonly string[]): Started {
-  const { SHELL: own = '/bin/sh' } = process.env
+  const { BASH_ENV: startup, SHELL: own = '/bin/sh', ...env } = process.env
   const bash = which('bash')
   const command = `SHELL=${[own, ...words].map(quote).join(' ')}`
+  // Only the inner bash runs the file of BASH_ENV.
+  const prefix = startup === undefined ? '' : `BASH_ENV=${quote(startup)} `
+  const line = prefix + (bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command)
   const normalMode = stty('-g')
-  const child = spawn(
-    script,
-    ['-qefc', bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command, '/dev/null'],
-    {
-      stdio: ['inherit', 'pipe', 'inherit', bash ? 'pipe' : 'ignore'],
-      env: { ...process.env, SHELL: bash ?? '/bin/sh' },
-    },
-  )
+  const child = spawn(script, ['-qefc', line, '/dev/null'], {
+    stdio: ['inherit', 'pipe', 'inherit', bash ? 'pipe' : 'ignore'],
+    env: { ...env, SHELL: bash ?? '/bin/sh' },
+  })
   const job = child.stdio[3] as Duplex | null
   let group: number | undefined
   let ending: NodeJS.Signals | undefined
 
   /** Suspends this process with its group, as Ctrl-Z would have, and resumes the job after `fg`. */
   const suspend = async (): Promise<void> => {
+    // The command has survived any earlier signal.
+    ending = undefined
     await sleep(SETTLE_MS)
     const rawMode = stty('-g')
     stty(normalMode)

@@ -92,11 +92,27 @@ test('Ctrl-Z suspends run, and fg resumes it', { skip: process.platform !== 'lin
     terminal.stdin.write(keys)
     return until(String(answer), () => answer.test(text))
   }
-  await type(`'${LAUNCHER}' run -- sh -c 'echo "<$0>"; read word; echo "<$word>"; exit 7' ready\n`, /<ready>/)
+  // Neither a signal that the command survives nor an exported `set -e` may end it.
+  const script = 'trap "echo \\<ready\\>" HUP; kill -HUP $0; until read word; do :; done; echo "<$word>"; exit 7'
+  await type(`(exec env SHELLOPTS=errexit '${LAUNCHER}' run -- sh -c '${script}' $BASHPID)\n`, /<ready>/)
   await type('\x1a', /Stopped/)
-  await type('fg; echo "<$?>"\n', /Stopped[^]*fg;[^]*ready\r\n/)
+  await type('fg; echo "<$?>"\n', /Stopped[^]*fg;[^]*BASHPID \)\r\n/)
   await type('typed\n', /<typed>[^]*<7>/)
 })
+
+test(
+  'at a terminal, BASH_ENV runs once, and no option is added',
+  { skip: process.platform !== 'linux' },
+  async (t) => {
+    const home = new Home(t)
+    const file = join(home.dir, 'startup.sh')
+    writeFileSync(file, 'printf once,')
+    const command = `BASH_ENV='${file}' SHELLOPTS=hashall '${LAUNCHER}' run -- printenv BASH_ENV SHELLOPTS`
+    const output = await atTerminal(home, command, { SHELL: '/bin/sh' })
+    assert.ok(output.startsWith(`once,${file}`), output)
+    assert.doesNotMatch(output, /monitor/)
+  },
+)
 
 test('at a terminal, SIGHUP reaches the command', { skip: process.platform !== 'linux' }, async (t) => {
   const script = 'trap "echo cleaned; exit" HUP; kill -HUP $0; sleep 9 & wait'
