@@ -26,7 +26,9 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     0,
     ITEM_LIMITS.titleMax,
   )
-  const sections = sectionsOf(all).map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
+  const sections = sectionsOf(all)
+    .flatMap(splitCollapsed)
+    .map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
   return [...notes, ...sections.flatMap(({ item }) => item ?? [])]
@@ -54,7 +56,11 @@ interface Block {
 
 const textOf = (blocks: readonly Block[]): string => blocks.map(({ text }) => text).join('\n')
 
-/** Yields the blocks that a reader of the page sees: no comments, and no tags of collapsed sections. */
+/** Returns a line without its HTML comments. Code keeps them, also if it is indented or in a quote. */
+const withoutComments = (line: string): string =>
+  /^(?: {4}|\t|>)/.test(line) ? line : line.replaceAll(/(`[^`]*`)| ?<!--(?:(?!<!--).)*?-->/g, '$1')
+
+/** Yields the blocks of a page, without its HTML comments. */
 function* blocksOf(body: string): Generator<Block> {
   let isComment = false
   let open: { readonly mark: string; readonly language: string; readonly lines: string[] } | undefined
@@ -63,7 +69,8 @@ function* blocksOf(body: string): Generator<Block> {
     if (isComment || (!open && /^ {0,3}<!--/.test(line))) {
       const [, ...after] = line.split('-->')
       isComment = after.length === 0
-      if (after.join('').trim() !== '') yield { text: after.join('-->') }
+      const text = withoutComments(after.join('-->'))
+      if (text.trim() !== '') yield { text }
     } else if (open) {
       open.lines.push(line)
       if (!mark?.startsWith(open.mark)) continue
@@ -71,7 +78,7 @@ function* blocksOf(body: string): Generator<Block> {
       yield { text: open.lines.join('\n'), code: { language: open.language, text } }
       open = undefined
     } else if (mark) open = { mark, language: language.toLowerCase(), lines: [line] }
-    else if (!/^\s*<\/?details(?: open)?>\s*$/.test(line)) yield { text: line }
+    else yield { text: withoutComments(line) }
   }
   if (open) yield { text: open.lines.join('\n') }
 }
@@ -90,7 +97,7 @@ function withHeadings(lines: readonly Block[]): readonly Block[] {
     // Authors also put a rule directly below a sentence, a step or a paragraph.
     const isRule = underlined && !double && (lines[at - 1]?.text || /^\d+[.)] |[.!:`]$/.test(underlined))
     const level = marks?.length ?? Number(tag ?? (double ? 1 : 2))
-    if (text === '' || isRule) blocks.push(withSummary(line))
+    if (text === '' || isRule) blocks.push(line)
     else {
       blocks.push({ text, heading: { level, text: withoutMarkup(marked ?? tagged ?? underlined ?? '') } })
       at += text.split('\n').length - 1
@@ -107,6 +114,13 @@ function withSummary(line: Block): Block {
   const text = withoutMarkup(/^\s*(?:<details>\s*)?<summary>(.+)<\/summary>\s*$/.exec(line.text)?.[1] ?? '')
   const isProblem = (isMessage(text) || / fails\b/.test(text)) && !INVITATION.test(text)
   return isProblem ? { ...line, heading: { level: 6, text } } : line
+}
+
+/** Splits a section that has several collapsed problems. Any other collapsed part belongs to its section. */
+function splitCollapsed(section: Section): readonly Section[] {
+  const blocks = section.blocks.filter(({ text }) => !/^\s*<\/?details(?: open)?>\s*$/.test(text))
+  const parts = sectionsOf(blocks.map(withSummary))
+  return parts.filter(fixOf).length > 1 ? parts : [section]
 }
 
 const TARGET = String.raw`(?:\([^()]*\)|\[[^[\]]*\])`

@@ -174,8 +174,8 @@ test('invisible spaces do not hide front matter or a heading', () => {
 
 test('a comment is not imported, unless it is code', () => {
   const hidden = '<!--\n## Old\n```\nError: the port is not found\n```\nObsolete.\n-->'
-  const code = '```html\n<!-- kept -->\n```'
-  assert.deepEqual(itemsOfPage('file', `${hidden}\n<!-- lint -->Text\n${code}`), [
+  const code = '```html\n<!-- kept -->\n```\n\n    <!-- kept -->\n\n`<!-- kept -->`'
+  assert.deepEqual(itemsOfPage('file', `${hidden}\n<!-- lint -->Text <!-- a --> <!-- b -->\n${code}`), [
     { kind: 'note', title: 'file', text: `Text\n${code}` },
   ])
 })
@@ -190,4 +190,14 @@ test('a collapsed section is a fix of its own if its summary names a failure', (
     ['The build fails', 'Cannot start it', 'Tests'],
   )
   assert.equal(fixes[0]?.action, 'Install it.')
+})
+
+test('a collapsed part of a fix or a guide stays in it', () => {
+  const part = '<details>\n<summary>How to fix this error</summary>\n\nStop it.\n</details>'
+  const error = 'Error: the port is already in use'
+  assert.deepEqual(itemsOfPage('file', `## Port\n\`\`\`\n${error}\n\`\`\`\n${part}`), [
+    { kind: 'fix', title: 'Port', error, action: part },
+  ])
+  const [guide, ...others] = itemsOfPage('file', `## Adding a job\n1. Copy it.\n2. Build it.\n${part}\n3. Run it.`)
+  assert.deepEqual([guide?.kind === 'guide' && guide.guide.steps.length, others], [3, []])
 })
