@@ -29,22 +29,44 @@ function sectionsIn(file: string): readonly Section[] {
   return Array.isArray(stored) ? stored : []
 }
 
-const copyKey = ({ body, name }: Section): string => `${name} ${body}`
+const contentOf = (page: readonly Section[]): string => page.map(({ body, name }) => `${name} ${body}`).join()
 
-/** Returns the sections of all pages, for a page that was moved, or is in another clone. */
-export const importedSections = (folder: string): ReadonlyMap<string, Section> =>
-  new Map(namesIn(folder).flatMap((name) => sectionsIn(join(folder, name)).map((one) => [copyKey(one), one])))
+/** Returns the sections of all pages by their content, for a page that was moved, or is in another clone. */
+export function importedPages(folder: string): ReadonlyMap<string, readonly Section[]> {
+  const pages = namesIn(folder).map((name) => sectionsIn(join(folder, name)).filter(({ isGone }) => !isGone))
+  return new Map(pages.map((page) => [contentOf(page), page]))
+}
+
+/**
+ * Returns the JSON lines for the node. Equal sections of several pages are one item. It stays with a section that has not
+ * changed, or else with the first; one with another text becomes a new item.
+ */
+export function linesOf(pages: readonly PageImport[]): readonly string[] {
+  const all = pages.flatMap(({ sections }) => sections)
+  const bodies = new Map(all.flatMap(({ id, isChanged, now }) => (isChanged ? [] : [[id, now.body]])))
+  return all.map(({ id, isChanged, item, now }) => {
+    if (!bodies.has(id)) bodies.set(id, now.body)
+    const isUpdate = isChanged && bodies.get(id) === now.body
+    // Without a time, a line does not undo what a user edited or deleted.
+    const provenance = { section: now.text, at: isUpdate ? Date.now() : undefined }
+    return JSON.stringify({ ...item, id: isUpdate || !isChanged ? id : undefined, provenance })
+  })
+}
 
 /** One import of one page. */
 export class PageImport {
-  /** JSON lines for the node. */
-  readonly lines: readonly string[]
+  readonly sections: readonly {
+    readonly item: PageItem
+    readonly now: Section
+    readonly old: Section | undefined
+    readonly id: string | undefined
+    readonly isChanged: boolean
+  }[]
   /** Sections of the last import that are not on the page any more, or have another heading and text. */
   readonly gone: readonly Section[]
   /** True if the page was never imported on this node with this visibility. */
   readonly isNew: boolean
   readonly #file: string
-  readonly #sections: readonly { readonly now: Section; readonly old: Section | undefined }[]
   readonly #unmatched: readonly Section[]
 
   /** `folder` has a file for each page. `scope`: visibility and project; each has items of its own. */
@@ -53,7 +75,7 @@ export class PageImport {
     page: string,
     items: readonly PageItem[],
     scope: readonly unknown[],
-    elsewhere: ReadonlyMap<string, Section>,
+    elsewhere: ReadonlyMap<string, readonly Section[]>,
   ) {
     const key = hashOf(realpathSync(page), scope)
     this.#file = join(folder, `${key}.json`)
@@ -74,22 +96,24 @@ export class PageImport {
     }
     for (const one of sections) one.old ??= take(({ body }) => body === one.now.body)
     for (const one of sections) one.old ??= take(({ isGone, name }) => name === one.now.name && !isGone)
-    this.lines = sections.map(({ item, now, old }) => {
-      // Without a time, a line does not undo what a user edited or deleted.
-      const at = old && old.text !== now.text ? Date.now() : undefined
-      const id = (old ?? elsewhere.get(copyKey(now)))?.id
-      return JSON.stringify({ ...item, id, provenance: { section: now.text, at } })
-    })
+    // Only a whole page counts: a section that was copied to another page must not take the item along.
+    const copy = elsewhere.get(contentOf(sections.map(({ now }) => now)))
+    this.sections = sections.map(({ item, now, old }, at) => ({
+      item,
+      now,
+      old,
+      id: (old ?? copy?.[at])?.id,
+      isChanged: old !== undefined && old.text !== now.text,
+    }))
     this.gone = left.filter(({ isGone }) => !isGone)
     this.isNew = before.length === 0
-    this.#sections = sections
     this.#unmatched = left
   }
 
   /** Saves the ids that the node reported. A section that it refused keeps its earlier entry. */
   save(ids: Readonly<Record<string, string>>): void {
     const text = JSON.stringify([
-      ...this.#sections.flatMap(({ now, old }) => (ids[now.text] ? { ...now, id: ids[now.text] } : (old ?? []))),
+      ...this.sections.flatMap(({ now, old }) => (ids[now.text] ? { ...now, id: ids[now.text] } : (old ?? []))),
       ...this.#unmatched.map((one) => ({ ...one, isGone: true })),
     ])
     if (text !== readText(this.#file)) replaceSecret(this.#file, Buffer.from(text), 'the list of imported sections')

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
@@ -53,6 +53,19 @@ test('importing a page again updates the items of changed sections, and no other
   await imported('d.md', 'another branch')
   assert.match(await imported('d.md', renamed), /^imported 0 new items from/)
   assert.match(await imported('moved.md', renamed), /^imported 0 new items from/)
+
+  await imported('copy.md', `${fix('ssh', 'third').replace('Port', 'Busy')}## More\ntext`)
+  await imported('copy.md', `${fix('ssh', 'of the copy').replace('Port', 'Busy')}## More\ntext`)
+  assert.match(await imported('d.md', renamed), /2 known already, 0 refused\n$/)
+
+  mkdirSync(join(home.dir, 'folder'))
+  for (const action of ['equal', 'changed']) {
+    writeFileSync(join(home.dir, 'folder/a.md'), fix('ftp', action))
+    writeFileSync(join(home.dir, 'folder/b.md'), fix('ftp', 'equal'))
+    await home.cli(['import', 'folder'])
+  }
+  const { changed, equal } = await ids()
+  assert.ok(changed && equal, 'a change on one page does not replace the equal section of another')
 
   await imported('c.md', 'mine', '--visibility', 'private')
   await imported('c.md', 'published', '--visibility', 'private')

@@ -17,7 +17,7 @@ import {
   stateOf,
 } from '../client.ts'
 import { readBy, writtenBy } from '../handover.ts'
-import { importedSections, PageImport } from '../imported-pages.ts'
+import { importedPages, linesOf, PageImport } from '../imported-pages.ts'
 import { sayLag } from '../lag.ts'
 import {
   countLines,
@@ -68,7 +68,7 @@ export async function importItems(
   const query = { visibility, project, restore: flags.restore }
   const { imports } = pickNode(flags).paths
   const files = file === undefined ? undefined : markdownFiles(file)
-  const elsewhere = files ? importedSections(imports) : new Map()
+  const elsewhere = files ? importedPages(imports) : new Map()
   const pages = files?.map((page) => new PageImport(imports, page, pageItems(page), [visibility, project], elsewhere))
   if (pages?.length === 0)
     throw new SwarmError(
@@ -76,7 +76,7 @@ export async function importItems(
       `${file} has no Markdown files`,
       'To import JSON, name the file itself.',
     )
-  const lines = pages ? Readable.from([Buffer.from(pages.flatMap((page) => page.lines).join('\n'))]) : itemsIn(file)
+  const lines = pages ? Readable.from([Buffer.from(linesOf(pages).join('\n'))]) : itemsIn(file)
   const { sections = {}, ...taken } = await sendLines('POST /v1/knowledge', query, lines, flags)
   await sayLag(flags)
   const code = showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
