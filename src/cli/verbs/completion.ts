@@ -2,7 +2,10 @@ import type { Command, Option } from 'commander'
 import { CLIENTS } from '../../agents/connect/index.ts'
 import { out } from '../print.ts'
 
-/* Completion scripts for shells. They list all commands, so that the tab key does not start Node.js. The shell completes the command after `--` itself. */
+/*
+ * Completion scripts for shells. They list all commands, so that the tab key does not start Node.js. The shell completes
+ * the command after `--` itself.
+ */
 
 type Shell = 'bash' | 'zsh' | 'fish'
 
@@ -92,6 +95,8 @@ _mcp_swarm() {
       ${paths(places, ' | ')}) at=$at/\${COMP_WORDS[i]} ;;
     esac
   done
+  # bash splits --flag=value into three words.
+  if [[ $cur == = ]]; then cur=; elif [[ $prev == = ]]; then prev=\${COMP_WORDS[COMP_CWORD-2]}; fi
   case "$at $prev" in
 ${valueCases(places, (choices) => `COMPREPLY=($(compgen -W '${choices.join(' ')}' -- "$cur")); return`)}
   esac
@@ -112,7 +117,7 @@ complete -o default -F _mcp_swarm mcp-swarm
     places,
   ) => `# Completion of mcp-swarm for zsh. Load it in ~/.zshrc, after compinit: source <(mcp-swarm completion zsh)
 _mcp_swarm() {
-  local at= word
+  local at= word prev=\${words[CURRENT-1]}
   local -a found flags
   local -i end=\${words[(ie)--]}
   if (( end < CURRENT )); then
@@ -123,7 +128,8 @@ _mcp_swarm() {
       ${paths(places, ' | ')}) at=$at/$word ;;
     esac
   done
-  case "$at \${words[CURRENT-1]}" in
+  [[ $PREFIX == --*=* ]] && compset -P 1 '*=' && prev=\${IPREFIX%=}
+  case "$at $prev" in
 ${valueCases(places, (choices) => (choices.length === 0 ? '_files; return' : `found=(${choices.join(' ')}); _describe value found; return`))}
   esac
   case "$at" in

@@ -21,6 +21,8 @@ test('bash completes commands, subcommands, flags and their values', () => {
   assert.deepEqual(offered('nodes', 'ap'), ['approve'])
   assert.deepEqual(offered('--verbose', 'service', 'install', '--sy'), ['--system'])
   assert.deepEqual(offered('start', '--role', 'w'), ['worker'])
+  assert.deepEqual(offered('start', '--role', '=', 'w'), ['worker'])
+  assert.deepEqual(offered('start', '--role', '='), offered('start', '--role', ''))
   assert.deepEqual(offered('completion', ''), ['bash', 'zsh', 'fish'])
   assert.deepEqual(offered('connect', 'co'), ['codex', 'copilot'])
   assert.deepEqual(offered('disconnect', 'claude', 'cu'), ['cursor'])
