@@ -77,7 +77,7 @@ export class Upgrades {
 }
 
 /** The major version is a part of a Go module's name: `github.com/golang-jwt/jwt/v5`, `gopkg.in/yaml.v3`. */
-const withoutMajor = (name: string): string => name.replace(/(?<=^\w+\..*\/.*)[./]v\d+$/, '')
+const withoutMajor = (name: string): string => name.replace(/^(?:([\w-]+\..+)\/|(gopkg\.in\/.+)\.)v\d+$/, '$1$2')
 
 /** Returns the packages whose version changed, the largest changes first. */
 export function changesBetween(before: Versions, after: Versions): Changes {

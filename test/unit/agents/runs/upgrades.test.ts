@@ -55,3 +55,9 @@ test('a forecast counts projects that made a similar upgrade', () => {
   assert.deepEqual(forecastOf({ react: ['18.3.1', '18.3.2'] }, known), [], 'a patch of the old major version')
   assert.ok(!JSON.stringify(known).includes('vite'), 'only the packages in question are returned')
 })
+
+test('a Go module at the root of its host has major versions too', () => {
+  assert.deepEqual(changesBetween({ 'go-tool.example/v4': '4.1.0' }, { 'go-tool.example/v5': '5.0.0' }), {
+    'go-tool.example/v5': ['4.1.0', '5.0.0'],
+  })
+})
