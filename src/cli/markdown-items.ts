@@ -31,7 +31,7 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     .map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
-  return [...notes, ...sections.flatMap(({ item }) => item ?? [])]
+  return [...notes, ...sections.flatMap(({ blocks, item }) => [item ?? [], fixesInTables(blocks)].flat())]
 }
 
 /** Splits a text that is too long, between paragraphs where possible. */
@@ -165,6 +165,8 @@ const ADVICE =
 const LABEL = /^\W{0,12}(?:error(?: message)?s?|symptoms?)\W*$/i
 /** The end of a sentence that announces a message: "… fails with the following error:". */
 const ANNOUNCEMENT = /\b(?:the following|this) (?:error|warning)(?: message)?(?: (?:will be|is) \w+)?[.:]$/i
+/** An indented line of code with the prefix of a message. */
+const INDENTED_OUTPUT = /^(?: {4}|\t)[\w./].*\w: /
 /** Words of a program's message about a failure. */
 const FAILURE =
   /error|exception|fatal|fail(?:ed|ure)|panic|denied|refused|invalid|unable to|cannot|can't|could not|couldn't|not (?:found|defined|recognized|supported|allowed|exist)|no such|no module|timed? ?out|already (?:in use|exists)|unexpected|missing|unauthorized|forbidden|ERR[!_]/i
@@ -203,6 +205,8 @@ function quotedIn(line: string): string | undefined {
 
 /** Returns the message in a block. `before` is the line above it. */
 function errorIn({ code, text }: Block, before: string): string | undefined {
+  if (!code && INDENTED_OUTPUT.test(text) && isMessage(text) && /^(?=\p{L}).*(?:error|fail).*:$/iu.test(before))
+    return text.trim()
   if (!code) return /^> *\S/.test(text) && ANNOUNCEMENT.test(before) ? text.slice(1).trim() : quotedIn(text)
   if (!OUTPUT.has(code.language)) return undefined
   if (code.language === '' && LABEL.test(before)) return code.text
@@ -215,11 +219,13 @@ function errorIn({ code, text }: Block, before: string): string | undefined {
 
 /** Returns a section as a fix. Undefined if it quotes no error before its advice, or is too long. */
 function fixOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefined {
+  const hasTable = fixesInTables(blocks).length > 0
   let error: string | undefined
   let advice = blocks
   let before: Block = { text: '' }
   for (const block of blocks) {
     if (ADVICE.test(block.text) && !block.code) break
+    if (hasTable && block.text.startsWith('|')) continue
     error = errorIn(block, before.text)
     const label = LABEL.test(before.text) && before
     if (error && block.code) advice = blocks.filter((one) => one !== block && one !== label)
@@ -231,6 +237,28 @@ function fixOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefine
   const action = withoutRule(textOf(advice))
   if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
+}
+
+const ERROR_COLUMN = /^\W*(?:error(?: message)?|message|symptom|problem|issue)s?\W*$/i
+
+/** Returns a fix for each row that has an error message, of tables with a column of errors and columns of advice. */
+function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
+  let head: readonly string[] | undefined
+  return blocks.flatMap(({ text }): PageItem | [] => {
+    const cells = /^\|(.*)\| *$/
+      .exec(text)?.[1]
+      ?.split(/(?<!\\)\|/)
+      .map((cell) => cell.replaceAll('\\|', '|').trim())
+    head = cells && (head ?? cells)
+    const cell = cells?.[head?.findIndex((name) => ERROR_COLUMN.test(name)) ?? -1] ?? ''
+    const error = quotedIn(cell) ?? /^`([^`]+)`$/.exec(cell)?.[1] ?? HEADING_MESSAGE.exec(cell)?.[1] ?? ''
+    const action = cells
+      ?.filter((_, at) => ADVICE.test(head?.[at] ?? ''))
+      .join('\n\n')
+      .trim()
+    if (!isMessage(error) || !action || action.length > ITEM_LIMITS.actionMax) return []
+    return { kind: 'fix', title: error.slice(0, ITEM_LIMITS.titleMax), error, action }
+  })
 }
 
 /** Stems of verbs that begin the name of a task. */

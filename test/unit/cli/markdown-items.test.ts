@@ -201,3 +201,33 @@ test('a collapsed part of a fix or a guide stays in it', () => {
   const [guide, ...others] = itemsOfPage('file', `## Adding a job\n1. Copy it.\n2. Build it.\n${part}\n3. Run it.`)
   assert.deepEqual([guide?.kind === 'guide' && guide.guide.steps.length, others], [3, []])
 })
+
+test('each row with an error message and advice is a fix, and the table stays in the note', () => {
+  const page = [
+    '## Errors',
+    '| Error | Since | Cause | Fix |',
+    '|---|---|---|---|',
+    '| `Error: the port is already in use` | 2.0 | It runs. | `ps \\| grep api` |',
+    '| It is slow | 2.0 | | Wait. |',
+    '| KeyError: missing setting | | | Set it. |',
+    '',
+    '| Error | Status |',
+    '|---|---|',
+    '| `Error: the item is not found` | 404 |',
+  ].join('\n')
+  const fix = (error: string, action: string): object => ({ kind: 'fix', title: error, error, action })
+  assert.deepEqual(itemsOfPage('file', page), [
+    { kind: 'note', title: 'file', text: page },
+    fix('Error: the port is already in use', 'It runs.\n\n`ps | grep api`'),
+    fix('KeyError: missing setting', 'Set it.'),
+  ])
+})
+
+test('an indented line is the error if the sentence before it announces a failure', () => {
+  const kindAfter = (sentence: string): unknown =>
+    itemsOfPage('file', `## Port\n${sentence}\n\n    Error: the port is already in use\n\nStop it.`)[0]?.kind
+  assert.deepEqual(
+    ['The start fails with this error:', 'The start fails with:', 'It prints:', '- On an error:'].map(kindAfter),
+    ['fix', 'fix', 'note', 'note'],
+  )
+})
