@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { namesIn, readText, replaceSecret } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
@@ -98,12 +98,15 @@ export class PageImport {
     for (const one of sections) one.old ??= take(({ isGone, name }) => name === one.now.name && !isGone)
     // Only a whole page counts: a section that was copied to another page must not take the item along.
     const copy = elsewhere.get(contentOf(sections.map(({ now }) => now)))
+    // Earlier releases kept HTML comments. Reading an unchanged page without them must not undo an edit or a deletion.
+    const isOnlyReread =
+      before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.#file).mtimeMs
     this.sections = sections.map(({ item, now, old }, at) => ({
       item,
       now,
       old,
       id: (old ?? copy?.[at])?.id,
-      isChanged: old !== undefined && old.text !== now.text,
+      isChanged: old !== undefined && old.text !== now.text && !isOnlyReread,
     }))
     this.gone = left.filter(({ isGone }) => !isGone)
     this.isNew = before.length === 0

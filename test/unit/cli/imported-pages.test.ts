@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict'
+import { globSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { linesOf, PageImport } from '../../../src/cli/imported-pages.ts'
+
+test('a page that an earlier release read differently replaces its item only if the file has changed since', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-pages-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const page = join(folder, 'deploy.md')
+  writeFileSync(page, '')
+  const read = (text: string): PageImport =>
+    new PageImport(folder, page, [{ kind: 'note', title: 'Deploy', text }], [], new Map())
+  const first = read('Take care. <!-- a comment -->')
+  first.save(Object.fromEntries(first.sections.map(({ now }) => [now.text, 'k_1'])))
+  const [state = ''] = globSync(join(folder, '*.json'))
+  writeFileSync(state, readFileSync(state, 'utf8').replace(/"body":"\w+",/, ''))
+
+  const replaces = (importedAt: number): boolean => {
+    utimesSync(state, new Date(importedAt), new Date(importedAt))
+    const [line = ''] = linesOf([read('Take care.')])
+    assert.match(line, /"id":"k_1"/)
+    return line.includes('"at":')
+  }
+  assert.equal(replaces(Date.now() + 60_000), false)
+  assert.equal(replaces(Date.now() - 60_000), true)
+})
