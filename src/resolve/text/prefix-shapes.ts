@@ -114,9 +114,9 @@ export const SHAPES: readonly Shape[] = [
   }),
   unique('pnpm', String.raw`(?<source>[\w.-]{1,60}\/[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
   shape('pnpm', String.raw`^(?<source>[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
-  // act adds a bar to the output of a step. A tag before a message without names stays, as the only sign of what
+  // act adds a bar after `[workflow/job]`. A tag before a message without names stays, as the only sign of what
   // failed: `[Redis] Error: Connection timeout`.
-  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?: {3}\| ?| |$)`, {
+  shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?:(?<=\/.{1,61}) {3}\| ?| |$)`, {
     not: new RegExp(
       String.raw`^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|${FFMPEG_TAG}|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$`,
     ),
