@@ -64,6 +64,12 @@ export const python: readonly Tool[] = [
     standalone: 'pip pip3',
     errors: [
       [/^error: externally-managed-environment/, 'externally-managed-environment'],
+      // pip reports a package as missing when its last attempt to reach the index has failed.
+      [
+        /^ {0,4}WARNING: Retrying \(Retry\(total=0,.{1,100}? broken by '(?<type>\w{1,40})\([^'"]{0,200}['"](?:<[^>]{1,200}>: |\w{1,40}\(host=[^)]{1,200}\): )?(?<message>[^'"]{10,300})/,
+        (draft, lines, at) =>
+          findBelow(lines, at + 1, /\(from versions: none\)/, 4) && { ...draft, weight: draft.weight + 8 },
+      ],
       /^(?:ERROR: |(?=Could not (?:find a version|open requirements|install packages)|ResolutionImpossible|Cannot install .{1,200} because these|Directory '.{1,300} is not installable|Invalid requirement: |Package '.{1,200} requires a different Python))(?<message>(?!ResolutionImpossible: for help)(?:Could not (?:find a version|open requirements|install packages|detect requirement|fetch|resolve|parse)|Cannot (?:install|uninstall|find|determine|unpack)|ResolutionImpossible|Package '|Invalid requirement|Invalid wheel|unknown command|You must give|Directory '|File "|Double requirement|HTTP error|THESE PACKAGES|Hash|In --require-hashes|pip's dependency resolver|Exception:|Ignored the following|Can not (?:perform|execute)|Error (?:\[|while)|Requirements? |requirements|Wheel |.{1,100} (?:is not a supported wheel|is not a valid|does not appear to be a Python project|requires .{1,80}(?:but|, which))|Requested |Links are|Operation cancelled|To modify pip|Project |Neither).{0,600})/,
     ],
     wording: [[/(the requirement |No matching distribution found for )(?!')(\S{1,200}?)(?= \(from|$)/g, "$1'$2'"]],

@@ -19,10 +19,10 @@ export const systems: readonly Tool[] = [
         (draft, lines, at) =>
           findBelow(lines, at + 1, /^E: The repository .* is not signed/, 1) && { ...draft, end: at + 2 },
       ],
-      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to correct problems|Some index files).{3,400})/,
+      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to (?:correct problems|fetch some)|Some index files).{3,400})/,
       /^(?<message>The following packages have unmet dependencies)/,
     ],
-    wrappers: [/^E: (?<message>Sub-process \S{1,100} returned an error code.*)/],
+    wrappers: [/^E: (?<message>(?:Sub-process \S{1,100} returned an error code|Unable to fetch some archives).*)/],
     wording: [[/^(Unable to locate package |Invalid operation )(\S{1,200})$/, "$1'$2'"]],
   },
   {

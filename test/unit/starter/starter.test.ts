@@ -648,3 +648,23 @@ test('a fix for one missing token is not known for another', () => {
     assert.deepEqual([isKnown(own), isKnown(other)], [true, false], own)
   }
 })
+
+test('a package manager without a network gets the fix for that, and not for its last line', () => {
+  const npm = `npm error code EAI_AGAIN
+npm error request to https://registry.example.org/tea failed, reason: getaddrinfo EAI_AGAIN registry.example.org
+npm error A complete log of this run can be found in: /root/.npm/_logs/debug-0.log`
+  const pip = (left: number): string =>
+    `WARNING: Retrying (Retry(total=${left}, connect=None, read=None)) after connection broken by 'NewConnectionError('<pip._vendor.urllib3.connection.HTTPSConnection object at 0x7fb2c178a6d0>: Failed to establish a new connection: [Errno -3] Temporary failure in name resolution')': /simple/tea/
+ERROR: Could not find a version that satisfies the requirement tea (from versions: none)
+ERROR: No matching distribution found for tea`
+  const apt = (reason: string): string => `E: Failed to fetch http://mirror.example.org/pool/tea.deb  ${reason}
+E: Unable to fetch some archives, maybe run apt-get update or try with --fix-missing?`
+  for (const [text, title] of [
+    [npm, /^npm: the registry cannot be reached/],
+    [pip(0), /^pip: the package index cannot be reached/],
+    [pip(4), /^pip: no version matches/],
+    [apt("Temporary failure resolving 'mirror.example.org'"), /apt: hostnames cannot be resolved/],
+    [apt('404  Not Found [IP: 203.0.113.9 80]'), /404 Not Found/],
+  ] as const)
+    assert.match(firstOf(text)?.title ?? '', title)
+})
