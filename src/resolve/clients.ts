@@ -27,7 +27,7 @@ const PREFIXES = [
   // Programs that run Git, and Selenium in Python
   /fatal: |Message: (?=.{20})/,
   // MySQL
-  /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) |Error Code: \d{4}\. /,
+  /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
   // PostgreSQL
   new RegExp(
@@ -61,11 +61,9 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
-  // Rails repeats the statement.
-  /: (?:SELECT|INSERT INTO|UPDATE|DELETE FROM|(?:CREATE|ALTER) TABLE) .{0,40}`.*/,
   // nginx describes the request. The backend stays if it is unreachable, or has a protocol such as FastCGI.
-  /(?<!to upstream), client: \S{1,45}, server: (?!.{0,2000}upstream: "(?!http)).*/,
-  /, client: \S{1,45}, server: .{0,2000}?(?=, upstream: ")/,
+  /(?<!to upstream), client: \S{1,45}, server: \S{0,200}(?:$|, request: (?!.{0,2000}upstream: "(?!http)).*)/,
+  /, client: \S{1,45}, server: \S{0,200}, request: .{0,2000}?(?=, upstream: )/,
   // Laravel's log
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
@@ -111,7 +109,7 @@ const ENCLOSING = [
   /^(?:\d{1,2} +)?[\w.\\]{1,120}(?:Error|Exception)(?:::)?\(["'](?=\S{1,200} )(?!.{1,2000}["'], )(.{12,})["'],?\)$/,
   /^(?:\{ )?\[Error: (.{12,}?)\](?: \w{1,40}: .{1,300})?$/,
   // Visual Studio puts the message of an exception in quotes.
-  /^'([A-Z]\S{0,40} .{20,}[.)])'$/,
+  /^'([A-Z]\S{0,40} .{20,}\.(?: \(.{1,200}\))?)'$/,
   // Tasks of .NET, Celery and asyncio
   /^One or more errors occurred\. \((.+)\)$/,
   /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,

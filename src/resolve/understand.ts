@@ -1,9 +1,16 @@
 import { distinctTerms, remembering } from '../common/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { outerType } from './match/names.ts'
+import { outerType, subjectOf } from './match/names.ts'
 import { hashesOf, isDistinctive } from './match/words.ts'
-import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
+import {
+  CONTEXT_LINES,
+  MESSAGE_CHARS_MAX,
+  QUERY_FINGERPRINTS_MAX,
+  QUERY_TERMS_MAX,
+  SUMMARIES_MAX,
+  TEXT_CHARS_MAX,
+} from './limits.ts'
 import type { Draft, Occurrence } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isNoise, KEYWORD_WEIGHT } from './parse/generic.ts'
@@ -245,8 +252,6 @@ const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
 const NOTES_MAX = 4
 /** Four words in a row, unlike a path or the row of a table. */
 const SENTENCE = /(?:\b[A-Za-z]{1,20} ){3}[a-z]/
-/** The first name in quotes. */
-const NAME = /(?<=\s['"`])[\w@][\w@/-]{1,80}(?=['"`])/
 /** Lines in which a heading's reason is looked for. */
 const HEADING_LINES = 12
 
@@ -267,9 +272,11 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   const isHeading = primary.message.endsWith(':') && indent(lines[primary.start + 1] ?? '') <= depth
   const below = isHeading ? lines.slice(primary.start + 1, primary.start + HEADING_LINES) : []
   const reason = below.find((line) => SENTENCE.test(line) && !FRAME_OR_SOURCE.test(line))
-  // The same sentence about another name shares no word.
-  if (reason !== undefined)
-    return wordsBeside(primary, [reason]).map((word) => `${NAME.exec(reason)?.[0] ?? ''}${word}`)
+  if (reason !== undefined) {
+    // The same sentence about another name shares no word.
+    const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
+    return wordsBeside(primary, [reason]).map((word) => name + word)
+  }
   const hasBlankLine = lines[primary.start + 1] === '' && LABEL.test(lines[primary.start + 2] ?? '')
   for (const full of lines.slice(primary.start + (hasBlankLine ? 2 : 1))) {
     const line = full.replace(SERVER_PREFIX, '')

@@ -83,7 +83,7 @@ export function haveSameReason(ours: string, theirs: string): boolean {
 const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([]|<(?:url|path|time)> )$/
 /** The end of a message with its closing brackets and its place, or advice. Any other sentence may give a reason. */
 const AFTER_MESSAGE =
-  /^(?:\W{0,8}(?:(?:at |in )?<(?:url|path)>\W{0,8})?$|[.!]? (?-i:If) |[.!;] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
+  /^(?:\W{0,8}(?:(?:at |in )?<(?:url|path)>\W{0,8})?$|[.!]? (?-i:If) |; (?:please|try) |[.!] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
 
 /** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`, `MESSAGE. Try again`. */
 function contained(inner: string, outer: string): string | undefined {

@@ -1,4 +1,5 @@
 import { shortHash } from '../../common/index.ts'
+import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
 
@@ -155,11 +156,19 @@ export function isOwnName(
   return false
 }
 
+/** Returns the first name in a sentence that is not one of the user's own, or an empty string. */
+export function subjectOf(message: string): string {
+  const { params, template } = mask(message)
+  const [name = ''] = namesOf(params.filter((param) => !isOwnName({ message, template }, param)))
+  // A project of Gradle, `:app`, is the user's own too.
+  return name.startsWith(':') ? '' : name
+}
+
 /** A message of this weight, about nine rare words, explains its cause; its names only say where it happened. */
 const EXPLAINING_WEIGHT_MIN = 45
 /** Messages about a dependency or an option, each of which has its own fix. */
 const ABOUT_OTHERS =
-  /\b(?:options?|arg|depend(?:s|enc\w+)|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
+  /\b(?:options?|arg|depend(?!ent on)\w+|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
 
 const explainsItself = (template: string): boolean =>
   weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN &&

@@ -103,7 +103,7 @@ export const areSameTemplate = (a: string, b: string): boolean => a !== '' && fo
 const folded = (template: string): string =>
   template
     .replaceAll('<version>', '<n>')
-    .replaceAll(/[,:;] /g, ' ')
+    .replaceAll(/(?<=\S)[,:;] /g, ' ')
     .toLowerCase()
 
 /** Messages about a service that cannot be reached. */

@@ -10,7 +10,7 @@ const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error| as )|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error| as .{1,80} not )|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =

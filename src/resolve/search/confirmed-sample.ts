@@ -1,3 +1,4 @@
+import { withoutClient } from '../clients.ts'
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { namesChecksum } from '../match/names.ts'
@@ -46,6 +47,12 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
     ...(names === undefined ? {} : { names }),
   }
 }
+
+/** Returns a sample without the text of a client that the release which stored it did not know. */
+export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
+  ...sample,
+  template: withoutClient(sample.template),
+})
 
 /** Returns a hash of a message's template and names. */
 export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>

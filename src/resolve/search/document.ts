@@ -11,7 +11,14 @@ import { hashesOf, packWords, shareIn } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { type Detail, type Problem, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
-import { type ConfirmedSample, variantOf, currentFingerprints, sampleHash, textOf } from './confirmed-sample.ts'
+import {
+  type ConfirmedSample,
+  variantOf,
+  currentFingerprints,
+  sampleHash,
+  textOf,
+  updated,
+} from './confirmed-sample.ts'
 import { facetsOf } from './facets.ts'
 import { type Variant, packMeta, type Shown } from './meta.ts'
 import type { SearchDocument } from './search.ts'
@@ -64,13 +71,14 @@ export function toDocument(
     ...(primary?.template ? { template: primary.template } : mask(error.message ?? title)),
     tool: error.tool ?? primary?.tool ?? '',
   }
-  const byTemplate = Map.groupBy(solved, ({ template }) => template)
+  const failures = failed.map(updated)
+  const byTemplate = Map.groupBy(solved.map(updated), ({ template }) => template)
   // The item's own template is skipped: a variant without names would match that message with any name.
   const reported = [...byTemplate]
     .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
     .slice(0, VARIANTS_MAX)
   const variants = [own, ...reported.map(variantOf)].map((variant) =>
-    withNames(variant, byTemplate.get(variant.template), failed),
+    withNames(variant, byTemplate.get(variant.template), failures),
   )
   const prints = [
     ...(primary ? [...fingerprints(primary).values()] : code ? codePrints(code) : []),
@@ -104,7 +112,7 @@ export function toDocument(
         [...detail.hashes, ...hashesOf([...distinctTerms(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)])],
         ITEM_WORDS_MAX,
       ),
-      ...(failed.length === 0 ? {} : { failed: otherErrors(failed, own) }),
+      ...(failed.length === 0 ? {} : { failed: otherErrors(failures, own) }),
       ...(sample === '' ? {} : { shown: shownOf(item, problem) }),
     }),
     facets: facetsOf(item, {

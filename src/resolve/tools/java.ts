@@ -176,7 +176,11 @@ export const jvm: readonly Tool[] = [
     wrappers: [
       // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
       [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: 47 })],
-      /^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED(?= in \d))/,
+      // Alone, the summary is vague, so that the text around it decides.
+      [
+        /^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED in \d.{0,20})/,
+        (draft) => ({ ...draft, by: 'generic' }),
+      ],
     ],
   },
   {

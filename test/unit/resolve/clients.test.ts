@@ -19,8 +19,6 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     '2026/01/02 10:00:00 query carts: Error 1146 (42S02): %s',
     'java.sql.SQLSyntaxErrorException: (conn=12) %s',
     'ActiveRecord::StatementInvalid: Mysql2::Error: %s',
-    'ActiveRecord::StatementInvalid: Mysql2::Error: %s: SELECT `carts`.* FROM `carts`',
-    'Error Code: 1146. %s',
     'SQLSTATE[42S02]: Base table or view not found: 1146 %s (Connection: mysql, SQL: select * from `carts`)',
     'PHP Fatal error:  Uncaught mysqli_sql_exception: %s in /srv/shop/a.php:3',
     'MySqlConnector.MySqlException (0x80004005): %s',

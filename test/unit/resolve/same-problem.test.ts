@@ -4,6 +4,7 @@ import { itemId } from '../../../src/common/index.ts'
 import { draftItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
 import { judged, toDocument, understand } from '../../../src/resolve/index.ts'
+import { areSameTemplate } from '../../../src/resolve/match/words.ts'
 import { fix, knowing } from '../../support/resolve-world.ts'
 
 /** Returns whether a fix without a title, shared for one error, is known for another. */
@@ -266,4 +267,50 @@ test('the server and the request in the log of nginx do not decide, but the kind
   const shared = logged('shop', 'http://10.0.0.3:8080/')
   assert.ok(isKnown(shared, logged('bakery', 'http://10.0.0.9:3000/')))
   assert.notEqual(template(shared), template(logged('shop', 'fastcgi://10.0.0.3:9000')))
+})
+
+test('text that only resembles the additions of a client or a runner is not cut off', () => {
+  const pairs: readonly (readonly [string, string, string])[] = [
+    ['Error: handshake failed, client: TLSv1.2, server: %s', 'requires TLSv1.3', 'certificate has expired'],
+    ['Error: could not apply the pending migration: CREATE TABLE `carts` (id int): %s', 'it exists', 'disk is full'],
+    ['Error: Error Code: %s. The installation could not be completed', '1603', '1618'],
+    ['Error: Failed to load the project.\n\n%s\n', 'The lock file is damaged.', 'The plugins are read-only.'],
+    ['Running as user ann (failed logins: 0)\n%s', 'segfault in baker', 'no flour left'],
+    ['> Task :%s', 'lint\nBUILD FAILED in 2s', 'test\nBUILD FAILED in 3s'],
+    [
+      "Error: The library '%s' was rejected by the loader because its dependent assembly manifest carries an incompatible signature architecture",
+      'libtea',
+      'liboven',
+    ],
+  ]
+  for (const [text, one, other] of pairs)
+    assert.ok(!isKnown(text.replace('%s', one), text.replace('%s', other)), text)
+  assert.equal(understand({ text: "KeyError: 'Total amount of the order (EUR)'" }).primary?.template, '<q>')
+})
+
+test('a reason after a semicolon is no advice, and a token is no punctuation', () => {
+  const message = 'Error: The ledger was sealed by an auditor whose licence has lapsed'
+  assert.ok(!isKnown(`${message}; use of closed network connection`, message))
+  assert.ok(!areSameTemplate('missing ; before statement', 'missing : before statement'))
+})
+
+test('the name of a branch or project in the sentence below a heading does not decide', () => {
+  const diverged = (name: string): string =>
+    `Error: Validation errors:\nThe branch '${name}' has diverged from its remote copy.`
+  assert.ok(isKnown(diverged('ann-fix'), diverged('bob-fix')))
+  const configuring = (project: string): string =>
+    `* What went wrong:\nA problem occurred configuring project '${project}'.\n> Failed to install the following SDK components:`
+  assert.ok(isKnown(configuring(':app'), configuring(':till')))
+})
+
+test('an outcome that was stored with the text of a client counts for the message without it', () => {
+  const [item, template] = [itemId('fix'), 'The browser of the kiosk could not be started']
+  const stored = [{ tool: '', template: `Message: ${template}`, fingerprints: [] }]
+  const problem = understand({ text: `WebDriverException: Message: ${template}` })
+  const bestOf = (solved: typeof stored, failed: typeof stored) => {
+    const { meta } = toDocument(fix('Error: the oven is jammed'), item, 1, undefined, solved, failed)
+    return judged(problem, [{ item, row: 1, score: 1, fingerprints: [], meta }])[0]?.best
+  }
+  assert.equal(bestOf(stored, [])?.isSameTemplate, true)
+  assert.equal(bestOf([], stored)?.hasFailed, true)
 })
