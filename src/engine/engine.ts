@@ -555,7 +555,7 @@ export class Engine {
 
   /** Stores a batch of a backup, like revisions from a peer. */
   *#restore({ first, isOwn, revisions }: RestoreInput): Steps<Restored> {
-    // The backup may contain sequence numbers that this node would otherwise reuse. A full disk fails only this request.
+    // The backup may contain sequence numbers that this node would otherwise reuse. An error fails only this request.
     if (first) this.#perform(this.#replica.useOrigin(this.#parts.renewOrigin()))
     const { effects, good } = this.#replica.restore(revisions, isOwn)
     const refused = revisions.length - good

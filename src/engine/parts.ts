@@ -44,7 +44,7 @@ export interface EngineParts {
   /** The row up to which the index was complete when it was opened. */
   readonly indexedRow: number
   readonly origin: OriginId
-  /** Creates and saves a new origin. Called when the files turn out to be an old copy. */
+  /** Returns a new origin, also on a full disk. Called when the files turn out to be an old copy. */
   readonly renewOrigin: () => OriginId
   /** When this machine last woke up from a long sleep, milliseconds since 1970. */
   readonly sleptAt?: number | undefined

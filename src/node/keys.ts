@@ -3,6 +3,7 @@ import { idOf, type KeptSessions, Keyring, mintId, mintKey, Sessions } from '../
 import { type Clock, SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
 import { createSecret, type NodePaths, readSecret, replaceSecret, restore } from '../common/files/index.ts'
+import { tryRemove } from './state-dir.ts'
 
 /** 200 keys have some 80 KiB. */
 const KEYS_BYTES_MAX = 1024 * 1024
@@ -44,7 +45,11 @@ const SESSIONS = 'the browser sessions'
 
 /** Opens the browser sessions, which survive a restart. If the file is damaged, they are lost. */
 export function openSessions(
-  { clock, paths: { sessions: file }, remark }: NodeContext,
+  {
+    clock,
+    paths: { sessions: file },
+    remark,
+  }: Pick<NodeContext, 'clock' | 'remark'> & { readonly paths: Pick<NodePaths, 'sessions'> },
   isValid: (keyId: string) => boolean,
 ): Sessions {
   const trying = <Value>(act: () => Value): Value | undefined => {
@@ -62,6 +67,8 @@ export function openSessions(
   return new Sessions(clock, randomBytes, isValid, {
     kept: kept ?? [],
     keep(all) {
+      // Removed first, which needs no space: after a failed write the old file would revive an ended session.
+      tryRemove(file)
       trying(() => replaceSecret(file, Buffer.from(JSON.stringify(all)), SESSIONS))
     },
   })

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { accessSync, constants, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
 import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
@@ -60,16 +60,29 @@ function fileIdentity(file: string): string {
 export const identityIfThere = (file: string): string | undefined =>
   statSync(file, { throwIfNoEntry: false }) && fileIdentity(file)
 
-/** Throws SWARM_STATE_DIR, SWARM_DISK_FULL. */
+/**
+ * Returns a new origin. On a full disk the file is removed instead, so that the next start takes another one. Throws
+ * SWARM_STATE_DIR if that fails too.
+ */
 export function renewOrigin(file: string, node: NodeId, store: string): OriginId {
   const epoch = randomBytes(4).toString('hex')
   try {
     writeFileSync(`${file}.new`, JSON.stringify({ epoch, store: fileIdentity(store) }), { mode: 0o600, flush: true })
     renameSync(`${file}.new`, file)
   } catch (error) {
-    throw stateError(file, error)
+    if (!tryRemove(file)) throw stateError(file, error)
   }
   return originId(node, epoch)
+}
+
+/** Removes a file, which needs no space. Returns false if it may still exist. */
+export function tryRemove(file: string): boolean {
+  try {
+    rmSync(file, { force: true })
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** Returns when the machine last woke up from a long sleep, milliseconds since 1970. */
