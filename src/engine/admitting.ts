@@ -62,10 +62,15 @@ export const approve = (
 export const ignore = (node: RequestContext, { name }: { readonly name: string }): Pending =>
   decide(node, (admission) => admission.ignore(name))
 
-export const block = (
+export function block(
   node: RequestContext,
   { actor, name }: ByActor & { readonly name: string },
-): { readonly node: NodeId } => ({ node: decide(node, (admission) => admission.block(name, actor)) })
+): { readonly node: NodeId } {
+  const id = decide(node, (admission) => admission.block(name, actor))
+  const failure = unsaved(node, `${name} is blocked`)
+  if (failure) throw failure
+  return { node: id }
+}
 
 interface NewTicket extends ByActor {
   readonly key: NodeId
@@ -116,27 +121,36 @@ export function revoke(
 ) {
   const { name, node: id } = knownMember(node, called)
   const { spared } = decide(node, (admission) => admission.revoke(id, withAdmitted, actor))
-  const failure = node.admissionFailure()
-  if (failure)
-    throw new SwarmError(
-      failure.code,
-      `${name} is revoked, but a restart of this node may undo that: ${failure.why}`,
-      'Make that disk writable; the node then saves the revocation automatically.',
-    )
+  const failure = unsaved(node, `${name} is revoked`)
+  if (failure) throw failure
   /** `admitted`: names of the nodes that the revoked node had admitted and that remain members. */
   return { node: id, name, admitted: spared }
 }
 
+/** Replaces the swarm's key. `failure` is returned, not thrown, because the caller must keep the new key even then. */
 export function* rekey(
   node: RequestContext,
   { actor, graceMs, next }: ByActor & { readonly next: Signer; readonly graceMs: number },
-): Steps<{ readonly until: number }> {
+): Steps<{ readonly until: number; readonly failure: SwarmError | undefined }> {
   const { until } = admissionOf(node).hasKey
     ? decide(node, (admission) => admission.rekey(next, graceMs, actor))
     : yield* waitFor<{ readonly until: number }>((done) =>
         node.perform(admissionOf(node).replaceKey(next, graceMs, actor, done)),
       )
-  return { until }
+  return { until, failure: unsaved(node, 'the swarm has a new key') }
+}
+
+/** Returns the error for a change that has taken effect, but is not on the disk; undefined if it is. */
+function unsaved(node: RequestContext, change: string): SwarmError | undefined {
+  const failure = node.admissionFailure()
+  return (
+    failure &&
+    new SwarmError(
+      failure.code,
+      `${change}, but a restart of this node may undo that: ${failure.why}`,
+      'Make that disk writable; the node then saves the change automatically.',
+    )
+  )
 }
 
 /**

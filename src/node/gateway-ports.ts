@@ -30,14 +30,15 @@ export function swarmKeysPort(parts: {
     async rekey({ actor, graceMs }) {
       const key = generateNodeKey()
       prepareRoot(state, key)
-      try {
-        const { until } = await engine.ask('rekey', { next: createIdentity(key), graceMs, actor })
-        replaceRoot(state)
-        return { until }
-      } catch (error) {
-        dropPrepared(state)
-        throw error
-      }
+      const { failure, until } = await engine
+        .ask('rekey', { next: createIdentity(key), graceMs, actor })
+        .catch((error: unknown) => {
+          dropPrepared(state)
+          throw error
+        })
+      replaceRoot(state)
+      if (failure) throw failure
+      return { until }
     },
   }
 }

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, existsSync, linkSync, rmSync } from 'node:fs'
+import { appendFileSync, existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { generateNodeKey } from '../../src/network/index.ts'
+import { openSessions } from '../../src/node/keys.ts'
 import { Home, until } from '../support/cli.ts'
 import { openNetwork, whyNoNetwork } from '../support/netns.ts'
 import { assertRefused } from '../support/refusal.ts'
-import { homeOnDisk } from '../support/small-disk.ts'
+import { homeOnDisk, smallDisk } from '../support/small-disk.ts'
+import { fixedClock } from '../support/storage.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 
 /* A disk that fills while something else happens, and has space again later. */
@@ -73,4 +76,60 @@ test('an index that is removed from a full disk is built again when there is spa
   await recovered()
   assert.ok(existsSync(files[0] ?? ''))
   await until('it is found', async () => (await anna.cli(['resolve', ERROR])).stdout.includes('unseal it'))
+})
+
+test('a block and a new swarm key that the disk refuses are reported, and saved later', { skip }, async (t) => {
+  const machines = await twoMachines(t)
+  if (!machines) return
+  const { anna, recovered } = machines
+  // A folder in the way stands for a disk that has room for the new key, but not for the membership that names it.
+  const membership = join(anna.dir, 'nodes/anna/membership.json')
+  rmSync(membership)
+  mkdirSync(membership)
+  assertRefused(await anna.cli(['nodes', 'rekey']), 'SWARM_STATE_DIR', /has a new key, but a restart/)
+  const blocked = await anna.cli(['nodes', 'block', generateNodeKey().self])
+  assertRefused(blocked, 'SWARM_STATE_DIR', /is blocked, but a restart/)
+  rmSync(membership, { recursive: true })
+  await recovered()
+  await anna.cli(['stop'])
+  await anna.start('anna')
+  assert.match((await anna.cli(['status', '--json'])).stdout, /"has_key": ?true/)
+})
+
+test('a node with an old copy of its database keeps running if it cannot save a new origin', { skip }, async (t) => {
+  const machines = await twoMachines(t)
+  if (!machines) return
+  const { anna, bert } = machines
+  const share = (error: string) => anna.cli(['share', '--error', error, '--action', 'unseal it'])
+  const holds = (home: Home, items: number) =>
+    until(`${items} items are there`, async () => (await home.status()).knowledge.items === items, 20_000)
+  const database = join(anna.dir, 'nodes/anna/knowledge.db')
+  await share(ERROR)
+  await anna.cli(['stop'])
+  const copy = readFileSync(database)
+  await Promise.all([anna.start('anna'), bert.start('bert')])
+  await share('TypeError: the journal is closed')
+  await holds(bert, 2)
+  await Promise.all([anna.cli(['stop']), bert.cli(['stop'])])
+  writeFileSync(database, copy)
+  await anna.start('anna')
+  // Unlike a full disk, a folder in the way does not end when a write-ahead log is truncated.
+  mkdirSync(join(anna.dir, 'nodes/anna/origin.json.new'))
+  await bert.start('bert')
+  await holds(anna, 2)
+  assert.ok(!existsSync(join(anna.dir, 'nodes/anna/origin.json')), 'the next start takes a new origin')
+  await share('RangeError: the account is overdrawn')
+  await Promise.all([holds(anna, 3), holds(bert, 3)])
+})
+
+test('a browser session that ends on a full disk stays ended after a restart', (t) => {
+  const disk = smallDisk(t, '1m')
+  if (!disk) return
+  const context = { clock: fixedClock, paths: { sessions: join(disk, 'sessions.json') }, remark: () => {} }
+  const sessions = openSessions(context, () => true)
+  const begun = sessions.begin(sessions.issue({ actor: 'anna', scopes: ['admin'], keyId: null }).ticket)
+  assert.ok(begun)
+  assert.throws(() => writeFileSync(join(disk, 'ballast'), Buffer.alloc(1 << 20)), /ENOSPC/)
+  sessions.end(begun.cookie)
+  assert.equal(openSessions(context, () => true).check(begun.cookie, begun.token), undefined)
 })
