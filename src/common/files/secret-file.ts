@@ -7,7 +7,6 @@ import {
   renameSync,
   rmSync,
   statSync,
-  unlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
@@ -65,11 +64,11 @@ export function createSecret(file: string, bytes: Uint8Array, what: string): boo
   const draft = draftOf(file)
   try {
     makeDirectory(dirname(file))
-    writeSynced(draft, bytes)
     try {
+      writeSynced(draft, bytes)
       return publish(draft, file, bytes)
     } finally {
-      unlinkSync(draft)
+      rmSync(draft, { force: true })
     }
   } catch (thrown) {
     throw stateError(`${what} ${file}`, thrown)
