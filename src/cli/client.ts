@@ -138,7 +138,8 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
 
 function isForbidden(folder: string): boolean {
   try {
-    accessSync(folder, constants.X_OK)
+    // With the slash, a file in the folder's place gives another error.
+    accessSync(`${folder}/`, constants.X_OK)
     return false
   } catch (error) {
     return codeOf(error) === 'EACCES'

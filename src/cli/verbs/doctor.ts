@@ -182,7 +182,8 @@ function folder(root: string): readonly Check[] {
 function keyFiles({ paths }: LocalNode, flags: Common): readonly Check[] {
   return [stateOf(flags).swarmKey, paths.identity, paths.membership, paths.apiKey, paths.keys].flatMap((file) => {
     try {
-      readSecret(file, 'the file', Infinity)
+      // A folder that cannot be entered is reported once, as the state directory.
+      if (existsSync(file)) readSecret(file, 'the file', Infinity)
       return []
     } catch (error) {
       const { next, why } = asSwarmError(error)
