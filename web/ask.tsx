@@ -42,7 +42,7 @@ const result = signal<{
   readonly asked?: typeof question.value
 }>({})
 
-// The question may contain secrets, so it is in the storage of this tab only while the page reloads.
+// Keeps the question across a reload. It may contain secrets, so it is stored only from leaving the page to its next load.
 const DRAFT = 'mcp-swarm.question'
 addEventListener('pagehide', () => {
   if (session.value !== 'none' && question.value.text !== '')

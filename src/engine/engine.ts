@@ -70,7 +70,7 @@ const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
 const NO_CALLER = 0
-/** Time from a failed write to a test write, which ends `degraded` on a node where nobody writes. Ticks. */
+/** Delay before a test write after a failed write. Without the test, an idle node would stay `degraded`. Ticks. */
 const TEST_WRITE_TICKS = 50
 /** Interval for saving the state of admission again after a failure. Ticks. */
 const SAVE_TICKS = 10
@@ -634,7 +634,7 @@ export class Engine {
     }
   }
 
-  /** Notes whether the store takes writes. After a failure a test write is due, but it would not find damage. */
+  /** Records the result of a write. A failure schedules a test write, unless the database is damaged: that could pass. */
   #wrote(result: Result<unknown>): void {
     const mayRecover = !result.ok && result.error.code !== 'SWARM_STORE_CORRUPT'
     this.#testWriteTick = mayRecover ? this.#ticks + TEST_WRITE_TICKS : Infinity

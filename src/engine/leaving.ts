@@ -7,7 +7,16 @@ import {
   type Revision,
   type StoredRevision,
 } from '../knowledge/index.ts'
-import { isItemId, ITEM_BYTES_MAX, readJson, remembering, type Steps, utf8Length, waitFor } from '../common/index.ts'
+import {
+  isItemId,
+  ITEM_BYTES_MAX,
+  readJson,
+  remembering,
+  type Steps,
+  SwarmError,
+  utf8Length,
+  waitFor,
+} from '../common/index.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Cached, because every peer fetches the same new revisions. */
@@ -50,7 +59,8 @@ export function* rewrite(node: RequestContext, store: KnowledgeStore, old: Revis
         const [head] = yield* waitFor<readonly StoredRevision[]>((done) => store.heads([item], done))
         if (head?.revision.origin === origin && head.revision.seq === seq) yield* node.record(draft)
       })
-    } catch {
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error
       yield* node.pause(RETRY_TICKS)
     }
   }

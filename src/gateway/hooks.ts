@@ -208,7 +208,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
   }
 
-  /** Loads the built-in fixes and the lockfiles, and compiles the code of a question. That takes longer than the hook of a failure waits. */
+  /** Loads the built-in fixes and lockfiles, and asks sample questions: a cold node is too slow for a hook's time-out. */
   const preload = ({ event: { cwd, session_id: session }, isOwner }: HookCall): void => {
     preloaded.set(session, true)
     for (const text of SAMPLES)

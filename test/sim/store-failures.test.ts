@@ -7,7 +7,7 @@ import { EPOCH_MS, simIdentity } from '../../src/simulation/sim-node.ts'
 
 /* A store that fails for a while, and then works again. */
 
-test('a node stops being degraded when its store works again, although nobody writes', () => {
+test('an idle node stops being degraded when its store works again', () => {
   const world = simulate({ seed: 1, nodes: 2 }).run(50)
   world.node('b').storeFailure = 1
   world.share('a', { error: 'Error: the ledger is sealed', action: 'unseal it' })
