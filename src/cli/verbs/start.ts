@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ready, spawnDetached, startLog, startService, warningsIn } from '../background.ts'
@@ -79,6 +80,8 @@ export async function start(flags: StartFlags): Promise<number> {
   const began = performance.now()
   const node = await run()
   process.off('SIGTERM', endAtOnce)
+  // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
+  flushCompileCache()
   out(
     `${paint('green', '●')} ${paint('bold', name)} started in ${((performance.now() - began) / 1000).toFixed(1)} s  role ${node.role} · ${node.url} · ${node.id.slice(0, 6)}…${node.id.slice(-6)}`,
   )
