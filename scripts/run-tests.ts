@@ -8,7 +8,7 @@
  * passing process, and the whole output of a failing one. With CI=true a skip is a failure.
  */
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process'
-import { globSync, readFileSync, statSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { basename, join, relative, sep } from 'node:path'
 import { check } from './check.ts'
@@ -16,8 +16,8 @@ import type { Counted } from './run-files.ts'
 
 /** Integration tests that measure how soon nodes notice something; two of them never run at once. */
 const ALONE = ['coordination', 'requests', 'routing']
-/** Integration test files that run at once; more than the cores, because they mostly wait. */
-const WAITING_AT_ONCE = availableParallelism() + 2
+/** Integration test files that run at once on each core, because they wait half of the time. */
+const WAITING_PER_CORE = 2
 
 /**
  * A separate network for a test file, so that nodes of files that run at the same time do not find each other:
@@ -74,17 +74,24 @@ const thorough = (files: readonly string[]): readonly Batch[] =>
     .filter((file) => readFileSync(file, 'utf8').includes('support/effort.ts'))
     .map((file) => ({ name: relative('test', file), files: [file], isThorough: true }))
 
-/** Runs batches in `atOnce` lanes. The first lane begins with `alone`, so that no two of those run at once. */
-async function runAll(batches: readonly Batch[], atOnce: number, alone: readonly Batch[] = []): Promise<void> {
-  const left = [...batches]
-  const work = async (own: Batch[]): Promise<void> => {
-    for (let batch = own.shift() ?? left.shift(); batch; batch = own.shift() ?? left.shift()) await runBatch(batch)
+type Job = () => Promise<void>
+const jobsFor = (batches: readonly Batch[]): Job[] => batches.map((batch) => () => runBatch(batch))
+
+/** Runs jobs until none is left, `atOnce` at a time. Several calls may take from the same list. */
+async function work(left: Job[], atOnce = 1): Promise<void> {
+  const lane = async (): Promise<void> => {
+    for (let job = left.shift(); job; job = left.shift()) await job()
   }
-  await Promise.all(Array.from({ length: atOnce }, (_, lane) => work(lane === 0 ? [...alone] : [])))
+  await Promise.all(Array.from({ length: atOnce }, lane))
 }
 
 // The tests start hundreds of commands and threads, which share one compile cache.
 process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'mcp-swarm-compiled')
+// In the long run each node makes its own copy of the program, as it does for users.
+if (!process.argv.includes('long')) {
+  process.env['SHARED_PROGRAM'] = join(process.env['NODE_COMPILE_CACHE'], 'program')
+  mkdirSync(process.env['SHARED_PROGRAM'], { recursive: true })
+}
 
 function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
   const stdio: ['ignore', 'pipe', 'pipe', 'ipc'] = ['ignore', 'pipe', 'pipe', 'ipc']
@@ -118,7 +125,7 @@ const parts = process.argv.slice(2).filter((word) => PARTS.includes(word))
 const names = process.argv.slice(2).filter((word) => !PARTS.includes(word))
 const nameOf = (file: string): string => basename(file, '.test.ts')
 const isSelected = (file: string): boolean => names.length === 0 || names.includes(nameOf(file))
-if (parts.includes('check')) problems.push(...check().map((name) => `check: ${name}`))
+const checks: Job = async () => void problems.push(...(await check()).map((name) => `check: ${name}`))
 
 /** Returns the test files of a part with real processes. */
 const withNodes = (part: 'integration' | 'long'): readonly Batch[] =>
@@ -131,16 +138,22 @@ const withNodes = (part: 'integration' | 'long'): readonly Batch[] =>
     : []
 const integration = withNodes('integration')
 const isAlone = ({ name }: Batch): boolean => ALONE.includes(nameOf(name))
-// The timing-sensitive files run beside the fast tests, which keep only one core busy.
-await runAll(parts.includes('fast') ? fast() : [], availableParallelism(), integration.filter(isAlone))
-await runAll(
-  integration.filter((batch) => !isAlone(batch)),
-  WAITING_AT_ONCE,
+const busy = [...(parts.includes('check') ? [checks] : []), ...jobsFor(parts.includes('fast') ? fast() : [])]
+const waiting = jobsFor(integration.filter((batch) => !isAlone(batch)))
+// The timing-sensitive files mostly wait. They run beside the fast tests, and before all others that start nodes.
+const alone = work(jobsFor(integration.filter(isAlone)))
+await Promise.all(
+  Array.from({ length: availableParallelism() }, async () => {
+    await work(busy)
+    await alone
+    await work(waiting, WAITING_PER_CORE)
+  }),
 )
-await runAll(parts.includes('long') ? thorough(fastFiles()) : [], availableParallelism())
-const moreCases = thorough(globSync('test/integration/*.test.ts').filter(isSelected))
-await runAll(parts.includes('long') ? moreCases.map((batch) => ({ ...batch, hasNodes: true })) : [], 1)
-await runAll(withNodes('long'), 1)
+if (parts.includes('long')) {
+  await work(jobsFor(thorough(fastFiles())), availableParallelism())
+  const moreCases = thorough(globSync('test/integration/*.test.ts').filter(isSelected))
+  await work(jobsFor([...moreCases.map((batch) => ({ ...batch, hasNodes: true })), ...withNodes('long')]))
+}
 
 for (const name of names)
   if (!started.has(name)) problems.push(`${parts.join(', ')}: there is no file ${name}.test.ts`)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { globSync, mkdtempSync, rmSync } from 'node:fs'
+import { globSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -46,6 +46,9 @@ export class Home {
     this.#command = command
     this.#before = before
     this.dir = mkdtempSync(join(parent, 'mcp-swarm-'))
+    // Nodes that share one copy of the program also share its compiled code.
+    const program = process.env['SHARED_PROGRAM']
+    if (program !== undefined) symlinkSync(program, join(this.dir, 'program'))
     t.after(async () => {
       for (const child of this.#children) child.kill('SIGKILL')
       // Nodes that a command started in the background.
@@ -70,11 +73,6 @@ export class Home {
     }
   }
 
-  /** A node runs from a copy in its own directory: its compiled code would be written to the cache, and never read. */
-  #envFor([verb]: readonly string[], env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
-    return { ...this.env, ...(verb === 'start' ? { NODE_COMPILE_CACHE: undefined } : {}), ...env }
-  }
-
   /** Returns a command that runs on this home's host. */
   on(...command: readonly string[]): readonly string[] {
     return [this.#command, ...this.#before, ...command].filter((part) => part !== LAUNCHER)
@@ -84,7 +82,7 @@ export class Home {
   async cli(args: readonly string[], { cwd = this.dir, env = {}, input = '' }: RunOptions = {}): Promise<Finished> {
     const child = spawn(this.#command, [...this.#before, ...args], {
       cwd,
-      env: this.#envFor(args, env),
+      env: { ...this.env, ...env },
       stdio: 'pipe',
     })
     // A program that rejects its input early closes the pipe.
@@ -145,7 +143,7 @@ export class Home {
   spawn(args: readonly string[], env: Readonly<Record<string, string>> = {}): ChildProcess & { output(): string } {
     const child = spawn(this.#command, [...this.#before, ...args], {
       cwd: this.dir,
-      env: this.#envFor(args, env),
+      env: { ...this.env, ...env },
       stdio: 'pipe',
     })
     let text = ''
