@@ -12,6 +12,7 @@ import { type StoredAdmission, proveTicket } from '../../src/cluster/admission/i
 import { createIdentity, encodeNodeKey, generateNodeKey, type NodeKey } from '../../src/network/index.ts'
 import { HANDSHAKE_PROTOCOL, memberHandshake } from '../../src/network/libp2p/handshake.ts'
 import { sendJoinRequest } from '../../src/network/libp2p/index.ts'
+import { longTest } from '../support/effort.ts'
 import { addressOf, connected, type Member, member, quiet } from '../support/swarm.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 
@@ -229,7 +230,7 @@ test('two swarms on one network stay separate', async (t) => {
   )
 })
 
-test('many connections of outsiders do not keep members out', async (t) => {
+longTest('many connections of outsiders do not keep members out', async (t) => {
   const home = new TestSwarm()
   const victim = await member(t, quiet({ home }))
   const address = await addressOf(victim)

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { atTerminal } from '../support/edits.ts'
+import { longTest } from '../support/effort.ts'
 import { ACTION } from '../support/errors.ts'
 
 test('run passes output, exit code and signals through, and shows the known fix after a failure', async (t) => {
@@ -193,7 +194,7 @@ test('ci names the variable of a missing key', async (t) => {
   assert.match(stderr, /does not accept requests without a key\n {2}next: .*SWARM_API_KEY/)
 })
 
-test('ci explains an address without https://, and the error page of a proxy', async (t) => {
+longTest('ci explains an address without https://, and the error page of a proxy', async (t) => {
   const home = new Home(t)
   const proxy = createServer((_request, reply) => reply.writeHead(502).end('<html>Bad Gateway</html>')).listen(
     0,
@@ -215,7 +216,7 @@ test('run works without a node', async (t) => {
   assert.match(stderr, /^boom\n[\s\S]*No node can answer/)
 })
 
-test('ci reads an error behind an unfinished line, and reports it where GitHub and GitLab find it', async (t) => {
+longTest('ci reads an error behind an unfinished line, and reports it where GitHub and GitLab find it', async (t) => {
   const home = new Home(t)
   const cwd = join(home.dir, 'web')
   mkdirSync(cwd)
@@ -232,7 +233,7 @@ test('ci reads an error behind an unfinished line, and reports it where GitHub a
   assert.match(stderr, /"localhost:7700" is not a valid address/)
 })
 
-test('ci reports that a known fix worked only on the branch that failed', async (t) => {
+longTest('ci reports that a known fix worked only on the branch that failed', async (t) => {
   const home = new Home(t)
   await home.start('alpha')
   const cwd = join(home.dir, 'shop')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simulateAdmission, admissionYears } from './admission.ts'
-import { effort } from '../support/effort.ts'
+import { effort, longTest } from '../support/effort.ts'
 
 test('under cuts, crashes, losses, revocations and new keys no revoked node stays connected, and all members agree in the end', () => {
   let [revoked, members] = [0, 0]
@@ -13,6 +13,6 @@ test('under cuts, crashes, losses, revocations and new keys no revoked node stay
   assert.ok(revoked > 4 && members > 7, `${revoked} revoked, ${members} left: too few to prove anything`)
 })
 
-test('members that restart and are away for weeks stay members for five years, and may admit', () => {
+longTest('members that restart and are away for weeks stay members for five years, and may admit', () => {
   for (let seed = 1; seed <= effort(1, 3); seed++) admissionYears(seed, 5)
 })

@@ -18,7 +18,7 @@ const formed = (seed: number, nodes: number): World => {
 }
 
 test('stalls of half a second in any node, again and again, change the leader once at most', () => {
-  for (let seed = 1; seed <= effort(2, 5); seed++) {
+  for (let seed = 1; seed <= effort(1, 5); seed++) {
     const world = formed(seed, 5)
     const random = seededRandom(seed)
     const { term } = view(world, 'a')

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
 import { simulate } from '../../src/simulation/index.ts'
 import { MembershipWorld } from '../support/membership-world.ts'
-import { effort } from '../support/effort.ts'
+import { effort, longTest } from '../support/effort.ts'
 
 const HOUR = 3_600_000
 /** A fifth of all messages is lost, and every event loop stalls for 150 ms about once a second. */
@@ -81,7 +81,7 @@ test('an unplugged machine is dead for all of 5 nodes in 4 s as a rule, and in 7
   assert.ok((times.at(-1) ?? Infinity) <= 7_000, times.join(' '))
 })
 
-test('an unplugged machine is dead for all of 50 nodes in 8 s at the most', () => {
+longTest('an unplugged machine is dead for all of 50 nodes in 8 s at the most', () => {
   const times = detection(50, effort(1, 3), 'unplug')
   assert.ok((times.at(-1) ?? Infinity) <= 8_000, times.join(' '))
 })
@@ -173,7 +173,7 @@ test('two nodes without a connection to each other count as healthy by the repor
 })
 
 test('a calm node of 5 or of 50 sends less than two messages a second, and measures all others', () => {
-  for (const nodes of [5, 50]) {
+  for (const nodes of effort([5], [5, 50])) {
     const world = new MembershipWorld({ seed: 1, nodes })
     world.run(10_000)
     world.sent.clear()
@@ -191,7 +191,7 @@ test('a calm node of 5 or of 50 sends less than two messages a second, and measu
   }
 })
 
-test('the death of one of 50 nodes causes no storm', () => {
+longTest('the death of one of 50 nodes causes no storm', () => {
   const world = new MembershipWorld({ seed: 1, nodes: 50 })
   world.run(10_000)
   world.sent.clear()

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import type { TaskRequestView } from '../../src/engine/index.ts'
 import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
+import { longTest } from '../support/effort.ts'
 
 const OWNER = { key: 'owner', all: true }
 const ERROR = 'ENOSPC: no space left on device, write'
@@ -239,7 +240,7 @@ suite('durable tasks', () => {
     assert.equal(ended(world, 'b', id).state, 'done')
   })
 
-  test('a full node refuses tasks, and accepts them again when there is room', () => {
+  longTest('a full node refuses tasks, and accepts them again when there is room', () => {
     const world = swarm(1)
     const accepted: TaskRequestView[] = []
     let refused = 0

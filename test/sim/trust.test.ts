@@ -7,7 +7,7 @@ import type { UnsignedRevision } from '../../src/knowledge/index.ts'
 import { signAll } from '../../src/knowledge/signatures.ts'
 import { simIdentity } from '../../src/simulation/sim-node.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
-import { effort } from '../support/effort.ts'
+import { effort, longTest } from '../support/effort.ts'
 
 /** The start of simulations. */
 const BEGIN = 1_767_225_600_000
@@ -379,7 +379,7 @@ test('many items of a guest for one error are all held, and do not hide the conf
   assert.equal(world.wait('a', 'review', null).items.length, 50)
 })
 
-test('a fix is found again after the author of hundreds of newer items for its error is purged', () => {
+longTest('a fix is found again after the author of hundreds of newer items for its error is purged', () => {
   const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
   world.run(20)
   share(world, 'a', GOOD, 'rotate the logs')

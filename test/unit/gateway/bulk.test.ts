@@ -90,9 +90,9 @@ const post = (bench: Pick<RealBench, 'app' | 'local'>, payload: string, query = 
     payload,
   })
 
-async function filled(): Promise<RealBench> {
+async function filled(fixes: number): Promise<RealBench> {
   const bench = realGateway()
-  for (let n = 0; n < 230; n++)
+  for (let n = 0; n < fixes; n++)
     await bench.send('POST', '/v1/items', {
       error: `Error: ENOENT: no such file or directory, open 'config-${n}.json'`,
       action: `make config-${n}.json`,
@@ -109,17 +109,18 @@ async function filled(): Promise<RealBench> {
 }
 
 test('another node imports every exported line, and repeating it changes nothing', async () => {
-  const [from, to] = [await filled(), realGateway()]
+  // An export reads pages of 100 items.
+  const [from, to] = [await filled(110), realGateway()]
   const out = await from.send('GET', '/v1/knowledge')
   assert.match(String(out.headers['content-type']), /^application\/x-ndjson/)
   const lines = out.body.trimEnd().split('\n')
-  assert.equal(lines.length, 231)
+  assert.equal(lines.length, 111)
   const ids = lines.map((line) => (JSON.parse(line) as { id: string }).id)
-  assert.equal(new Set(ids).size, 231)
+  assert.equal(new Set(ids).size, 111)
   assert.deepEqual((await post(to, out.body)).json<Taken & { schema: 1 }>(), {
     schema: 1,
-    lines: 231,
-    added: 231,
+    lines: 111,
+    added: 111,
     updated: 0,
     known: 0,
     kept: 0,
@@ -127,7 +128,7 @@ test('another node imports every exported line, and repeating it changes nothing
     errors: [],
   })
   const again = (await post(to, out.body)).json<Taken>()
-  assert.deepEqual([again.added, again.known, again.failed], [0, 231, 0])
+  assert.deepEqual([again.added, again.known, again.failed], [0, 111, 0])
   // Ids depend on the content alone, so these are the same items.
   const back = (await to.send('GET', '/v1/knowledge')).body.trimEnd().split('\n')
   assert.deepEqual(new Set(back.map((line) => (JSON.parse(line) as { id: string }).id)), new Set(ids))
@@ -161,14 +162,14 @@ test('while the index is built again, an export waits or fails, and lists and an
 })
 
 test('private items are exported only to admins, and stay private', async () => {
-  const bench = await filled()
+  const bench = await filled(2)
   const count = async (query: string, key = bench.local): Promise<number> => {
     const { body, statusCode } = await bench.send('GET', `/v1/knowledge${query}`, undefined, { 'x-api-key': key })
     return statusCode === 200 ? body.trimEnd().split('\n').length : statusCode
   }
-  assert.equal(await count(''), 231)
-  assert.equal(await count('?private=1'), 232)
-  assert.equal(await count('', bench.key('read')), 231)
+  assert.equal(await count(''), 3)
+  assert.equal(await count('?private=1'), 4)
+  assert.equal(await count('', bench.key('read')), 3)
   assert.equal(await count('?private=1', bench.key('contribute')), 403)
   const other = realGateway()
   const secret = (await bench.send('GET', '/v1/knowledge?private=1&visibility=private')).body

@@ -16,6 +16,7 @@ import {
 } from '../../../src/memory/index.ts'
 import { serveMemory } from '../../../src/node/memory.ts'
 import { openMemoryStore } from '../../../src/storage/memory/index.ts'
+import { longTest } from '../../support/effort.ts'
 import { draft } from '../../support/memories.ts'
 
 const OWN = { node: 'me', isOwn: true }
@@ -194,7 +195,7 @@ test('a slow search for missing vectors is not repeated every second', async (t)
   assert.equal(without.mock.callCount(), 2)
 })
 
-test('a long queue is stored in a few batches, since each rewrites its file', async (t) => {
+longTest('a long queue is stored in a few batches, since each rewrites its file', async (t) => {
   const { outbox, service, store } = await bench(t, undefined, Infinity)
   const waiting = Array.from({ length: 640 }, (_, at) => draft({ question: `q${at}` }) as Draft)
   await Promise.all(waiting.map((one) => outbox.add(one)))
@@ -370,7 +371,7 @@ test('a waiting answer does not replace one that another node stored meanwhile',
   assert.deepEqual([memory?.response, made.outbox.size], ['the new one', 0])
 })
 
-test('another node gets long answers in pages that fit into a frame', async (t) => {
+longTest('another node gets long answers in pages that fit into a frame', async (t) => {
   const { service } = await bench(t)
   for (let n = 0; n < 7; n++) await service.answer({ op: 'store', memory: given(`q${n}`, '漢 '.repeat(70_000)) }, OWN)
   const serve = serveMemory(service, () => false)

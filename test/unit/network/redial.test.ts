@@ -9,6 +9,7 @@ import {
   joinKey,
   type TargetKey,
 } from '../../../src/network/redial.ts'
+import { longTest } from '../../support/effort.ts'
 
 const SECOND = 1_000
 const HOUR = 3_600 * SECOND
@@ -171,7 +172,7 @@ test('waits grow to 30 s with jitter', () => {
   assert.ok(new Set(late).size > 40, 'no two nodes keep dialling in step')
 })
 
-test('three hundred dead peers delay a new one by nothing, and a returning one by 30 s at most', () => {
+longTest('three hundred dead peers delay a new one by nothing, and a returning one by 30 s at most', () => {
   const { redial, there, run, dialsOf, dials, now } = world()
   const dead = Array.from({ length: 300 }, (_, at) => nodeId(`N${at}`))
   for (const peer of dead) redial.seen(0, peer)

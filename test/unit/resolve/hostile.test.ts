@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { parse } from '../../../src/resolve/parse.ts'
 import { understand } from '../../../src/resolve/understand.ts'
+import { longTest } from '../../support/effort.ts'
 import { hostileLines, patternsIn } from '../../support/hostile-lines.ts'
 
 const MEGABYTE = 1024 * 1024
@@ -50,7 +51,7 @@ test('a megabyte of lines made to be slow for a pattern takes at most 100 ms', (
   assert.deepEqual(slow, [])
 })
 
-test('reads one line of a megabyte and a million short lines', () => {
+longTest('reads one line of a megabyte and a million short lines', () => {
   for (const part of [
     'x',
     ' ',

@@ -17,7 +17,7 @@ const templateOf = (text: string): string | undefined => {
 const all = fixtures().map(({ name, text }) => ({ name, text, template: templateOf(text) }))
 const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
 /** Of this many texts each wrapping gets one, and the next wrapping the next. */
-const EVERY = effort(10, 1)
+const EVERY = effort(20, 1)
 for (const [nth, [name, wrap]] of wrappings.entries()) {
   test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
     const tried = all.filter((_, at) => at % EVERY === nth % EVERY)

@@ -3,8 +3,11 @@ import { test } from 'node:test'
 import { seededRandom } from '../../../src/common/index.ts'
 import { fingerprints } from '../../../src/resolve/fingerprint.ts'
 import { parse } from '../../../src/resolve/parse.ts'
+import { effort } from '../../support/effort.ts'
 import { renamed } from '../../support/renamed.ts'
 import { fixtures, sharedSet, skipWithout } from '../../support/resolve-fixtures.ts'
+
+const SEEDS = effort([1], [1, 2, 3])
 
 const templateOf = (text: string): string | undefined => {
   const primary = parse(text).occurrences[0]
@@ -14,7 +17,7 @@ const templateOf = (text: string): string | undefined => {
 function changed(texts: readonly (readonly [name: string, text: string])[]): string[] {
   return texts.flatMap(([name, text]) => {
     const plain = templateOf(text)
-    return [1, 2, 3].filter((seed) => templateOf(renamed(text, seededRandom(seed))) !== plain).map(() => name)
+    return SEEDS.filter((seed) => templateOf(renamed(text, seededRandom(seed))) !== plain).map(() => name)
   })
 }
 
@@ -28,14 +31,14 @@ test(
       [`${id}, variant`, variant] as const,
     ])
     const lost = changed(texts)
-    assert.ok(lost.length <= texts.length * 3 * 0.01, lost.join(' '))
+    assert.ok(lost.length <= texts.length * SEEDS.length * 0.01, lost.join(' '))
   },
 )
 
 test('the errors of this repository keep their templates too', () => {
   const texts = fixtures().map(({ name, text }) => [name, text] as const)
   const lost = changed(texts)
-  assert.ok(lost.length <= texts.length * 3 * 0.01, lost.join(' '))
+  assert.ok(lost.length <= texts.length * SEEDS.length * 0.01, lost.join(' '))
 })
 
 const alike = sharedSet('d4_negatives.dev.jsonl')

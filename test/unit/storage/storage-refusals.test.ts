@@ -9,6 +9,7 @@ import { explain } from '../../../src/storage/database-file.ts'
 import { makeBackup, openKnowledgeStore, openSearchIndex, readBackup } from '../../../src/storage/index.ts'
 import { type CommitIndex, knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
+import { longTest } from '../../support/effort.ts'
 import { after, commit, everything, fixedClock, revisions, scratch } from '../../support/storage.ts'
 import { written } from '../../support/storage-files.ts'
 
@@ -162,7 +163,7 @@ test('a backup starts although a write in the same batch fails on a full disk', 
   assert.doesNotMatch(state(), /error/)
 })
 
-test('an answer above the memory limit is cut, and has its full length', async (t) => {
+longTest('an answer above the memory limit is cut, and has its full length', async (t) => {
   const store = openKnowledgeStore({ file: join(scratch(t), 'knowledge.db'), clock: fixedClock })
   t.after(() => store.close())
   await store.open()

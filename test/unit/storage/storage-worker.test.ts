@@ -6,6 +6,7 @@ import { suite, test, type TestContext } from 'node:test'
 import { build } from 'esbuild'
 import type { Done, Result } from '../../../src/common/index.ts'
 import { BYTES_IN_FLIGHT_MAX, CALLS_IN_FLIGHT_MAX, WorkerClient, workerEntry } from '../../../src/storage/worker.ts'
+import { effort } from '../../support/effort.ts'
 import { result, scratch } from '../../support/storage.ts'
 
 const entry = new URL('../../support/storage-echo-worker.ts', import.meta.url)
@@ -67,7 +68,7 @@ suite('storage worker: calls', () => {
 })
 
 suite('storage worker: end', () => {
-  for (const way of ['throw', 'exit', 'exhaust'])
+  for (const way of ['throw', 'exit', ...effort([], ['exhaust'])])
     test(`${way}: pending and later calls fail, and closing does not hang`, async (t) => {
       const worker = client(t)
       await worker.open({ file: 'this' })

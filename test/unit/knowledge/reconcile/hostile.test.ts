@@ -5,6 +5,7 @@ import { base85 } from '../../../../src/knowledge/reconcile/element.ts'
 import { ELEMENT_CHARACTERS, FRAME_CELLS_MAX } from '../../../../src/knowledge/reconcile/messages.ts'
 import type { ReconcileMessage } from '../../../../src/knowledge/reconcile/index.ts'
 import { KeyedHash, Mapping, SKETCH_CELLS } from '../../../../src/knowledge/reconcile/sketch.ts'
+import { effort } from '../../../support/effort.ts'
 import {
   type Bend,
   HeldSet,
@@ -66,7 +67,7 @@ test('random cells are read to the end of the sketch at most; the lists find the
 
 test('a wrong bit costs time, and causes no wrong result', () => {
   const random = seededRandom(2)
-  for (let round = 0; round < 8; round++) {
+  for (let round = 0; round < effort(2, 8); round++) {
     const reported = run(
       withCells((cells) => {
         const at = random.below(cells.length)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
 import { Answerer } from '../../../../src/knowledge/reconcile/index.ts'
+import { longTest } from '../../../support/effort.ts'
 import { hashAt, hashes } from '../../../support/reconcile.ts'
 import { ReconcileWorld } from '../../../support/reconcile-world.ts'
 
@@ -244,7 +245,7 @@ test('elements that one side never accepts are offered less and less often, and 
   world.runUntil(() => world.allEqual, 100)
 })
 
-test('at most 65,536 elements a minute are looked up for one peer', () => {
+longTest('at most 65,536 elements a minute are looked up for one peer', () => {
   const world = new ReconcileWorld({}, 'a', 'b')
   const a = world.node('a')
   const offer = { kind: 'offer', elements: '0'.repeat(20 * 4096) } as const
@@ -306,7 +307,7 @@ test('wrong sums in an audit are detected by the lists', () => {
   assert.deepEqual([...a.of('note').filter(({ text }) => text.endsWith('look equal')), ...b.of('note')], [])
 })
 
-test('an audit of equal sets reports nothing, happens once a day, and waits for a busy peer', () => {
+longTest('an audit of equal sets reports nothing, happens once a day, and waits for a busy peer', () => {
   const world = new ReconcileWorld({ seed: 10 }, 'a', 'b')
   const common = hashes(seededRandom(10), 100)
   const [a, b] = [world.node('a').add(common), world.node('b').add(common)]

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { HeldSet, hashes, meet, namesOf, SALT, type Reported, twoSets } from '../../../support/reconcile.ts'
-import { effort } from '../../../support/effort.ts'
+import { effort, longTest } from '../../../support/effort.ts'
 
 const elementsOf = (list: Uint8Array): readonly string[] => {
   const elements = new Uint8Array(list.length / 2)
@@ -70,7 +70,7 @@ test('a session ends if a set changes too much to restore its version, and begin
   }
 })
 
-test('50,000 differences are found by buckets, in parts', () => {
+longTest('50,000 differences are found by buckets, in parts', () => {
   const sets = twoSets(8, { common: 60_000, mine: 25_000, theirs: 25_000 })
   const reported = meet(sets.mine, sets.theirs)
   assertFound(reported, sets.onlyMine, sets.onlyTheirs)
@@ -99,7 +99,7 @@ test('a bucket is listed if no sketch can show its difference, or if the list is
   assert.ok(short.kinds.has('list'))
 })
 
-test('a bucket gets as many cells as the previous ones needed', () => {
+longTest('a bucket gets as many cells as the previous ones needed', () => {
   for (const each of [500, 15_000]) {
     const sets = twoSets(each, { common: 60_000, mine: each, theirs: each })
     const reported = meet(sets.mine, sets.theirs, { by: 'buckets' })
