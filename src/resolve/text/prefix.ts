@@ -101,7 +101,9 @@ function groupBySource(text: LinesWithLevels, sources: readonly string[]): Lines
  */
 export function peelAt(lines: string[], levels: Severity[], at: number): boolean {
   const line = lines[at] ?? ''
-  const shape = PREFIX_START.test(line) ? SHAPES.find((one) => isCertainPrefix(one, lines, at)) : undefined
+  if (!PREFIX_START.test(line)) return false
+  const padded = withTrailingSpace(line)
+  const shape = SHAPES.find((one) => one.pattern.test(padded) && isCertainPrefix(one, lines, at))
   if (shape === undefined) return false
   for (let back = at - 1; back >= 0 && back >= at - LINES_BACK_MAX && peelOne(shape, lines, levels, back); back--);
   let gap = 0
