@@ -6,12 +6,14 @@ import { endOf, findBelow, shortType } from './tool.ts'
 const HEAD = /Traceback \(most recent call last\)/
 /** Last line of a traceback: `package.SomeError: message`, or the type alone. */
 const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?::\s(.*)|:?$)/
-const CHAIN = /^(?:The above exception was the direct cause|During handling of the above exception)|^$/
+/** The line between two chained exceptions. */
+export const LINK = /^(?:The above exception was the direct cause|During handling of the above exception)/
+const CHAIN = new RegExp(`${LINK.source}|^$`)
 /** The border that Python draws around the exceptions of an `ExceptionGroup`. */
 const BOX = /^\s*(?:\| ?|\+-[+-].*$|\+ (?=Exception Group))/
 /** A further line of a message. */
 const INDENTED = /^(?:\s{2,}|\t)(?!\[end of output\]|File "|[~^]+\s*$)\S/
-const LINKS_MAX = 8
+export const LINKS_MAX = 8
 const STRAY_LINES_MAX = 3
 
 /** Reads a Python traceback and those chained to it; the first exception printed is the root cause. */
@@ -52,9 +54,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
     const last = depth < LINKS_MAX && HEAD.test(lines[link] ?? '') ? traceback(lines, link, depth + 1) : undefined
     if (!last) return { ...found, end: found.cause?.end ?? found.end }
     // PyTorch prints the error of a worker below its own.
-    return lines[link]?.startsWith('Original ')
-      ? { ...found, end: last.end, cause: last }
-      : withRootCause(last, found)
+    return lines[link]?.startsWith('Original ') ? { ...found, end: last.end, cause: last } : causedBy(last, found)
   }
   return undefined
 }
@@ -89,7 +89,7 @@ const isLostWorker = (lines: readonly string[], start: number, end: number): boo
   /multiprocessing[/\\]connection\.py/.test(lines.slice(start, end).findLast((line) => /^\s*File "/.test(line)) ?? '')
 
 /** Appends an exception to the end of a chain of causes. */
-const withRootCause = (last: Draft, first: Draft): Draft => ({
+export const causedBy = (last: Draft, first: Draft): Draft => ({
   ...last,
-  cause: last.cause ? withRootCause(last.cause, first) : first,
+  cause: last.cause ? causedBy(last.cause, first) : first,
 })

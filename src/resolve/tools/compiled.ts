@@ -241,7 +241,7 @@ export const compiled: readonly Tool[] = [
         },
       ],
       /^(?<message>(?:no Go files in|pattern \S{1,200}: |build constraints exclude all|no required module provides|cannot find (?:package|module|main)|package \S{1,200}(?: is not in|:| provided)|found packages|missing go\.sum|verifying \S{1,200}: |ambiguous import).*)$/,
-      /^\s+imports \S{1,300}: (?<message>import .*)$/,
+      /^\s+imports \S{1,300}(?: from \S{1,300})?: (?<message>import .*)$/,
     ],
     // The Go compiler does not quote names.
     wording: [

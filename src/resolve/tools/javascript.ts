@@ -164,8 +164,18 @@ export const javascript: readonly Tool[] = [
     // The YAML block below `not ok`.
     errors: [
       [
-        /^\s+error: (?:'(?<message>.{3,400})'|\|-)$/,
-        (draft, lines, at) => ({ ...draft, message: draft.message || (lines[at + 1] ?? '').trim() }),
+        /^\s+error: (?:(['"`])(?<message>.{3,400})\1|\|-)$/,
+        (draft, lines, at) => {
+          const below = (field: RegExp): string | undefined =>
+            findBelow(lines, at + 1, field, draft.end - at - 1)?.[1]
+          return {
+            ...draft,
+            message: draft.message || (lines[at + 1] ?? '').trim(),
+            type: below(/^\s+name: '(\w{1,80})'$/),
+            // The runner gives its own code to an error that has none.
+            code: below(/^\s+code: '(?!ERR_TEST_FAILURE)(\w{1,80})'$/),
+          }
+        },
       ],
     ],
   },

@@ -1,4 +1,6 @@
+import type { Draft } from '../occurrence.ts'
 import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
+import { causedBy, LINK, LINKS_MAX } from '../parse/traceback.ts'
 
 const py = { family: 'python', language: 'python' } as const
 const lint = { ...py, isCompiler: true } as const
@@ -29,8 +31,11 @@ const readWrappedCode: ContextReader = (draft, lines, at) => {
         end: next + 1,
       }
 }
-/** Reads pytest's consecutive `E` lines as one error. */
-const readPytestError: ContextReader = (draft, lines, at) => {
+/** Lines of frames and source code that pytest prints between two chained exceptions. */
+const FRAME_LINES_MAX = 1000
+
+/** Reads pytest's consecutive `E` lines as one error. Of chained exceptions, the first is the root cause. */
+function readPytestError(draft: Draft, lines: readonly string[], at: number, depth = 0): Draft {
   const end = endOf(lines, at, /^E(?: {2,}|$)/, 60)
   const texts = lines.slice(at, end).map((line) => line.replace(/^E {2,}/, ''))
   const head = (texts[0] ?? '').startsWith('File "')
@@ -38,7 +43,7 @@ const readPytestError: ContextReader = (draft, lines, at) => {
     : (texts[0] ?? '')
   const { message = head, type } = TYPED.exec(head)?.groups ?? {}
   const source = /^File "([^"\n]{1,300})", line (\d{1,7})/.exec(texts[0] ?? '')
-  return {
+  const found = {
     ...draft,
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
     message: message.endsWith(':') && head === texts[0] ? `${message} ${texts[1] ?? ''}`.trim() : message,
@@ -47,6 +52,11 @@ const readPytestError: ContextReader = (draft, lines, at) => {
     ...(/^[-+?]|^\d+ \|/.test(head) ? { weight: 45 } : {}),
     end,
   }
+  // The place of the exception and two empty lines stand before the link.
+  if (depth === LINKS_MAX || !findBelow(lines, end, LINK, 4)) return found
+  const next = endOf(lines, end, /^(?!E {2}|_{3,} \w|={3})/, FRAME_LINES_MAX)
+  if (!lines[next]?.startsWith('E  ')) return found
+  return causedBy(readPytestError({ ...draft, start: next }, lines, next, depth + 1), found)
 }
 /** Restores a message that pytest's summary truncated with `...`, using the full report above. */
 const restoreTruncated: ContextReader = (draft, lines, at) => {
