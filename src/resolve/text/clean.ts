@@ -187,7 +187,7 @@ const HORIZONTAL_RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{
 const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 /** Starts of lines that do not continue the row above. */
 const OWN_LINE =
-  /^(?:\s{2}|\t|$| ❯ | --> |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
 
 /** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
 function rejoin(text: NumberedLines): NumberedLines {
@@ -281,6 +281,10 @@ const REASONS: Readonly<Record<string, string>> = {
     '由于目标计算机积极拒绝，无法连接。?|Es konnte keine Verbindung hergestellt werden, da der Zielcomputer die Verbindung verweigerte|Подключение не установлено, т\\.к\\. конечный компьютер отверг запрос на подключение|対象のコンピューターによって拒否されたため、接続できませんでした。?',
   'The system cannot find the file specified':
     'Das System kann die angegebene Datei nicht finden|Le fichier spécifié est introuvable|El sistema no puede encontrar el archivo especificado|O sistema não pode encontrar o arquivo especificado|Не удается найти указанный файл|指定されたファイルが見つかりません。?|系统找不到指定的文件。?',
+  // Labels of git and PostgreSQL
+  fatal: '(?<![^\\n])(?:Schwerwiegend|ödesdigert|onulmaz|фатална грешка|致命錯誤)(?=: )',
+  error: '(?<![^\\n])(?:(?:Fehler|fel|hata|kesalahan|грешка|錯誤)(?=: )|erreur (?=: ))',
+  ERROR: '(?:FEHLER|ERREUR|ERRORE|ОШИБКА|ПОМИЛКА|오류|错误)(?=: {2})',
   line: '(?<=sh: )(?:řádek|Zeile|línea|ligne|riga|regel|linia|linha|строка|рядок|satır)(?= \\d)',
   'command not found':
     'příkaz nenalezen|(?:Kommando|Befehl) nicht gefunden\\.?|orden no encontrada|commande introuvable|comando non trovato|コマンドが見つかりません|명령어를 찾을 수 없음|opdracht niet gevonden|nie znaleziono polecenia|comando não encontrado|команда не найдена|kommandot finns inte|komut yok|команду не знайдено|未找到命令|指令找不到',
