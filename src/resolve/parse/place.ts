@@ -2,7 +2,7 @@ import type { Draft } from '../occurrence.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
-  /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|^ext:|^\.\/\w+\.jl$|\/std\/[\w/]+\.zig$|\/lib\/(?:system|pure)\/[\w/]+\.nim$|libsanitizer|libgfortran|^_ssl\.c$|kernel_require\.rb$|sysdeps|csu\//
+  /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|^ext:|^\.\/\w+\.jl$|\/std\/[\w/]+\.zig$|\/lib\/(?:system|pure)\/[\w/]+\.nim$|libsanitizer|libgfortran|^_ssl\.c$|kernel_require\.rb$|^(?:gen(?:_server|_statem)?|proc_lib|application_master|erl_eval)\.erl$|sysdeps|csu\//
 /** Julia names the module of its runtime before the file. */
 const JULIA_RUNTIME = /^\s+@ (?:Base|Core)\b/
 /** Files of installed packages. */
@@ -21,6 +21,8 @@ const PLACE = new RegExp(
     String.raw`^(?<file>${FILE})\((?<line>\d{1,7})[,)]`,
     // `a.scss 3:5  root stylesheet`
     String.raw`^\s*(?<file>${FILE}) (?<line>\d{1,7}):\d{1,7} {2}`,
+    // `(a.erl, line 3)`, `{file,"a.erl"},{line,3}`
+    String.raw`[("](?<file>[\w./-]{1,300}\.erl)(?:, line |"\},\{line,)(?<line>\d{1,7})`,
     // `At line 3 of file a.f90`
     String.raw`\bline (?<line>\d{1,7}) of (?:file )?(?<file>${FILE})`,
   ].join('|'),

@@ -102,16 +102,53 @@ const readElixirException: ContextReader = (draft, lines, at) => {
   }
 }
 
+/** Terms that OTP puts around the reason why an application or a child did not start. */
+const START_FAILURE =
+  /^(?:\{(?:application_start_failure,\w{1,80}|bad_return,\{\{[^,]{1,80},start,\[.{0,200}?\]\},\{'EXIT'|\{?shutdown|failed_to_start_child,[^,]{1,80}),){1,12}/
 /** An Erlang exit value: the reason, and the module and function of the first frame. */
 const EXIT_VALUE = /^\{(.{1,200}?)(?:\},\[|,\[\{(?:(\w{1,80}),'?([^,']{1,80}))?|\}?\)?$)/
+/** The exit of a failed call to a server. Its name is kept, but not its process id or the request. */
+const FAILED_CALL = /^\{{1,2}(\w{1,40}),\{(gen_\w{1,10}),call,\[(\w{0,80})/
+const BAD_MATCH = /^\{\{badmatch,(.{1,200}?)\},\[/
 
 /** Adds the reason of an exit value. A bare one such as `undef` or `badarg` needs the function that failed. */
-function withErlangReason(draft: Draft, value: string): Draft | undefined {
+function withErlangReason(draft: Draft, term: string): Draft | undefined {
+  const value = term.replace(START_FAILURE, '')
+  const found = (message: string): Draft => ({ ...draft, tool: 'erlang', message })
+  const [, failure, behaviour, server] = FAILED_CALL.exec(value) ?? []
+  if (failure !== undefined) return found(`${failure} in ${behaviour}:call${server ? ` to '${server}'` : ''}`)
+  const [, unmatched] = BAD_MATCH.exec(value) ?? []
+  if (unmatched !== undefined) return found(`no match of right hand side value ${unmatched}`)
   const [, reason, module, name] = EXIT_VALUE.exec(value) ?? []
   // `init` has said above which module it cannot load.
   if (reason === undefined || module === 'init') return undefined
-  const place = reason === 'undef' ? `undefined function ${module}:${name}` : `${reason} in '${module}:${name}'`
-  return { ...draft, tool: 'erlang', message: name === undefined ? reason : place }
+  if (name === undefined) return found(reason)
+  if (reason === 'undef') return found(`undefined function ${module}:${name}`)
+  const call = `${module}:${name}`
+  return found(reason === 'function_clause' ? `no function clause matching ${call}` : `${reason} in '${call}'`)
+}
+
+/** Lines that continue a field of an Erlang report: they are indented further than its label, or begin a term. */
+const MORE_OF_FIELD = /^(?: {5}|\s{0,4}[[{])/
+const FIELD_LINES_MAX = 40
+
+/** Reads an Erlang term or exception that the pretty printer has spread over several lines. */
+const readErlangField: ContextReader = (draft, lines, at) => {
+  const from = /^ {4}reason: \{|^\*\* \{/.test(lines[at + 1] ?? '') ? at + 2 : at + 1
+  const end = endOf(lines, from, MORE_OF_FIELD, FIELD_LINES_MAX)
+  const value = [draft.message, ...lines.slice(at + 1, end)]
+    .map((line) => line.trim())
+    .join('\n')
+    .replace(/^\n(?:reason: |\*\* )?|\n(?:in function|in operator|in call from) .*/gs, '')
+  const found = { ...draft, tool: 'erlang', firstWins: true, end }
+  if (value.startsWith('{')) return withErlangReason(found, value.replaceAll('\n', ''))
+  const [, builtIn] = /^\s+in function +([\w:]{1,160})/.exec(lines[at + 1] ?? '') ?? []
+  if (value === 'bad argument' && builtIn) return { ...found, message: `badarg in '${builtIn}'` }
+  const message = value
+    .replaceAll('\n', ' ')
+    .replace(/ \(\S{1,200}\.erl[:,].{1,20}\)$/, '')
+    .replace(/^(no function clause matching [^(]{1,200})\(.*/, '$1')
+  return draft.message === '' ? undefined : { ...found, message }
 }
 
 const php = { family: 'php', language: 'php' } as const
@@ -291,28 +328,30 @@ export const scripts: readonly Tool[] = [
         (draft) => ({ ...draft, tool: 'erlang', firstWins: true }),
       ],
       [/^[Cc]ould not start kernel pid \(\w{1,40}\) \((?<message>.*)\)$/, (draft) => ({ ...draft, tool: 'erlang' })],
-      [
-        /^(?:escript: | {4}|(?:\S{0,80}\d> )?\*\* )exception (?:error|exit|throw): (?<message>.*?)(?: \(\S{1,200}\.erl[:,].{1,20}\))?$/,
-        (draft) => ({ ...draft, tool: 'erlang' }),
-      ],
+      [/^(?:escript: | {4}|(?:\S{0,80}\d> )?\*\* )exception (?:error|exit|throw): (?<message>.*)$/, readErlangField],
       [
         /(?:init terminating in do_boot",?|Runtime terminating during boot) ?\(?(?<message>\{.*)/,
         (draft) => withErlangReason({ ...draft, type: 'init' }, draft.message),
       ],
+      [/^\*\* Reason for termination =+$/, readErlangField],
+      [/^Error in process <[\d.]{1,40}>(?: on node \S{1,200})? with exit value:(?<message>.*)/, readErlangField],
+    ],
+    // The reports of a supervisor, an application and the kernel repeat the crash report, which is not always printed.
+    weak: [
+      [/^ {4}errorContext: \w+$/, readErlangField],
+      [/^ {4}exited: (?<message>\{.*)/, readErlangField],
       [
-        /^Error in process <[\d.]{1,40}>(?: on node \S{1,200})? with exit value:(?<message>.*)/,
-        (draft, lines, at) =>
-          withErlangReason(
-            draft,
-            [draft.message, ...lines.slice(at + 1, at + 4)].map((line) => line.trim()).join(''),
-          ),
+        /Kernel pid terminated\W{1,2}application_controller\W{1,4}(?<message>\{.*)/,
+        (draft) => withErlangReason(draft, draft.message),
       ],
     ],
+    aside: /^Could not start application \w{1,80}: \S{1,200}\.start\(.{1,200}?\) returned an error: (?=\S)/g,
     wording: [
       [
-        /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(?!\{error,\w{1,40}\})(.{1,300}?)\s*$/,
+        /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(?! ?\{:?error, ?:?\w{1,40}\})(.{1,300}?)\s*$/,
         "$1'$2'",
       ],
+      [/^exited in: GenServer\.call\(([A-Z:][\w.]{1,200}),.*: (no process|time out)\b.*/, "$2 in a call to '$1'"],
       [/^(key )(.{1,100}) (not found in): .*$/, "$1'$2' $3"],
       [/(undefined (?:function|variable) |^function )"?([\w.:?!]{1,80}(?:\/\d{1,3})?)"?(?= |$)/, "$1'$2'"],
     ],
