@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { draftItem } from '../../../src/engine/index.ts'
+import { Item } from '../../../src/knowledge/index.ts'
+import { understand } from '../../../src/resolve/index.ts'
+import { clean } from '../../../src/resolve/text/clean.ts'
+import { knowing } from '../../support/resolve-world.ts'
+
+const primaryOf = (text: string) => understand({ text }).primary
+
+/** Returns for each text whether a fix without a title, shared for one error, is known for it. */
+function areKnown(error: string, ...texts: string[]): boolean[] {
+  const { item } = draftItem({ source: 'cli', error, action: 'Ask the baker' }, { node: 'a', at: 0 })
+  const ask = knowing({ fix: Item.parse(item) })
+  return texts.map((text) => ask({ text })[0]?.band === 'known')
+}
+
+const crashReport = (exception: string): string => `=CRASH REPORT==== 30-Dec-2026::06:39:45.429886 ===
+  crasher:
+    initial call: orders:total/0
+    exception ${exception}
+      in call from orders:total/0 (orders.erl, line 2)
+    ancestors: [<0.9.0>]`
+
+test("Erlang's reports are read down to their reason", () => {
+  const supervisor = `=SUPERVISOR REPORT==== 30-Dec-2026::06:39:22.374644 ===
+    supervisor: {local,shop_sup}
+    errorContext: start_error
+    reason: {{badmatch,{error,eaddrinuse}},
+             [{orders,init,1,[{file,"orders.erl"},{line,3}]}]}
+    offender: [{pid,undefined}]`
+  const server = `** Generic server orders terminating
+** Reason for termination ==
+** {{calling_self,{gen_server,call,[<0.79.0>,total]}},
+    [{gen_server,call,2,[{file,"gen_server.erl"},{line,370}]}]}
+${crashReport('exit: {timeout,{gen_server,call,[<0.79.0>,total,100]}}')}`
+  const start = `{bad_return,
+                        {{orders,start,[normal,[]]},
+                         {'EXIT',{undef,[{jsx,encode,[total],[]}]}}}}`
+  const kernel = `Kernel pid terminated (application_controller) ("{application_start_failure,shop,${start}}")`
+  for (const [text, message] of [
+    [supervisor, 'no match of right hand side value {error,eaddrinuse}'],
+    [server, 'calling_self in gen_server:call'],
+    [crashReport(`exit: ${start}`), 'undefined function jsx:encode'],
+    [`=INFO REPORT====\n    application: shop\n    exited: ${start}`, 'undefined function jsx:encode'],
+    [kernel.replaceAll(/\n +/g, ''), 'undefined function jsx:encode'],
+    [crashReport('exit: {noproc,\n        {gen_server,call,[pg,join]}}'), "noproc in gen_server:call to 'pg'"],
+    [crashReport('error: bad argument\n      in function  ets:lookup/2'), "badarg in 'ets:lookup'"],
+    [
+      crashReport('error: no function clause matching \n        orders:sum([]) (orders.erl, line 3)'),
+      'no function clause matching orders:sum',
+    ],
+  ] as const)
+    assert.equal(primaryOf(text)?.message, message)
+  assert.equal(primaryOf(supervisor)?.file, 'orders.erl')
+})
+
+test('in Elixir the reason in an error tuple decides, and the name of the application does not', () => {
+  const unmatched = (reason: string): string =>
+    `** (MatchError) no match of right hand side value: {:error, ${reason}}`
+  assert.deepEqual(areKnown(unmatched(':enoent'), unmatched(':enoent'), unmatched(':eisdir')), [true, false])
+  const stopped = (app: string, module: string): string =>
+    `** (Mix) Could not start application ${app}: ${module}.Application.start(:normal, []) returned an error: ` +
+    'shutdown: failed to start child: 2\n    ** (EXIT) already started: #PID<0.173.0>'
+  assert.deepEqual(areKnown(stopped('shop', 'Shop'), stopped('blog', 'Blog')), [true])
+})
+
+test('the name of a server that is not running decides, and the request does not', () => {
+  const called = (call: string): string =>
+    `** (exit) exited in: GenServer.call(${call}, 5000)\n    ** (EXIT) no process: the process is not alive or ` +
+    "there's no process currently associated with the given name, possibly because its application isn't started"
+  assert.deepEqual(areKnown(called('Repo, :total'), called('Repo, :tax'), called('Mailer, :send')), [true, false])
+})
+
+test('a fault that any program can have is known only in the file that threw it', () => {
+  const php = (message: string) => (name: string) => `PHP Fatal error:  ${message} in /srv/${name}.php on line 2`
+  for (const thrownIn of [
+    php('Allowed memory size of 33554432 bytes exhausted (tried to allocate 2097152 bytes)'),
+    php('Maximum execution time of 30 seconds exceeded'),
+    (name: string) => crashReport('error: no match of right hand side value []').replaceAll('orders', name),
+    (name: string) => `${name}.rb:2:in 'total': stack level too deep (SystemStackError)`,
+    (name: string) => `RangeError: Invalid time value\n    at total (/srv/${name}.js:2:1)`,
+    (name: string) => `thread 'main' panicked at src/${name}.rs:2:60:\nattempt to subtract with overflow`,
+    (name: string) =>
+      `fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [chan receive]:\nmain.main()\n\t/srv/${name}.go:5 +0x2d`,
+  ])
+    assert.deepEqual(
+      areKnown(thrownIn('report'), thrownIn('report'), thrownIn('posts')),
+      [true, false],
+      thrownIn('a'),
+    )
+})
+
+test('a double free is known only with the same text around it', () => {
+  const aborted = (above: string): string => `${above}\nfree(): double free detected in tcache 2`
+  const shared = aborted('resizing thumbnails of the gallery')
+  assert.deepEqual(areKnown(shared, shared, aborted('compacting segments of the ledger')), [true, false])
+})
+
+test('a script that cannot be executed is known only by its name', () => {
+  const failed = (script: string): string => `bash: line 1: ${script}: cannot execute: required file not found`
+  assert.deepEqual(areKnown(failed('./gradlew'), failed('/srv/gradlew'), failed('./server')), [true, false])
+})
+
+test('of chained exceptions, pytest shows the same cause as Python', () => {
+  const chained = (between: string): string => `________ test_menu ________
+>       import tea
+E       ModuleNotFoundError: No module named 'tea'
+
+menu.py:3: ModuleNotFoundError
+
+${between}
+
+>       raise MenuError('The menu is not available')
+E       menu.MenuError: The menu is not available
+
+menu.py:5: MenuError`
+  const { occurrences } = understand({
+    text: chained('During handling of the above exception, another exception occurred:'),
+  })
+  assert.deepEqual(
+    occurrences.map(({ type }) => type),
+    ['ModuleNotFoundError', 'MenuError'],
+  )
+  assert.equal(primaryOf(chained('________ test_card ________'))?.type, 'MenuError')
+})
+
+test("an error in the TAP output of Node's test runner has the fingerprints of the uncaught one", () => {
+  const tap = (error: string, code: string): string =>
+    `not ok 1 - menu\n  ---\n  error: ${error}\n  code: '${code}'\n  name: 'TypeError'\n  ...`
+  const uncaught = (head: string): string => `${head}\n    at menu (/srv/menu.js:1:1)`
+  for (const [reported, thrown] of [
+    [tap("'Invalid URL'", 'ERR_INVALID_URL'), uncaught('TypeError [ERR_INVALID_URL]: Invalid URL')],
+    [tap(`"No price for 'tea'"`, 'ERR_TEST_FAILURE'), uncaught("TypeError: No price for 'tea'")],
+  ] as const)
+    assert.deepEqual(primaryOf(reported)?.fingerprints, primaryOf(thrown)?.fingerprints)
+})
+
+test('an import cycle is read with the file names that newer versions of Go add', () => {
+  const text = 'package shop/a\n\timports shop/b from a.go\n\timports shop/a from b.go: import cycle not allowed'
+  assert.equal(primaryOf(text)?.message, 'import cycle not allowed')
+})
+
+test('the translated labels of git and PostgreSQL mark an error', () => {
+  for (const label of ['Schwerwiegend: ', 'Fehler: ', 'erreur\u00a0: ', 'FEHLER:  '])
+    assert.equal(primaryOf(`${'Hinweis: Tee\n'.repeat(7)}${label}Kanne ist leer`)?.message, 'Kanne ist leer', label)
+})
+
+test('a row of 80 columns is not joined with a rule of pytest or a label of PostgreSQL', () => {
+  const row = 'ERROR:  the kettle is empty'.padEnd(80, 'y')
+  for (const next of [
+    '!!!!!!!! Interrupted: 1 error during collection !!!!!!!!',
+    'LINE 1: select tea',
+    'HINT:  Fill it.',
+  ])
+    assert.deepEqual(clean(`${row}\n${next}`).lines, [row, next])
+})
