@@ -351,7 +351,10 @@ export const scripts: readonly Tool[] = [
         /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(?! ?\{:?error, ?:?\w{1,40}\})(.{1,300}?)\s*$/,
         "$1'$2'",
       ],
-      [/^exited in: GenServer\.call\(([A-Z:][\w.]{1,200}),.*: (no process|time out)\b.*/, "$2 in a call to '$1'"],
+      [
+        /^(exited in: GenServer\.call\()([A-Z:][\w.]{1,200}),.*(\): no process: the process is not alive).*/,
+        "$1'$2'$3",
+      ],
       [/^(key )(.{1,100}) (not found in): .*$/, "$1'$2' $3"],
       [/(undefined (?:function|variable) |^function )"?([\w.:?!]{1,80}(?:\/\d{1,3})?)"?(?= |$)/, "$1'$2'"],
     ],
