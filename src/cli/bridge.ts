@@ -1,10 +1,17 @@
+import { writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { codeOf, messageOf } from '../common/index.ts'
-import { isOfOtherContainer, projectHere, stateDirsElsewhere, statePaths } from '../common/files/index.ts'
+import {
+  isOfOtherContainer,
+  makeDirectory,
+  projectHere,
+  stateDirsElsewhere,
+  statePaths,
+} from '../common/files/index.ts'
 import { ready, spawnDetached, startLog, startService } from './background.ts'
 import {
   call,
@@ -181,6 +188,7 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
     return running
   }
   onStart()
+  markStarting(here)
   const place = [
     '--state-dir',
     stateOf(flags).root,
@@ -200,6 +208,16 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
   const started = pickNode(flags)
   log(`started node "${started.name}" in ${stateOf(flags).root}, because none was running`)
   return started
+}
+
+/** Lets the hook after the agent's first command wait for the node; see `verbs/hook.ts`. */
+function markStarting({ paths }: LocalNode): void {
+  try {
+    makeDirectory(paths.dir)
+    writeFileSync(paths.starting, '', { mode: 0o600 })
+  } catch {
+    // The start reports a folder that cannot be written.
+  }
 }
 
 const LISTEN = {

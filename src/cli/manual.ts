@@ -319,7 +319,7 @@ $ mcp-swarm memory migrate --to-file /etc/mcp-swarm/memory.url`,
   connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine, and those that are connected in this folder.
 $ mcp-swarm connect --all`,
   disconnect: `Restores the agents' settings files, and removes the empty folders that "connect" created.`,
-  hook: `"connect" uses this command in the agents' hooks if curl is not installed. It prints nothing if no node answers within 300 ms.
+  hook: `"connect" uses this command in the agents' hooks if curl is not installed, and while an agent starts the node. It prints nothing if no node answers within 300 ms. After the agent's first command it waits for that node, until 10 s after its start.
 $ mcp-swarm hook < event.json`,
   dev: `Ctrl-C stops all of them.
 $ mcp-swarm dev --nodes 3`,

@@ -73,6 +73,8 @@ export interface Client {
 
 /** The key of the entry, and its name in every client. */
 const SERVER_NAME = 'mcp-swarm'
+/** Time after which a client ends a hook. Above the hook's own limits: 0.3 s, or 13 s for a node that is starting. Seconds. */
+const HOOK_S_MAX = 15
 
 const withEnv = (server: Server, key = 'env'): object =>
   Object.keys(server.env).length > 0 ? { [key]: server.env } : {}
@@ -121,7 +123,7 @@ const geminiLike = (id: Agent, title: string, notes: string, events: readonly st
       name: SERVER_NAME,
       type: 'command',
       command: hook(),
-      timeout: 1_000,
+      timeout: HOOK_S_MAX * 1000,
     }),
   instructions: (scope, place) => topFileOf(id, scope, place, notes),
 })
@@ -129,7 +131,7 @@ const geminiLike = (id: Agent, title: string, notes: string, events: readonly st
 /** Copilot CLI and VS Code read the same hook folders. */
 function copilotHooks(scope: Scope, place: Place, hook: HookCommand): readonly FileTarget[] {
   const folder = scope === 'user' ? homeOf('copilot', place) : join(place.project, '.github')
-  const entry = (command: string): readonly object[] => [{ type: 'command', command, timeout: 1 }]
+  const entry = (command: string): readonly object[] => [{ type: 'command', command, timeout: HOOK_S_MAX }]
   const onCommands = (command: string): readonly object[] =>
     entry(command).map((one) => ({ ...one, matcher: 'Bash|bash' }))
   const hooks = {
@@ -205,7 +207,7 @@ export const CLIENTS: readonly Client[] = [
         fileOf('claude', scope, place, 'settings.json'),
         ['PreToolUse', 'PostToolUse', 'PostToolUseFailure'],
         'Bash',
-        { type: 'command', command: hook(), timeout: 1 },
+        { type: 'command', command: hook(), timeout: HOOK_S_MAX },
       ),
     instructions: (scope, place) => topFileOf('claude', scope, place, 'CLAUDE.md'),
   },
@@ -224,7 +226,7 @@ export const CLIENTS: readonly Client[] = [
       hooksAt(fileOf('codex', scope, place, 'hooks.json'), ['PreToolUse', 'PostToolUse'], 'Bash', {
         type: 'command',
         command: hook(),
-        timeout: 1,
+        timeout: HOOK_S_MAX,
       }),
     afterHooks: 'Codex skips new hooks until you trust them: start `codex`, and confirm when it asks.',
     instructions: (scope, place) => topFileOf('codex', scope, place, 'AGENTS.md'),
@@ -241,7 +243,11 @@ export const CLIENTS: readonly Client[] = [
         file: fileOf('cursor', scope, place, 'hooks.json'),
         format: 'json',
         path: ['hooks', event],
-        entry: { command: hook('cursor'), ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }), timeout: 1 },
+        entry: {
+          command: hook('cursor'),
+          ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }),
+          timeout: HOOK_S_MAX,
+        },
         start: '{\n  "version": 1\n}\n',
       })),
     // Cursor keeps user-level rules in its settings, not in a file.

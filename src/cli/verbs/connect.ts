@@ -33,18 +33,24 @@ interface ConnectFlags extends Common {
   readonly hooks: boolean
 }
 
-/** Returns the hook command. It uses curl if possible: Node.js starts 70 ms slower, and the agent waits for the hook. */
+/**
+ * Returns the hook command. It uses curl if possible: Node.js starts 70 ms slower, and the agent waits for the hook. But
+ * only `mcp-swarm hook` can wait for a node that is starting.
+ */
 function hookHere(launcher: string, flags: Common): HookCommand {
-  const { socket } = pickNode(flags).paths
+  const { name, paths } = pickNode(flags)
   const hasCurl = which('curl') !== undefined
   // -q: without the user's .curlrc, which may add to the output.
-  const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(socket)} -H 'content-type: application/json' --data-binary @-`
+  const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(paths.socket)} -H 'content-type: application/json' --data-binary @-`
   // Like the socket, these flags select the node whatever variables the agent has.
-  const node = ['--state-dir', stateOf(flags).root, ...nameArgs(flags)]
-  const command: HookCommand = (form) =>
-    hasCurl
-      ? `${curl} ${form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`}`
-      : [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node].map(shellWord).join(' ')
+  const node = ['--state-dir', stateOf(flags).root, ...nameArgs(hasCurl ? { name } : flags)]
+  const command: HookCommand = (form) => {
+    const own = [launcher, 'hook', ...(form === undefined ? [] : ['--client', form]), ...node]
+      .map(shellWord)
+      .join(' ')
+    const url = form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`
+    return hasCurl ? `test -e ${shellWord(paths.starting)} && ${own} || ${curl} ${url}` : own
+  }
   // Agents show an error at each command if a hook fails, as it does when the program is gone.
   return (form) => `${command(form)} || true`
 }

@@ -1,29 +1,58 @@
+import { rmSync, statSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { NodePaths } from '../../common/files/index.ts'
 import { type Common, environmentHeader, httpCall, pickNode, type Problem, textOf } from '../client.ts'
 import { out, plain, say } from '../print.ts'
 
 /** Time limit, because the agent waits. Milliseconds. */
 const TIMEOUT_MS = 300
+/** Longest wait for a node that an agent has started, counted from that start. Milliseconds. */
+const START_MS_MAX = 10_000
+/** Time limit for its first answer, before which it loads the built-in fixes. Milliseconds. */
+const FIRST_TIMEOUT_MS = 3_000
+/** Matches an event after a command, in the format of any agent. */
+const AFTER_COMMAND = /"(?:PostToolUse|AfterTool)/i
 
 /**
  * Answers a hook event of a coding agent from standard input. Errors are ignored, so that the agent can continue.
  */
 export async function hook({ client, ...flags }: Common & { readonly client?: string }): Promise<number> {
   try {
+    const { paths } = pickNode(flags)
+    const body = await text(process.stdin)
+    const timeoutMs = AFTER_COMMAND.test(body) && (await waitForStart(paths)) ? FIRST_TIMEOUT_MS : TIMEOUT_MS
     const reply = await httpCall({
-      socketPath: pickNode(flags).paths.socket,
+      socketPath: paths.socket,
       method: 'POST',
       path: `/v1/hooks${client === undefined ? '' : `?client=${encodeURIComponent(client)}`}`,
       headers: { 'content-type': 'application/json', ...environmentHeader() },
-      body: await text(process.stdin),
-      silenceMsMax: TIMEOUT_MS,
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      body,
+      silenceMsMax: timeoutMs,
+      signal: AbortSignal.timeout(timeoutMs),
     })
     const answer = await textOf(reply)
     if (reply.statusCode === 200 && answer !== '{}') out(answer)
     if (reply.statusCode === 400) warnOfClient(JSON.parse(answer) as Problem)
   } catch {}
   return 0
+}
+
+/** Waits until a node that an agent has started answers. Returns false at once if an earlier hook has waited for it. */
+async function waitForStart({ socket: socketPath, starting }: NodePaths): Promise<boolean> {
+  const startedAt = statSync(starting, { throwIfNoEntry: false })?.mtimeMs
+  if (startedAt === undefined) return false
+  // The clock may have been set back since, as happens after a boot.
+  const until = performance.now() + START_MS_MAX - Math.max(0, Date.now() - startedAt)
+  const answers = (): Promise<unknown> =>
+    httpCall({ socketPath, method: 'GET', path: '/livez', silenceMsMax: TIMEOUT_MS }).then(textOf)
+  while (performance.now() < until && !(await answers().catch(() => false))) await sleep(50)
+  try {
+    rmSync(starting)
+  } catch {
+    // Another hook was faster, or this one runs in a sandbox.
+  }
+  return true
 }
 
 /** A wrong --client gets only a warning, because agents block the command when a hook exits with 2. */

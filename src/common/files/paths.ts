@@ -50,6 +50,8 @@ export function nodePaths(state: StatePaths, name: string) {
   return {
     dir,
     lock: join(dir, 'lock'),
+    /** Exists from the moment an agent starts the node until the hook after its first command, which waits for the node. */
+    starting: join(dir, 'starting'),
     identity: join(dir, 'node.key'),
     /** The node's certificate, and the revocations it knows. */
     membership: join(dir, 'membership.json'),

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { nodePaths, statePaths } from '../../src/common/files/index.ts'
+import { finished, Home, until } from '../support/cli.ts'
+
+const FAILURE = JSON.stringify({
+  hook_event_name: 'postToolUseFailure',
+  workspace_roots: [],
+  conversation_id: 'one',
+  tool_input: { command: 'npm start' },
+  error_message: 'Error: listen EADDRINUSE: address already in use :::3000',
+})
+
+test('a command that fails while its agent starts the node gets the fix', async (t) => {
+  const home = new Home(t)
+  const env = { HOME: home.dir, MCP_SWARM_STARTER: 'true' }
+  const { lock, starting } = nodePaths(statePaths({}, home.dir), 'atlas')
+  await home.cli(['connect', 'cursor', '--no-test', '--name', 'atlas'], { env })
+  const { hooks } = JSON.parse(readFileSync(join(home.dir, '.cursor/hooks.json'), 'utf8')) as {
+    readonly hooks: { readonly postToolUseFailure: readonly [{ readonly command: string }] }
+  }
+  const hook = async (): Promise<string> => {
+    const child = spawn('sh', ['-c', hooks.postToolUseFailure[0].command])
+    child.stdin.end(FAILURE)
+    return (await finished(child)).stdout
+  }
+
+  home.spawn(['mcp', '--name', 'atlas'], env).stdin?.write('{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n')
+  await until('the start begins', () => existsSync(starting) || existsSync(lock))
+  assert.match(await hook(), /KNOWN FIX/)
+  assert.ok(!existsSync(starting), 'later hooks do not wait')
+
+  await home.cli(['stop'])
+  writeFileSync(starting, '')
+  utimesSync(starting, 0, 0)
+  assert.deepEqual([await hook(), existsSync(starting)], ['', false], 'a start that failed is forgotten')
+})
