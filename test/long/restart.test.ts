@@ -61,3 +61,12 @@ test('restart finishes after Ctrl-C and after its terminal closed', async (t) =>
   assert.match(restart.output(), /Finishing the restart/)
   assert.notEqual((await home.status()).node.pid, pid)
 })
+
+test('restart asks for a database address whose password it cannot know', async (t) => {
+  const home = new Home(t)
+  const env = { MCP_SWARM_MEMORY_URL: 'postgres://kim:secret@127.0.0.1:1/memory' }
+  const { node } = await home.startWith(env, 'alpha')
+  const { code, stderr } = await home.cli(['restart'])
+  assert.deepEqual([code, (await home.status()).node.pid], [2, node.pid])
+  assert.match(stderr, /Set MCP_SWARM_MEMORY_URL in this terminal too/)
+})

@@ -357,7 +357,8 @@ async function tryStart(node: LocalNode, args: readonly string[]): Promise<boole
 function keepVariables(running: readonly ShownSetting[]): void {
   for (const { from, key, value } of running) {
     if (!from.startsWith('MCP_SWARM_') || process.env[from] || key === 'token') continue
-    if (value === '(set)')
+    // The password in the address of a database is hidden in the same way.
+    if (textOf(value).includes('(set)'))
       throw wrongUsage(
         `the node was started with the secret ${from}, which is not stored`,
         `Set ${from} in this terminal too, and run the command again.`,
