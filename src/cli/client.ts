@@ -341,7 +341,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
       : new SwarmError(
           'SWARM_TIMEOUT',
           `node "${name}" is busy or hangs`,
-          `Try again in a minute. If it still does not answer, see \`mcp-swarm logs ${nodeFlags(node)}\`, then stop and start it.`,
+          `Try again in a minute. If it still does not answer, see \`mcp-swarm logs ${nodeFlags(node)}\`, then run \`mcp-swarm restart ${nodeFlags(node)}\`.`,
         )
   if (code === 'ECONNRESET' || code === 'EPIPE')
     return new SwarmError('SWARM_NO_NODE', `node "${name}" closed the connection during the call`, 'Try again.')

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, readText, statePaths } from '../../src/common/files/index.ts'
 import { Home, until } from '../support/cli.ts'
@@ -69,4 +71,24 @@ test('restart asks for a database address whose password it cannot know', async 
   const { code, stderr } = await home.cli(['restart'])
   assert.deepEqual([code, (await home.status()).node.pid], [2, node.pid])
   assert.match(stderr, /Set MCP_SWARM_MEMORY_URL in this terminal too/)
+})
+
+test('restart replaces a node that hangs, and keeps its flags', async (t) => {
+  const home = new Home(t)
+  const hang = join(home.dir, 'hang.cjs')
+  writeFileSync(
+    hang,
+    `process.on('SIGUSR2', () => {
+      require('node:fs').writeSync(1, 'blocked')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
+    })`,
+  )
+  const node = home.spawn(['start', '--name', 'alpha', '--role', 'worker'], { NODE_OPTIONS: `--require ${hang}` })
+  await until('it has started', () => node.output().includes('started in'))
+  node.kill('SIGUSR2')
+  await until('it hangs', () => node.output().includes('blocked'))
+  const { code, stderr, stdout } = await home.cli(['restart'])
+  assert.equal(code, 0, stderr)
+  assert.match(stderr, /alpha did not stop, and was killed/)
+  assert.match(stdout, /start --name alpha --role worker --detach/)
 })

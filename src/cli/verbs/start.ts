@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -12,10 +12,10 @@ import { installedText, type Unit, unitCommand, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
 import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
-import { stopNode } from './stop.ts'
+import { stopOrKill } from './stop.ts'
 import { VERSION } from '../version.ts'
-import { holderOf, nodeFlags, nodePaths, takeLock } from '../../common/files/index.ts'
-import { shellWord, SwarmError } from '../../common/index.ts'
+import { holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
+import { readJson, shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
   loadConfig,
@@ -82,6 +82,7 @@ export async function start(flags: StartFlags): Promise<number> {
   process.off('SIGTERM', endAtOnce)
   // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
   flushCompileCache()
+  saveSettings(nodePaths(state, name).started, settings)
   out(
     `${paint('green', '●')} ${paint('bold', name)} started in ${((performance.now() - began) / 1000).toFixed(1)} s  role ${node.role} · ${node.url} · ${node.id.slice(0, 6)}…${node.id.slice(-6)}`,
   )
@@ -93,6 +94,27 @@ export async function start(flags: StartFlags): Promise<number> {
   )
   reportToSupervisor()
   return untilStopped(node, run, { verbose: flags.verbose ?? false, restarts: flags.restartAfterFault ?? false })
+}
+
+/** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
+interface SavedSettings {
+  readonly pid: number
+  readonly settings: readonly ShownSetting[]
+}
+
+function saveSettings(file: string, all: readonly ShownSetting[]): void {
+  const settings = all.filter(({ from }) => from === COMMAND_LINE || from.startsWith('MCP_SWARM_'))
+  try {
+    writeFileSync(file, JSON.stringify({ pid: process.pid, settings } satisfies SavedSettings), { mode: 0o600 })
+  } catch {
+    // A node also runs on a full disk.
+  }
+}
+
+/** Returns the flags and variables of a running node without asking it. Undefined if it could not save them. */
+function savedSettings({ holder, paths }: LocalNode): readonly ShownSetting[] | undefined {
+  const saved = readJson(readText(paths.started)) as SavedSettings | undefined
+  return saved?.pid === holder?.pid ? saved?.settings : undefined
 }
 
 /**
@@ -301,7 +323,7 @@ export async function restart(flags: StartFlags): Promise<number> {
   // Any other unit may run more than the node, as a CI runner does.
   if (unit)
     throw runBySystemd(node, unit, `Restart the service as its owner: ${unitCommand(unit, 'systemctl', 'restart')}`)
-  const running = await runningSettings(node)
+  const running = savedSettings(node) ?? (await runningSettings(node))
   if (!running)
     throw new SwarmError(
       'SWARM_CONFLICT',
@@ -316,7 +338,7 @@ export async function restart(flags: StartFlags): Promise<number> {
   const { isTokenSpent, tokenOf } = await import('../../node/index.ts')
   if (flags.tokenFile !== undefined || !isTokenSpent(config, stateOf(flags))) tokenOf(config)
   finishDespiteSignals()
-  await stopNode(node)
+  await stopOrKill(node)
   const place = flags.stateDir === undefined ? [] : ['--state-dir', stateOf(flags).root]
   const base = ['start', '--name', node.name, ...place]
   const line = [...base, ...startArgs([...kept, ...given])]

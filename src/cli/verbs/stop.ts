@@ -6,6 +6,8 @@ import { paint, plain, say, show } from '../print.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
 const STOP_MS_MAX = 15_000
+/** Time after which the user is told of the wait. Milliseconds. */
+const NOTICE_MS = 5_000
 /** Leaving takes 3 s at most, longer on a busy machine. Milliseconds. */
 const LEAVE_MS_MAX = 10_000
 
@@ -40,9 +42,18 @@ async function leave(node: LocalNode): Promise<boolean> {
   }
 }
 
-/** Stops a node like `mcp-swarm stop`: a leader hands over first. */
-export async function stopNode(node: LocalNode): Promise<void> {
+/** Stops a node like `mcp-swarm stop`: a leader hands over first. Kills it if it does not stop, as systemd would. */
+export async function stopOrKill(node: LocalNode): Promise<void> {
   signal(node)
+  const notice = setTimeout(() => say(`waiting for ${node.name} to stop, ${STOP_MS_MAX / 1000} s at most`), NOTICE_MS)
+  await untilStopped(node).catch(() => {})
+  clearTimeout(notice)
+  const holder = holderOf(node.paths.lock)
+  if (!holder || holder.pid !== node.holder?.pid) return
+  process.kill(holder.pid, 'SIGKILL')
+  say(
+    `${paint('yellow', '!', process.stderr)} ${node.name} did not stop, and was killed; confirmed writes are on disk`,
+  )
   await untilStopped(node)
 }
 

@@ -52,6 +52,8 @@ export function nodePaths(state: StatePaths, name: string) {
     lock: join(dir, 'lock'),
     /** Exists from the moment an agent starts the node until the hook after its first command, which waits for the node. */
     starting: join(dir, 'starting'),
+    /** Settings that the running node got from flags and variables, for the restart of a node that hangs. */
+    started: join(dir, 'started.json'),
     identity: join(dir, 'node.key'),
     /** The node's certificate, and the revocations it knows. */
     membership: join(dir, 'membership.json'),
