@@ -1,5 +1,6 @@
-import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
+import { readText } from '../common/files/index.ts'
 
 /** True in the executable that `npm run build:binary` makes. */
 const isSingleFile = (): boolean => process.getBuiltinModule('node:sea').isSea()
@@ -16,8 +17,25 @@ export function launcherHere(): string | undefined {
   if (process.platform === 'win32') return undefined
   if (isSingleFile()) return process.execPath
   const folder = dirname(resolve(process.argv[1] ?? ''))
-  return [join(folder, '../bin/mcp-swarm'), join(folder, '../../bin/mcp-swarm')].find((file) => existsSync(file))
+  const file = [join(folder, '../bin/mcp-swarm'), join(folder, '../../bin/mcp-swarm')].find((one) => existsSync(one))
+  return file && lastingPath(file)
 }
+
+/** Returns a path of the launcher that stays valid after a logout and after an update. */
+export function lastingPath(launcher: string): string {
+  // fnm gives each terminal a temporary link. Other links, such as /opt/current, last longer than their targets.
+  if (launcher.includes('/fnm_multishells/')) return realpathSync(launcher)
+  // pnpm installs each version in a folder of its own, and rewrites a script that starts it.
+  const [, home, inside = ''] = /^(.*)(\/global\/v?\d+\/.*)$/.exec(launcher) ?? []
+  const scripts = home === undefined ? [] : [`${home}/bin/mcp-swarm`, `${home}/mcp-swarm`]
+  return scripts.find((script) => readText(script).includes(inside)) ?? launcher
+}
+
+/** Returns a warning if the launcher, whose path is about to be saved, is in the cache of npx or `pnpm dlx`. */
+export const cacheWarning = (launcher: string): string | undefined =>
+  /\/(?:_npx|dlx)\//.test(launcher)
+    ? `${launcher} is in a cache that may be emptied; install mcp-swarm with \`npm install -g\`, and run this command again`
+    : undefined
 
 /** Returns the variable that leads to the user's settings file, for agents and services, which lack the shell's. */
 export function settingsVariable(): Readonly<Record<string, string>> {

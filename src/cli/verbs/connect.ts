@@ -21,7 +21,7 @@ import {
   tryServer,
 } from '../../agents/connect/index.ts'
 import { type Common, nameArgs, pickNode, stateOf } from '../client.ts'
-import { launcherHere, settingsVariable, which } from '../launcher.ts'
+import { cacheWarning, launcherHere, settingsVariable, which } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
 import { joinLines, out, outJson, paint, plain, printError, say, show, table } from '../print.ts'
 
@@ -109,6 +109,8 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
       ...(tried instanceof Error ? { error: tried.message } : tried ? { test: tried } : {}),
     })
   else report(done, tried, { ...flags, hooks: server.hook !== undefined })
+  const cached = cacheWarning(server.command)
+  if (cached) say(`${paint('yellow', '!', process.stderr)} ${cached}`)
   const hooked = flags.hooks ? [] : clients.filter((client) => hasHooks(client, flags.scope, place))
   if (hooked.length > 0)
     say(

@@ -4,7 +4,7 @@ import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { startService } from '../background.ts'
 import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
-import { launcherHere, settingsVariable } from '../launcher.ts'
+import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
 import { type Detail, details, out, paint, say, show, wrongUsage } from '../print.ts'
 import {
   inScope,
@@ -259,6 +259,8 @@ export async function serviceInstall(flags: StartFlags & ScopeFlags & { readonly
   if (process.platform === 'win32')
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no service for Windows', 'Use `mcp-swarm start --detach`.')
   await warnOfUnseenSettings(unit)
+  const cached = cacheWarning(launcherHere() ?? '')
+  if (cached) say(`${paint('yellow', '!', process.stderr)} ${cached}`)
   if (process.platform === 'darwin') return installOnMac(unit, flags)
   const text = unitText(planned(unit, flags))
   if (flags.print) {
