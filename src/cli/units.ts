@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type NodePaths, readText, userId } from '../common/files/index.ts'
+import { readJson } from '../common/index.ts'
 
 /* Finds the systemd units that run nodes. */
 
@@ -38,6 +39,12 @@ export function installedText(unit: Unit): string {
     // This user has no home folder.
     return ''
   }
+}
+
+/** Returns the program that a unit of `service install` starts. */
+export function programOf(unit: Unit): string | undefined {
+  const [, quoted, plain] = /^ExecStart=(?:(".*?") start|(\S+))/m.exec(installedText(unit)) ?? []
+  return (quoted === undefined ? plain : (readJson(quoted) as string | undefined))?.replaceAll('%%', '%')
 }
 
 /** Returns the unit that `service install` writes, with `--name` if `node` is given. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
-import { existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawn } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
-import { finished, Home, until } from '../support/cli.ts'
+import { finished, Home, LAUNCHER, until } from '../support/cli.ts'
 
 const FAILURE = JSON.stringify({
   hook_event_name: 'postToolUseFailure',
@@ -37,4 +37,23 @@ test('a command that fails while its agent starts the node gets the fix', async 
   writeFileSync(starting, '')
   utimesSync(starting, 0, 0)
   assert.deepEqual([await hook(), existsSync(starting)], ['', false], 'a start that failed is forgotten')
+})
+
+test('doctor names an agent and a service that start another installation, or none', async (t) => {
+  const home = new Home(t)
+  const env = { HOME: home.dir }
+  const earlier = join(home.dir, 'node 22')
+  for (const part of ['bin', 'dist', 'package.json'])
+    cpSync(join(LAUNCHER, '../..', part), join(earlier, part), { recursive: true })
+  const run = (...args: readonly string[]): Buffer =>
+    execFileSync(process.execPath, [join(earlier, 'dist/main.js'), ...args], { env: { ...home.env, ...env } })
+  run('connect', 'codex', '--no-test')
+  mkdirSync(join(home.dir, 'config/systemd/user'), { recursive: true })
+  writeFileSync(join(home.dir, 'config/systemd/user/mcp-swarm.service'), run('service', 'install', '--print'))
+  assert.doesNotMatch(String(run('doctor')), / starts /)
+  const faults = async (): Promise<unknown> =>
+    (await home.cli(['doctor'], { env })).stdout.match(/(?<=node 22\/bin\/mcp-swarm, which ).*/g)
+  assert.deepEqual(await faults(), ['is another installation', 'is another installation'])
+  rmSync(earlier, { recursive: true })
+  assert.deepEqual(await faults(), ['does not exist', 'does not exist'])
 })

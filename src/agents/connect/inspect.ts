@@ -28,7 +28,8 @@ export interface Fault {
 export interface Available {
   /** Sockets at which a hook reaches a node. */
   readonly sockets: readonly string[]
-  isProgram(command: string): boolean
+  /** Returns why a command does not start this program, as a clause; undefined if it does. */
+  faultOf(command: string): string | undefined
 }
 
 /** Inspects a client's user-level settings, and the files in `written`, which `connect` wrote for it. */
@@ -55,12 +56,12 @@ export function inspect(client: Client, place: Place, written: readonly string[]
       const text = textOf(file) ?? ''
       const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
       const command = commandOf(entry)
+      const wrong = command && available.faultOf(command)
       hasServer ||= entry !== undefined
       isHooked ||= hasHook(text)
       if (userFiles.includes(file) && entry === undefined && (file === target?.file || !hasHook(text)))
         fault(`${file} has no entry of mcp-swarm any more`, `mcp-swarm connect ${client.id}, or disconnect it`)
-      else if (command !== undefined && !available.isProgram(command))
-        fault(`${file} starts ${command}, which does not exist`)
+      else if (wrong) fault(`${file} starts ${command}, which ${wrong}`)
       else if (isForOtherSocket(text, available.sockets)) fault(`the hooks in ${file} call a node that does not run`)
     } catch (error) {
       fault(asSwarmError(error).why, 'correct the file')

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
-import { dirname, isAbsolute } from 'node:path'
+import { accessSync, constants, existsSync, realpathSync, statfsSync } from 'node:fs'
+import { dirname, isAbsolute, join } from 'node:path'
 import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../agents/connect/index.ts'
 import {
   cloneHere,
@@ -21,11 +21,13 @@ import {
   type LocalNode,
   pickNode,
   type Reply,
+  serviceOf,
   startCommand,
   stateOf,
 } from '../client.ts'
-import { which } from '../launcher.ts'
+import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
+import { programOf, unitCommand } from '../units.ts'
 import { configHere, startObstacle } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
@@ -69,6 +71,7 @@ export async function doctor(flags: Common & { readonly secrets?: boolean }): Pr
     ...keyFiles(node, flags),
     ...(await running(node)),
     ...(node.holder ? await secretChecks(node, flags.secrets) : []),
+    ...serviceChecks(node),
     ...agentChecks(node, flags),
     ...(await projectChecks()),
   ]
@@ -477,13 +480,33 @@ export function connections({
 
 const SSH_MS_MAX = 2_000
 
+/** Returns why a saved command does not start this installation, as after a change of the Node.js version with nvm. */
+function programFault(command: string): string | undefined {
+  if (isAbsolute(command) ? !existsSync(command) : which(command) === undefined) return 'does not exist'
+  const own = launcherHere()
+  // Any other command is the user's own choice, such as a wrapper.
+  const isLauncher = existsSync(join(command, '../../dist/main.js'))
+  return own && isLauncher && realpathSync(command) !== realpathSync(own) ? 'is another installation' : undefined
+}
+
+/** Warns if the node's service does not start this installation. */
+function serviceChecks(node: LocalNode): readonly Check[] {
+  const unit = serviceOf(node)
+  const program = unit && programOf(unit)
+  const wrong = program && programFault(program)
+  if (!wrong) return []
+  const install = `mcp-swarm service install --${unit.scope}`
+  const next = `${install}, with the flags in: ${unitCommand(unit, 'systemctl', 'cat')}`
+  return [warning('service', `${unit.name} starts ${program}, which ${wrong}`, next)]
+}
+
 /** Returns a line for each connected agent or its faults, and one for those that are only installed. */
 function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
   const state = stateOf(flags)
   const place = placeHere()
   const available = {
     sockets: [node, ...knownNodes(state).filter(({ holder }) => holder)].map(({ paths }) => paths.socket),
-    isProgram: (command: string) => (isAbsolute(command) ? existsSync(command) : which(command) !== undefined),
+    faultOf: programFault,
   }
   let connections: Connections
   try {

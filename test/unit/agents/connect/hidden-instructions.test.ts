@@ -44,7 +44,7 @@ function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent
       for (const change of connections.disconnecting(client, place)) connections.release(change)
     },
     faults: () =>
-      inspect(client, place, connections.filesOf(client), { sockets: [], isProgram: () => true }).faults.map(
+      inspect(client, place, connections.filesOf(client), { sockets: [], faultOf: () => undefined }).faults.map(
         ({ why }) => why.replaceAll(`${home}/`, ''),
       ),
   }

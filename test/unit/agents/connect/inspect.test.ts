@@ -27,7 +27,10 @@ function connected(t: TestContext, client: Client, scope: Scope) {
   const connections = new Connections(home)
   for (const change of connecting(client, scope, place, server)) connections.apply(change)
   const faults = ({ program = PROGRAM, socket = SOCKET } = {}): string =>
-    inspect(client, place, connections.filesOf(client), { sockets: [socket], isProgram: (one) => one === program })
+    inspect(client, place, connections.filesOf(client), {
+      sockets: [socket],
+      faultOf: (one) => (one === program ? undefined : 'does not exist'),
+    })
       .faults.map(({ why }) => why)
       .join('\n')
   return { faults, place, settings: client.entry(scope, place, server)?.file }
