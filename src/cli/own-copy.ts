@@ -35,6 +35,10 @@ const MAIN = 'main.js'
 export const isNeeded = (file: string, system: string = process.platform, cpu: string = process.arch): boolean =>
   !file.includes('prebuilds/') || (file.includes(`prebuilds/${system}`) && file.includes(cpu))
 
+/** Returns the name of the SQLite module for this process. `maps` lists the libraries that it has loaded. */
+export const addonName = (maps: string = readText('/proc/self/maps')): string =>
+  `${maps.includes('/ld-musl-') ? 'linuxmusl' : process.platform}-${process.arch}.node`
+
 export const manifestOf = (folder: string): Manifest | undefined =>
   readJson(readText(join(folder, MANIFEST))) as Manifest | undefined
 
@@ -61,7 +65,7 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: FileWr
     }
     for (const other of readdirSync(parent)) if (other !== build) removeUnused(join(parent, other))
   }
-  const addon = needed.find((file) => file.endsWith(`${process.platform}-${process.arch}.node`))
+  const addon = needed.find((file) => file.endsWith(addonName()))
   // A file system may be mounted `noexec`, which only shows when a native module is loaded.
   if (addon !== undefined) process.dlopen({ exports: {} }, join(folder, addon))
   const mark = join(folder, USERS, String(process.pid))
