@@ -1,4 +1,4 @@
-import { errorTable, SwarmError } from '../common/index.ts'
+import { codeOf, errorTable, SwarmError } from '../common/index.ts'
 import { errorJson, outJson, printError, wrongUsage } from './print.ts'
 
 const NODE_MAJOR_MIN = 24
@@ -77,6 +77,10 @@ function explained(thrown: unknown): unknown {
   const call = (thrown as NodeJS.ErrnoException | null)?.syscall
   if (call === 'uv_cwd') return wrongUsage('the current folder was deleted', 'Change to another folder: cd')
   if (call === 'uv_os_homedir') return wrongUsage('this user has no home folder', 'Set HOME to a writable folder.')
+  if (codeOf(thrown) === 'EMFILE')
+    return new SwarmError('SWARM_RUNTIME', 'too many files are open', 'Raise the limit: ulimit -n 1024', {
+      cause: thrown,
+    })
   return thrown
 }
 

@@ -48,6 +48,7 @@ test('a state directory that cannot be created is refused at once', async (t) =>
     const doctor = await home.cli(['doctor', ...at])
     assert.equal(doctor.code, 10)
     assert.match(doctor.stdout, /✗ state directory/)
+    assert.doesNotMatch(doctor.stdout, /who owns/)
     const bridge = await home.cli(['mcp', ...at], {
       input: '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"resolve_error"}}\n',
     })

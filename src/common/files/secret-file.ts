@@ -45,6 +45,7 @@ export function readSecret(file: string, what: string, bytesMax = SECRET_BYTES_M
   } catch (thrown) {
     if (codeOf(thrown) === 'ENOENT') return undefined
     if (thrown instanceof SwarmError) throw thrown
+    if (codeOf(thrown) === 'ENOTDIR') throw stateError(dirname(file), thrown)
     throw new SwarmError(
       'SWARM_STATE_DIR',
       `${what} ${file} cannot be read (${codeOf(thrown) || String(thrown)})`,
