@@ -2,7 +2,9 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { readText } from '../common/files/index.ts'
 import { which } from './launcher.ts'
+import { say } from './print.ts'
 
 /* Runs a command in a pseudo-terminal of `script` (util-linux), so that colours and prompts work although its output is read. */
 
@@ -28,6 +30,14 @@ const asJob = (command: string): string =>
     '_follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; TMOUT= read -u 3; fg >/dev/null || _follow $?; }',
     `(echo $BASHPID >&3; set +m; exec 2>&4 3>&- 4>&-; ${command}) || _follow $?`,
   ].join('; ')
+
+/** Returns true after `&` or `bg`. The kernel would then suspend `script`, which changes the mode of the terminal. */
+export function isInBackground(): boolean {
+  const stat = readText('/proc/self/stat')
+  // The fields after the command name; see proc_pid_stat(5).
+  const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  return Number(foreground) > 0 && foreground !== group
+}
 
 const stty = (argument: string): string =>
   spawnSync('stty', [argument], { stdio: ['inherit', 'pipe', 'ignore'], encoding: 'utf8' }).stdout?.trim() ?? ''
@@ -59,17 +69,20 @@ export function spawnAtTerminal(script: string, words: readonly string[]): Start
     await sleep(SETTLE_MS)
     const rawMode = stty('-g')
     stty(normalMode)
-    // `script` blocks SIGTSTP, and must not read what is typed for the shell.
-    child.kill('SIGSTOP')
-    process.kill(0, 'SIGTSTP')
-    await sleep(SETTLE_MS)
-    if (ending) {
-      // After `kill %1`, `script` would wait for `fg` to reset the terminal, unless it has lost its parent.
-      job?.write('\n')
-      process.exit(128 + constants.signals[ending])
+    for (;;) {
+      // `script` blocks SIGTSTP, and must not read what is typed for the shell.
+      child.kill('SIGSTOP')
+      process.kill(0, 'SIGTSTP')
+      await sleep(SETTLE_MS)
+      if (ending) {
+        // After `kill %1`, `script` would wait for `fg` to reset the terminal, unless it has lost its parent.
+        job?.write('\n')
+        process.exit(128 + constants.signals[ending])
+      }
+      if (!isInBackground()) break
+      say('mcp-swarm: the command stays suspended until fg; for bg, start it with: mcp-swarm run --no-pty')
     }
     child.kill('SIGSTOP')
-    // After `bg`, the kernel suspends this call until `fg`.
     stty(rawMode)
     child.kill('SIGCONT')
     child.kill('SIGWINCH')

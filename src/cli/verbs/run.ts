@@ -6,7 +6,7 @@ import { call, type Common, environmentHeader, type Reply, runningNode } from '.
 import { HeadAndTail } from '../input.ts'
 import { which } from '../launcher.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
-import { spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
+import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
 import { answerTo } from '../text-editor.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
@@ -127,7 +127,7 @@ export async function runBare(
     started.kill(signal)
   }
   process.on('SIGTERM', pass).on('SIGHUP', pass)
-  const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
+  const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   let started: Started
   try {
