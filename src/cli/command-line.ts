@@ -9,6 +9,7 @@ const verbose = own.includes('--verbose')
 /** Commands that may print for a long time, or for ever. */
 const STREAMING = /^(?:dev|export|knowledge|logs|mcp|memory|simulate|start|top)$/
 let unwritable = false
+let hasFailed = false
 
 /** Waits for output in the pipe, but not for timers of libraries. */
 function leave(code: number): void {
@@ -85,6 +86,9 @@ function explained(thrown: unknown): unknown {
 }
 
 function fail(thrown: unknown): void {
+  // One cause may fail several things at once.
+  if (hasFailed) return
+  hasFailed = true
   const error = explained(thrown)
   if (own.includes('--json')) outJson(errorJson(error))
   leave(printError(error, verbose))

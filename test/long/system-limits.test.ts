@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { chownSync } from 'node:fs'
 import { test } from 'node:test'
-import { Home, until } from '../support/cli.ts'
+import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { whyNoOtherUser } from '../support/other-user.ts'
 
 const skip = process.platform !== 'linux' && 'needs prlimit'
@@ -30,3 +30,14 @@ test(
     assert.equal((await home.startWith({ HOME: home.dir }, 'alpha')).node.name, 'alpha')
   },
 )
+
+test('a command that runs out of file descriptors names the limit, once', { skip }, (t) => {
+  const { env } = new Home(t)
+  // Below some limit Node.js itself does not start.
+  for (let files = 32; files > 16; files--) {
+    const { stderr } = spawnSync('prlimit', [`--nofile=${files}`, LAUNCHER, 'status'], { env, encoding: 'utf8' })
+    if (!stderr.includes('SWARM_NO_NODE'))
+      return assert.match(stderr, /^error: .*too many files.*\n.*ulimit.*\n.*\n$/)
+  }
+  assert.fail('no limit was too low')
+})
