@@ -77,7 +77,8 @@ export function withHook(text: string, { entry, file, path }: EntryTarget): stri
     return replaced(text, node, formattedLike(text, node, value))
   }
   const last = list.children?.at(-1)
-  if (!last) return replaced(text, list, JSON.stringify([entry]))
+  // The list may have comments.
+  if (!last) return text.slice(0, list.offset + 1) + JSON.stringify(entry) + text.slice(list.offset + 1)
   const end = last.offset + last.length
   const { eol, indent } = styleOf(text)
   const line = `${eol}${indentAt(text, last.offset)}`
@@ -93,8 +94,12 @@ export function withoutHook(text: string, { file, path }: Target): string {
   const shared = ownHookInSharedGroup(text, own)
   if (shared) return withoutNode(text, shared)
   // A list without other hooks is removed too.
-  return list?.children?.length === 1 ? jsonWithout(text, { file, format: 'json', path }) : withoutNode(text, own)
+  return isAlone(text, own) ? jsonWithout(text, { file, format: 'json', path }) : withoutNode(text, own)
 }
+
+/** Returns whether an array element or a property is all that its parent contains, without even a comment. */
+const isAlone = (text: string, node: Node): boolean =>
+  node.parent !== undefined && /^.[\s,]*.$/.test(sourceOf(text, node.parent).replace(sourceOf(text, node), ''))
 
 /** Removes an array element or a property, with its comma. Comments next to it stay. */
 function withoutNode(text: string, { length, offset, parent }: Node): string {
@@ -190,15 +195,10 @@ const indentAt = (text: string, offset: number): string =>
 
 function jsonWithout(text: string, { file, path }: Target): string {
   if (text.trim() === '') return text
-  const tree = jsonTree(text, file)
-  if (!findNodeAtLocation(tree, [...path])) return text
-  const parent = findNodeAtLocation(tree, path.slice(0, -1))
+  const property = findNodeAtLocation(jsonTree(text, file), [...path])?.parent
+  if (!property) return text
   // An object without other entries is removed too.
-  const gone = findNodeAtLocation(
-    tree,
-    parent?.children?.length === 1 && path.length > 1 ? path.slice(0, -1) : [...path],
-  )
-  return gone?.parent ? withoutNode(text, gone.parent) : text
+  return withoutNode(text, (isAlone(text, property) && property.parent?.parent) || property)
 }
 
 function jsonTree(text: string, file: string): Node {

@@ -164,3 +164,10 @@ test('hooks that the user added to our group or script survive connect and disco
   const script = (flag: string): string => `#!/bin/sh\ncurl ${flag} http://localhost/v1/hooks\n`
   assert.equal(withFile(`${script('-s')}npm run lint\n`, script('-q')), `${script('-q')}npm run lint\n`)
 })
+
+test('servers and hooks that are commented out stay', () => {
+  const text =
+    '{\n  "mcpServers": {\n    // "a": {}\n  },\n  "hooks": {\n    "AfterTool": [\n      // {}\n    ]\n  }\n}\n'
+  const after = withoutEntry(withoutHook(withHook(withEntry(text, json), hook), hook), json)
+  assert.equal(after.replaceAll(/\s/g, ''), text.replaceAll(/\s/g, ''))
+})
