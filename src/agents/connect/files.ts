@@ -179,10 +179,16 @@ export class Connections {
 
   /** Records one more client for a file that is already written. Our entries stay until all its clients are disconnected. */
   #share({ client, file }: Change): void {
-    const known = this.#written.find((one) => one.file === file)
+    const known = this.#recordOf(file)
     if (!known || known.clients.includes(client)) return
     const shared = { ...known, clients: [...known.clients, client] }
     this.#keep(this.#written.map((one) => (one === known ? shared : one)))
+  }
+
+  /** Returns the record of a file. Agents often share their instructions through links. */
+  #recordOf(file: string): WrittenFile | undefined {
+    const records = this.#written
+    return records.find((one) => one.file === file) ?? records.find((one) => realFile(one.file) === realFile(file))
   }
 
   #keep(written: readonly WrittenFile[]): void {
@@ -237,11 +243,13 @@ export function textOf(file: string): string | undefined {
   return bytes.toString('utf8')
 }
 
+const realFile = (file: string): string => (existsSync(file) ? realpathSync(file) : file)
+
 /** Replaces a file atomically. Links and file modes are preserved. Returns the topmost folder that it created. */
 function replace(file: string, text: string): string | undefined {
   try {
     const created = mkdirSync(dirname(file), { recursive: true })
-    const real = existsSync(file) ? realpathSync(file) : file
+    const real = realFile(file)
     const mode = statSync(real, { throwIfNoEntry: false })?.mode
     const draft = `${real}.mcp-swarm`
     writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644) })

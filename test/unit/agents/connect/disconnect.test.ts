@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { clientsNamed, connecting, Connections } from '../../../../src/agents/connect/index.ts'
+import { scratch } from '../../../support/swarm.ts'
+
+const server = { command: '/opt/mcp-swarm', args: ['mcp'], env: {}, hook: () => 'curl http://localhost/v1/hooks' }
+
+function newUser() {
+  const home = scratch()
+  const place = { home, project: join(home, 'shop'), env: {}, platform: 'linux' } as const
+  const connect = (...names: readonly string[]): void => {
+    const connections = new Connections(home)
+    for (const client of clientsNamed(names))
+      for (const change of connecting(client, 'user', place, server)) connections.apply(change)
+  }
+  const disconnect = (...names: readonly string[]): void => {
+    const connections = new Connections(home)
+    for (const client of clientsNamed(names))
+      for (const change of connections.disconnecting(client, place)) connections.release(change)
+  }
+  return { home, connect, disconnect }
+}
+
+test('instructions that agents share through links stay until the last one is disconnected', () => {
+  const { connect, disconnect, home } = newUser()
+  const rules = join(home, 'rules.md')
+  writeFileSync(rules, '# Rules\n')
+  for (const link of ['.claude/CLAUDE.md', '.codex/AGENTS.md']) {
+    mkdirSync(join(home, link, '..'))
+    symlinkSync(rules, join(home, link))
+  }
+  connect('claude', 'codex')
+  disconnect('claude')
+  assert.match(readFileSync(rules, 'utf8'), /resolve_error/)
+  disconnect('codex')
+  assert.equal(readFileSync(rules, 'utf8'), '# Rules\n')
+})
