@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
-import { fileReason, readReason, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
+import { fileReason, readReason, readSecret, readText, replaceSecret, restore } from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
 import {
   hasFormatOf,
@@ -146,6 +146,7 @@ export class Connections {
 
   /** Returns the changes that disconnect a client. */
   disconnecting(client: Client, place: Place): readonly Change[] {
+    if (this.filesOf(client).length === 0) return this.#unrecorded(client, place)
     return this.#written
       .filter(({ clients }) => clients.includes(client.id))
       .map(({ before, clients, file, sha256: written }) => {
@@ -157,6 +158,18 @@ export class Connections {
           return { ...change, after: before === null ? undefined : Buffer.from(before, 'base64').toString('utf8') }
         return { ...change, after: cleaned(text, file, client, place) }
       })
+  }
+
+  /** Returns the changes for user settings that came from another machine, or whose state directory was removed. */
+  #unrecorded(client: Client, place: Place): readonly Change[] {
+    const targets = [client.entry('user', place, NO_SERVER), ...(client.hooks?.('user', place, () => '') ?? [])]
+    const files = new Set([...targets.map((one) => one?.file), client.instructions('user', place)])
+    return [...files].flatMap((file) => {
+      const before = file && !this.#recordOf(file) && readText(file)
+      if (!before || !(before.includes('mcp-swarm') || hasHook(before))) return []
+      const change = { client: client.id, file, before, after: cleaned(textOf(file) ?? '', file, client, place) }
+      return isChanged(change) ? [change] : []
+    })
   }
 
   /** Applies a change from `disconnecting`, and removes its record; with `isDryRun` only in memory. */

@@ -209,7 +209,7 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
   }
   if (exit !== 0 && done.length === 0) return exit
   show(flags, { schema: 1, changes: done.map(changeView) }, () => {
-    if (done.length === 0) return 'no agent is connected'
+    if (done.length === 0) return names.length > 0 ? 'no agent is connected' : unrecordedText(place)
     if (flags.dryRun) return joinLines(...done.filter(isChanged).map(diffText))
     return table(
       done.map((one) => [
@@ -220,4 +220,14 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
     )
   })
   return exit
+}
+
+/** Names the agents that have an entry although this state directory has no record of it. */
+function unrecordedText(place: Place): string {
+  const ids = CLIENTS.filter(
+    (client) => client.programs.length > 0 && isConnected(client, { ...place, project: place.home }),
+  ).map(({ id }) => id)
+  return ids.length === 0
+    ? 'no agent is connected'
+    : `no agent was connected with this state directory; to remove other entries: mcp-swarm disconnect ${ids.join(' ')}`
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { clientsNamed, connecting, Connections } from '../../../../src/agents/connect/index.ts'
@@ -36,4 +36,19 @@ test('instructions that agents share through links stay until the last one is di
   assert.match(readFileSync(rules, 'utf8'), /resolve_error/)
   disconnect('codex')
   assert.equal(readFileSync(rules, 'utf8'), '# Rules\n')
+})
+
+test('an agent is disconnected after the record of its files was lost', () => {
+  const { connect, disconnect, home } = newUser()
+  const ids = ['claude', 'codex', 'cline']
+  const withEntries = (): readonly string[] =>
+    globSync(['.*', '.*/**'], { cwd: home, withFileTypes: true })
+      .filter((one) => one.isFile())
+      .map(({ name, parentPath }) => join(parentPath, name))
+      .filter((file) => /mcp-swarm|v1\/hooks/.test(readFileSync(file, 'utf8')))
+  connect(...ids)
+  rmSync(join(home, 'connections.json'))
+  assert.equal(withEntries().length, 9)
+  disconnect(...ids)
+  assert.deepEqual(withEntries(), [])
 })
