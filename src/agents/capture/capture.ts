@@ -56,9 +56,10 @@ interface Failure extends OpenFailure {
   /** Time of the first failure, milliseconds since 1970. */
   readonly since: number
   readonly output: string
-  readonly tree: string | undefined
+  /** Snapshot of the project at the failure. Without one, no new fix is kept. */
+  tree: string | undefined
   /** Versions at the time of the failure: its fix may change them. */
-  readonly installed: Versions
+  installed: Versions
   /** Length of Git's reflog at the time of the failure. */
   readonly reflogChars: number
   /** The known fix that gets the outcome: the first one, or the one that was applied. */
@@ -109,22 +110,26 @@ export class Capture {
       else if (!isApplied({ ...before, shown })) before.shown ??= shown
       return
     }
-    const [tree, installed] = await Promise.all([
-      this.#parts.workspace.snapshot(root, this.#parts.clock.now()),
-      installedIn(ran.cwd),
-    ])
+    // An agent does not wait for the snapshot, so its next command may end first.
     this.#failures.add({
       ran,
       since: this.#parts.clock.now(),
       root,
       output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
       problem: problem.message,
-      tree,
-      installed,
+      tree: undefined,
+      installed: {},
       reflogChars: reflogOf(root).length,
       shown,
       known,
     })
+    const failure = this.#failures.of(ran)
+    const [tree, installed] = await Promise.all([
+      this.#parts.workspace.snapshot(root, this.#parts.clock.now()),
+      installedIn(ran.cwd),
+    ])
+    // After such a command, the snapshot may contain a part of the fix.
+    if (failure?.steps.length === 0) Object.assign(failure, { tree, installed })
   }
 
   /** Returns whether the output contains this command's previous error. */

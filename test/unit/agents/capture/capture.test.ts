@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { Capture, type CaptureMode, History, Workspace } from '../../../../src/agents/capture/index.ts'
 import type { Answer } from '../../../../src/engine/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
@@ -862,4 +863,21 @@ test('the advice to use another form of a command ends when the command succeeds
   await capture.passed(ran('npm run build'))
   for (const one of [capture, open()])
     assert.deepEqual([one.warning(ran('npm run build')), await one.briefing(cwd)], [undefined, undefined])
+})
+
+test('a command that ends during the snapshot gives a known fix its outcome, and no fix is kept without it', async (t) => {
+  for (const [known, later, asked] of [
+    [KNOWN, [], ['outcome']],
+    [answer(), ['npm run generate'], []],
+  ] as const) {
+    const { calls, capture, ran } = bench(t)
+    const failed = capture.failed(ran('npm test'), 'Error: it is broken', known)
+    await setImmediate()
+    await Promise.all([capture.passed(ran('make schema')), failed])
+    for (const command of [...later, 'npm test']) await capture.passed(ran(command))
+    assert.deepEqual(
+      calls.map(({ kind }) => kind),
+      asked,
+    )
+  }
 })
