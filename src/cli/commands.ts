@@ -476,7 +476,7 @@ export const COMMANDS: readonly CommandRow[] = [
   knowledgeCommand('restore', 'restore a backup; newer items are kept', bulk('restore'), {
     '<file>': 'file written by `mcp-swarm backup`',
     '--from-another-swarm': 'accept a backup of another swarm',
-    '--private': 'restore the private items of a node with another name',
+    '--private': 'restore the private items of another node, or of this machine before it was reinstalled',
   }),
   knowledgeCommand('export', 'export all items as JSON lines', bulk('exportItems'), {
     '[file]': 'file to write (default: standard output)',

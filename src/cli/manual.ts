@@ -142,7 +142,7 @@ Only the form of the error is shared: tool, type, code, the message without name
 $ mcp-swarm outcome r_dat7ueehj2tokfgd worked --verified`,
   backup: `Includes private items, but no memories, settings or keys. The command names the key files to copy: if all machines are lost, project items are offered and fixes are confirmed only with them. Exit code 6: the file exists.
 $ mcp-swarm backup /backups/alpha.backup`,
-  restore: `Adds what is missing; newer items and deletions stay. Private items are restored if this node, or one with its name, made the backup. Without a running node the backup is restored at the next start.
+  restore: `Adds what is missing; newer items and deletions stay. Private items are restored if this node made the backup; a reinstalled machine is another node, and needs --private. Without a running node the backup is restored at the next start.
 $ mcp-swarm restore /backups/alpha.backup`,
   export: `For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson`,

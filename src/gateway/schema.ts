@@ -315,7 +315,7 @@ export const BackupBody = z.strictObject({
 export const RestoreBody = z.strictObject({
   file: path.describe("Absolute path on the node's machine."),
   from_another_swarm: z.boolean().default(false).describe('Accept a backup of another swarm.'),
-  private: z.boolean().default(false).describe('Restore the private items of a node with another name.'),
+  private: z.boolean().default(false).describe('Restore the private items of a backup that another node made.'),
 })
 
 export const NewKeyBody = z.strictObject({

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
-import { formerKeyFile } from './membership.ts'
+import { allIds } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
-import { makeDirectory } from '../common/files/index.ts'
+import { makeDirectory, type NodePaths } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
-import { type CopySource, isDraft, type MadeBackup, makeBackup, readBackup } from '../storage/index.ts'
+import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
 const BATCH = 64
@@ -175,15 +175,14 @@ async function restoreFile(
   parts: BackupsParts,
   { anySwarm, file, withPrivate }: RestoreOptions,
 ): Promise<RestoreView> {
-  const { engine, isFresh, name, paths, self, swarm } = parts
+  const { engine, isFresh, paths, swarm } = parts
   engine.expectRestored(revisionsIn(file))
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
     if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
     const { at, node } = manifest
-    // Private items are not encrypted. This check only keeps a colleague's from being restored by mistake.
-    const isOwn = withPrivate || node.name === name || node.id === self || existsSync(formerKeyFile(paths, node.id))
+    const isOwn = withPrivate || isOwnBackup(manifest, paths)
     const sum = { added: 0, known: 0, refused: 0, refused_private: 0 }
     let first = true
     for (let row = 0; ;) {
@@ -205,6 +204,12 @@ async function restoreFile(
     await backup.close()
   }
 }
+
+/**
+ * Returns true if this node made the backup. An equal name does not count: many machines are called "ubuntu". Private
+ * items are not encrypted, so this only keeps a colleague's from being restored by mistake.
+ */
+export const isOwnBackup = ({ node }: Manifest, paths: NodePaths): boolean => allIds(paths).includes(node.id)
 
 /** Attempts per batch while the node is overloaded. */
 const TRIES = 20

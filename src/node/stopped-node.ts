@@ -1,5 +1,5 @@
 import { copyFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { readJson, SwarmError } from '../common/index.ts'
+import { isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import { lockNode, makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
 import type { RestoreOptions } from '../gateway/index.ts'
@@ -8,7 +8,7 @@ import { memoryUrl } from './memory.ts'
 import { holdsSecret, redactDeep } from '../safety/index.ts'
 import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
-import { ofAnotherSwarm } from './backups.ts'
+import { isOwnBackup, ofAnotherSwarm } from './backups.ts'
 import { allIds, currentSwarm } from './membership.ts'
 
 interface MoveOptions {
@@ -106,12 +106,14 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
 export async function restoreLater(
   { name, paths, state }: { readonly name: string; readonly paths: NodePaths; readonly state: StatePaths },
   { anySwarm, file, withPrivate }: RestoreOptions,
-): Promise<Manifest> {
+): Promise<Manifest & { readonly refusesPrivate: boolean }> {
   const { close, manifest } = await readBackup(file)
   await close()
   const swarm = currentSwarm(state)
   if (swarm !== undefined && !anySwarm && manifest.swarm !== swarmTag(swarm))
     throw ofAnotherSwarm(file, manifest.swarm, swarmTag(swarm))
+  const hasPrivate = manifest.heads.some(([origin]) => isPrivateOrigin(origin as OriginId))
+  const refusesPrivate = hasPrivate && !withPrivate && !isOwnBackup(manifest, paths)
   const draft = `${paths.restore}.new`
   try {
     makeDirectory(paths.dir)
@@ -128,7 +130,7 @@ export async function restoreLater(
   } catch (thrown) {
     throw stateError(paths.restore, thrown)
   }
-  return manifest
+  return { ...manifest, refusesPrivate }
 }
 
 /** Versions in one read from a server. */

@@ -32,26 +32,22 @@ test('a backup on a new machine', async (t) => {
     assert.equal(await swarmOf(home), swarm)
   })
 
-  await t.test('private items return to a node with the same name', async (t) => {
+  await t.test('another machine with the same name needs --private, also on a stopped node', async (t) => {
     const home = new Home(t)
-    assert.match((await home.cli(['restore', file, '--name', 'laptop'])).stderr, /project items are not offered/)
+    const { stderr: said } = await home.cli(['restore', file, '--name', 'laptop'])
+    assert.match(said, /private items of laptop.*--private[^]*project items are not offered/)
     await home.start('laptop', ...QUIET)
-    await until('the item is back', async () => (await itemsOf(home, 'laptop')) === 1)
-  })
-
-  await t.test('another name needs --private, also on a stopped node', async (t) => {
-    const home = new Home(t)
-    await home.start('new', ...QUIET)
+    await until('the restore has ended', () => !existsSync(join(home.dir, 'nodes/laptop/restore.backup')))
     assert.match((await home.cli(['restore', file])).stderr, /private items of laptop.*--private/)
-    assert.equal(await itemsOf(home, 'new'), 0)
+    assert.equal(await itemsOf(home, 'laptop'), 0)
     await home.json(['restore', file, '--private', '--from-another-swarm'])
     assert.match((await home.cli(['export', '--private'])).stdout, /only mine/)
 
     await home.cli(['stop'])
-    rmSync(join(home.dir, 'nodes/new/knowledge.db'))
+    rmSync(join(home.dir, 'nodes/laptop/knowledge.db'))
     await home.json(['restore', file, '--private', '--from-another-swarm'])
-    await home.start('new', ...QUIET)
-    await until('the restore has ended', () => !existsSync(join(home.dir, 'nodes/new/restore.private')))
-    assert.equal(await itemsOf(home, 'new'), 1)
+    await home.start('laptop', ...QUIET)
+    await until('the restore has ended', () => !existsSync(join(home.dir, 'nodes/laptop/restore.private')))
+    assert.equal(await itemsOf(home, 'laptop'), 1)
   })
 })

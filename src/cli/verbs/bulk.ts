@@ -205,6 +205,9 @@ export async function backup(
   )
 }
 
+const privateRefused = (name: string): string =>
+  `refused: the private items of ${plain(name)}, which had another key than this node; if they are yours, run it again with --private`
+
 export async function restore(
   file: string,
   flags: Common & { readonly fromAnotherSwarm?: boolean; readonly private?: boolean },
@@ -216,7 +219,8 @@ export async function restore(
     const wasWaiting = existsSync(node.paths.restore)
     const state = stateOf(flags)
     const options = { file: resolve(file), anySwarm, withPrivate: flags.private ?? false }
-    const { at, items, revisions } = await restoreLater({ ...node, state }, options)
+    const { at, items, node: maker, refusesPrivate, revisions } = await restoreLater({ ...node, state }, options)
+    if (refusesPrivate) say(privateRefused(maker.name))
     if (wasWaiting)
       say('this replaces another backup that waited for the start: restore that one again when the node runs')
     return show(
@@ -248,8 +252,7 @@ export async function restore(
       reply.refused > 0 &&
         reply.refused !== reply.refused_private &&
         '  refused: damaged rows, invalid signatures, or private items of another node',
-      reply.refused_private > 0 &&
-        `  refused: the private items of ${plain(reply.node.name)}; if they are yours, run it again with --private`,
+      reply.refused_private > 0 && `  ${privateRefused(reply.node.name)}`,
       reply.swarm !== swarm.fingerprint &&
         "  the backup is of another swarm: its project items are not offered here. Its authors are guests, so their fixes are unconfirmed, and their purges and their deletions of others' items do not apply; see mcp-swarm purge",
     ],
