@@ -1,12 +1,13 @@
 import { realpathSync, statSync } from 'node:fs'
-import { join } from 'node:path'
-import { namesIn, readText, replaceSecret } from '../common/files/index.ts'
+import { basename, dirname, join, relative } from 'node:path'
+import { namesIn, projectHere, readText, replaceSecret, runGit } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
 import type { PageItem } from './markdown-items.ts'
 
 /*
  * Remembers which item each section of a Markdown page became, so that the next import updates the item of a changed
  * section. An item's id is derived from its first text, so the new text alone does not lead to it.
+ * The item also has a key of its section, by which a machine without these files finds it.
  */
 
 /** A section at an import. Only hashes are stored, because the page may contain secrets. */
@@ -29,6 +30,15 @@ function sectionsIn(file: string): readonly Section[] {
   return Array.isArray(stored) ? stored : []
 }
 
+/** Returns a function that names the pages at `path` alike in all clones. Undefined outside a clone with a remote. */
+export async function pageAddresses(path: string): Promise<((page: string) => string) | undefined> {
+  const folder = statSync(path).isDirectory() ? path : dirname(path)
+  const project = await projectHere(folder)
+  const prefix = project && (await runGit(folder, ['rev-parse', '--show-prefix'], {}).catch(() => undefined))
+  if (prefix === undefined) return undefined
+  return (page) => `${project} ${prefix.trim()}${relative(folder, page).replaceAll('\\', '/')}`
+}
+
 const contentOf = (page: readonly Section[]): string => page.map(({ body, name }) => `${name} ${body}`).join()
 
 /** Returns the sections of all pages by their content, for a page that was moved, or is in another clone. */
@@ -44,11 +54,16 @@ export function importedPages(folder: string): ReadonlyMap<string, readonly Sect
 export function linesOf(pages: readonly PageImport[]): readonly string[] {
   const all = pages.flatMap(({ sections }) => sections)
   const bodies = new Map(all.flatMap(({ id, isChanged, now }) => (isChanged ? [] : [[id, now.body]])))
-  return all.map(({ id, isChanged, item, now }) => {
+  return all.map(({ id, isChanged, isUnknown, item, now, sharedKey }) => {
     if (!bodies.has(id)) bodies.set(id, now.body)
     const isUpdate = isChanged && bodies.get(id) === now.body
     // Without a time, a line does not undo what a user edited or deleted.
-    const provenance = { section: now.text, at: isUpdate ? Date.now() : undefined }
+    const provenance = {
+      section: now.text,
+      section_key: sharedKey,
+      find: isUnknown,
+      at: isUpdate ? Date.now() : undefined,
+    }
     return JSON.stringify({ ...item, id: isUpdate || !isChanged ? id : undefined, provenance })
   })
 }
@@ -61,6 +76,10 @@ export class PageImport {
     readonly old: Section | undefined
     readonly id: string | undefined
     readonly isChanged: boolean
+    /** Equal on every machine. It includes the text, unless repository, path and heading identify the section. */
+    readonly sharedKey: string
+    /** True if no earlier import here had this section or its heading. One on another machine may have. */
+    readonly isUnknown: boolean
   }[]
   /** Sections of the last import that are not on the page any more, or have another heading and text. */
   readonly gone: readonly Section[]
@@ -76,6 +95,7 @@ export class PageImport {
     items: readonly PageItem[],
     scope: readonly unknown[],
     elsewhere: ReadonlyMap<string, readonly Section[]>,
+    address?: string,
   ) {
     const key = hashOf(realpathSync(page), scope)
     this.#file = join(folder, `${key}.json`)
@@ -101,12 +121,19 @@ export class PageImport {
     // Earlier releases kept HTML comments. Reading an unchanged page without them must not undo an edit or a deletion.
     const isOnlyReread =
       before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.#file).mtimeMs
+    const byName = Map.groupBy(sections, ({ now }) => now.name)
     this.sections = sections.map(({ item, now, old }, at) => ({
       item,
       now,
       old,
       id: (old ?? copy?.[at])?.id,
       isChanged: old !== undefined && old.text !== now.text && !isOnlyReread,
+      sharedKey: hashOf(
+        address ?? basename(page),
+        now.name,
+        address && byName.get(now.name)?.length === 1 ? scope : now.body,
+      ),
+      isUnknown: old === undefined && !before.some(({ name }) => name === now.name),
     }))
     this.gone = left.filter(({ isGone }) => !isGone)
     this.isNew = before.length === 0

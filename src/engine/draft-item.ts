@@ -57,6 +57,7 @@ export function draftItem(
       agent: clean.agent || undefined,
       derived_from: clean.derived_from,
       at: by.at,
+      section_key: input.imported?.section_key,
     },
   }
   const kept = read?.error.sample?.length ?? 0

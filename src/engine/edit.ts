@@ -53,6 +53,7 @@ export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf
     ...(by.agent === undefined ? {} : { agent: by.agent }),
     ...(old.provenance.derived_from ? { derived_from: old.provenance.derived_from } : {}),
     at: by.at,
+    ...(old.provenance.section_key ? { section_key: old.provenance.section_key } : {}),
   }
   const given = checkedItem(normalised({ ...value, provenance })).item
   // A title that only repeats the old error would keep what the user removed from it.

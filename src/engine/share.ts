@@ -1,4 +1,13 @@
-import { isItemId, type ItemId, type Steps, SwarmError, type Visibility } from '../common/index.ts'
+import {
+  facet,
+  isItemId,
+  type ItemId,
+  type Steps,
+  SwarmError,
+  type Visibility,
+  withBigrams,
+  wordsOf,
+} from '../common/index.ts'
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
 import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
@@ -17,6 +26,10 @@ import { noItem, proposalNote } from './versions.ts'
 /** Maximum number of known fixes for the same problem listed in the reply. */
 const SIMILAR_MAX = 3
 
+/** Maximum number of items that are read to find the one of a section, and of words in the search for them. */
+const SECTION_HITS_MAX = 50
+const TITLE_WORDS_MAX = 16
+
 /** Kinds that are identified by a name (slug or question) instead of their text. */
 const NAMED: ReadonlySet<Item['kind']> = new Set(['guide', 'qa'])
 
@@ -30,7 +43,8 @@ type Contribution = Readonly<ReturnType<typeof contributionOf>>
 export function* share(node: RequestContext, input: NewItem): Steps<Shared> {
   // A fix that `learn` finds must not undo a deletion that has yet to arrive. An import waits once, before its lines.
   if (input.source === 'import' && !input.imported) yield* catchUp(node)
-  const given = contributionOf(node, input)
+  const read = contributionOf(node, input)
+  const given = read.imported?.find ? yield* withItemOfSection(node, read) : read
   return yield* changing(node, given.draft.item, () => write(node, given))
 }
 
@@ -61,6 +75,26 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
     imported,
     report: { redacted, ...(shortened.length > 0 ? { shortened } : {}) },
   }
+}
+
+/**
+ * Directs a section of a page to the item that it became on another machine. A text that the item has had before is from
+ * an older checkout; any other counts as newer.
+ */
+function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Contribution> {
+  const { draft, imported, item } = given
+  if (!imported?.section_key || (yield* node.heads([draft.item])).length > 0) return given
+  const words = wordsOf(withBigrams(item.title), TITLE_WORDS_MAX)
+  const { hits } = yield* node.browse({ facets: [[facet('kind', item.kind)]], words, limit: SECTION_HITS_MAX })
+  const ids = hits.map((hit) => hit.item).filter((id) => !EXCLUDED.has(node.trust.verdict(id).state))
+  const id = (yield* node.heads(ids)).find(({ revision }) => {
+    const known = readItem(revision.body)
+    return known && known.provenance.section_key === imported.section_key && hasSameScope(known, item)
+  })?.revision.item
+  if (id === undefined || !isItemId(id)) return given
+  const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
+  const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
+  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
 }
 
 /**
@@ -105,7 +139,10 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
     return isOwn
       ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })
-      : yield* record(node, after(present, item, draft), item, report)
+      : yield* record(node, after(present, item, draft), item, {
+          ...report,
+          ...(imported?.section && { updated: true }),
+        })
   }
   if (present && isWider(item, present)) {
     const lost = addedFields(item, present).join(', ')

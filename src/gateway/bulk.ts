@@ -69,12 +69,15 @@ async function imported(
     ...(visibility === undefined ? {} : { visibility }),
   }
   const sections = new Map<string, ItemId>()
+  let indexed: Promise<unknown> | undefined
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
     const given = isObject(value) ? asShared(value) : value
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
     const item = { ...body, source: 'import' as const, imported: { ...exportedOf(value), restore } }
+    // The item of a section is found through the index. If that is still behind, the section may become a second item.
+    if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))
     const { duplicate, id, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
     if (item.imported.section) sections.set(item.imported.section, id)
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'

@@ -396,9 +396,15 @@ const ExportedLine = z.object({
     .catch(undefined),
 })
 
+const sectionKey = z.string().regex(/^[a-z\d]{1,32}$/)
 /** A section of a page, with the id of the item that it became at an earlier import. */
 const SectionLine = ExportedLine.pick({ id: true }).extend({
-  provenance: z.object({ section: z.string().regex(/^[a-z\d]{1,32}$/), at: z.int().nonnegative().optional() }),
+  provenance: z.object({
+    section: sectionKey,
+    section_key: sectionKey.optional(),
+    find: z.boolean().optional(),
+    at: z.int().nonnegative().optional(),
+  }),
 })
 
 /** Returns the metadata of an exported line; {} if it has none or it is invalid. */

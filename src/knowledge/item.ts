@@ -94,6 +94,7 @@ const Applies = z.looseObject({
 })
 
 export const SOLUTION_ID_CHARS = 8
+const SECTION_KEY_CHARS = 32
 
 const Provenance = z.looseObject({
   /** Name of the node that wrote it, for display; programs use the signature. */
@@ -107,6 +108,8 @@ const Provenance = z.looseObject({
     .optional(),
   /** Milliseconds since 1970 on the writer's clock. */
   at: z.int().nonnegative(),
+  /** A hash that names the imported section of a page, so that an import on another machine finds this item. */
+  section_key: short(SECTION_KEY_CHARS).optional(),
   /** Set once the first solution was replaced by another one. Only outcomes with this id count. */
   solution_id: short(SOLUTION_ID_CHARS).optional(),
 })

@@ -17,7 +17,7 @@ import {
   stateOf,
 } from '../client.ts'
 import { readBy, writtenBy } from '../handover.ts'
-import { importedPages, linesOf, PageImport } from '../imported-pages.ts'
+import { importedPages, linesOf, pageAddresses, PageImport } from '../imported-pages.ts'
 import { sayLag } from '../lag.ts'
 import {
   countLines,
@@ -69,7 +69,10 @@ export async function importItems(
   const { imports } = pickNode(flags).paths
   const files = file === undefined ? undefined : markdownFiles(file)
   const elsewhere = files ? importedPages(imports) : new Map()
-  const pages = files?.map((page) => new PageImport(imports, page, pageItems(page), [visibility, project], elsewhere))
+  const addressOf = file !== undefined && files ? await pageAddresses(file) : undefined
+  const pages = files?.map(
+    (page) => new PageImport(imports, page, pageItems(page), [visibility, project], elsewhere, addressOf?.(page)),
+  )
   if (pages?.length === 0)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
@@ -84,7 +87,7 @@ export async function importItems(
   for (const { id } of pages?.flatMap(({ gone }) => gone) ?? [])
     if (!used.has(id))
       say(`  the item of a removed or renamed section stays; to delete it: mcp-swarm knowledge delete ${id}`)
-  if (taken.added > 0 && taken.known > 0 && !flags.json && pages?.every(({ isNew }) => isNew))
+  if (taken.added > 0 && taken.known > 0 && !flags.json && !addressOf && pages?.every(({ isNew }) => isNew))
     say('  if a section has changed, its earlier text is still offered: see `mcp-swarm knowledge search`')
   try {
     for (const page of pages ?? []) page.save(sections)
