@@ -61,16 +61,16 @@ export const identityIfThere = (file: string): string | undefined =>
   statSync(file, { throwIfNoEntry: false }) && fileIdentity(file)
 
 /**
- * Returns a new origin. On a full disk the file is removed instead, so that the next start takes another one. Throws
- * SWARM_STATE_DIR if that fails too.
+ * Returns a new origin. On a full disk the file is removed instead, so that the next start takes another one. On a
+ * read-only disk it stays: the next start has the former origin, and gives it up again for the same reason.
  */
 export function renewOrigin(file: string, node: NodeId, store: string): OriginId {
   const epoch = randomBytes(4).toString('hex')
   try {
     writeFileSync(`${file}.new`, JSON.stringify({ epoch, store: fileIdentity(store) }), { mode: 0o600, flush: true })
     renameSync(`${file}.new`, file)
-  } catch (error) {
-    if (!tryRemove(file)) throw stateError(file, error)
+  } catch {
+    tryRemove(file)
   }
   return originId(node, epoch)
 }
