@@ -367,7 +367,7 @@ export class Coordinator {
     if (this.#logProblem !== null && !this.#member) return this.#logProblem
     if (this.leader !== null) return this.#member?.state.frozen ? 'merges with another part of this swarm' : null
     if (!this.#member) return whyNotMember(this.#parts.role, this.#joining !== null || this.#creating, this.#peers)
-    return whyNoLeader(this.#member, this.#isReachable, (member) => this.#nameOf(member))
+    return whyNoLeader(this.#member, this.#peers, this.#isReachable, (member) => this.#nameOf(member))
   }
 
   /** Returns true for a member that is connected and healthy. */

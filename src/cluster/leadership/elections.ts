@@ -92,13 +92,20 @@ export const whyNotMember = (role: Role, isJoining: boolean, peers: Peers): stri
 /** Returns why there is no leader. */
 export function whyNoLeader(
   local: GroupMember,
+  peers: Peers,
   answers: (member: MemberId) => boolean,
   nameOf: (member: MemberId) => string,
 ): string {
   const { outgoing, voters } = local.config
   const all = [...new Set([...voters, ...outgoing])]
   const away = all.filter((member) => member !== local.member && !answers(member))
-  if (away.length < all.length / 2) return 'an election is running'
+  if (away.length < all.length / 2) {
+    const { leader = null, member = local.member, term = 0 } = peers.newestOf(local.lineage) ?? {}
+    const isLed = leader !== null && leader !== local.member && term >= local.raft.term && answers(member)
+    return isLed
+      ? `${nameOf(leader)} leads the others, but its heartbeats do not reach this node in time`
+      : 'an election is running'
+  }
   if (all.length === 1) return `${away.map(nameOf).join()}, the only voter, cannot be reached`
   return `no quorum: ${all.length - away.length} of ${all.length} voters can be reached, ${away.map(nameOf).join(', ')} cannot`
 }
