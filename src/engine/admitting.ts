@@ -49,7 +49,8 @@ export function listPending(node: RequestContext): {
   return { pending: admission.pending(), mayAdmit: admission.mayAdmit }
 }
 
-export const approve = (
+/** Approves a join request. A guest cannot join until its record is on disk, so a disk that refuses it fails the approval. */
+export function* approve(
   node: RequestContext,
   {
     actor,
@@ -57,7 +58,11 @@ export const approve = (
     name,
     role,
   }: ByActor & { readonly name: string; readonly role: Role | null; readonly guest?: boolean },
-): Pending => decide(node, (admission) => admission.approve(name, role, actor, guest))
+): Steps<Pending> {
+  const { joinRequests, mayAdmit } = admissionOf(node)
+  if (guest && mayAdmit) yield* decideGuest(node, { about: unwrap(joinRequests.find(name)).node, guest })
+  return decide(node, (admission) => admission.approve(name, role, actor, guest))
+}
 
 export const ignore = (node: RequestContext, { name }: { readonly name: string }): Pending =>
   decide(node, (admission) => admission.ignore(name))

@@ -133,3 +133,35 @@ test('a browser session that ends on a full disk stays ended after a restart', (
   sessions.end(begun.cookie)
   assert.equal(openSessions(context, () => true).check(begun.cookie, begun.token), undefined)
 })
+
+test(
+  'a full disk refuses to approve a guest, and a member that it admits stays after a restart',
+  { skip },
+  async (t) => {
+    const network = openNetwork(t, { hosts: 2, multicastRoute: true })
+    const there = homeOnDisk(t, '24m', network.on(0))
+    if (!there) return
+    const [anna, bert] = [there.home, new Home(t, network.on(1))]
+    await anna.start('anna')
+    await bert.start('bert')
+    await until('bert asks', async () => (await anna.cli(['nodes', 'pending'])).stdout.includes('bert'), 20_000)
+    const ballast = join(there.disk, 'ballast')
+    let shared = 0
+    // The last page of a file has some room left.
+    await until('the disk is full', async () => {
+      assert.throws(() => appendFileSync(ballast, Buffer.alloc(24 << 20)), /ENOSPC/)
+      return (await anna.cli(['share', '--error', ERROR, '--action', `step ${shared++}`])).code !== 0
+    })
+    assertRefused(await anna.cli(['nodes', 'approve', 'bert', '--guest']), 'SWARM_DISK_FULL', /nothing was saved/)
+
+    await anna.json(['nodes', 'approve', 'bert'])
+    const isJoined = async (): Promise<boolean> => (await anna.status()).swarm.nodes === 2
+    await until('bert has joined', isJoined, 20_000)
+    process.kill((await anna.status()).node.pid, 'SIGKILL')
+    await until('anna is gone', async () => (await anna.cli(['status'])).code === 3)
+    rmSync(ballast)
+    await anna.start('anna')
+    await until('bert is back', isJoined, 20_000)
+    assert.match((await anna.cli(['nodes'])).stdout, /^bert +auto +member/m)
+  },
+)

@@ -167,7 +167,7 @@ export class JoinRequests {
   }
 
   approve(name: string, roles: readonly Role[] | null, guest: boolean): Result<Pending> {
-    const found = this.#find(name)
+    const found = this.find(name)
     if (!found.ok) return found
     const waiting = found.value
     const approved = { roles: roles ?? rolesFor(waiting.role), guest, at: this.#clock.now() }
@@ -177,14 +177,14 @@ export class JoinRequests {
 
   /** Hides a request until this process ends or the node stops asking. */
   ignore(name: string): Result<Pending> {
-    const found = this.#find(name)
+    const found = this.find(name)
     if (found.ok) this.#waiting.set(found.value.node, { ...found.value, ignored: true })
     return found
   }
 
   /** Blocks a node permanently on this machine. Also accepts the full id of a node that has no pending request. */
   block(name: string): Result<NodeId> {
-    const found = this.#find(name)
+    const found = this.find(name)
     const node = found.ok ? found.value.node : isNodeId(name) && name.length > 40 ? name : undefined
     if (node === undefined) return found as Result<never>
     this.#waiting.delete(node)
@@ -204,7 +204,7 @@ export class JoinRequests {
   }
 
   /** Finds a request by name, id, id prefix or its four words. */
-  #find(name: string): Result<Waiting> {
+  find(name: string): Result<Waiting> {
     this.#dropExpired()
     const all = [...this.#waiting.values()].filter(({ approved }) => approved === null)
     const phrase = name
