@@ -19,7 +19,6 @@ import { plainDeep } from '../safety/index.ts'
 import {
   type Collected,
   type CommitReport,
-  type Draft,
   type GivenPage,
   Replica,
   type StoredRevision,
@@ -69,7 +68,6 @@ const PROBE_TICKS = 15
 const BAN_TICKS = 10
 /** Interval for recounting `revived`, which is part of the item count in probes, and the distrusted authors. Ticks. */
 const COUNT_TICKS = 10
-const NO_CALLER = 0
 /** Delay before a test write after a failed write. Without the test, an idle node would stay `degraded`. Ticks. */
 const TEST_WRITE_TICKS = 50
 /** Interval for saving the state of admission again after a failure. Ticks. */
@@ -89,8 +87,6 @@ export type Input =
   | { readonly kind: 'refused'; readonly peer: NodeId }
   | { readonly kind: 'frame'; readonly peer: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** A revision to write without the checks of a request, as simulated faulty or newer nodes do. */
-  | { readonly kind: 'rewritten'; readonly draft: Draft }
   /** The reply of a port; `take` hands it to the caller. */
   | { readonly kind: 'reply'; readonly take: () => void }
 
@@ -130,7 +126,7 @@ export class Engine {
   #fault: { readonly error: unknown } | undefined
   #ticks = 0
   #nextProbeTick = 0
-  #lastWrite = NO_CALLER
+  #lastWrite = 0
   /** Increases when an item is stored or indexed. */
   #version = 0
   #storedRow: number
@@ -485,8 +481,6 @@ export class Engine {
         return this.#start(input.id, input.request)
       case 'reply':
         return input.take()
-      case 'rewritten':
-        return this.#perform(this.#replica.record(NO_CALLER, input.draft))
       default:
         unreachable(input)
     }

@@ -6,6 +6,7 @@ import { newRecordId } from '../../src/knowledge/index.ts'
 import { answerForAgent } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
+import { restoreOwn } from './unchecked.ts'
 
 const ERROR =
   "Error: ENOSPC: no space left on device, write\n    at writeSync (/srv/app/log.js:12:3) {\n  code: 'ENOSPC'\n}\n"
@@ -17,7 +18,7 @@ let decisions = 0
 const decide = (world: World, by: string, what: 'guest' | 'trust', about: string): void => {
   const record = { v: 1, kind: 'decision', decide: what, about } as const
   const item = newRecordId('decision', [by, what, about, decisions++])
-  world.node(by).engine?.accept({ kind: 'rewritten', draft: { item, body: JSON.stringify(record), deleted: false } })
+  restoreOwn(world, by, { item, body: JSON.stringify(record) })
 }
 const settle = (world: World): World => world.run(10).runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
 const by = { source: 'cli' } as const
@@ -342,7 +343,7 @@ test('refused changes name the reason and the next step', () => {
   assert.match(refusal(world, 'a', 'versions', unknown), /no such item/)
   const newer = 'k_bbbbbbbbbbbbbbbb' as ItemId
   const body = JSON.stringify({ v: 2, kind: 'note', title: 'soup' })
-  world.node('a').engine?.accept({ kind: 'rewritten', draft: { item: newer, body, deleted: false } })
+  restoreOwn(world, 'a', { item: newer, body })
   world.run(2)
   const patch = { title: 'x' }
   assert.match(refusal(world, 'a', 'edit', { ...by, id: newer, patch }), /a newer version of mcp-swarm wrote it/)

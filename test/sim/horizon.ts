@@ -19,9 +19,7 @@ export const item = (world: World, name: string, text: string): ItemId =>
   world.share(name, { action: `${text}, and do it well`, error: `ENOSPC: ${text}` }).id
 
 export const remove = (world: World, name: string, id: ItemId): void => {
-  const engine = world.node(name).engine
-  assert.ok(engine)
-  engine.accept({ kind: 'rewritten', draft: { item: id, body: '', deleted: true } })
+  world.wait(name, 'delete', { id, source: 'cli' })
 }
 
 export const collected = (world: World, name: string): number => world.status(name).sync.forgottenUpTo ?? 0

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, itemId } from '../../src/common/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { restoreOwn } from './unchecked.ts'
 
 const guide = (...steps: readonly string[]): { title: string; guide: { steps: { do: string }[] } } => ({
   title: 'Add a port',
@@ -60,8 +61,8 @@ test('an item of a newer program is listed as such on every node, passed on, and
   const world = simulate({ seed: 5, nodes: 2 }).run(20)
   const body = JSON.stringify({ v: 2, kind: 'recipe', title: 'ENOSPC soup', provenance: { node: 'later' } })
   const item = itemId('k_aaaaaaaaaaaaaaaa')
-  world.node('a').engine?.accept({ kind: 'rewritten', draft: { item, body, deleted: false } })
-  world.run(10)
+  restoreOwn(world, 'a', { item, body })
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 }).run(10)
   for (const name of ['a', 'b']) {
     const [seen] = world.wait(name, 'list', { limit: 10 }).items
     assert.deepEqual([seen?.id, seen?.newer, seen?.kind, seen?.title], [item, true, 'recipe', 'ENOSPC soup'])

@@ -4,6 +4,7 @@ import { nodeId, SwarmError } from '../../src/common/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import type { AuthorFact } from '../../src/knowledge/trust/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { restoreOwn } from './unchecked.ts'
 
 type Request = Parameters<World['ask']>[1]
 
@@ -85,8 +86,7 @@ test('a member that becomes a guest loses its vote, and gets it back when it is 
   const guest = voters().find((name) => name !== leader) ?? ''
   const decide = (what: 'guest' | 'trust'): void => {
     const record = { v: 1, kind: 'decision', decide: what, about: nodeId(guest) } as const
-    const draft = { item: newRecordId('decision', [what]), body: JSON.stringify(record), deleted: false }
-    assert.ok(world.node(leader).engine?.accept({ kind: 'rewritten', draft }))
+    restoreOwn(world, leader, { item: newRecordId('decision', [what]), body: JSON.stringify(record) })
   }
   decide('guest')
   world.runUntil(() => !voters().includes(guest), { ticksMax: 600 })
