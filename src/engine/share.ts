@@ -92,9 +92,21 @@ function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Co
     return known && known.provenance.section_key === imported.section_key && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
-  const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
-  const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
+  const at = (yield* hasHad(node, id, item)) ? undefined : node.clock.now()
   return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
+}
+
+/** Returns true if a version of an item has this text. */
+function* hasHad(node: RequestContext, id: ItemId, item: Item): Steps<boolean> {
+  const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
+  return versions.some((one) => hasSameContent(one, item))
+}
+
+/** Returns true for a new text of the section from which the present version was imported, on whichever machine. */
+function* isNextOfSection(node: RequestContext, id: ItemId, present: Item, item: Item): Steps<boolean> {
+  const { section_key: key, source } = present.provenance
+  if (key === undefined || source !== 'import' || key !== item.provenance.section_key) return false
+  return !(yield* hasHad(node, id, item))
 }
 
 /**
@@ -137,7 +149,7 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
       return yield* write(node, { ...given, draft: { ...draft, item: given.id } })
     }
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
-    return isOwn
+    return isOwn || (yield* isNextOfSection(node, draft.item, present, item))
       ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })
       : yield* record(node, after(present, item, draft), item, {
           ...report,
@@ -278,6 +290,8 @@ function compareImport(present: Revision, item: Item, line: ExportMetadata): 'sa
   if (line.version !== undefined && present.follows?.includes(line.version)) return 'older'
   // An item keeps its kind.
   if (line.at === undefined || (known && known.kind !== item.kind)) return 'older'
+  // A section has a time only if it has just changed; the clock of the last writer may have been ahead.
+  if (line.section) return 'newer'
   // An imported item keeps the time at which it was written.
   const since = known?.provenance.at ?? millisOf(present.hlc)
   return known && line.at === since ? 'same' : line.at > since ? 'newer' : 'older'

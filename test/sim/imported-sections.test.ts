@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { ExportMetadata } from '../../src/engine/exchange.ts'
+import { simulate } from '../../src/simulation/index.ts'
+
+test('a changed section replaces the import of a colleague whose clock is ahead, without a conflict', () => {
+  const world = simulate({ seed: 1, nodes: 2 })
+  world.node('a').setClock(3 * 3_600_000)
+  const imported = (name: string, text: string, line: ExportMetadata) => {
+    world.run(10).runUntil((now) => now.replicasEqual(), { ticksMax: 300 })
+    const metadata = { section: text, section_key: 'page', restore: false, ...line }
+    return world.wait(name, 'share', { source: 'import', title: 'Deploy', text, imported: metadata })
+  }
+  const { id } = imported('a', 'first', { find: true })
+  assert.partialDeepStrictEqual(imported('b', 'second', { find: true }), { id, updated: true })
+  assert.equal(world.status('b').sync.conflicts, 0)
+
+  imported('a', 'third', { id, at: 1 })
+  imported('b', 'second', { id, at: 1 })
+  assert.equal(world.status('b').sync.conflicts, 1, 'an earlier text may be from an old checkout')
+})
