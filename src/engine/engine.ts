@@ -739,6 +739,8 @@ export class Engine {
         return store.markGone(effect.numbers, this.#warnOnFailure)
       case 'shelve':
         return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
+      case 'record':
+        return this.#run(this.#context.record(effect.draft))
       case 'rewrite':
         return this.#run(rewrite(this.#context, store, effect.revision))
       case 'send':

@@ -107,6 +107,8 @@ export class Replica {
   readonly #cutAt = new Map<NodeId, number>()
   /** Stamp up to which each peer has collected. */
   readonly #collected = new Map<NodeId, number>()
+  /** Own revisions that lost their number and were written again; several peers may send one. */
+  readonly #writtenAgain = new Set<string>()
   readonly #flooding = new Set<OriginId>()
   /** Greatest stamp of this node's records and of all nodes' decisions, by kind. A new record must be later to win. */
   readonly #recordStamps = new Map<string, number>()
@@ -569,7 +571,8 @@ export class Replica {
     this.#effects.push({ do: 'sum', until, to: { peer: from, id }, promise })
   }
 
-  #stamp({ above, item }: Draft): number {
+  #stamp({ above, hlc: earlier, item }: Draft): number {
+    if (earlier !== undefined) return this.#clock.aboveFloor(earlier)
     if (isItemId(item)) return this.#clock.stamp(above)
     const hlc = this.#clock.stamp(this.#recordStamps.get(kindOf(item)))
     this.#noteRecord({ hlc, item, origin: this.#origin })
@@ -603,11 +606,12 @@ export class Replica {
   }
 
   /**
-   * Reports origins that signed two revisions with one sequence number. If the origin is this node's, its files were
-   * restored from an old copy, and it needs a new origin.
+   * Handles origins that signed two revisions with one sequence number, as a machine does that was reset to a snapshot.
+   * Only one can keep the number, so the author writes the other again under a new origin.
    */
   #reportContradictions({ displaced, refused, stored }: CommitReport): void {
     if (refused.length + displaced.length === 0) return
+    const self = nodeOf(this.#origin)
     const isOwn = ({ origin }: Revision): boolean =>
       origin === this.#origin || origin === privateOriginOf(this.#origin)
     const pairs = refused.map(({ held, revision }) => [held, revision] as const)
@@ -617,12 +621,24 @@ export class Replica {
     }
     for (const [kept, other] of pairs) {
       this.#warn(
-        `${nodeOf(kept.origin)} used its number ${kept.seq} for two different revisions; one of them is kept`,
+        `${nodeOf(kept.origin)} used its number ${kept.seq} for two different revisions; one of them keeps it`,
       )
       const proof = isOwn(kept) ? undefined : this.#contradictions.found(kept, other)
       if (proof) this.#effects.push({ do: 'shelve', put: [proof], remove: [] })
     }
     if (pairs.some(([kept]) => isOwn(kept))) this.#effects.push({ do: 'renew-origin' })
+    // The caller of a refused write gets an error instead.
+    const isLost = (one: Revision): boolean =>
+      nodeOf(one.origin) === self && !isPrivateOrigin(one.origin) && !this.#writes.isWriting(one)
+    for (const [, other] of pairs) if (isLost(other)) this.#writeAgain(other)
+  }
+
+  /** Writes a revision under the present origin. It keeps its stamp, so that it replaces no later version. */
+  #writeAgain({ body, deleted, follows = [], hlc, item, seq, sig }: Revision): void {
+    const key = `${seq} ${sig}`
+    if (hlc <= this.#gc.agreed || this.#writtenAgain.has(key)) return
+    this.#writtenAgain.add(key)
+    this.#effects.push({ do: 'record', draft: { item, body, deleted, follows, hlc } })
   }
 
   #warn(text: string): void {

@@ -128,6 +128,8 @@ export interface Draft {
   readonly follows?: readonly string[]
   /** The greatest stamp of the replaced versions. The new version gets a greater one, whatever the clock says. */
   readonly above?: number
+  /** The stamp of a revision that is written again. */
+  readonly hlc?: number
 }
 
 /** The current version of an item, and the versions in conflict with it. */

@@ -40,6 +40,10 @@ export class Writes {
     return this.#inFlight !== undefined
   }
 
+  isWriting(revision: Revision): boolean {
+    return this.#inFlight?.revisions.some(({ seq, sig }) => seq === revision.seq && sig === revision.sig) ?? false
+  }
+
   add(request: number, draft: Draft): void {
     this.#waiting.push({ request, draft })
   }

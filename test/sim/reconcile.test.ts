@@ -67,3 +67,25 @@ test('sixteen nodes with equal copies do not compare them, although two of them 
   assert.ok(world.replicasEqual())
   assert.deepEqual(asked, [])
 })
+
+test('a machine that is reset to a snapshot and writes offline loses no item from before or after', () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(10)
+  const share = (n: number) => world.share('a', { error: error(n), action: `fix${n}` }).id
+  const first = share(0)
+  const snapshot = new MemoryDisk()
+  const revisions = world.node('a').disk.rows.map(({ revision }) => revision)
+  snapshot.openKnowledge((run) => run()).store.commit(revisions, () => {})
+  const edit = (name: string, title: string) =>
+    world.wait(name, 'edit', { source: 'cli', id: first, patch: { title } })
+  edit('a', 'before')
+  for (let n = 1; n < 5; n++) share(n)
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 200 })
+
+  world.cut(['a']).crash('a').node('a').disk = snapshot
+  world.restart('a').run(1)
+  edit('a', 'after')
+  for (let n = 5; n < 9; n++) share(n)
+  edit('b', 'latest')
+  world.heal().runUntil((now) => now.replicasEqual() && now.status('b').items === 9, { ticksMax: 600 })
+  assert.equal(world.wait('a', 'get', first).title, 'latest')
+})
