@@ -282,9 +282,15 @@ export class Raft {
         this.#heardFromLeader(from)
         return this.#append(from, message)
       case 'heartbeat':
+        // The leader counts entries that this member lacks, so its disk is an old copy. Only the leader of a new term
+        // sends them again.
+        if (message.commit > this.#log.last) {
+          this.#becomeFollower(this.#term + 1, null)
+          return this.#reply(from, false, 0)
+        }
         this.#unanswered += 1
         this.#heardFromLeader(from)
-        this.#log.commit = Math.max(this.#log.commit, Math.min(message.commit, this.#log.last))
+        this.#log.commit = Math.max(this.#log.commit, message.commit)
         if (this.#unanswered < ANSWER_EVERY && message.round === this.#answered) return
         this.#unanswered = 0
         this.#answered = message.round

@@ -123,3 +123,13 @@ test('a voter listed twice would make an even group look odd and decide alone', 
   const twice = ['a', 'a', 'b'].map(memberId)
   assert.throws(() => enterJoint(groupOf(['a', 'b', 'c']), { voters: twice, learners: [] }), BrokenInvariant)
 })
+
+test('a member whose disk is an old copy gets the entries again that it had acknowledged', () => {
+  const script = new RaftScript({ voters: ['a', 'b', 'c'] }).elect('a').pass(2)
+  const copy = { ...script.disk('b') }
+  script.propose('a', 'later')
+  script.pass(2).crash('b')
+  Object.assign(script.disk('b'), copy)
+  script.restart('b').pass(6 * electionMin)
+  assert.ok(script.disk('b').entries.some(({ body }) => body.kind === 'data' && body.key === 'later'))
+})
