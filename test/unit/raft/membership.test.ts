@@ -223,9 +223,10 @@ test('a lost request to campaign is sent again', () => {
 })
 
 test('the leader stops if no member takes over within an election timeout', () => {
-  const script = leaving()
-  for (const name of ['b', 'c']) script.hear('a', name, reply(3))
+  const script = led(['a', 'b', 'c'], ['d'])
+  script.change('a', ['b', 'c', 'd'])
   script
+    .deliver(({ message }) => message.kind !== 'timeout-now')
     .lose()
     .isolate('b')
     .pass(electionMin - 1)
