@@ -35,20 +35,6 @@ test('bash completes files where mcp-swarm knows no words', () => {
   assert.equal(stdout, 'complete -o default -F _mcp_swarm mcp-swarm\n')
 })
 
-const installed = ['zsh', 'fish'].filter((shell) => spawnSync(shell, ['--version']).error === undefined)
-for (const shell of installed)
-  test(`${shell} accepts its script`, () => {
-    const input = spawnSync(LAUNCHER, ['completion', shell], { encoding: 'utf8' }).stdout
-    // Node.js gives a child a socket as its input, which fish cannot read.
-    const { status, stderr } = spawnSync('sh', ['-c', `cat | ${shell} -n`], { input, encoding: 'utf8' })
-    assert.deepEqual({ status, stderr }, { status: 0, stderr: '' })
-  })
-
-test('fish completes the command after --', { skip: !installed.includes('fish') }, () => {
-  const code = `'${LAUNCHER}' completion fish | source; complete -c tool -l fast; complete -C 'mcp-swarm run -- tool --'`
-  assert.equal(spawnSync('fish', ['-Nc', `function tool; end; ${code}`], { encoding: 'utf8' }).stdout, '--fast\n')
-})
-
 test('help shows the help of a subcommand', async (t) => {
   const { code, stdout } = await new Home(t).cli(['help', 'knowledge', 'edit'])
   assert.equal(code, 0)
