@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { SwarmError } from '../../../src/common/index.ts'
 import { createBackups } from '../../../src/node/backups.ts'
 import { connect } from '../../../src/storage/connection.ts'
@@ -66,11 +67,8 @@ test('the backups of a store that was lost and begun again do not push out the l
 test('a restore at the start that a full disk stops counts as missing, and is tried again', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'backups-'))
   t.after(() => rmSync(dir, { recursive: true }))
-  const paths = {
-    backups: join(dir, 'backups'),
-    restore: join(dir, 'restore.backup'),
-    restorePrivate: join(dir, 'restore.private'),
-  }
+  const paths = nodePaths(statePaths({}, dir), 'a')
+  mkdirSync(paths.dir, { recursive: true })
   await written(join(dir, 'knowledge.db'), revisions(1, 3))
   const db = connect(join(dir, 'knowledge.db'), knowledgeLayout)
   t.after(() => db.close())
@@ -82,7 +80,6 @@ test('a restore at the start that a full disk stops counts as missing, and is tr
   const stop = createBackups({
     config: { backup: {} },
     paths,
-    self: 'a',
     engine: {
       ask: () =>
         isFull
