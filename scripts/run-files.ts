@@ -1,4 +1,5 @@
 /** Runs test files in one process, prints their output, and sends the counts to the parent: see run-tests.ts. */
+import { flushCompileCache } from 'node:module'
 import { relative } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
@@ -21,6 +22,8 @@ let passed = 0
 const nameOf = (file: string | undefined, name: string): string => `${relative('.', file ?? files[0] ?? '')}: ${name}`
 
 const stream = run({ files, isolation: 'none', concurrency: 1 })
+// All files are loaded by then. Node.js would save their compiled code at the exit, too late for the other processes.
+stream.once('test:start', () => flushCompileCache())
 stream.on('test:pass', ({ details, file, name, skip }) => {
   if (details.type === 'suite') return
   if (skip === undefined || skip === false) passed += 1

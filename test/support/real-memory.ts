@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { OutboxFile } from '../../src/common/files/index.ts'
 import type { MemoryPort } from '../../src/gateway/index.ts'
 import { type Draft, MemoryService } from '../../src/memory/index.ts'
-import { openMemoryStore } from '../../src/storage/memory/index.ts'
+import { openMemoryHere } from './memory-here.ts'
 import type { Scope } from './scope.ts'
 
 /** Opens the memory module on a file of its own, which has this content at first. */
@@ -22,7 +22,7 @@ export async function realMemory(
   })
   let now = Date.UTC(2026, 10, 22)
   const service = new MemoryService({
-    open: () => openMemoryStore({ url: '', file: join(folder, 'memory.db') }),
+    open: () => openMemoryHere(join(folder, 'memory.db')),
     outbox,
     // Each call gets a later time.
     clock: { now: () => now++ },

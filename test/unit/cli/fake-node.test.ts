@@ -10,6 +10,7 @@ import { test, type TestContext } from 'node:test'
 import { promisify } from 'node:util'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
+import { longTest } from '../../support/effort.ts'
 import { cloneOf } from '../../support/projects.ts'
 
 /** Returns a home in which a function answers in place of a node. */
@@ -170,7 +171,7 @@ test('learn names a folder whose fix cannot be saved, and goes on', async (t) =>
   assert.match(stderr, /^skipped .*: no project is given/)
 })
 
-test('learn saves a fix for each project in which it was found, also beside another known fix', async (t) => {
+longTest('learn saves a fix for each project in which it was found, also beside another known fix', async (t) => {
   const known = ['make unseal']
   const saved: unknown[] = []
   const home = await homeWith(t, (request, reply) => {

@@ -15,9 +15,9 @@ import {
   questionIdOf,
 } from '../../../src/memory/index.ts'
 import { serveMemory } from '../../../src/node/memory.ts'
-import { openMemoryStore } from '../../../src/storage/memory/index.ts'
 import { longTest } from '../../support/effort.ts'
 import { draft } from '../../support/memories.ts'
+import { openMemoryHere } from '../../support/memory-here.ts'
 
 const OWN = { node: 'me', isOwn: true }
 const OTHER = { node: 'other', isOwn: false }
@@ -44,7 +44,7 @@ interface Bench {
 /** A service on a real store in a file, which can be disconnected. */
 async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3): Promise<Bench> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
-  const store = await openMemoryStore({ url: '', file: join(folder, 'memory.db') })
+  const store = await openMemoryHere(join(folder, 'memory.db'))
   const outbox = await OutboxFile.open<Draft>({
     file: join(folder, 'waits.jsonl'),
     entriesMax,

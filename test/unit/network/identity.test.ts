@@ -14,6 +14,7 @@ import {
   loadOrCreateIdentity,
 } from '../../../src/network/index.ts'
 import { publicKeyOf } from '../../../src/network/node-key.ts'
+import { longTest } from '../../support/effort.ts'
 import { scratch } from '../../support/swarm.ts'
 
 const codeOf = (run: () => unknown): SwarmError => {
@@ -62,7 +63,7 @@ test('verifying never throws', () => {
   assert.equal(identity.verify(rsa, 'x', 'A'.repeat(86)), false)
 })
 
-test('signatures of more authors than cached keys are verified', () => {
+longTest('signatures of more authors than cached keys are verified', () => {
   const identity = createIdentity(generateNodeKey())
   const writers = Array.from({ length: 1_100 }, () => createIdentity(generateNodeKey()))
   for (const writer of [...writers, ...writers.slice(0, 3)]) {

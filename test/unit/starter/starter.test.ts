@@ -7,7 +7,7 @@ import { inbound } from '../../../src/safety/index.ts'
 import { orBuiltIn, packOf, readTrials, Starter, withStarter } from '../../../src/starter/index.ts'
 import { Matcher, POSSIBLE_MAX } from '../../../src/starter/matcher.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
-import { effort } from '../../support/effort.ts'
+import { effort, longTest } from '../../support/effort.ts'
 
 const firstOf = (text: string): Fix | undefined => starter.answer(understand({ text }), 3).fixes[0]
 
@@ -134,7 +134,7 @@ test('a command for one of several errors is shown for that one alone', () => {
   assert.deepEqual(commands('dateutil'), ['python -m pip install python-dateutil'])
 })
 
-test('a fix with names is first for each of them, and is not offered for another name', () => {
+longTest('a fix with names is first for each of them, and is not offered for another name', () => {
   for (const { errors, names = [], title } of entries) {
     if (names.length === 0) continue
     const parts = names.map((name) => name.replace('*', ''))

@@ -6,6 +6,7 @@ import { connectMemory } from '../../../src/storage/connection.ts'
 import { hashOf, knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
 import { knowledgeWrites } from '../../../src/storage/knowledge-write.ts'
+import { longTest } from '../../support/effort.ts'
 import { revision, revisions, someItem } from '../../support/storage.ts'
 
 const VERSIONS = 100
@@ -30,7 +31,7 @@ test('storing and trimming a long history read each version a few times, not onc
   assert.ok(reads <= 4 * VERSIONS, `${reads} reads`)
 })
 
-test('no history is skipped when a step of the collection is undone by a full disk', () => {
+longTest('no history is skipped when a step of the collection is undone by a full disk', () => {
   const items = 257
   const db = connectMemory(knowledgeLayout)
   const service = knowledgeService(db, db.name)

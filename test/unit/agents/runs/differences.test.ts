@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { differenceText, explainOutcomes, type Observed } from '../../../../src/agents/runs/index.ts'
 import { type Random, seededRandom } from '../../../../src/common/index.ts'
+import { longTest } from '../../../support/effort.ts'
 
 type Facts = Record<string, string>
 
@@ -59,7 +60,7 @@ function unrelated(random: Random, changes: boolean): readonly Observed[] {
   }).flat()
 }
 
-test('a cause is named in at most one of twenty teams whose outcomes are random', (t) => {
+longTest('a cause is named in at most one of twenty teams whose outcomes are random', (t) => {
   const random = seededRandom(11)
   for (const changes of [false, true]) {
     const teams = Array.from({ length: 400 }, () => unrelated(random, changes))

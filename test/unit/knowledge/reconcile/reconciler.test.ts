@@ -116,7 +116,7 @@ test('many differences are found bucket by bucket, and a lost connection costs o
   assert.equal(a.held.size, 34_000)
 })
 
-test('a node that lost its peer for a while continues in the same bucket', () => {
+longTest('a node that lost its peer for a while continues in the same bucket', () => {
   const random = seededRandom(5)
   const world = new ReconcileWorld({ seed: 5 }, 'a', 'b')
   const common = hashes(random, 20_000)
@@ -276,7 +276,7 @@ test('nothing is requested from a peer that left', () => {
   assert.equal(reconciler.wanted, 0)
 })
 
-test('the daily audit finds sets that were given the same digest on purpose, and warns of the difference', () => {
+longTest('the daily audit finds sets that were given the same digest on purpose, and warns of the difference', () => {
   const random = seededRandom(9)
   const world = new ReconcileWorld({ seed: 9 }, 'a', 'b')
   const common = hashes(random, 300)

@@ -80,7 +80,7 @@ longTest('50,000 differences are found by buckets, in parts', () => {
   assert.ok(reported.bytes < 1.6 * 50_000 * 32, `${reported.bytes} bytes`)
 })
 
-test('a bucket is listed if no sketch can show its difference, or if the list is shorter', () => {
+longTest('a bucket is listed if no sketch can show its difference, or if the list is shorter', () => {
   const random = seededRandom(16)
   const inBucket0 = (count: number): Uint8Array => {
     const list = hashes(random, count)
