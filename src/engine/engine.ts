@@ -45,7 +45,7 @@ import { ban, redeem, sendCommand } from './swarm-requests.ts'
 import { EmbeddingIndexer, Indexer } from './indexer.ts'
 import { createTasks } from './task-requests.ts'
 import type { TaskService } from '../router/tasks/index.ts'
-import { mayLeave, rewrite } from './leaving.ts'
+import { mayLeave, rewrite, writeAgain } from './leaving.ts'
 import { BEAT_MS } from './beats.ts'
 import type { EngineParts } from './parts.ts'
 import { type ElementPage, Reconciler, saltFrom, type StoreAnswer } from '../knowledge/reconcile/index.ts'
@@ -739,8 +739,8 @@ export class Engine {
         return store.markGone(effect.numbers, this.#warnOnFailure)
       case 'shelve':
         return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
-      case 'record':
-        return this.#run(this.#context.record(effect.draft))
+      case 'write-again':
+        return this.#run(writeAgain(this.#context, effect.revision))
       case 'rewrite':
         return this.#run(rewrite(this.#context, store, effect.revision))
       case 'send':

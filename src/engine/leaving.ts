@@ -5,11 +5,13 @@ import {
   Item,
   type KnowledgeStore,
   type Revision,
+  revisionId,
   type StoredRevision,
 } from '../knowledge/index.ts'
 import {
   isItemId,
   ITEM_BYTES_MAX,
+  nodeOf,
   readJson,
   remembering,
   type Steps,
@@ -53,12 +55,32 @@ export function* rewrite(node: RequestContext, store: KnowledgeStore, old: Revis
   const { item, origin, seq } = old
   const draft = withoutSecrets(old)
   if (draft === undefined || !isItemId(item)) return
+  yield* untilStored(node, () =>
+    node.changes.inTurn(item, function* () {
+      const [head] = yield* waitFor<readonly StoredRevision[]>((done) => store.heads([item], done))
+      if (head?.revision.origin === origin && head.revision.seq === seq) yield* node.record(draft)
+    }),
+  )
+}
+
+/**
+ * writeAgain stores a copy of a revision that lost its number. The copy keeps the stamp, so that it replaces no later
+ * version. It has another id, so it is left out if this node has replaced the revision: it would be a conflict.
+ */
+export function writeAgain(node: RequestContext, lost: Revision): Steps<void> {
+  const { body, deleted, follows = [], hlc, item } = lost
+  const id = revisionId(lost)
+  return untilStored(node, function* () {
+    const versions = isItemId(item) ? yield* node.versions(item) : []
+    if (versions.some((one) => nodeOf(one.origin) === node.self && one.follows?.includes(id))) return
+    yield* node.record({ item, body, deleted, follows, hlc })
+  })
+}
+
+function* untilStored(node: RequestContext, write: () => Steps<void>): Steps<void> {
   for (;;) {
     try {
-      return yield* node.changes.inTurn(item, function* () {
-        const [head] = yield* waitFor<readonly StoredRevision[]>((done) => store.heads([item], done))
-        if (head?.revision.origin === origin && head.revision.seq === seq) yield* node.record(draft)
-      })
+      return yield* write()
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error
       yield* node.pause(RETRY_TICKS)

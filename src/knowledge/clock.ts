@@ -46,11 +46,6 @@ export class HybridClock {
     return Math.max(this.#last, above + 1)
   }
 
-  /** Returns an earlier stamp, raised if this node has promised not to issue it. */
-  aboveFloor(stamp: number): number {
-    return Math.max(stamp, this.#floor + 1)
-  }
-
   isAhead(stamp: number): boolean {
     return millisOf(stamp) > this.now + STAMP_AHEAD_MS_MAX
   }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { type NodeId, type OriginId, PAGE_REVISIONS_MAX, type Result } from '../common/index.ts'
 import { joined, missingFrom } from './ranges.ts'
-import { type Draft, origin, Revision } from './revision.ts'
+import { origin, Revision } from './revision.ts'
 import type { Numbers, SeqRanges, SideTableEntry, StoredRevision } from './store.ts'
 
 /** Ranges in one entry of a version vector. An origin with more has several entries. */
@@ -153,8 +153,8 @@ export type ReplicaEffect =
   | { readonly do: 'settle'; readonly request: number; readonly result: Result<StoredRevision> }
   | { readonly do: 'index' }
   | { readonly do: 'renew-origin' }
-  /** Write a revision for which no caller waits. */
-  | { readonly do: 'record'; readonly draft: Draft }
+  /** Write an own revision that lost its number again, under the present origin. */
+  | { readonly do: 'write-again'; readonly revision: Revision }
   /** Write a new, redacted version of a withheld revision. */
   | { readonly do: 'rewrite'; readonly revision: Revision }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }

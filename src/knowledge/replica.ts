@@ -21,7 +21,7 @@ import { Holdings, type HoldingsParts } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
 import { ORIGIN_REVISIONS_MAX, Pulls } from './pulls.ts'
 import { countOf, holds, lastOf, missingFrom, numbersOf, united } from './ranges.ts'
-import type { Draft, Revision, UnsignedRevision } from './revision.ts'
+import { type Draft, type Revision, revisionId, type UnsignedRevision } from './revision.ts'
 import { signAll, Signatures } from './signatures.ts'
 import type { Collected, CommitReport, Numbers, SeqRanges } from './store.ts'
 import { Writes } from './writes.ts'
@@ -107,11 +107,12 @@ export class Replica {
   readonly #cutAt = new Map<NodeId, number>()
   /** Stamp up to which each peer has collected. */
   readonly #collected = new Map<NodeId, number>()
-  /** Own revisions that lost their number and were written again; several peers may send one. */
-  readonly #writtenAgain = new Set<string>()
+  /** Ids of own revisions that lost their number; several peers may send one. */
+  readonly #lost = new Set<string>()
   readonly #flooding = new Set<OriginId>()
   /** Greatest stamp of this node's records and of all nodes' decisions, by kind. A new record must be later to win. */
   readonly #recordStamps = new Map<string, number>()
+  readonly #originAtStart: OriginId
   #origin: OriginId
   readonly #effects: ReplicaEffect[] = []
   #tick = 0
@@ -125,6 +126,7 @@ export class Replica {
     const { clock, identity, origin, priority, state } = parts
     const { shelf } = state
     this.#signatures = new Signatures(identity)
+    this.#originAtStart = origin
     this.#origin = origin
     this.#clock = new HybridClock(clock, state.hlcMax, floorIn(shelf))
     this.#items = state.items
@@ -572,7 +574,7 @@ export class Replica {
   }
 
   #stamp({ above, hlc: earlier, item }: Draft): number {
-    if (earlier !== undefined) return this.#clock.aboveFloor(earlier)
+    if (earlier !== undefined) return earlier
     if (isItemId(item)) return this.#clock.stamp(above)
     const hlc = this.#clock.stamp(this.#recordStamps.get(kindOf(item)))
     this.#noteRecord({ hlc, item, origin: this.#origin })
@@ -611,7 +613,6 @@ export class Replica {
    */
   #reportContradictions({ displaced, refused, stored }: CommitReport): void {
     if (refused.length + displaced.length === 0) return
-    const self = nodeOf(this.#origin)
     const isOwn = ({ origin }: Revision): boolean =>
       origin === this.#origin || origin === privateOriginOf(this.#origin)
     const pairs = refused.map(({ held, revision }) => [held, revision] as const)
@@ -627,18 +628,25 @@ export class Replica {
       if (proof) this.#effects.push({ do: 'shelve', put: [proof], remove: [] })
     }
     if (pairs.some(([kept]) => isOwn(kept))) this.#effects.push({ do: 'renew-origin' })
-    // The caller of a refused write gets an error instead.
-    const isLost = (one: Revision): boolean =>
-      nodeOf(one.origin) === self && !isPrivateOrigin(one.origin) && !this.#writes.isWriting(one)
-    for (const [, other] of pairs) if (isLost(other)) this.#writeAgain(other)
+    this.#writeAgain(pairs.map(([, other]) => other))
   }
 
-  /** Writes a revision under the present origin. It keeps its stamp, so that it replaces no later version. */
-  #writeAgain({ body, deleted, follows = [], hlc, item, seq, sig }: Revision): void {
-    const key = `${seq} ${sig}`
-    if (hlc <= this.#gc.agreed || this.#writtenAgain.has(key)) return
-    this.#writtenAgain.add(key)
-    this.#effects.push({ do: 'record', draft: { item, body, deleted, follows, hlc } })
+  /** Writes this node's revisions again that lost their number, except those that one of the others replaces. */
+  #writeAgain(losers: readonly Revision[]): void {
+    // The caller of a refused write gets an error instead.
+    const own = losers.filter(
+      (one) =>
+        nodeOf(one.origin) === nodeOf(this.#origin) && !isPrivateOrigin(one.origin) && !this.#writes.isWriting(one),
+    )
+    const replaced = new Set(own.flatMap(({ follows = [] }) => follows))
+    for (const revision of own) {
+      const id = revisionId(revision)
+      // An earlier run may have written it again, and its item may have been deleted and collected since.
+      const mayBeDeleted = revision.origin !== this.#originAtStart && revision.hlc <= this.#gc.agreed
+      if (!mayBeDeleted && !replaced.has(id) && !this.#lost.has(id))
+        this.#effects.push({ do: 'write-again', revision })
+      this.#lost.add(id)
+    }
   }
 
   #warn(text: string): void {

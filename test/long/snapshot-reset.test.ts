@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { ItemId } from '../../src/common/index.ts'
+import { simulate, type World } from '../../src/simulation/index.ts'
+import { MemoryDisk } from '../../src/storage/index.ts'
+import { item, KEEP_S, remove } from '../sim/horizon.ts'
+
+const keepBriefly = (world: World): void =>
+  void world.wait('b', 'write-setting', { key: 'deletes.keep', value: KEEP_S, expect: null, idempotencyKey: null })
+
+/** Writes on `a` before and after it is reset to a snapshot. `before` and `after` follow these writes. */
+function assertNothingChanges(seed: number, before: (world: World) => void, after: (world: World) => void): void {
+  const world = simulate({ seed, nodes: 3 }).run(60)
+  item(world, 'a', 'first')
+  const snapshot = new MemoryDisk()
+  const revisions = world.node('a').disk.rows.map(({ revision }) => revision)
+  snapshot.openKnowledge((run) => run()).store.commit(revisions, () => {})
+  const edited: ItemId[] = []
+  const write = (name: string): void => {
+    for (const text of ['disk', 'quota', 'inodes']) {
+      const id = item(world, 'a', `${name} ${text}`)
+      world.wait('a', 'edit', { source: 'cli', id, patch: { title: 'edited' } })
+      edited.push(id)
+      remove(world, 'a', item(world, 'a', `wrong ${name} ${text}`))
+    }
+  }
+  write('before')
+  before(world.runUntil((now) => now.replicasEqual(), { ticksMax: 200 }))
+  world.cut(['a']).crash('a').node('a').disk = snapshot
+  world.restart('a').run(1)
+  write('after')
+  after(world)
+  world.heal().runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+  world.run(10).runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+
+  for (const id of edited) assert.equal(world.wait('b', 'get', id).title, 'edited')
+  assert.equal(world.status('b').items, edited.length + 1)
+  assert.equal(world.status('b').sync.conflicts, 0)
+}
+
+test('changes that a machine saves again after a snapshot undo no edit or deletion, and cause no conflict', () => {
+  // The node must be asked for its checksum before it meets the other revisions, which depends on the timing.
+  for (const seed of [1, 2, 3])
+    assertNothingChanges(
+      seed,
+      () => {},
+      (world) => {
+        keepBriefly(world.run(400))
+        world.run(seed * 37)
+      },
+    )
+})
+
+test('a snapshot that is older than the watermark loses no change', () => {
+  for (const seed of [1, 2, 3])
+    assertNothingChanges(
+      seed,
+      (world) => {
+        keepBriefly(world)
+        world.run(1_200)
+      },
+      () => {},
+    )
+})
