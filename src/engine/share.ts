@@ -92,21 +92,9 @@ function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Co
     return known && known.provenance.section_key === imported.section_key && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
-  const at = (yield* hasHad(node, id, item)) ? undefined : node.clock.now()
-  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
-}
-
-/** Returns true if a version of an item has this text. */
-function* hasHad(node: RequestContext, id: ItemId, item: Item): Steps<boolean> {
   const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
-  return versions.some((one) => hasSameContent(one, item))
-}
-
-/** Returns true for a new text of the section from which the present version was imported, on whichever machine. */
-function* isNextOfSection(node: RequestContext, id: ItemId, present: Item, item: Item): Steps<boolean> {
-  const { section_key: key, source } = present.provenance
-  if (key === undefined || source !== 'import' || key !== item.provenance.section_key) return false
-  return !(yield* hasHad(node, id, item))
+  const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
+  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
 }
 
 /**
@@ -149,7 +137,7 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
       return yield* write(node, { ...given, draft: { ...draft, item: given.id } })
     }
     const isOwn = imported?.restore || authors.isOwn(authors.of(head), now)
-    return isOwn || (yield* isNextOfSection(node, draft.item, present, item))
+    return isOwn
       ? yield* record(node, after(present, item, replacement), item, { ...report, updated: true })
       : yield* record(node, after(present, item, draft), item, {
           ...report,

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { ExportMetadata } from '../../src/engine/exchange.ts'
 import { simulate } from '../../src/simulation/index.ts'
 
-test('a changed section replaces the import of a colleague whose clock is ahead, without a conflict', () => {
+test('a changed section conflicts with the import of a colleague, also of one whose clock is ahead', () => {
   const world = simulate({ seed: 1, nodes: 2 })
   world.node('a').setClock(3 * 3_600_000)
   const imported = (name: string, text: string, line: ExportMetadata) => {
@@ -13,9 +13,5 @@ test('a changed section replaces the import of a colleague whose clock is ahead,
   }
   const { id } = imported('a', 'first', { find: true })
   assert.partialDeepStrictEqual(imported('b', 'second', { find: true }), { id, updated: true })
-  assert.equal(world.status('b').sync.conflicts, 0)
-
-  imported('a', 'third', { id, at: 1 })
-  imported('b', 'second', { id, at: 1 })
-  assert.equal(world.status('b').sync.conflicts, 1, 'an earlier text may be from an old checkout')
+  assert.equal(world.status('b').sync.conflicts, 1, 'the text may be from an old checkout or another branch')
 })
