@@ -2,6 +2,7 @@ import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { namesIn, projectHere, readText, replaceSecret, runGit } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
+import { plainDeep, redactDeep } from '../safety/index.ts'
 import type { PageItem } from './markdown-items.ts'
 
 /*
@@ -24,6 +25,14 @@ interface Section {
 }
 
 const hashOf = (...parts: readonly unknown[]): string => shortHash(JSON.stringify(parts), 16)
+
+const nameOf = ({ kind, title }: Pick<PageItem, 'kind' | 'title'>): string => hashOf(kind, kind === 'note' || title)
+
+const bodyOf = (scope: readonly unknown[], item: object): string =>
+  hashOf(scope, { ...item, title: undefined, slug: undefined })
+
+/** Returns the part of a section that may go into a shared hash, against which a secret could be guessed. */
+const redacted = <Part>(part: Part): Part => redactDeep(plainDeep(part)).value
 
 function sectionsIn(file: string): readonly Section[] {
   const stored = readJson(readText(file))
@@ -101,11 +110,7 @@ export class PageImport {
     this.#file = join(folder, `${key}.json`)
     const before = sectionsIn(this.#file)
     const sections = items.map((item) => {
-      const now = {
-        text: hashOf(key, item),
-        name: hashOf(item.kind, item.kind === 'note' || item.title),
-        body: hashOf(scope, { ...item, title: undefined, slug: undefined }),
-      }
+      const now = { text: hashOf(key, item), name: nameOf(item), body: bodyOf(scope, item) }
       return { item, now, old: before.find(({ text }) => text === now.text) }
     })
     // Texts are matched before headings, because several sections may have one heading.
@@ -130,8 +135,8 @@ export class PageImport {
       isChanged: old !== undefined && old.text !== now.text && !isOnlyReread,
       sharedKey: hashOf(
         address ?? basename(page),
-        now.name,
-        address && byName.get(now.name)?.length === 1 ? scope : now.body,
+        nameOf({ ...item, title: redacted(item.title) }),
+        address && byName.get(now.name)?.length === 1 ? scope : bodyOf(scope, redacted(item)),
       ),
       isUnknown: old === undefined && !before.some(({ name }) => name === now.name),
     }))

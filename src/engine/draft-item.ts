@@ -24,7 +24,12 @@ const SAMPLE_MAX = 16_000
 /** draftItem builds an item from a caller's input: it redacts secrets and parses the error. */
 export function draftItem(
   input: NewItem,
-  by: { readonly node: string; readonly at: number; readonly scope?: Item['scope'] },
+  by: {
+    readonly node: string
+    readonly at: number
+    readonly scope?: Item['scope']
+    readonly sectionKey?: string | undefined
+  },
 ) {
   const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
   // Everything is redacted first, so that no derived field can contain a secret. The error output keeps its control
@@ -57,7 +62,7 @@ export function draftItem(
       agent: clean.agent || undefined,
       derived_from: clean.derived_from,
       at: by.at,
-      section_key: input.imported?.section_key,
+      section_key: by.sectionKey,
     },
   }
   const kept = read?.error.sample?.length ?? 0

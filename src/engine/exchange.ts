@@ -69,7 +69,7 @@ export interface ExportMetadata {
   readonly scope?: Item['scope']
   /** Key of a section of a page. Its `id` is of an import with the same visibility. */
   readonly section?: string | undefined
-  /** Key of that section on all machines; it is stored with the item. */
+  /** Key of that section on all machines; a salted hash of it is stored with the item. */
   readonly section_key?: string | undefined
   /** True to look for an item with that key, because the importer does not know its id. */
   readonly find?: boolean | undefined

@@ -84,11 +84,17 @@ export class Scopes {
    */
   keys(project: string | undefined): readonly string[] {
     const name = project === undefined ? undefined : projectName(project)
-    if (name === undefined) return []
+    return name === undefined ? [] : this.#salted('mcp-swarm project 1', name).map((hash) => `p_${hash}`)
+  }
+
+  /** Returns the stored keys of an imported section, the current one first. The salt hides its repository and path. */
+  sectionKeys(key: string): readonly string[] {
+    return this.#salted('mcp-swarm section 1', key).map((hash) => hash.slice(0, 16))
+  }
+
+  #salted(purpose: string, text: string): readonly string[] {
     const { formerSalts = [], projectSalt } = this.#sharing
-    return [projectSalt, ...formerSalts].map(
-      (salt) => `p_${sha256(JSON.stringify(['mcp-swarm project 1', salt, name])).slice(0, 32)}`,
-    )
+    return [projectSalt, ...formerSalts].map((salt) => sha256(JSON.stringify([purpose, salt, text])).slice(0, 32))
   }
 }
 

@@ -61,7 +61,8 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   const scope = isKeyed ? imported.scope : scopes.of(input)
   const now = clock.now()
   const at = imported && !imported.restore ? Math.min(imported.at ?? now, now) : now
-  const drafted = draftItem(input, { node: name, at, scope })
+  const sectionKey = imported?.section_key && scopes.sectionKeys(imported.section_key)[0]
+  const drafted = draftItem(input, { node: name, at, scope, sectionKey })
   const { body, item } = checkedItem(drafted.item)
   const id = newItemId(item, drafted.problem)
   // An item keeps its id when its text is corrected, so an imported one may be here under either id.
@@ -84,12 +85,13 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
 function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Contribution> {
   const { draft, imported, item } = given
   if (!imported?.section_key || (yield* node.heads([draft.item])).length > 0) return given
+  const keys = node.scopes.sectionKeys(imported.section_key)
   const words = wordsOf(withBigrams(item.title), TITLE_WORDS_MAX)
   const { hits } = yield* node.browse({ facets: [[facet('kind', item.kind)]], words, limit: SECTION_HITS_MAX })
   const ids = hits.map((hit) => hit.item).filter((id) => !EXCLUDED.has(node.trust.verdict(id).state))
   const id = (yield* node.heads(ids)).find(({ revision }) => {
     const known = readItem(revision.body)
-    return known && known.provenance.section_key === imported.section_key && hasSameScope(known, item)
+    return known && keys.includes(known.provenance.section_key ?? '') && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
   const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])

@@ -12,6 +12,7 @@ test('a changed section conflicts with the import of a colleague, also of one wh
     return world.wait(name, 'share', { source: 'import', title: 'Deploy', text, imported: metadata })
   }
   const { id } = imported('a', 'first', { find: true })
+  assert.doesNotMatch(JSON.stringify(world.node('a').disk.rows), /section_key\W+page/, 'the stored key is salted')
   assert.partialDeepStrictEqual(imported('b', 'second', { find: true }), { id, updated: true })
   assert.equal(world.status('b').sync.conflicts, 1, 'the text may be from an old checkout or another branch')
 })
