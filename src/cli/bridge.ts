@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { dirname } from 'node:path'
@@ -188,7 +188,7 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
     return running
   }
   onStart()
-  markStarting(here)
+  markStarting(here, true)
   const place = [
     '--state-dir',
     stateOf(flags).root,
@@ -203,18 +203,24 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
   } catch (error) {
     log(messageOf(error))
   }
-  if (!service || !pickNode(flags).holder)
-    await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
+  try {
+    if (!service || !pickNode(flags).holder)
+      await ready(() => pickNode(flags), startingLog, spawnDetached(startingLog, ['start', ...place]))
+  } catch (error) {
+    markStarting(here, false)
+    throw error
+  }
   const started = pickNode(flags)
   log(`started node "${started.name}" in ${stateOf(flags).root}, because none was running`)
   return started
 }
 
-/** Lets the hook after the agent's first command wait for the node; see `verbs/hook.ts`. */
-function markStarting({ paths }: LocalNode): void {
+/** Tells the hook after the agent's first command whether to wait for the node; see `verbs/hook.ts`. */
+function markStarting({ paths }: LocalNode, isStarting: boolean): void {
   try {
     makeDirectory(paths.dir)
-    writeFileSync(paths.starting, '', { mode: 0o600 })
+    if (isStarting) writeFileSync(paths.starting, '', { mode: 0o600 })
+    else rmSync(paths.starting)
   } catch {
     // The start reports a folder that cannot be written.
   }

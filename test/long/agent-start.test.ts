@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
@@ -8,7 +9,7 @@ import { finished, Home, LAUNCHER, until } from '../support/cli.ts'
 
 const FAILURE = JSON.stringify({
   hook_event_name: 'postToolUseFailure',
-  workspace_roots: [],
+  workspace_roots: [tmpdir()],
   conversation_id: 'one',
   tool_input: { command: 'npm start' },
   error_message: 'Error: listen EADDRINUSE: address already in use :::3000',
@@ -17,7 +18,7 @@ const FAILURE = JSON.stringify({
 test('a command that fails while its agent starts the node gets the fix', async (t) => {
   const home = new Home(t)
   const env = { HOME: home.dir, MCP_SWARM_STARTER: 'true' }
-  const { lock, starting } = nodePaths(statePaths({}, home.dir), 'atlas')
+  const { lock, runs, starting } = nodePaths(statePaths({}, home.dir), 'atlas')
   await home.cli(['connect', 'cursor', '--no-test', '--name', 'atlas'], { env })
   const { hooks } = JSON.parse(readFileSync(join(home.dir, '.cursor/hooks.json'), 'utf8')) as {
     readonly hooks: { readonly postToolUseFailure: readonly [{ readonly command: string }] }
@@ -34,6 +35,7 @@ test('a command that fails while its agent starts the node gets the fix', async 
   assert.ok(!existsSync(starting), 'later hooks do not wait')
 
   await home.cli(['stop'])
+  assert.ok(!existsSync(runs), 'curl would not report the success that ends this failure')
   writeFileSync(starting, '')
   utimesSync(starting, 0, 0)
   assert.deepEqual([await hook(), existsSync(starting)], ['', false], 'a start that failed is forgotten')
@@ -56,4 +58,12 @@ test('doctor names an agent and a service that start another installation, or no
   assert.deepEqual(await faults(), ['is another installation', 'is another installation'])
   rmSync(earlier, { recursive: true })
   assert.deepEqual(await faults(), ['does not exist', 'does not exist'])
+})
+
+test('hooks do not wait for a node that did not start', async (t) => {
+  const home = new Home(t)
+  const { log, starting } = nodePaths(statePaths({}, home.dir), 'atlas')
+  const input = '{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n'
+  await home.cli(['mcp', '--name', 'atlas'], { env: { MCP_SWARM_ROLE: 'baker' }, input })
+  assert.deepEqual([existsSync(`${log}.start`), existsSync(starting)], [true, false])
 })

@@ -1,4 +1,4 @@
-import { rmSync, statSync } from 'node:fs'
+import { existsSync, rmSync, statSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodePaths } from '../../common/files/index.ts'
@@ -21,12 +21,14 @@ export async function hook({ client, ...flags }: Common & { readonly client?: st
   try {
     const { paths } = pickNode(flags)
     const body = await text(process.stdin)
+    // With an environment the node records the run. If curl takes over, it would never learn that a failure has ended.
+    const environment = existsSync(paths.starting) ? {} : environmentHeader()
     const timeoutMs = AFTER_COMMAND.test(body) && (await waitForStart(paths)) ? FIRST_TIMEOUT_MS : TIMEOUT_MS
     const reply = await httpCall({
       socketPath: paths.socket,
       method: 'POST',
       path: `/v1/hooks${client === undefined ? '' : `?client=${encodeURIComponent(client)}`}`,
-      headers: { 'content-type': 'application/json', ...environmentHeader() },
+      headers: { 'content-type': 'application/json', ...environment },
       body,
       silenceMsMax: timeoutMs,
       signal: AbortSignal.timeout(timeoutMs),
@@ -38,7 +40,7 @@ export async function hook({ client, ...flags }: Common & { readonly client?: st
   return 0
 }
 
-/** Waits until a node that an agent has started answers. Returns false at once if an earlier hook has waited for it. */
+/** Waits until a node that an agent has started answers. Returns false if other hooks have waited for it, or will. */
 async function waitForStart({ socket: socketPath, starting }: NodePaths): Promise<boolean> {
   const startedAt = statSync(starting, { throwIfNoEntry: false })?.mtimeMs
   if (startedAt === undefined) return false
@@ -46,13 +48,15 @@ async function waitForStart({ socket: socketPath, starting }: NodePaths): Promis
   const until = performance.now() + START_MS_MAX - Math.max(0, Date.now() - startedAt)
   const answers = (): Promise<unknown> =>
     httpCall({ socketPath, method: 'GET', path: '/livez', silenceMsMax: TIMEOUT_MS }).then(textOf)
-  while (performance.now() < until && !(await answers().catch(() => false))) await sleep(50)
+  // The file is removed when the start fails.
+  while (performance.now() < until && existsSync(starting) && !(await answers().catch(() => false))) await sleep(50)
   try {
-    rmSync(starting)
+    rmSync(starting, { force: true })
+    return true
   } catch {
-    // Another hook was faster, or this one runs in a sandbox.
+    // In a sandbox the file stays, and a node that hangs would delay every command.
+    return false
   }
-  return true
 }
 
 /** A wrong --client gets only a warning, because agents block the command when a hook exits with 2. */
