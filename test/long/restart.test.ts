@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, readText, statePaths } from '../../src/common/files/index.ts'
@@ -91,4 +92,18 @@ test('restart replaces a node that hangs, and keeps its flags', async (t) => {
   assert.equal(code, 0, stderr)
   assert.match(stderr, /alpha did not stop, and was killed/)
   assert.match(stdout, /start --name alpha --role worker --detach/)
+})
+
+test('restart spares another program that has the process id of a stale lock', async (t) => {
+  const home = new Home(t)
+  const other = spawn('sleep', ['60'])
+  t.after(() => other.kill())
+  const { dir, lock, started } = nodePaths(statePaths({}, home.dir), 'alpha')
+  mkdirSync(dir, { recursive: true, mode: 0o700 })
+  // Systems without /proc record no start time.
+  writeFileSync(lock, JSON.stringify({ pid: other.pid, started: '' }))
+  writeFileSync(started, JSON.stringify({ pid: other.pid, settings: [] }))
+  const { code } = await home.cli(['restart', '--name', 'alpha'])
+  rmSync(lock)
+  assert.deepEqual([code, other.signalCode], [3, null])
 })

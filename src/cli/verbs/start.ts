@@ -14,7 +14,7 @@ import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { stopOrKill } from './stop.ts'
 import { VERSION } from '../version.ts'
-import { holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
+import { accepts, holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
 import { readJson, shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
@@ -323,7 +323,9 @@ export async function restart(flags: StartFlags): Promise<number> {
   // Any other unit may run more than the node, as a CI runner does.
   if (unit)
     throw runBySystemd(node, unit, `Restart the service as its owner: ${unitCommand(unit, 'systemctl', 'restart')}`)
-  const running = savedSettings(node) ?? (await runningSettings(node))
+  // Without a start time, as on macOS, the process id in a stale lock may belong to another program.
+  const isNode = node.holder.started !== '' || (await accepts(node.paths.socket))
+  const running = (isNode && savedSettings(node)) || (await runningSettings(node))
   if (!running)
     throw new SwarmError(
       'SWARM_CONFLICT',

@@ -3,7 +3,16 @@ export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { fileToWrite, outputError } from './file-to-write.ts'
 export { runGit } from './git.ts'
 export { type Journal, openJournal } from './journal.ts'
-export { type Holder, holderOf, isOfOtherContainer, isRunning, lockNode, refuseCommand, takeLock } from './lock.ts'
+export {
+  accepts,
+  type Holder,
+  holderOf,
+  isOfOtherContainer,
+  isRunning,
+  lockNode,
+  refuseCommand,
+  takeLock,
+} from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
 export {
   newKeyCommand,

@@ -115,7 +115,8 @@ function pidNamespace(): string | undefined {
   }
 }
 
-async function accepts(path: string): Promise<boolean> {
+/** Returns whether a process listens on a Unix socket, even one that hangs. */
+export async function accepts(path: string): Promise<boolean> {
   // Most commands that read a lock need no sockets.
   const { connect } = await import('node:net')
   return new Promise((resolve) => {
