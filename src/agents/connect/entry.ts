@@ -35,6 +35,17 @@ export function entryIn(text: string, { file, format, path }: Target): unknown {
   return found && getNodeValue(found)
 }
 
+/** Returns the program that an entry starts, and its variables, in any client's format. */
+export function serverOf(entry: unknown): { readonly command: string | undefined; readonly env: NodeJS.ProcessEnv } {
+  const { command, env, environment, transport } = isObject(entry) ? entry : {}
+  if (command === undefined && isObject(transport)) return serverOf(transport)
+  const [first] = [command].flat()
+  return {
+    command: typeof first === 'string' ? first : undefined,
+    env: (env ?? environment ?? {}) as NodeJS.ProcessEnv,
+  }
+}
+
 /** Returns whether a file has the format of a target, and so may contain its entry. */
 export const hasFormatOf = ({ format }: Target, file: string): boolean =>
   format === 'toml' ? file.endsWith('.toml') : /\.jsonc?$/.test(file)

@@ -13,11 +13,21 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
-import { fileReason, readReason, readSecret, readText, replaceSecret, restore } from '../../common/files/index.ts'
+import {
+  fileReason,
+  readReason,
+  readSecret,
+  readText,
+  replaceSecret,
+  restore,
+  statePaths,
+} from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
 import {
+  entryIn,
   hasFormatOf,
   hasHook,
+  serverOf,
   withEntry,
   withFile,
   withHook,
@@ -162,6 +172,7 @@ export class Connections {
 
   /** Returns the changes for user settings that came from another machine, or whose state directory was removed. */
   #unrecorded(client: Client, place: Place): readonly Change[] {
+    if (hasOtherOwner(client, place)) return []
     const targets = [client.entry('user', place, NO_SERVER), ...(client.hooks?.('user', place, () => '') ?? [])]
     const files = new Set([...targets.map((one) => one?.file), client.instructions('user', place)])
     return [...files].flatMap((file) => {
@@ -187,7 +198,7 @@ export class Connections {
       return clients.length > 0 ? [{ ...one, clients }] : []
     })
     if (isDryRun) this.#written = left
-    else this.#keep(left)
+    else if (this.#written.length > 0) this.#keep(left)
   }
 
   /** Records one more client for a file that is already written. Our entries stay until all its clients are disconnected. */
@@ -208,6 +219,23 @@ export class Connections {
     this.#written = written
     // The saved settings may contain API keys.
     replaceSecret(this.#file, Buffer.from(JSON.stringify({ v: 1, written } satisfies ConnectionsFile)), DESCRIPTION)
+  }
+}
+
+/**
+ * Returns true if the entry in a client's user settings must stay although there is no record of it here: it starts no
+ * program, so the user wrote it, or the state directory that it names has a record.
+ */
+export function hasOtherOwner(client: Client, place: Place): boolean {
+  const target = client.entry('user', place, NO_SERVER)
+  try {
+    const entry = target && entryIn(readText(target.file), target)
+    if (!target || entry === undefined) return false
+    const { command, env } = serverOf(entry)
+    return command === undefined || new Connections(statePaths(env).root).filesOf(client).includes(target.file)
+  } catch {
+    // The settings or that record cannot be read.
+    return true
   }
 }
 

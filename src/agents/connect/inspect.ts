@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { readText } from '../../common/files/index.ts'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { type Client, NO_SERVER, type Place, type Scope } from './clients.ts'
-import { entryIn, hasFormatOf, hasHook } from './entry.ts'
+import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
 import { withoutBlock } from './instructions.ts'
@@ -55,7 +55,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
     try {
       const text = textOf(file) ?? ''
       const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
-      const command = commandOf(entry)
+      const { command } = serverOf(entry)
       const wrong = command && available.faultOf(command)
       hasServer ||= entry !== undefined
       isHooked ||= hasHook(text)
@@ -89,13 +89,6 @@ export function isConnected(client: Client, place: Place): boolean {
 /** Returns true if a client's settings call the hooks of mcp-swarm. */
 export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
   (client.hooks?.(scope, place, () => '') ?? []).some(({ file }) => hasHook(readText(file)))
-
-/** Returns the program that an entry starts, in any client's format. */
-function commandOf(entry: unknown): string | undefined {
-  const { command, transport } = (entry ?? {}) as { readonly command?: unknown; readonly transport?: unknown }
-  const [first] = [command].flat()
-  return typeof first === 'string' ? first : transport === undefined ? undefined : commandOf(transport)
-}
 
 /** Returns whether the hooks call none of these sockets. The command appears verbatim in a script, and escaped in JSON. */
 const isForOtherSocket = (text: string, sockets: readonly string[]): boolean =>

@@ -9,6 +9,7 @@ import {
   connecting,
   Connections,
   hasHooks,
+  hasOtherOwner,
   type HookCommand,
   isChanged,
   isConnected,
@@ -222,10 +223,13 @@ export function disconnect(names: readonly string[], flags: ConnectFlags): numbe
   return exit
 }
 
-/** Names the agents that have an entry although this state directory has no record of it. */
+/** Names the agents that have an entry of which no state directory has a record. */
 function unrecordedText(place: Place): string {
   const ids = CLIENTS.filter(
-    (client) => client.programs.length > 0 && isConnected(client, { ...place, project: place.home }),
+    (client) =>
+      client.programs.length > 0 &&
+      isConnected(client, { ...place, project: place.home }) &&
+      !hasOtherOwner(client, place),
   ).map(({ id }) => id)
   return ids.length === 0
     ? 'no agent is connected'

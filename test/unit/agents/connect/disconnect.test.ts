@@ -52,3 +52,21 @@ test('an agent is disconnected after the record of its files was lost', () => {
   disconnect(...ids)
   assert.deepEqual(withEntries(), [])
 })
+
+test('without a record, the entry of another state directory stays, and so does one with a URL', () => {
+  const { home } = newUser()
+  const place = { home, project: home, env: {}, platform: 'linux' } as const
+  const clients = clientsNamed(['claude', 'codex', 'cline', 'opencode'])
+  const changes = (): number => clients.flatMap((one) => new Connections(home).disconnecting(one, place)).length
+  writeFileSync(join(home, '.claude.json'), '{"mcpServers":{"mcp-swarm":{"url":"https://example.com/mcp"}}}')
+  assert.equal(changes(), 0)
+
+  const other = scratch()
+  const connections = new Connections(other)
+  for (const client of clients)
+    for (const change of connecting(client, 'user', place, { ...server, env: { MCP_SWARM_STATE_DIR: other } }))
+      connections.apply(change)
+  assert.equal(changes(), 0)
+  rmSync(join(other, 'connections.json'))
+  assert.equal(changes(), 12)
+})
