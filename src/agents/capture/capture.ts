@@ -58,6 +58,8 @@ interface Failure extends OpenFailure {
   readonly output: string
   /** Snapshot of the project at the failure. Without one, no new fix is kept. */
   tree: string | undefined
+  /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
+  isTreeLate?: boolean
   /** Versions at the time of the failure: its fix may change them. */
   installed: Versions
   /** Length of Git's reflog at the time of the failure. */
@@ -128,8 +130,7 @@ export class Capture {
       this.#parts.workspace.snapshot(root, this.#parts.clock.now()),
       installedIn(ran.cwd),
     ])
-    // After such a command, the snapshot may contain a part of the fix.
-    if (failure?.steps.length === 0) Object.assign(failure, { tree, installed })
+    if (failure) Object.assign(failure, { tree, installed, isTreeLate: failure.steps.length > 0 })
   }
 
   /** Returns whether the output contains this command's previous error. */
@@ -201,8 +202,9 @@ export class Capture {
         : await Promise.all([workspace.snapshot(root, success.to), workspace.unseenWrittenAt(root)])
     const isEditUnseen = unseen?.some(isEdit) ?? false
     const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree))
-    const effective = changes ? withoutUndoing(steps, changes) : steps
-    const cause = changes ? causeOf(changes, effective, success, failure.output) : undefined
+    const allChanges = !failure.isTreeLate && changes
+    const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
+    const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
     const isEdited = isEditUnseen || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined

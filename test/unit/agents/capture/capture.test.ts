@@ -881,3 +881,13 @@ test('a command that ends during the snapshot gives a known fix its outcome, and
     )
   }
 })
+
+test('a known fix that ends during the snapshot gets no outcome if code is edited afterwards', async (t) => {
+  const { calls, capture, ran, write } = bench(t)
+  const failed = capture.failed(ran('npm test'), 'Error: it is broken', KNOWN)
+  await setImmediate()
+  await Promise.all([capture.passed(ran('make schema')), failed])
+  write('cart.js', 'export const total = 0\n')
+  await capture.passed(ran('npm test'))
+  assert.deepEqual(calls, [])
+})
