@@ -60,6 +60,8 @@ const AROUND_MIN = 0.9
 /** Runtime faults that any program can have: only the file that threw them tells them apart. */
 const FAULT =
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException): |^\w*(?:Error|Exception): $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|stack level too deep|Invalid time value|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|Bad state: No element|Null check operator|attempt to (?:index|call|concatenate|compare|perform)|integer overflow|attempt to \w+ with overflow|^BoundsError: |interface conversion: |goroutines are asleep|Allowed memory size of|Maximum execution time of|no case clause matching|\{case_clause,|timeout in gen_\w+:call$|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
+/** A limit of PHP that is reached in an installed package. The file differs from run to run. */
+const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:phar:|.{0,300}?[/\\]vendor[/\\])/
 const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 /** An item is about such a message in general if the error has this share of its title's words. */
 const TITLED_MIN = 0.4
@@ -139,7 +141,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)
-  const isFault = FAULT.test(`${type}: ${message}`)
+  const isFault = FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   // The entries of a list look like progress, which the vocabulary leaves out.

@@ -155,3 +155,16 @@ test('a row of 80 columns is not joined with a rule of pytest or a label of Post
   ])
     assert.deepEqual(clean(`${row}\n${next}`).lines, [row, next])
 })
+
+test('a limit of PHP is known in any file of an installed package', () => {
+  for (const [message, folder] of [
+    [
+      'Allowed memory size of 33554432 bytes exhausted (tried to allocate 4096 bytes)',
+      'phar:///usr/bin/composer/src',
+    ],
+    ['Maximum execution time of 30 seconds exceeded', '/srv/shop/vendor/twig/twig/src'],
+  ]) {
+    const thrownIn = (name: string): string => `PHP Fatal error:  ${message} in ${folder}/${name}.php on line 2`
+    assert.deepEqual(areKnown(thrownIn('Lexer'), thrownIn('Parser')), [true], message)
+  }
+})
