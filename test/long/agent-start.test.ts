@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { finished, Home, LAUNCHER, until } from '../support/cli.ts'
@@ -66,4 +66,14 @@ test('hooks do not wait for a node that did not start', async (t) => {
   const input = '{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n'
   await home.cli(['mcp', '--name', 'atlas'], { env: { MCP_SWARM_ROLE: 'baker' }, input })
   assert.deepEqual([existsSync(`${log}.start`), existsSync(starting)], [true, false])
+})
+
+test('doctor accepts an agent that finds the program on the PATH, in a project with a dist folder', async (t) => {
+  const home = new Home(t)
+  const env = { HOME: home.dir, PATH: `${dirname(LAUNCHER)}:${process.env['PATH']}` }
+  await home.cli(['connect', 'claude', '--no-test'], { env })
+  const settings = join(home.dir, '.claude.json')
+  writeFileSync(settings, readFileSync(settings, 'utf8').replace(LAUNCHER, 'mcp-swarm'))
+  const { stdout } = await home.cli(['doctor'], { env, cwd: join(LAUNCHER, '../../docs') })
+  assert.match(stdout, /✓ Claude Code/)
 })

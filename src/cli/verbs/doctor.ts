@@ -482,7 +482,8 @@ const SSH_MS_MAX = 2_000
 
 /** Returns why a saved command does not start this installation, as after a change of the Node.js version with nvm. */
 function programFault(command: string): string | undefined {
-  if (isAbsolute(command) ? !existsSync(command) : which(command) === undefined) return 'does not exist'
+  if (!isAbsolute(command)) return which(command) === undefined ? 'does not exist' : undefined
+  if (!existsSync(command)) return 'does not exist'
   const own = launcherHere()
   // Any other command is the user's own choice, such as a wrapper.
   const isLauncher = existsSync(join(command, '../../dist/main.js'))
