@@ -1,4 +1,13 @@
-import { copyFileSync, existsSync, linkSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  linkSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs'
 import { enableCompileCache } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -28,6 +37,8 @@ const MANIFEST = 'build.json'
 const USERS = 'used-by'
 /** Folder of a copy with the code that V8 compiled from it, which makes later starts a fifth shorter. */
 const COMPILED = 'compiled'
+/** Free space below which no compiled code is saved: its 3 MB are left for the node's data. */
+const FREE_BYTES_MIN = 32 * 1024 * 1024
 
 const MAIN = 'main.js'
 
@@ -93,7 +104,8 @@ export function copyFor(args: readonly string[]): string | undefined {
   try {
     const copy = makeCopy(programsIn(stateDirOf(args)), manifest, (file, to) => linkOrCopy(join(installed, file), to))
     if (manifestOf(installed)?.build === manifest.build) {
-      enableCompileCache(join(copy, COMPILED))
+      const { bavail, bsize } = statfsSync(copy)
+      if (bavail * bsize > FREE_BYTES_MIN) enableCompileCache(join(copy, COMPILED))
       return pathToFileURL(join(copy, MAIN)).href
     }
     // An update is under way, and the copy may have files of both versions.
