@@ -138,6 +138,7 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
 
 /** An error must be this many characters longer than its cause to count as explaining it. */
 const EXPLANATION_CHARS = 40
+const REFUSED = /^(?:\[Errno \d+\] )?Connection refused\b|^\[WinError 10061\]/
 /**
  * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
  * key of a `KeyError`, has the reason for an HTTP status, or is about a refused connection.
@@ -146,7 +147,7 @@ function explainsCause({ cause, message }: Draft): boolean {
   const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
   // The outer error names the service that refused.
-  if (/^Connection refused\b/.test(inner) && outer !== '') return true
+  if (REFUSED.test(inner) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }

@@ -168,3 +168,17 @@ test('a limit of PHP is known in any file of an installed package', () => {
     assert.deepEqual(areKnown(thrownIn('Lexer'), thrownIn('Parser')), [true], message)
   }
 })
+
+test('a refused connection in Python is the problem of the client that names the service', () => {
+  const traceback = (error: string): string =>
+    `Traceback (most recent call last):\n  File "shop.py", line 3, in main\n    connect()\n${error}\n`
+  const refused = (errno: number, outer: string): string =>
+    [`ConnectionRefusedError: [Errno ${errno}] Connection refused`, outer]
+      .map(traceback)
+      .join('\nDuring handling of the above exception, another exception occurred:\n\n')
+  const redis = (errno: number, host: string): string =>
+    refused(errno, `redis.exceptions.ConnectionError: Error ${errno} connecting to ${host}:6379. Connection refused.`)
+  const broker = refused(111, 'kombu.exceptions.OperationalError: [Errno 111] Connection refused')
+  const web = refused(111, 'urllib.error.URLError: <urlopen error [Errno 111] Connection refused>')
+  assert.deepEqual(areKnown(redis(111, '127.0.0.1'), redis(61, 'localhost'), broker, web), [true, false, false])
+})
