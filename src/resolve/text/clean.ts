@@ -45,7 +45,8 @@ const SECTION =
   /^(?:section_(?:start|end):\d+:\S*|(?:##\[|::)(?:group|endgroup|section|command|add-matcher)(?:\]|::).*)$/
 
 /** Removes everything that terminals, loggers and collectors add. Never throws. */
-export function clean(input: string): CleanedText {
+export function clean(text: string): CleanedText {
+  const input = withLineFeeds(text)
   const gap = gapToCut(input)
   const cut = gap !== undefined
   let marked: LinesWithLevels = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
@@ -70,10 +71,14 @@ export function clean(input: string): CleanedText {
 
 /** Returns the text as a terminal of any width shows it; the text itself if no row was wrapped. */
 export function withRowsJoined(text: string): string {
-  if (gapToCut(text) !== undefined) return text
-  const { isJoined, lines } = renderLines(text)
+  const input = withLineFeeds(text)
+  if (gapToCut(input) !== undefined) return text
+  const { isJoined, lines } = renderLines(input)
   return isJoined ? lines.join('\n') : text
 }
+
+/** Takes carriage returns for line ends in a text that has no other. */
+const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'))
 
 /** Returns the range to cut from the middle of an overlong text; undefined if the text fits. */
 function gapToCut(text: string): { readonly from: number; readonly to: number } | undefined {
@@ -123,8 +128,10 @@ function markQuietLines({ lines, levels, origins }: LinesWithLevels): Omit<Clean
 
 /** Splits a text into lines and removes escapes and fences. */
 function renderLines(input: string): LinesWithLevels & { readonly isJoined: boolean } {
-  const normalized = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
-  const rows = (normalized.includes('\n') ? normalized : normalized.replaceAll('\r', '\n')).split('\n')
+  const rows = input
+    .replace(/^\ufeff/, '')
+    .replaceAll('\r\n', '\n')
+    .split('\n')
   const placed = unwrapPowershell({ lines: rows, origins: rows.map((_, at) => at) })
   // Text pasted from a web page or a chat often has no-break spaces.
   const text = repaired(stripEscapes(placed.lines.join('\n'))).replaceAll(/[\u00a0\u2007\u202f]/g, ' ')

@@ -200,3 +200,8 @@ test('removes the job and the step from lines of `gh run view` that have no time
     'the cart is empty',
   ])
 })
+
+test('the limit of lines also holds if they end in carriage returns', () => {
+  const { cut, lines } = clean(`first${'\r'.repeat(130_000)}last`)
+  assert.deepEqual([cut, lines[0], lines.at(-1)], [true, 'first', 'last'])
+})
