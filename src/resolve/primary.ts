@@ -138,16 +138,18 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
 
 /** An error must be this many characters longer than its cause to count as explaining it. */
 const EXPLANATION_CHARS = 40
-const REFUSED = /^(?:\[Errno \d+\] )?Connection refused\b|^\[WinError 10061\]/
+/** Reasons of the system for a failed connection, which do not say whose it was. */
+const CONNECTION_FAILED =
+  /^(?:Connection refused\b|\[Errno \d+\] Connection (?:refused|reset|timed out)|\[WinError 100(?:54|60|61)\]|(?:The read operation )?timed out$)/
 /**
  * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
- * key of a `KeyError`, has the reason for an HTTP status, or is about a refused connection.
+ * key of a `KeyError`, has the reason for an HTTP status, or is about a failed connection.
  */
 function explainsCause({ cause, message }: Draft): boolean {
   const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
-  // The outer error names the service that refused.
-  if (REFUSED.test(inner) && outer !== '') return true
+  // The outer error names the service.
+  if (CONNECTION_FAILED.test(inner) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }

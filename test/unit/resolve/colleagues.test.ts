@@ -182,3 +182,16 @@ test('a refused connection in Python is the problem of the client that names the
   const web = refused(111, 'urllib.error.URLError: <urlopen error [Errno 111] Connection refused>')
   assert.deepEqual(areKnown(redis(111, '127.0.0.1'), redis(61, 'localhost'), broker, web), [true, false, false])
 })
+
+test('a timeout in Python is the problem of its client', () => {
+  const timedOut = (file: string, outer: string): string =>
+    ['TimeoutError: timed out', outer]
+      .map((error) => `Traceback (most recent call last):\n  File "${file}", line 3, in main\n    load()\n${error}\n`)
+      .join('\nDuring handling of the above exception, another exception occurred:\n\n')
+  const redis = 'redis.exceptions.TimeoutError: Timeout reading from socket'
+  const mail = 'smtplib.SMTPServerDisconnected: Connection unexpectedly closed: timed out'
+  assert.deepEqual(areKnown(timedOut('shop.py', redis), timedOut('cart.py', redis), timedOut('shop.py', mail)), [
+    true,
+    false,
+  ])
+})
