@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { accessSync, constants, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
+import { codeOf, isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
 import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
 import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts'
 
@@ -62,15 +62,16 @@ export const identityIfThere = (file: string): string | undefined =>
 
 /**
  * Returns a new origin. On a full disk the file is removed instead, so that the next start takes another one. On a
- * read-only disk it stays: the next start has the former origin, and gives it up again for the same reason.
+ * read-only disk it stays: the next start has the former origin, and gives it up again for the same reason. Throws
+ * SWARM_STATE_DIR if it can be neither written nor removed for another reason.
  */
 export function renewOrigin(file: string, node: NodeId, store: string): OriginId {
   const epoch = randomBytes(4).toString('hex')
   try {
     writeFileSync(`${file}.new`, JSON.stringify({ epoch, store: fileIdentity(store) }), { mode: 0o600, flush: true })
     renameSync(`${file}.new`, file)
-  } catch {
-    tryRemove(file)
+  } catch (error) {
+    if (!tryRemove(file) && codeOf(error) !== 'EROFS') throw stateError(file, error)
   }
   return originId(node, epoch)
 }

@@ -16,6 +16,8 @@ import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { nodeId } from '../../src/common/index.ts'
+import { renewOrigin } from '../../src/node/state-dir.ts'
 import { Home, type Status, until } from '../support/cli.ts'
 import { freePort } from '../support/postgres.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
@@ -232,4 +234,14 @@ test('an unwritable log does not end the node', async (t) => {
   mkdirSync(log)
   assert.equal((await home.cli(['share', '--action', ACTION], { input: HERE })).code, 0)
   assert.match((await home.cli(['resolve'], { input: THERE })).stdout, /npm install left-pad/)
+})
+
+test('a running node gets a new origin on a disk that has become read-only', (t) => {
+  const there = homeOnDisk(t, '1m')
+  if (!there) return
+  const renew = (): string => renewOrigin(join(there.home.dir, 'origin.json'), nodeId('a'), there.home.dir)
+  const saved = renew()
+  assert.ok(there.remount('ro'))
+  assert.notEqual(renew(), saved)
+  assert.ok(there.remount('rw'))
 })
