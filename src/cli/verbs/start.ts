@@ -79,6 +79,11 @@ export async function start(flags: StartFlags): Promise<number> {
   }
   const began = performance.now()
   const node = await run()
+  // Whoever reads that the node has started may send a signal at once.
+  const stopped = untilStopped(node, run, {
+    verbose: flags.verbose ?? false,
+    restarts: flags.restartAfterFault ?? false,
+  })
   process.off('SIGTERM', endAtOnce)
   // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
   flushCompileCache()
@@ -93,7 +98,7 @@ export async function start(flags: StartFlags): Promise<number> {
     ),
   )
   reportToSupervisor()
-  return untilStopped(node, run, { verbose: flags.verbose ?? false, restarts: flags.restartAfterFault ?? false })
+  return stopped
 }
 
 /** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
