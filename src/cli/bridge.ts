@@ -361,7 +361,7 @@ async function* messagesIn(response: IncomingMessage): AsyncGenerator<string> {
     readonly next?: string
     readonly error?: { readonly code: number; readonly message: string }
   }
-  throw Object.assign(new Error(next === undefined ? detail : `${detail}.`), { next }, error)
+  throw Object.assign(new Error(detail), { next }, error)
 }
 
 const log = (text: string): void => void process.stderr.write(`mcp-swarm mcp: ${text}\n`)
