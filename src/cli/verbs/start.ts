@@ -79,7 +79,7 @@ export async function start(flags: StartFlags): Promise<number> {
   }
   const began = performance.now()
   const node = await run()
-  // Whoever reads that the node has started may send a signal at once.
+  // Signal handlers are installed before "started" is printed, because a script may send SIGTERM right after that line.
   const stopped = untilStopped(node, run, {
     verbose: flags.verbose ?? false,
     restarts: flags.restartAfterFault ?? false,

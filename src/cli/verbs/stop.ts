@@ -6,7 +6,7 @@ import { paint, plain, say, show } from '../print.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
 const STOP_MS_MAX = 15_000
-/** Time after which the user is told of the wait. Milliseconds. */
+/** Delay before `restart` prints that it is waiting for the node to stop. Milliseconds. */
 const NOTICE_MS = 5_000
 /** Leaving takes 3 s at most, longer on a busy machine. Milliseconds. */
 const LEAVE_MS_MAX = 10_000
