@@ -15,7 +15,7 @@ import { check } from './check.ts'
 import type { Counted } from './run-files.ts'
 
 /** Integration tests that measure how soon nodes notice something; two of them never run at once. */
-const ALONE = ['coordination', 'requests', 'routing']
+const ALONE = ['coordination', 'routing']
 /** Integration test files that run at once on each core, because they wait half of the time. */
 const WAITING_PER_CORE = 2
 
@@ -134,7 +134,7 @@ const withNodes = (part: 'integration' | 'long'): readonly Batch[] =>
         .filter(isSelected)
         // Large files first, since they tend to take longest: otherwise one core would wait at the end.
         .sort((a, b) => statSync(b).size - statSync(a).size)
-        .map((file) => ({ name: relative('test', file), files: [file], hasNodes: true }))
+        .map((file) => ({ name: relative('test', file), files: [file], hasNodes: true, isThorough: part === 'long' }))
     : []
 const integration = withNodes('integration')
 const isAlone = ({ name }: Batch): boolean => ALONE.includes(nameOf(name))

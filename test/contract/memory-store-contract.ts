@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test, type TestContext } from 'node:test'
+import { effort } from '../support/effort.ts'
 import { asks, AT, cosine, draft, putAll, remember, STRANGER, vectors, type RawStore } from '../support/memories.ts'
 
 /** Opens stores on one place, which is empty at first; several at once where several nodes may share it. */
@@ -554,6 +555,16 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       }
     })
 
+    it('describes itself', async (store) => {
+      const facts = await store.facts()
+      assert.match(facts.version, /^(PostgreSQL|SQLite) \d+\.\d+/)
+      assert.deepEqual([facts.memories, facts.spaces, facts.readOnly, facts.migration], [0, [], false, 1])
+      assert.ok((facts.bytes ?? 0) > 1000)
+      assert.doesNotMatch(facts.place, /secret|@/)
+    })
+
+    // The next test stores 8,000 memories, so it belongs to the long run.
+    if (effort(true, false)) return
     it('finds an old memory among more matches than it ranks', async (store) => {
       const questions = [
         'error in rabbit',
@@ -572,14 +583,6 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       const best = async (...words: string[]) => questionsOf(await store.search({ ...asks(), words, limit: 1 }))
       assert.deepEqual(await best('error', 'rabbit'), ['m0'])
       assert.deepEqual(await best('red', 'green', 'unknown'), ['m1'])
-    })
-
-    it('describes itself', async (store) => {
-      const facts = await store.facts()
-      assert.match(facts.version, /^(PostgreSQL|SQLite) \d+\.\d+/)
-      assert.deepEqual([facts.memories, facts.spaces, facts.readOnly, facts.migration], [0, [], false, 1])
-      assert.ok((facts.bytes ?? 0) > 1000)
-      assert.doesNotMatch(facts.place, /secret|@/)
     })
   })
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client'
 import { Home } from '../support/cli.ts'
+import { longTest } from '../support/effort.ts'
 
 const JSON_TYPE = { 'content-type': 'application/json' }
 
@@ -95,7 +96,7 @@ test('keys are created, limited to their scope, rotated and revoked, also after 
     assert.ok(reported.has(wanted), wanted)
 })
 
-test('mistakes with keys are explained', async (t) => {
+longTest('mistakes with keys are explained', async (t) => {
   const home = new Home(t)
   const nowhere = await home.cli(['keys', '--name', 'missing'])
   assert.deepEqual([nowhere.code, /SWARM_NO_NODE/.test(nowhere.stderr)], [3, true])

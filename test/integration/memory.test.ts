@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import type { Answer } from '../../src/engine/index.ts'
 import type { MemoryStatus } from '../../src/memory/index.ts'
 import { Home, until } from '../support/cli.ts'
+import { effort } from '../support/effort.ts'
 import { HERE } from '../support/errors.ts'
 import { Api } from '../support/http-api.ts'
 import { cloneOf } from '../support/projects.ts'
@@ -145,6 +146,9 @@ test('one node stores questions and answers for others, moves them to a server, 
     const after = await home.json<Known>(on('a', 'memory', 'show', kept?.question_id ?? ''))
     assert.equal(after.response, 'It was the proxy.', 'asking replaces no answer of a person')
   })
+
+  // The rest restarts nodes and a database server, so it belongs to the long run.
+  if (effort(true, false)) return
 
   const lines = join(home.dir, 'memories.ndjson')
   await t.test('a node without the module uses one that has it', async () => {

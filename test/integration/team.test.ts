@@ -13,7 +13,7 @@ import { faketime } from '../support/swarm-faults.ts'
 
 /* The first days of a team: three machines with one node each, and the commands of the manual. */
 
-const skip = whyNoNetwork() ?? (faketime === undefined ? 'a wrong clock needs libfaketime' : false)
+const skip = whyNoNetwork() ?? (effort(false, faketime === undefined) && 'a wrong clock needs libfaketime')
 /** Longest wait, milliseconds: a node dials again with growing pauses, and later on a busy machine. */
 const PATIENCE_MS = 60_000
 const THREE_HOURS_AHEAD = {
@@ -141,6 +141,18 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     )
   })
 
+  await t.test('a request accepted on one machine is answered on another', async () => {
+    const { key } = await cem.json<{ readonly key: string }>(['keys', 'new', '--label', 'agent'])
+    await done(ana, ['keys', 'new', '--label', 'agent', '--same'], { input: key })
+    const question = { kind: 'resolve', input: { error: THERE } }
+    const posted = await call<{ readonly id: string }>(cem, key, '/v1/requests', question)
+    const reply = await call<{ state: string; answer?: Answer }>(ana, key, `/v1/requests/${posted.id}`)
+    assert.deepEqual([reply.state, reply.answer?.fixes[0]?.id], ['done', id])
+  })
+
+  // The rest restarts nodes, so it belongs to the long run.
+  if (effort(true, false)) return
+
   await t.test('a machine that was removed returns, with another role, and is connected to all', async () => {
     await done(cem, ['stop'])
     await until('cem is gone', async () => /^cem .* left /m.test(await done(ana, ['nodes'])))
@@ -151,15 +163,6 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     await together()
     const { nodes } = await ana.json<{ readonly nodes: readonly { name: string; role: string }[] }>(['nodes'])
     assert.equal(nodes.find(({ name }) => name === 'cem')?.role, 'backup')
-  })
-
-  await t.test('a request accepted on one machine is answered on another', async () => {
-    const { key } = await cem.json<{ readonly key: string }>(['keys', 'new', '--label', 'agent'])
-    await done(ana, ['keys', 'new', '--label', 'agent', '--same'], { input: key })
-    const question = { kind: 'resolve', input: { error: THERE } }
-    const posted = await call<{ readonly id: string }>(cem, key, '/v1/requests', question)
-    const reply = await call<{ state: string; answer?: Answer }>(ana, key, `/v1/requests/${posted.id}`)
-    assert.deepEqual([reply.state, reply.answer?.fixes[0]?.id], ['done', id])
   })
 
   await t.test('a clock three hours ahead stops nothing, and doctor names it', async () => {
@@ -176,8 +179,6 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
     await done(ben, ['stop'])
   })
 
-  // The next case takes as long as three others, so only the long run has it.
-  if (effort(true, false)) return
   await t.test('a copied state directory is named, and the copy gets its own identity', async () => {
     await done(cem, ['stop'])
     rmSync(cem.dir, { recursive: true })

@@ -8,6 +8,7 @@ export async function openMemoryHere(file: string): Promise<MemoryStore> {
   const service = liteService(await openLite(file, Date.now()), file)
   // One call at a time, as in the thread: transactions cannot overlap.
   let last: Promise<unknown> = Promise.resolve()
+  let closed: Promise<void> | undefined
   return storeOf(
     async (call) => {
       const answered = last.then(() => service.answer([call]))
@@ -16,6 +17,6 @@ export async function openMemoryHere(file: string): Promise<MemoryStore> {
       if (!result?.ok) throw result?.error
       return result.value
     },
-    () => last.then(() => service.close()),
+    () => (closed ??= last.then(() => service.close())),
   )
 }

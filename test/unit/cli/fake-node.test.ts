@@ -69,7 +69,7 @@ test('forecast asks about every changed package, also across a change of the pac
   assert.deepEqual(sizes, [300, 10])
 })
 
-test("forecast takes the project's own version in yarn.lock from package.json", async (t) => {
+longTest("forecast takes the project's own version in yarn.lock from package.json", async (t) => {
   let asked: unknown
   const home = await homeWith(t, async (request, reply) => {
     if (request.url === '/v1/status') return void reply.end(BEHIND)
@@ -90,34 +90,40 @@ test("forecast takes the project's own version in yarn.lock from package.json", 
   assert.deepEqual(asked, { language: 'javascript', packages: { a: { from: '5.0.0', to: '7.0.0' } } })
 })
 
-test('forecast asks about each language, and about nested copies; an earlier node is asked without the language', async (t) => {
-  const asked: unknown[] = []
-  const home = await homeWith(t, (request, reply) => {
-    if (request.url === '/v1/status') return void reply.end(BEHIND)
-    void json(request).then((body) => {
-      asked.push(body)
-      if ((body as { language?: string }).language !== 'python') return reply.end('{"packages":[],"missing":[]}')
-      return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"there is no field `language`"}')
+longTest(
+  'forecast asks about each language, and about nested copies; an earlier node is asked without the language',
+  async (t) => {
+    const asked: unknown[] = []
+    const home = await homeWith(t, (request, reply) => {
+      if (request.url === '/v1/status') return void reply.end(BEHIND)
+      void json(request).then((body) => {
+        asked.push(body)
+        if ((body as { language?: string }).language !== 'python') return reply.end('{"packages":[],"missing":[]}')
+        return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"there is no field `language`"}')
+      })
     })
-  })
-  const git = (...args: string[]) =>
-    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
-  const write = (version: string): void => {
-    const packages = { 'node_modules/redis': { version: '3.0.0' }, 'node_modules/a/node_modules/redis': { version } }
-    writeFileSync(join(home.dir, 'package-lock.json'), JSON.stringify({ packages }))
-    writeFileSync(join(home.dir, 'requirements.txt'), `redis==${version}\n`)
-  }
-  git('init', '-q')
-  write('4.0.0')
-  git('add', 'package-lock.json', 'requirements.txt')
-  git('commit', '-qm', 'start')
-  write('5.0.0')
-  assert.match((await home.cli(['forecast', ...NODE])).stdout, /^2 packages changed/)
-  const packages = { redis: { from: '4.0.0', to: '5.0.0' } }
-  assert.deepEqual(asked, [{ packages, language: 'javascript' }, { packages, language: 'python' }, { packages }])
-})
+    const git = (...args: string[]) =>
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
+    const write = (version: string): void => {
+      const packages = {
+        'node_modules/redis': { version: '3.0.0' },
+        'node_modules/a/node_modules/redis': { version },
+      }
+      writeFileSync(join(home.dir, 'package-lock.json'), JSON.stringify({ packages }))
+      writeFileSync(join(home.dir, 'requirements.txt'), `redis==${version}\n`)
+    }
+    git('init', '-q')
+    write('4.0.0')
+    git('add', 'package-lock.json', 'requirements.txt')
+    git('commit', '-qm', 'start')
+    write('5.0.0')
+    assert.match((await home.cli(['forecast', ...NODE])).stdout, /^2 packages changed/)
+    const packages = { redis: { from: '4.0.0', to: '5.0.0' } }
+    assert.deepEqual(asked, [{ packages, language: 'javascript' }, { packages, language: 'python' }, { packages }])
+  },
+)
 
-test('forecast counts no downgrade when one of two copies of a package comes or goes', async (t) => {
+longTest('forecast counts no downgrade when one of two copies of a package comes or goes', async (t) => {
   const home = new Home(t)
   const one = 'a@^1:\n  version "1.0.0"\n'
   writeFileSync(join(home.dir, 'old'), `${one}a@^2:\n  version "2.0.0"\nb@^2:\n  version "2.0.0"\n`)
@@ -125,25 +131,25 @@ test('forecast counts no downgrade when one of two copies of a package comes or 
   assert.equal((await home.cli(['forecast', 'old', 'yarn.lock'])).stdout, '0 packages changed\n')
 })
 
-test('forecast says that Git is missing', async (t) => {
+longTest('forecast says that Git is missing', async (t) => {
   const { stderr } = await new Home(t).cli(['forecast'], { env: { PATH: dirname(process.execPath) } })
   assert.match(stderr, /Git is not installed/)
 })
 
-test('the deletion of a private item does not speak of other nodes', async (t) => {
+longTest('the deletion of a private item does not speak of other nodes', async (t) => {
   const deleted = { changed: true, counts: true, follows: ['da50'], note: null, visibility: 'private' }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(deleted)))
   const { stderr } = await home.cli(['knowledge', 'delete', 'k_aaaaaaaaaaaaaaaa', '--yes', ...NODE])
   assert.equal(stderr, '  undo: mcp-swarm knowledge restore k_aaaaaaaaaaaaaaaa da50\n')
 })
 
-test('personality names a personality of this node that does not exist', async (t) => {
+longTest('personality names a personality of this node that does not exist', async (t) => {
   const voices = { agents: {}, projects: {}, swarm: null, node: 'mentr', counts: { name: 'neutral', by: 'default' } }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify({ ...voices, personalities: [] })))
   assert.match((await home.cli(['personality', ...NODE])).stderr, /this node .*: mentr \(does not exist\)/)
 })
 
-test('restore says that the purges of another swarm do not apply', async (t) => {
+longTest('restore says that the purges of another swarm do not apply', async (t) => {
   const restored = { swarm: 'old', node: { name: 'beta' }, added: 1, known: 0, refused: 0, items: 1 }
   const home = await homeWith(t, ({ url }, reply) =>
     reply.end(JSON.stringify(url === '/v1/restore' ? restored : { swarm: { fingerprint: 'new' } })),
@@ -165,7 +171,7 @@ test('learn skips a folder in which capture is off', async (t) => {
   assert.match(stderr, /^skipped .*: capture is off/)
 })
 
-test('learn names a folder whose fix cannot be saved, and goes on', async (t) => {
+longTest('learn names a folder whose fix cannot be saved, and goes on', async (t) => {
   const { code, stderr } = await learnt(t, '')
   assert.equal(code, 0)
   assert.match(stderr, /^skipped .*: no project is given/)
@@ -262,7 +268,7 @@ for (const verb of ['run', 'ci'])
     assert.equal(child.output(), 'Error: boom\n')
   })
 
-test('resolve and mcp work in a folder that was deleted, and other commands name it', async (t) => {
+longTest('resolve and mcp work in a folder that was deleted, and other commands name it', async (t) => {
   const home = await homeWith(t, (_request, reply) => reply.end('{"fixes":[{}]}'))
   const inDeleted = async (command: string): Promise<string> => {
     const line = `mkdir gone && cd gone && rmdir ../gone && ${command} --state-dir "$1/state" --name atlas`
@@ -287,7 +293,7 @@ test('export leaves an existing FILE.part alone', async (t) => {
   assert.deepEqual(texts, ['{}\n', 'mine'])
 })
 
-test('errors of the local node do not call it "undefined"', async (t) => {
+longTest('errors of the local node do not call it "undefined"', async (t) => {
   const home = await homeWith(t, (_request, reply) => reply.writeHead(401).end('{}'))
   const { stderr } = await home.cli(['ci', ...NODE, '--', 'sh', '-c', 'echo zork; exit 1'])
   assert.match(stderr, /the node of this machine does not accept/)
@@ -300,13 +306,13 @@ test('run reports a command that cannot be started with the exit code of a shell
   assert.equal((await home.cli(['run', '--', 'file/program'])).code, 126)
 })
 
-test('folders add quotes the name in its hint', async (t) => {
+longTest('folders add quotes the name in its hint', async (t) => {
   const folder = { name: 'my notes', path: '/notes', files: 0, machines: [], secrets: [], problems: [] }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(folder)))
   assert.match((await home.cli(['folders', 'add', '.', '--as', 'my notes', ...NODE])).stderr, /--as 'my notes' --key/)
 })
 
-test('nodes approve says that names and --all exclude each other', async (t) => {
+longTest('nodes approve says that names and --all exclude each other', async (t) => {
   const { stderr } = await new Home(t).cli(['nodes', 'approve', 'beta', '--all'])
   assert.match(stderr, /names and --all cannot be combined/)
 })
@@ -323,7 +329,7 @@ test('an item of the swarm is not folded into a private one', async (t) => {
   assert.deepEqual([code, [...methods]], [2, ['GET']])
 })
 
-test('an item is not folded into one that is not offered, and the fold of a guest is a proposal', async (t) => {
+longTest('an item is not folded into one that is not offered, and the fold of a guest is a proposal', async (t) => {
   const item = { title: 'Zork', error: { sample: 'zork' }, trust: { state: 'withdrawn', why: 'purged' } }
   const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
   const home = await homeWith(t, ({ method }, reply) => reply.end(JSON.stringify(method === 'GET' ? item : deletion)))
@@ -334,7 +340,7 @@ test('an item is not folded into one that is not offered, and the fold of a gues
   assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest\n.*restore k_a+ abcd\n$/)
 })
 
-test('decisions on a node that is cut off say that the others do not apply them yet', async (t) => {
+longTest('decisions on a node that is cut off say that the others do not apply them yet', async (t) => {
   const status = { knowledge: { lag: [] }, coordination: { members: 3 }, swarm: {} }
   const decided = { name: 'eve', admitted: [], purges: [], id: 'w_a', written: [], derived: [], shown: [], more: {} }
   const eve = { name: 'eve', author: 'id' }
@@ -347,7 +353,7 @@ test('decisions on a node that is cut off say that the others do not apply them 
   }
 })
 
-test('nodes trust names the purges of the guest that take effect', async (t) => {
+longTest('nodes trust names the purges of the guest that take effect', async (t) => {
   let counts = false
   const home = await homeWith(t, ({ method }, reply) => {
     counts ||= method === 'PUT'
@@ -361,7 +367,7 @@ test('nodes trust names the purges of the guest that take effect', async (t) => 
   assert.equal(stderr, 'its purge of ana takes effect: mcp-swarm purge --show w_a\n')
 })
 
-test('forecast with --node names the missing nodes without a node on this machine', async (t) => {
+longTest('forecast with --node names the missing nodes without a node on this machine', async (t) => {
   const server = createServer((_request, reply) => reply.end('{"packages":[],"missing":["ben"]}')).listen(
     0,
     '127.0.0.1',
@@ -376,7 +382,7 @@ test('forecast with --node names the missing nodes without a node on this machin
   assert.deepEqual([code, stderr], [0, 'no answer from ben\n'])
 })
 
-test('keys new prints the key for a user without an entry in /etc/passwd, as in containers', async (t) => {
+longTest('keys new prints the key for a user without an entry in /etc/passwd, as in containers', async (t) => {
   const home = new Home(t)
   makeDirectory(join(home.dir, 'nodes/atlas'))
   const preload = join(home.dir, 'no-passwd.cjs')
@@ -385,7 +391,7 @@ test('keys new prints the key for a user without an entry in /etc/passwd, as in 
   assert.match((await home.cli(['keys', 'new', '--label', 'ci', '--name', 'atlas'], options)).stdout, /^mcps_/)
 })
 
-test('a field that the node refuses is reported as its flag', async (t) => {
+longTest('a field that the node refuses is reported as its flag', async (t) => {
   const detail = 'ttl_ms: at most 31536000000 is allowed'
   const problem = { code: 'SWARM_BAD_INPUT', detail, next: 'See docs/api.md for the fields.' }
   const home = await homeWith(t, (_request, reply) => reply.writeHead(400).end(JSON.stringify(problem)))
@@ -409,7 +415,7 @@ test('uninstall removes nothing while the other nodes lack changes of this one',
   assert.deepEqual([code, existsSync(join(home.dir, 'state/nodes/atlas'))], [1, true])
 })
 
-test('uninstall checks the files of a node that is cut off, unless it is the last one', async (t) => {
+longTest('uninstall checks the files of a node that is cut off, unless it is the last one', async (t) => {
   const status = { swarm: { alone: false }, coordination: { members: 3 }, knowledge: { lag: [] } }
   const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify(status)), { pid: keptAlive(t) })
   const folder = join(home.dir, 'state/nodes/atlas')
@@ -430,7 +436,7 @@ test('uninstall checks the files of a node that is cut off, unless it is the las
   assert.match((await uninstall()).stdout, /A backup lacks the keys.*copy .*state\n/)
 })
 
-test('an empty list says that the node has no items only if it is complete', async (t) => {
+longTest('an empty list says that the node has no items only if it is complete', async (t) => {
   const complete = { lag: [{}], caught_up: true, missing: 0, indexing: false }
   let status = {}
   const home = await homeWith(t, ({ url }, reply) =>

@@ -12,6 +12,7 @@ import {
   unitText,
 } from '../../../src/cli/verbs/service.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
+import { longTest } from '../../support/effort.ts'
 
 const analyzer = spawnSync('systemd-analyze', ['--version']).status === 0
 const service: Service = {
@@ -99,29 +100,35 @@ test('install writes and starts the unit, status shows it, uninstall removes it'
   assert.equal((await home.cli(['service', 'uninstall'], { env })).code, 4)
 })
 
-test('`mcp-swarm uninstall` removes the service of a named node too, and refuses to be limited to one node', async (t) => {
-  const { env, home } = withSystemctl(t)
-  const node = join(home.dir, 'nodes/atlas')
-  const unit = join(home.dir, 'config/systemd/user/mcp-swarm-atlas.service')
-  const options = { env: { ...env, HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir } }
-  mkdirSync(node, { recursive: true })
-  await home.cli(['service', 'install', '--name', 'atlas'], options)
-  assert.equal((await home.cli(['uninstall', '--yes', '--name', 'borealis'], options)).code, 2)
-  assert.deepEqual([existsSync(node), existsSync(unit)], [true, true])
-  assert.equal((await home.cli(['uninstall', '--yes'], options)).code, 0)
-  assert.deepEqual([existsSync(node), existsSync(unit)], [false, false])
-})
+longTest(
+  '`mcp-swarm uninstall` removes the service of a named node too, and refuses to be limited to one node',
+  async (t) => {
+    const { env, home } = withSystemctl(t)
+    const node = join(home.dir, 'nodes/atlas')
+    const unit = join(home.dir, 'config/systemd/user/mcp-swarm-atlas.service')
+    const options = { env: { ...env, HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir } }
+    mkdirSync(node, { recursive: true })
+    await home.cli(['service', 'install', '--name', 'atlas'], options)
+    assert.equal((await home.cli(['uninstall', '--yes', '--name', 'borealis'], options)).code, 2)
+    assert.deepEqual([existsSync(node), existsSync(unit)], [true, true])
+    assert.equal((await home.cli(['uninstall', '--yes'], options)).code, 0)
+    assert.deepEqual([existsSync(node), existsSync(unit)], [false, false])
+  },
+)
 
-test('`mcp-swarm uninstall --state-dir` disconnects the agents that were connected with that folder', async (t) => {
-  const { dir } = new Home(t)
-  const home = new Home(t)
-  const options = { env: { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir, CODEX_HOME: home.dir } }
-  const settings = join(home.dir, 'config.toml')
-  await home.cli(['connect', 'codex', '--state-dir', dir], options)
-  assert.ok(existsSync(settings))
-  await home.cli(['uninstall', '--yes', '--state-dir', dir], options)
-  assert.equal(existsSync(settings), false)
-})
+longTest(
+  '`mcp-swarm uninstall --state-dir` disconnects the agents that were connected with that folder',
+  async (t) => {
+    const { dir } = new Home(t)
+    const home = new Home(t)
+    const options = { env: { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir, CODEX_HOME: home.dir } }
+    const settings = join(home.dir, 'config.toml')
+    await home.cli(['connect', 'codex', '--state-dir', dir], options)
+    assert.ok(existsSync(settings))
+    await home.cli(['uninstall', '--yes', '--state-dir', dir], options)
+    assert.equal(existsSync(settings), false)
+  },
+)
 
 test('`mcp-swarm uninstall` leaves files whose names only resemble ours', async (t) => {
   const home = new Home(t)

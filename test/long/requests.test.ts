@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { GuideAnswer } from '../../src/engine/index.ts'
 import { Home, until } from '../support/cli.ts'
-import { longTest } from '../support/effort.ts'
 import { accepted, answered, call, type Lasting, saidBy, socketOf } from '../support/lasting.ts'
 
 const NODES = ['alpha', 'beta', 'gamma'] as const
@@ -77,7 +76,7 @@ test('each accepted request is answered once, though the accepting and the worki
     }
 })
 
-longTest('a request for a step of a built-in guide ends like a direct one', async (t) => {
+test('a request for a step of a built-in guide ends like a direct one', async (t) => {
   const home = new Home(t)
   await home.startWith({ MCP_SWARM_STARTER: 'true' }, 'alpha')
   const ask = async (input: object) => {
