@@ -91,8 +91,8 @@ export async function stackHere(cwd = process.cwd()): Promise<readonly string[]>
 
 /** Adds the stack of this folder to a call of the tool `guide_feature` that names none. */
 export async function withStack(call: string): Promise<string> {
-  const message = JSON.parse(call) as { readonly params: { readonly arguments: { stack?: unknown } } }
-  message.params.arguments.stack ??= await stackHere()
+  const message = JSON.parse(call) as { readonly params: { readonly arguments: { stack?: readonly string[] } } }
+  if (!message.params.arguments.stack?.length) message.params.arguments.stack = await stackHere()
   return JSON.stringify(message)
 }
 

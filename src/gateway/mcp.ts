@@ -50,6 +50,7 @@ import {
   type ToolDefinition,
   TOOLS,
 } from './mcp/index.ts'
+import { validateArguments } from './mcp-arguments.ts'
 import { givenOf, shown } from './memories.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
 import { DETAILS_LOGGED, logFault } from './problem.ts'
@@ -108,7 +109,8 @@ const SCHEMAS = Object.fromEntries(
   Object.entries(INPUTS).map(([name, schema]) => {
     const { inputSchema } = DEFINITIONS[name as ToolName]
     const jsonSchema = { input: () => inputSchema, output: () => inputSchema }
-    return [name, { '~standard': { ...schema['~standard'], jsonSchema } }]
+    const validate = (given: unknown) => validateArguments(schema, given)
+    return [name, { '~standard': { ...schema['~standard'], jsonSchema, validate } }]
   }),
 ) as unknown as Readonly<Record<ToolName, StandardSchemaWithJSON>>
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })

@@ -120,7 +120,7 @@ const possibleText = (briefs: readonly BriefFix[], isAlone: boolean): string =>
  */
 export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
   joinLines(
-    'Shown before in this session (for all of it, set max_tokens):',
+    `Shown before in this session (for all of it, call resolve_error with ${fixes.map(({ id }) => id).join(' or ')}):`,
     ...fixes.map((fix) => {
       const commands = (fix.solution?.commands ?? []).map(({ run }) => `$ ${run}`)
       return frame(sourceOf(fix), fix.title, ...commands, destructiveText(fix.destructive))

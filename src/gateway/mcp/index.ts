@@ -56,7 +56,7 @@ export const TOOLS = {
       goal: text('What to build, in plain words'),
       stack: list(text(), 'Languages and frameworks of the project'),
       guide: text('Instead of goal: id of a guide (k_…), for one more step of it'),
-      step: { type: 'integer' },
+      step: { type: 'integer', description: 'Only this step; 0 for all' },
     }),
     annotations: READS,
   },

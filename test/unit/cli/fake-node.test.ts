@@ -249,12 +249,12 @@ test("an agent's goal gets the stack of its project, unless it names one", async
     })
   })
   writeFileSync(join(home.dir, 'requirements.txt'), 'django\n')
-  const calls = [{ goal: 'add a login' }, { goal: 'add a login', stack: ['go'] }].map((given, id) => {
-    const params = { name: 'guide_feature', arguments: given }
+  const calls = [undefined, [], ['go']].map((stack, id) => {
+    const params = { name: 'guide_feature', arguments: { goal: 'add a login', stack } }
     return `${JSON.stringify({ jsonrpc: '2.0', id, method: 'tools/call', params })}\n`
   })
   await home.cli(['mcp', ...NODE], { input: calls.join('') })
-  assert.deepEqual(stacks, [['python', 'django'], ['go']])
+  assert.deepEqual(stacks, [['python', 'django'], ['python', 'django'], ['go']])
 })
 
 for (const verb of ['run', 'ci'])

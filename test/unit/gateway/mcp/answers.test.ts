@@ -48,7 +48,8 @@ test('an answer takes 400 tokens at most, "nothing known" 25, and a repeated fix
   assert.ok(tokens(first) <= 400, first)
   const again = await asked(fix.error, 'session-1')
   assert.match(again, /^\$ npm run generate$/m)
-  assert.match(again, /set max_tokens/, 'a subagent shares the session, and must get to the rest')
+  const whole = await asked(/resolve_error with (k_\w+)/.exec(again)?.[1] ?? '', 'session-1')
+  assert.ok(whole.includes(WORDS), 'a subagent shares the session, and must get to the rest')
   assert.ok(tokens(again) <= 70, again)
   assert.equal((await asked(fix.error, 'session-2')).length, first.length, 'another agent has not seen it')
   const miss = await asked('Error: the frobnicator has exploded', 'session-1')
@@ -199,3 +200,38 @@ test('a fix or guide that was edited on both sides of a partition is shown with 
   for (const [name, text] of Object.entries(texts))
     assert.match(text, /another version .*knowledge conflicts k_/i, name)
 })
+
+for (const [text, list, number] of [
+  ['', [], 0],
+  [null, null, null],
+])
+  test(`arguments that are ${JSON.stringify(text)} count as left out: some clients make all of them required`, async () => {
+    const bench = realGateway({ nodes: 1 })
+    const called = async (name: string, given: object): Promise<string> =>
+      (await send(bench, 'tools/call', { name, arguments: given })).result?.content[0].text ?? ''
+    const unused = {
+      error: text,
+      cause: text,
+      action: text,
+      commands: list,
+      title: text,
+      text,
+      guide: { steps: list },
+    }
+    const error = 'error TS9999: The option zork must be set.'
+    assert.match(await called('share_knowledge', { ...unused, error, action: 'Set zork.' }), /^Saved/)
+    const answer = await called('resolve_error', { error, command: text })
+    assert.match(answer, /^Known fix[^]*Set zork/)
+    const receipt = /\br_\w+/.exec(answer)?.[0]
+    assert.match(await called('report_outcome', { receipt, item: text, result: 'worked' }), /worked once/)
+
+    const title = 'Release the shop'
+    const steps = ['Tag it.', 'Push it.'].map((step) => ({ do: step, pitfalls: list }))
+    assert.match(await called('share_knowledge', { ...unused, title, guide: { steps } }), /^Saved/)
+    assert.match(
+      await called('guide_feature', { goal: title, stack: list, guide: text, step: number }),
+      /Tag it[^]*Push it/,
+    )
+    assert.match(await called('guide_feature', { goal: text, guide: text }), /either `goal` \(words\) or `guide`/)
+    assert.match(await called('resolve_error', { error: '' }), /^SWARM_EMPTY_INPUT/)
+  })
