@@ -6,15 +6,15 @@ import { isObject } from '../common/index.ts'
  * or 0 for the arguments that they have no use for.
  */
 
-/** Levels of objects and lists that the tools declare: arguments, guide, steps, step. */
-const DEPTH_MAX = 4
+/** Levels of objects and lists that the tools declare: arguments, guide, steps, step, pitfalls. */
+const DEPTH_MAX = 5
 
 const isEmpty = (value: unknown): boolean =>
-  value === null || value === '' || (typeof value === 'object' && Object.keys(value).length === 0)
+  typeof value === 'string' ? value.trim() === '' : typeof value === 'object' && Object.keys(value ?? {}).length === 0
 
 function withoutEmpty(value: unknown, depth: number): unknown {
   if (depth === 0) return value
-  if (Array.isArray(value)) return value.map((one) => withoutEmpty(one, depth - 1))
+  if (Array.isArray(value)) return value.map((one) => withoutEmpty(one, depth - 1)).filter((one) => !isEmpty(one))
   if (!isObject(value)) return value
   return Object.fromEntries(
     Object.entries(value)

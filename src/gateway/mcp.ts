@@ -251,7 +251,9 @@ function createServer(
     // Only known fixes are shortened: the short form has no place for a doubt or a warning.
     const fixes = answer.fixes.filter(({ band }) => band === 'known')
     const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
-    const isAgain = places.length > 0 && given.max_tokens === undefined && places.every((place) => seen.get(place))
+    // The short form refers to the item by its id, which would give the original instead of an adapted fix.
+    const mayShorten = given.max_tokens === undefined && !fixes.some(({ adapted }) => adapted)
+    const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
     const tokens = speech.budget(tokensMax)

@@ -203,6 +203,7 @@ test('a fix or guide that was edited on both sides of a partition is shown with 
 
 for (const [text, list, number] of [
   ['', [], 0],
+  [' ', [''], 0],
   [null, null, null],
 ])
   test(`arguments that are ${JSON.stringify(text)} count as left out: some clients make all of them required`, async () => {
@@ -235,3 +236,14 @@ for (const [text, list, number] of [
     assert.match(await called('guide_feature', { goal: text, guide: text }), /either `goal` \(words\) or `guide`/)
     assert.match(await called('resolve_error', { error: '' }), /^SWARM_EMPTY_INPUT/)
   })
+
+test('an adapted fix is not shortened, because its id gives the original', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const taken = (port: number): string => `Error: listen EADDRINUSE: address already in use :::${port}`
+  await bench.send('POST', '/v1/items', { error: taken(3000), action: 'Stop the server on port 3000.' })
+  const params = { name: 'resolve_error', arguments: { error: taken(8080) } }
+  for (const time of ['first', 'again']) {
+    const { result } = await send(bench, 'tools/call', params, { 'mcp-swarm-session': 'session-1' })
+    assert.match(result?.content[0].text ?? '', /^Known fix[^]*Stop the server on port 8080/, time)
+  }
+})
