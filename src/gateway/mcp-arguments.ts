@@ -1,35 +1,52 @@
 import type { z } from 'zod'
-import { isObject } from '../common/index.ts'
+import { isObject, readJson } from '../common/index.ts'
 
 /*
- * Many clients make every argument of a tool required, as OpenAI's strict mode does. Their models then send null, "", []
- * or 0 for the arguments that they have no use for.
+ * Reads the arguments of a tool as clients really send them:
+ * - Some make every argument required, as OpenAI's strict mode does. Unused ones then arrive as null, "", [] or 0.
+ * - Some send numbers, lists and objects as JSON in a string.
+ * - Some pass on an argument of their own. Other unknown names are refused, because `private: true` must not be ignored.
  */
 
+/** Arguments that Gemini CLI and Cline add to every tool. */
+const OF_CLIENTS: ReadonlySet<string> = new Set(['wait_for_previous', 'task_progress'])
 /** Levels of objects and lists that the tools declare: arguments, guide, steps, step, pitfalls. */
 const DEPTH_MAX = 5
 
 const isEmpty = (value: unknown): boolean =>
   typeof value === 'string' ? value.trim() === '' : typeof value === 'object' && Object.keys(value ?? {}).length === 0
 
-function withoutEmpty(value: unknown, depth: number): unknown {
+function withoutUnused(value: unknown, depth: number = DEPTH_MAX): unknown {
   if (depth === 0) return value
-  if (Array.isArray(value)) return value.map((one) => withoutEmpty(one, depth - 1)).filter((one) => !isEmpty(one))
+  if (Array.isArray(value)) return value.map((one) => withoutUnused(one, depth - 1)).filter((one) => !isEmpty(one))
   if (!isObject(value)) return value
   return Object.fromEntries(
     Object.entries(value)
-      .map(([name, one]) => [name, withoutEmpty(one, depth - 1)] as const)
-      .filter(([name, one]) => !isEmpty(one) && !(name === 'step' && one === 0)),
+      .map(([name, one]) => [name, withoutUnused(one, depth - 1)] as const)
+      .filter(([name, one]) => !isEmpty(one) && !(name === 'step' && one === 0) && !OF_CLIENTS.has(name)),
+  )
+}
+
+/** Returns the arguments with the JSON read from each string that its field refuses. */
+function withJsonRead({ shape }: z.ZodObject<Record<string, z.ZodType>>, given: unknown): unknown {
+  if (!isObject(given)) return given
+  return Object.fromEntries(
+    Object.entries(given).map(([name, value]) => {
+      const isRefused =
+        typeof value === 'string' && Object.hasOwn(shape, name) && !shape[name]?.safeParse(value).success
+      const read = isRefused ? readJson(value) : undefined
+      return [name, read === undefined ? value : read]
+    }),
   )
 }
 
 /** Validates the arguments of a tool. Empty ones count as left out, unless the call is valid only with them. */
-export async function validateArguments(
-  { '~standard': { validate } }: z.ZodType,
+export function validateArguments(
+  schema: z.ZodObject<Record<string, z.ZodType>>,
   given: unknown,
-): Promise<Awaited<ReturnType<typeof validate>>> {
-  const result = await validate(withoutEmpty(given, DEPTH_MAX))
-  if (!result.issues) return result
-  const asGiven = await validate(given)
-  return asGiven.issues ? result : asGiven
+): { readonly value: unknown } | { readonly issues: readonly z.core.$ZodIssue[] } {
+  const cleaned = schema.safeParse(withoutUnused(withJsonRead(schema, given)))
+  if (cleaned.success) return { value: cleaned.data }
+  const asGiven = schema.safeParse(given)
+  return asGiven.success ? { value: asGiven.data } : { issues: cleaned.error.issues }
 }

@@ -247,3 +247,19 @@ test('an adapted fix is not shortened, because its id gives the original', async
     assert.match(result?.content[0].text ?? '', /^Known fix[^]*Stop the server on port 8080/, time)
   }
 })
+
+test('JSON in a string is read, and of unknown arguments only those of known clients are ignored', async () => {
+  const bench = realGateway({ nodes: 1 })
+  const called = async (name: string, given: object): Promise<string> =>
+    (await send(bench, 'tools/call', { name, arguments: given })).result?.content[0].text ?? ''
+  const fix = {
+    error: '{"level":"error","msg":"zork is not set"}',
+    action: 'Set zork.',
+    commands: '[{"run":"make zork"}]',
+  }
+  assert.match(await called('share_knowledge', { ...fix, private: true }), /Unrecognized key: "private"/)
+  assert.match(await called('share_knowledge', { ...fix, task_progress: '- [x] fixed' }), /^Saved/)
+  const question = { error: fix.error, max_tokens: '2000', strict: 'true', wait_for_previous: true }
+  assert.match(await called('resolve_error', question), /^Known fix[^]*\$ make zork/)
+  assert.match(await called('resolve_error', { ...question, max_tokens: '7' }), /max_tokens: Too small/)
+})
