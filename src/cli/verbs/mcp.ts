@@ -14,8 +14,10 @@ export async function mcp(flags: Common): Promise<number> {
   const client: Client = { info: undefined, hasRoots: false }
   const load = (): Promise<Bridge> =>
     (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, client)))
-  for await (const line of linesOf(process.stdin)) {
-    if (line.trim() === '') continue
+  for await (const raw of linesOf(process.stdin)) {
+    // This also removes the byte order mark with which PowerShell and .NET may begin.
+    const line = raw.trim()
+    if (line === '') continue
     const message = parsed(line)
     if (message === undefined) {
       printFailure(null, -32700, 'the line is not JSON: send one JSON-RPC message per line')

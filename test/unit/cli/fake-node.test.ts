@@ -280,8 +280,8 @@ longTest('resolve and mcp work in a folder that was deleted, and other commands 
   await assert.rejects(inDeleted('"$0" guide zork'), /error: the current folder was deleted/)
 })
 
-test('mcp refuses a line that is null instead of crashing', async (t) => {
-  const { stdout } = await new Home(t).cli(['mcp'], { input: 'null\n' })
+test('mcp skips a byte order mark, and refuses a line that is null instead of crashing', async (t) => {
+  const { stdout } = await new Home(t).cli(['mcp'], { input: '\uFEFFnull\n' })
   assert.match(stdout, /"id":null,"error":\{"code":-32600/)
 })
 

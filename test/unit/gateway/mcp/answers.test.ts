@@ -263,3 +263,9 @@ test('JSON in a string is read, and of unknown arguments only those of known cli
   assert.match(await called('resolve_error', question), /^Known fix[^]*\$ make zork/)
   assert.match(await called('resolve_error', { ...question, max_tokens: '7' }), /max_tokens: Too small/)
 })
+
+test('a client that accepts every type is answered', async () => {
+  const bench = realGateway({ nodes: 1 })
+  assert.deepEqual((await send(bench, 'ping', {}, { accept: '*/*' })).result, {})
+  assert.match((await send(bench, 'ping', {}, { accept: 'text/html' })).error?.message ?? '', /Not Acceptable/)
+})
