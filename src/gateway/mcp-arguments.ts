@@ -8,6 +8,8 @@ import { isObject, readJson } from '../common/index.ts'
  * - Some pass on an argument of their own. Other unknown names are refused, because `private: true` must not be ignored.
  */
 
+type Schema = z.ZodObject<Record<string, z.ZodType>>
+
 /** Arguments that Gemini CLI and Cline add to every tool. */
 const OF_CLIENTS: ReadonlySet<string> = new Set(['wait_for_previous', 'task_progress'])
 /** Levels of objects and lists that the tools declare: arguments, guide, steps, step, pitfalls. */
@@ -27,22 +29,21 @@ function withoutUnused(value: unknown, depth: number = DEPTH_MAX): unknown {
   )
 }
 
-/** Returns the arguments with the JSON read from each string that its field refuses. */
-function withJsonRead({ shape }: z.ZodObject<Record<string, z.ZodType>>, given: unknown): unknown {
+/** Returns the arguments with JSON parsed from each string that stands where another type is expected. */
+function withJsonRead({ shape }: Schema, given: unknown): unknown {
   if (!isObject(given)) return given
-  return Object.fromEntries(
-    Object.entries(given).map(([name, value]) => {
-      const isRefused =
-        typeof value === 'string' && Object.hasOwn(shape, name) && !shape[name]?.safeParse(value).success
-      const read = isRefused ? readJson(value) : undefined
-      return [name, read === undefined ? value : read]
-    }),
-  )
+  const read = { ...given }
+  for (const [name, field] of Object.entries(shape)) {
+    const value = given[name]
+    if (typeof value === 'string' && field.safeParse(value).error?.issues[0]?.code === 'invalid_type')
+      read[name] = readJson(value) ?? value
+  }
+  return read
 }
 
 /** Validates the arguments of a tool. Empty ones count as left out, unless the call is valid only with them. */
 export function validateArguments(
-  schema: z.ZodObject<Record<string, z.ZodType>>,
+  schema: Schema,
   given: unknown,
 ): { readonly value: unknown } | { readonly issues: readonly z.core.$ZodIssue[] } {
   const cleaned = schema.safeParse(withoutUnused(withJsonRead(schema, given)))

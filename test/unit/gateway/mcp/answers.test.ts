@@ -262,6 +262,7 @@ test('JSON in a string is read, and of unknown arguments only those of known cli
   const question = { error: fix.error, max_tokens: '2000', strict: 'true', wait_for_previous: true }
   assert.match(await called('resolve_error', question), /^Known fix[^]*\$ make zork/)
   assert.match(await called('resolve_error', { ...question, max_tokens: '7' }), /max_tokens: Too small/)
+  assert.match(await called('report_outcome', { item: '1', result: 'worked' }), /item: is not the id/)
 })
 
 test('a client that accepts every type is answered', async () => {
