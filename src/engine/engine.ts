@@ -740,7 +740,9 @@ export class Engine {
       case 'shelve':
         return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
       case 'write-again':
-        return this.#run(writeAgain(this.#context, effect.revision))
+        return this.#run(writeAgain(this.#context, effect.revision), ({ ok }) => {
+          if (ok) store.shelve(effect.put, [], this.#warnOnFailure)
+        })
       case 'rewrite':
         return this.#run(rewrite(this.#context, store, effect.revision))
       case 'send':

@@ -65,14 +65,15 @@ export function* rewrite(node: RequestContext, store: KnowledgeStore, old: Revis
 
 /**
  * writeAgain stores a copy of a revision that lost its number. The copy keeps the stamp, so that it replaces no later
- * version. It has another id, so it is left out if this node has replaced the revision: it would be a conflict.
+ * version. It has another id, so it is left out if this node has replaced or copied the revision: it would be a conflict.
  */
 export function writeAgain(node: RequestContext, lost: Revision): Steps<void> {
   const { body, deleted, follows = [], hlc, item } = lost
   const id = revisionId(lost)
   return untilStored(node, function* () {
     const versions = isItemId(item) ? yield* node.versions(item) : []
-    if (versions.some((one) => nodeOf(one.origin) === node.self && one.follows?.includes(id))) return
+    const own = versions.filter(({ origin }) => nodeOf(origin) === node.self)
+    if (own.some((one) => one.follows?.includes(id) || (one.hlc === hlc && one.body === body))) return
     yield* node.record({ item, body, deleted, follows, hlc })
   })
 }

@@ -153,8 +153,8 @@ export type ReplicaEffect =
   | { readonly do: 'settle'; readonly request: number; readonly result: Result<StoredRevision> }
   | { readonly do: 'index' }
   | { readonly do: 'renew-origin' }
-  /** Write an own revision that lost its number again, under the present origin. */
-  | { readonly do: 'write-again'; readonly revision: Revision }
+  /** Write an own revision that lost its number again, under the present origin. Then store `put`. */
+  | { readonly do: 'write-again'; readonly revision: Revision; readonly put: readonly SideTableEntry[] }
   /** Write a new, redacted version of a withheld revision. */
   | { readonly do: 'rewrite'; readonly revision: Revision }
   | { readonly do: 'note'; readonly level: 'info' | 'warn'; readonly text: string }

@@ -9,13 +9,16 @@ import {
   nodeOf,
   ok,
   type OriginId,
+  PAGE_BYTES_MAX,
+  PAGE_REVISIONS_MAX,
   privateOriginOf,
   type Result,
   revisionHash,
   type SubjectId,
+  utf8Length,
 } from '../common/index.ts'
 import { HybridClock, millisOf, STAMP_MAX } from './clock.ts'
-import { type Contradiction, Contradictions, DeferredRevisions } from './side-table.ts'
+import { type Contradiction, Contradictions, DeferredRevisions, lostIn, lostMark } from './side-table.ts'
 import { fromWire, type KnowledgeMessage, onWire, type ReplicaEffect, type SumFor } from './messages.ts'
 import { Holdings, type HoldingsParts } from './holdings.ts'
 import { FLOOR, floorIn, GarbageCollection, type GcWatermark } from './garbage-collection.ts'
@@ -83,6 +86,8 @@ interface Commit {
 /** The first characters of an id name its kind. */
 const kindOf = (item: SubjectId): string => item.slice(0, 2)
 const DECISION = 'd_'
+/** The id of a `given` message that answers no request. */
+const UNASKED = Number.MAX_SAFE_INTEGER
 
 export class Replica {
   readonly #signatures: Signatures
@@ -107,12 +112,11 @@ export class Replica {
   readonly #cutAt = new Map<NodeId, number>()
   /** Stamp up to which each peer has collected. */
   readonly #collected = new Map<NodeId, number>()
-  /** Ids of own revisions that lost their number; several peers may send one. */
-  readonly #lost = new Set<string>()
+  /** Ids of own revisions that lost their number. Peers send one several times, and it is written again only once. */
+  readonly #lost: Set<string>
   readonly #flooding = new Set<OriginId>()
   /** Greatest stamp of this node's records and of all nodes' decisions, by kind. A new record must be later to win. */
   readonly #recordStamps = new Map<string, number>()
-  readonly #originAtStart: OriginId
   #origin: OriginId
   readonly #effects: ReplicaEffect[] = []
   #tick = 0
@@ -126,7 +130,7 @@ export class Replica {
     const { clock, identity, origin, priority, state } = parts
     const { shelf } = state
     this.#signatures = new Signatures(identity)
-    this.#originAtStart = origin
+    this.#lost = new Set(lostIn(shelf))
     this.#origin = origin
     this.#clock = new HybridClock(clock, state.hlcMax, floorIn(shelf))
     this.#items = state.items
@@ -278,6 +282,10 @@ export class Replica {
   up(peer: NodeId): readonly ReplicaEffect[] {
     this.#pulls.up(peer)
     this.#sendHeads(peer, false)
+    this.#returnLost(
+      peer,
+      this.contradictions.map(({ other }) => other),
+    )
     return this.#evaluate()
   }
 
@@ -628,7 +636,9 @@ export class Replica {
       if (proof) this.#effects.push({ do: 'shelve', put: [proof], remove: [] })
     }
     if (pairs.some(([kept]) => isOwn(kept))) this.#effects.push({ do: 'renew-origin' })
-    this.#writeAgain(pairs.map(([, other]) => other))
+    const losers = pairs.map(([, other]) => other)
+    this.#writeAgain(losers)
+    for (const peer of this.#pulls.peers) this.#returnLost(peer, losers)
   }
 
   /** Writes this node's revisions again that lost their number, except those that one of the others replaces. */
@@ -641,11 +651,21 @@ export class Replica {
     const replaced = new Set(own.flatMap(({ follows = [] }) => follows))
     for (const revision of own) {
       const id = revisionId(revision)
-      // An earlier run may have written it again, and its item may have been deleted and collected since.
-      const mayBeDeleted = revision.origin !== this.#originAtStart && revision.hlc <= this.#gc.agreed
-      if (!mayBeDeleted && !replaced.has(id) && !this.#lost.has(id))
-        this.#effects.push({ do: 'write-again', revision })
+      if (this.#lost.has(id)) continue
       this.#lost.add(id)
+      const put = [lostMark(id)]
+      this.#effects.push(replaced.has(id) ? { do: 'shelve', put, remove: [] } : { do: 'write-again', revision, put })
+    }
+  }
+
+  /** Sends a peer its revisions that lost their number. Only the proofs have them, and it may never have seen them. */
+  #returnLost(peer: NodeId, losers: readonly Revision[]): void {
+    const left = losers.filter(({ origin }) => nodeOf(origin) === peer && !isPrivateOrigin(origin))
+    while (left.length > 0) {
+      let bytes = 0
+      const end = left.findIndex((one) => (bytes += utf8Length(JSON.stringify(one))) > PAGE_BYTES_MAX)
+      const revisions = left.splice(0, Math.min(end < 0 ? Infinity : Math.max(1, end), PAGE_REVISIONS_MAX))
+      this.#send(peer, { kind: 'given', id: UNASKED, covered: 0, revisions })
     }
   }
 

@@ -105,3 +105,12 @@ export class Contradictions {
     return proof
   }
 }
+
+const LOST = 'lost '
+
+/** Returns the mark of an own revision that lost its number and needs no further copy. */
+export const lostMark = (id: string): SideTableEntry => ({ kind: 'mark', key: LOST + id, body: '' })
+
+/** Returns the ids of the revisions with such a mark. */
+export const lostIn = (sideTable: readonly SideTableEntry[]): readonly string[] =>
+  sideTable.flatMap(({ key, kind }) => (kind === 'mark' && key.startsWith(LOST) ? key.slice(LOST.length) : []))

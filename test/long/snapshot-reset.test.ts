@@ -62,3 +62,45 @@ test('a snapshot that is older than the watermark loses no change', () => {
       () => {},
     )
 })
+
+/** Shares ten items on `a`. Returns a function that resets it to the time before, and shares six more while offline. */
+function writeTwice(world: World): () => World {
+  item(world, 'a', 'first')
+  const snapshot = new MemoryDisk()
+  const revisions = world.node('a').disk.rows.map(({ revision }) => revision)
+  snapshot.openKnowledge((run) => run()).store.commit(revisions, () => {})
+  for (let n = 0; n < 10; n++) item(world, 'a', `before ${n}`)
+  return () => {
+    world.cut(['a']).crash('a').node('a').disk = snapshot
+    world.restart('a').run(1)
+    for (let n = 0; n < 6; n++) item(world, 'a', `after ${n}`)
+    return world
+  }
+}
+
+const untilAllArrived = (world: World): World =>
+  world.runUntil((now) => now.replicasEqual() && now.status('b').items === 17, { ticksMax: 600 })
+
+test('a restart between the new origin and the reconciliation loses no change below the watermark', () => {
+  const world = simulate({ seed: 1, nodes: 3 }).run(60)
+  const reset = writeTwice(world)
+  keepBriefly(world)
+  world.run(800)
+  reset().heal().run(20).crash('a').restart('a')
+  untilAllArrived(world)
+})
+
+test('changes that lose their number while their author is away are saved again when it returns', () => {
+  const world = simulate({ seed: 1, nodes: 3 }).run(60).crash('b')
+  const reset = writeTwice(world)
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 200 }).crash('c')
+  reset().restart('b').heal()
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+  world.crash('a').restart('c')
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+  untilAllArrived(world.restart('a'))
+
+  const { digest } = world.status('a')
+  world.crash('a').restart('a').run(100)
+  assert.equal(world.status('a').digest, digest, 'each is saved again only once')
+})
