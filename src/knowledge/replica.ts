@@ -414,6 +414,8 @@ export class Replica {
       this.#holdings.forget(result.value.removed, how)
       this.#items = result.value.items
       this.#conflicts = result.value.conflicts
+      const remove = this.#contradictions.settled(this.#gc.agreed)
+      if (remove.length > 0) this.#effects.push({ do: 'shelve', put: [], remove })
     }
     this.#effects.push(...effects)
     return this.#evaluate()

@@ -75,7 +75,7 @@ export interface Contradiction {
   readonly other: Revision
 }
 
-/** Proofs that an origin contradicts itself, kept on disk and shown to users. */
+/** Proofs that an origin contradicts itself, kept on disk and shown to users until the watermark passes them. */
 export class Contradictions {
   readonly #proofs = new Map<string, Contradiction>()
 
@@ -95,6 +95,13 @@ export class Contradictions {
     if (this.#proofs.size >= PROOFS_MAX || this.#proofs.has(keyOf(one))) return undefined
     const { kept, other } = this.#keep(one, another)
     return { kind: 'proof', key: keyOf(one), body: JSON.stringify([kept, other]) }
+  }
+
+  /** Forgets the proofs of revisions up to a stamp, and returns their entries for deletion. */
+  settled(until: number): readonly Omit<SideTableEntry, 'body'>[] {
+    const keys = this.all.filter(({ kept, other }) => Math.max(kept.hlc, other.hlc) <= until).map(keyOf)
+    for (const key of keys) this.#proofs.delete(key)
+    return keys.map((key) => ({ kind: 'proof', key }))
   }
 
   #keep(one: Revision, another: Revision): Contradiction {

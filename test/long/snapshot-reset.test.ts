@@ -88,6 +88,12 @@ test('a restart between the new origin and the reconciliation loses no change be
   world.run(800)
   reset().heal().run(20).crash('a').restart('a')
   untilAllArrived(world)
+
+  const reported = (): number => world.alive.flatMap((name) => world.status(name).sync.contradictions).length
+  assert.ok(reported() > 0)
+  world.runUntil(() => reported() === 0, { ticksMax: 1_200 })
+  world.run(5).crash('a').restart('a').run(5)
+  assert.equal(reported(), 0, 'the report ends when the watermark has passed')
 })
 
 test('changes that lose their number while their author is away are saved again when it returns', () => {

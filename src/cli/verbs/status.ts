@@ -89,9 +89,12 @@ function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflict
         ),
     ],
     [
-      'lies',
+      'revisions',
       equivocators !== '' &&
-        paint('red', `${equivocators} signed two texts under one number: a copied state directory, or manipulation`),
+        paint(
+          'yellow',
+          `${equivocators} used numbers twice: harmless after a reset to a snapshot, otherwise look for a copy of its key. Shown for about a day (deletes.keep)`,
+        ),
     ],
   ]
 }
