@@ -78,10 +78,7 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   }
 }
 
-/**
- * Directs a section of a page to the item that it became on another machine. A text that the item has had before is from
- * an older checkout; any other counts as newer.
- */
+/** Directs a section of a page to the item that it became on another machine, and counts it as changed. */
 function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Contribution> {
   const { draft, imported, item } = given
   if (!imported?.section_key || (yield* node.heads([draft.item])).length > 0) return given
@@ -94,9 +91,13 @@ function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Co
     return known && keys.includes(known.provenance.section_key ?? '') && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
+  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at: node.clock.now() } }
+}
+
+/** Returns true if a stored version of an item has this content. */
+function* hasHad(node: RequestContext, id: ItemId, item: Item): Steps<boolean> {
   const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
-  const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
-  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
+  return versions.some((one) => hasSameContent(one, item))
 }
 
 /**
@@ -115,7 +116,9 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
   const compared = head && imported && compareImport(head, item, imported)
   // A fix that `learn` finds in past sessions has no timestamp, so it counts as older than a deletion.
   const isOld = compared ? compared === 'older' || isExcluded : head?.deleted && item.provenance.source === 'import'
-  if (head && isOld && !imported?.restore) {
+  // A section with an earlier text of its item is from an old checkout.
+  const isEarlier = compared === 'newer' && imported?.section && (yield* hasHad(node, draft.item, item))
+  if (head && (isOld || isEarlier) && !imported?.restore) {
     const visibility = visibilityOf(readItem(head.body) ?? {})
     return { reply: { id: draft.item, duplicate: true, kept: true, visibility, ...report } }
   }

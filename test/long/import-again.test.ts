@@ -67,6 +67,11 @@ test('importing a page again updates the items of changed sections, and no other
   const { changed, equal } = await ids()
   assert.ok(changed && equal, 'a change on one page does not replace the equal section of another')
 
+  await imported('e.md', 'monday')
+  await imported('e.md', 'friday')
+  assert.match(await imported('e.md', 'monday'), /^imported 0 new items from[^]*newer or deleted here: 1/)
+  assert.match(await imported('e.md', 'monday', '--restore'), /^imported 0 new items and 1 newer version/)
+
   await imported('c.md', 'mine', '--visibility', 'private')
   await imported('c.md', 'published', '--visibility', 'private')
   const { mine, published = '' } = await ids()

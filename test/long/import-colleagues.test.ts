@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { Home, until } from '../support/cli.ts'
 
 const pageOf = (way: string): string => `# Troubleshooting
 Ask ${way}.
@@ -42,4 +42,20 @@ test('a page finds its items without the files of earlier imports, as on another
 
   await imported('loose')
   assert.match(await imported('unrelated'), /^imported 3 new items from/, 'an equal file name is not enough')
+})
+
+test('an import that conflicts with the text of a colleague says so', async (t) => {
+  const [ana, ben] = [new Home(t), new Home(t)]
+  await ana.start('ana', '--no-beacon', '--no-mdns')
+  const { token } = await ana.json<{ token: string }>(['token', 'new'])
+  await ben.startWith({ MCP_SWARM_TOKEN: token }, 'ben', '--no-beacon', '--no-mdns')
+  const imported = async (home: Home, way: string): Promise<string> => {
+    writeFileSync(join(home.dir, 'help.md'), pageOf(way))
+    return (await home.cli(['import', 'help.md'])).stderr
+  }
+  await imported(ana, 'first')
+  await until('ben has the items', async () => (await ben.status()).knowledge.items === 3)
+  await imported(ben, 'first')
+  assert.doesNotMatch(await imported(ana, 'second'), /conflicts/)
+  assert.match(await imported(ben, 'on a branch'), /"Ledger" has another version.*knowledge conflicts k_/)
 })

@@ -31,6 +31,7 @@ import {
   writeLines,
 } from '../line-files.ts'
 import { counted, outJson, plain, say, show } from '../print.ts'
+import { allConflicts } from './versions.ts'
 
 type ImportResult = Reply<'POST /v1/knowledge'>
 
@@ -94,6 +95,12 @@ export async function importItems(
   } catch (error) {
     say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
   }
+  if (pages && taken.updated)
+    for (const { id, title } of await allConflicts(flags))
+      if (used.has(id))
+        say(
+          `  "${plain(title ?? id)}" has another version, which may be newer than this page: mcp-swarm knowledge conflicts ${id}`,
+        )
   return code
 }
 
