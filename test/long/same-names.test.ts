@@ -48,3 +48,12 @@ test('a machine that was set up again is told from its former identity', async (
   await present.start('anna', ...QUIET)
   await logged(present, /the certificate of this node names laptop.*new-identity/)
 })
+
+test('a start under a new host name points to the earlier node', async (t) => {
+  const home = new Home(t)
+  await home.start('former-host', ...QUIET)
+  await home.cli(['stop'])
+  const node = home.spawn(['start', ...QUIET])
+  await until('it runs', () => /started in/.test(node.output()))
+  assert.match(node.output(), /is a new node.*mcp-swarm start --name former-host/)
+})

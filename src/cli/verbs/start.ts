@@ -4,7 +4,17 @@ import { flushCompileCache } from 'node:module'
 import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ready, spawnDetached, startLog, startService, warningsIn } from '../background.ts'
-import { call, type Common, defaultName, type LocalNode, runningNode, serviceOf, stateOf } from '../client.ts'
+import {
+  call,
+  type Common,
+  defaultName,
+  knownNodes,
+  type LocalNode,
+  runningNode,
+  serviceOf,
+  startCommand,
+  stateOf,
+} from '../client.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { counted, out, outJson, paint, plain, printError, say, show, wrongUsage } from '../print.ts'
@@ -14,7 +24,15 @@ import { configHere, runningSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { stopOrKill } from './stop.ts'
 import { VERSION } from '../version.ts'
-import { accepts, holderOf, nodeFlags, nodePaths, readText, takeLock } from '../../common/files/index.ts'
+import {
+  accepts,
+  holderOf,
+  nodeFlags,
+  nodePaths,
+  readText,
+  type StatePaths,
+  takeLock,
+} from '../../common/files/index.ts'
 import { readJson, shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
@@ -55,6 +73,7 @@ export async function start(flags: StartFlags): Promise<number> {
   const name = config.name ?? defaultName()
   const state = stateOf(flags)
   if (flags.detach) return detach({ name, paths: nodePaths(state, name), holder: undefined }, flags)
+  if (config.name === undefined) warnOfOtherNames(state, name)
   const settings = shownSettings(loaded)
   leaveFolder(settings)
   keepHeapSmall()
@@ -99,6 +118,17 @@ export async function start(flags: StartFlags): Promise<number> {
   )
   reportToSupervisor()
   return stopped
+}
+
+/** Warns if the host name leads to a new node while others are stopped here, as after the machine was renamed. */
+function warnOfOtherNames(state: StatePaths, name: string): void {
+  const known = knownNodes(state).filter(({ paths }) => existsSync(paths.identity))
+  if (known.some((one) => one.name === name)) return
+  const stop = `mcp-swarm stop ${nodeFlags({ name, paths: nodePaths(state, name) })}`
+  for (const other of known.filter(({ holder }) => !holder))
+    say(
+      `${paint('yellow', '!', process.stderr)} "${name}" is a new node, named after this machine. Your earlier items are in "${other.name}"; to use that one: ${stop} && ${startCommand(other)}`,
+    )
 }
 
 /** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
