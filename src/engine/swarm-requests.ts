@@ -110,8 +110,10 @@ export function* removeNode(node: RequestContext, { node: name }: { readonly nod
       },
     ]
   })
+  // The connection to a dead node stays open for some seconds.
   const isRunning = (member: MemberId): boolean =>
-    node.coordinator.peers.hasMember(member) || member.startsWith(`${node.self}.`)
+    (node.coordinator.peers.hasMember(member) && !gone.some((one) => one.member === member)) ||
+    member.startsWith(`${node.self}.`)
   const away = roster.filter((one) => one.name === name && !isRunning(one.member))
   const { member } = memberNamed(name, [gone, away].find(({ length }) => length > 0) ?? roster)
   if (isRunning(member))
