@@ -78,10 +78,16 @@ function explained(thrown: unknown): unknown {
   const call = (thrown as NodeJS.ErrnoException | null)?.syscall
   if (call === 'uv_cwd') return wrongUsage('the current folder was deleted', 'Change to another folder: cd')
   if (call === 'uv_os_homedir') return wrongUsage('this user has no home folder', 'Set HOME to a writable folder.')
+  // Node.js raises the soft limit to the hard one at its start, so `ulimit -n` does not help.
   if (codeOf(thrown) === 'EMFILE')
-    return new SwarmError('SWARM_RUNTIME', 'too many files are open', 'Raise the limit: ulimit -n 1024', {
-      cause: thrown,
-    })
+    return new SwarmError(
+      'SWARM_RUNTIME',
+      'too many files are open',
+      'Raise the hard limit (`ulimit -Hn` shows it): nofile in /etc/security/limits.conf, LimitNOFILE of a service, or --ulimit of a container.',
+      {
+        cause: thrown,
+      },
+    )
   return thrown
 }
 
