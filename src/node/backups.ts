@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
-import { allIds } from './membership.ts'
+import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
 import { makeDirectory, type NodePaths } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
@@ -209,7 +209,11 @@ async function restoreFile(
  * Returns true if this node made the backup. An equal name does not count: many machines are called "ubuntu". Private
  * items are not encrypted, so this only keeps a colleague's from being restored by mistake.
  */
-export const isOwnBackup = ({ node }: Manifest, paths: NodePaths): boolean => allIds(paths).includes(node.id)
+export function isOwnBackup({ at, node }: Manifest, paths: NodePaths): boolean {
+  // The original of a copied machine continues with the identity that the copy has given up.
+  const givenUpAt = statSync(formerKeyFile(paths, node.id), { throwIfNoEntry: false })?.mtimeMs ?? Infinity
+  return allIds(paths).includes(node.id) && at <= givenUpAt
+}
 
 /** Attempts per batch while the node is overloaded. */
 const TRIES = 20

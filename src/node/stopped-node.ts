@@ -106,7 +106,7 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
 export async function restoreLater(
   { name, paths, state }: { readonly name: string; readonly paths: NodePaths; readonly state: StatePaths },
   { anySwarm, file, withPrivate }: RestoreOptions,
-): Promise<Manifest & { readonly refusesPrivate: boolean }> {
+): Promise<Manifest & { readonly refusesPrivate: boolean; readonly replacesOther: boolean }> {
   const { close, manifest } = await readBackup(file)
   await close()
   const swarm = currentSwarm(state)
@@ -114,6 +114,7 @@ export async function restoreLater(
     throw ofAnotherSwarm(file, manifest.swarm, swarmTag(swarm))
   const hasPrivate = manifest.heads.some(([origin]) => isPrivateOrigin(origin as OriginId))
   const refusesPrivate = hasPrivate && !withPrivate && !isOwnBackup(manifest, paths)
+  const replacesOther = existsSync(paths.restore) && !(await isCopyOf(paths.restore, manifest))
   const draft = `${paths.restore}.new`
   try {
     makeDirectory(paths.dir)
@@ -130,7 +131,13 @@ export async function restoreLater(
   } catch (thrown) {
     throw stateError(paths.restore, thrown)
   }
-  return { ...manifest, refusesPrivate }
+  return { ...manifest, refusesPrivate, replacesOther }
+}
+
+async function isCopyOf(file: string, { at, digest }: Manifest): Promise<boolean> {
+  const backup = await readBackup(file).catch(() => undefined)
+  await backup?.close()
+  return backup?.manifest.at === at && backup.manifest.digest === digest
 }
 
 /** Versions in one read from a server. */

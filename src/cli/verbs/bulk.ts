@@ -216,7 +216,7 @@ export async function backup(
 }
 
 const privateRefused = (name: string): string =>
-  `refused: the private items of ${plain(name)}, which had another key than this node; if they are yours, run it again with --private`
+  `refused: the private items of ${plain(name)}, which is another node or had another key; if they are yours, run it again with --private`
 
 export async function restore(
   file: string,
@@ -226,12 +226,18 @@ export async function restore(
   const anySwarm = flags.fromAnotherSwarm ?? false
   if (!node.holder) {
     const { restoreLater } = await import('../../node/index.ts')
-    const wasWaiting = existsSync(node.paths.restore)
     const state = stateOf(flags)
     const options = { file: resolve(file), anySwarm, withPrivate: flags.private ?? false }
-    const { at, items, node: maker, refusesPrivate, revisions } = await restoreLater({ ...node, state }, options)
+    const {
+      at,
+      items,
+      node: maker,
+      refusesPrivate,
+      replacesOther,
+      revisions,
+    } = await restoreLater({ ...node, state }, options)
     if (refusesPrivate) say(privateRefused(maker.name))
-    if (wasWaiting)
+    if (replacesOther)
       say('this replaces another backup that waited for the start: restore that one again when the node runs')
     return show(
       flags,
