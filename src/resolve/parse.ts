@@ -21,6 +21,8 @@ export interface Parsed {
   readonly cleaned: CleanedText
   /** The primary error first, then the others by their score. */
   readonly occurrences: readonly Occurrence[]
+  /** The error that the primary one caused in the end. */
+  readonly outer: Draft | undefined
   /** Occurrences found, also beyond OCCURRENCES_MAX. */
   readonly count: number
   /** Runtimes and tools whose versions the text names. */
@@ -70,6 +72,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   return {
     cleaned,
     occurrences: chosen.map(({ draft, role }) => occurrenceOf(located(draft, cleaned.lines), role)),
+    outer: chosen[0]?.outer,
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }

@@ -4,6 +4,8 @@ import { endOf } from './parse/tool.ts'
 export interface Chosen {
   readonly draft: Draft
   readonly role: Role
+  /** The error that ends the chain of causes which this one is in. */
+  readonly outer?: Draft | undefined
 }
 
 /** What the caller knows about the run. */
@@ -110,7 +112,7 @@ export function choose(
     })
   // Repetitions would push other errors out of the first few.
   const cascadesLast = ({ role }: Chosen): number => Number(role === 'cascade')
-  return [{ draft: best.chosen.draft, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
+  return [{ ...best.chosen, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
 }
 
 /** Messages in which a shell or a program reports how a process ended. */
@@ -132,6 +134,7 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
   return chain.map((link, at) => ({
     draft: link,
     role: draft.wrapper === true ? 'wrapper' : at === 0 || at === chain.length - 1 ? 'other' : 'cause',
+    outer: at > 0 ? draft : undefined,
     root: at === chain.length - 1 && at > 0,
   }))
 }

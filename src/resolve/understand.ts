@@ -2,6 +2,7 @@ import { distinctTerms, remembering } from '../common/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { outerType, subjectOf } from './match/names.ts'
+import { peerOf } from './match/peer.ts'
 import { hashesOf, isDistinctive } from './match/words.ts'
 import {
   CONTEXT_LINES,
@@ -72,6 +73,10 @@ export interface Detail {
   readonly notes: readonly string[]
   /** The file that threw the error, see `throwerOf`. */
   readonly thrower: string | undefined
+  /** The client of a failed connection, see `peerOf`. */
+  readonly peer: string | undefined
+  /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
+  readonly outer: Problem | undefined
   /** The program that the failed command ran. */
   readonly program: Program
   /** The caller gave an exit code, so the text is the output of a program. */
@@ -104,7 +109,7 @@ const understandText = remembering((text) => understandUncached({ text }), {
 })
 
 function understandUncached(input: ProblemInput): Problem {
-  const { environment, occurrences, lines, origins } = read(input)
+  const { environment, occurrences, lines, origins, outer } = read(input)
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
   const around = linesAround(lines, primary, vague)
@@ -142,6 +147,8 @@ function understandUncached(input: ProblemInput): Problem {
       libraries: hashesOf(librariesIn(context)),
       notes: notesOf(lines, primary),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
+      peer: primary === null ? undefined : peerOf(lines, primary),
+      outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,
     },
@@ -154,12 +161,13 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   /** Line numbers in the input, from 0. */
   origins: readonly number[]
   environment: readonly Runtime[]
+  outer?: Draft | undefined
 } {
-  const { cleaned, environment, occurrences } = report
+  const { cleaned, environment, occurrences, outer } = report
     ? parse([report.stack, text].filter(Boolean).join('\n'))
     : parse(text, exitCode)
   if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
-    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment }
+    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, outer }
   const chosen = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
   return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
 }

@@ -6,7 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
-import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
+import { differ, haveSameReason, isGeneric, leavesCauseOpen, lookAlikeTest } from './look-alike.ts'
 import { decidingParams, hasNames, namesChecksum, namesDiffer, phrasesDiffer, symbolsDiffer } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
 import {
@@ -22,6 +22,8 @@ import {
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {
+  /** The error of the question that was compared. */
+  readonly asked: Occurrence | null
   readonly variant: Variant
   /** The variant is the item's own error, and the item has a sample of it. */
   readonly isSample: boolean
@@ -154,6 +156,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isOtherClient = isSameTemplate && differ(primary?.tool, variant.tool)
       return {
         ...hits,
+        asked: primary,
         variant,
         isSample,
         explains: shown ? undefined : code,
@@ -197,6 +200,18 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       }
     })
   })
+}
+
+/**
+ * Compares the last exception of a chain with a fix that was shared for that line alone. A generic one such as "setup
+ * failed" has other causes too.
+ */
+export function comparedWithOuter({ detail: { outer, peer } }: Problem, candidate: Candidate): readonly Comparison[] {
+  const error = outer?.detail.primary
+  if (!error || !candidate.fingerprints.some((print) => outer.detail.prints.has(print))) return []
+  const [[own] = []] = compared({ ...outer, detail: { ...outer.detail, peer } }, [candidate])
+  if (!own?.isSample || !own.isSameTemplate) return []
+  return [{ ...own, isLookAlike: own.isLookAlike || isGeneric({ type: undefined, ...error }) }]
 }
 
 /** Unpacks an item's meta. Cached, because items that resemble many errors are candidates again and again. */

@@ -51,7 +51,7 @@ export interface Compared {
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|getaddrinfo E\w+ <host>|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit code (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
@@ -59,7 +59,7 @@ const VERDICT =
 const AROUND_MIN = 0.9
 /** Runtime faults that any program can have: only the file that threw them tells them apart. */
 const FAULT =
-  /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException): |^\w*(?:Error|Exception): $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|stack level too deep|Invalid time value|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|Bad state: No element|Null check operator|attempt to (?:index|call|concatenate|compare|perform)|integer overflow|attempt to \w+ with overflow|^BoundsError: |interface conversion: |goroutines are asleep|Allowed memory size of|Maximum execution time of|no case clause matching|\{case_clause,|timeout in gen_\w+:call$|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
+  /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException|std::(?:out_of_range|length_error|bad_\w+)): |: sto[ildf]+$|^\w*(?:Error|Exception): $|'NoneType' object|values to unpack|invalid literal for int|Cannot (?:read|set) propert|undefined is not an object|: \w+ is not (?:a function|iterable)|is not valid JSON|in JSON at position|Maximum call stack|stack level too deep|Invalid time value|nil pointer|nil map|index out of (?:range|bounds)|`None` value|Result::unwrap|already (?:mutably )?borrowed|for nil|on null|Undefined (?:array key|index|variable|offset)|divi(?:sion|de) by zero|contains no elements|Bad state: No element|Null check operator|attempt to (?:index|call|concatenate|compare|perform)|integer overflow|attempt to \w+ with overflow|^BoundsError: |interface conversion: |goroutines are asleep|Allowed memory size of|Maximum execution time of|no case clause matching|\{case_clause,|timeout in gen_\w+:call$|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)|Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
 const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:phar:|.{0,300}?[/\\]vendor[/\\])/
 const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
@@ -130,7 +130,7 @@ interface ErrorFields {
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
-  const { excerpt, notes, primary, vocabulary, thrower } = detail
+  const { excerpt, notes, peer, primary, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${excerpt}`.toLowerCase()
   const asked = templateWords(template)
@@ -170,12 +170,19 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     REASON.test(variant.template) &&
     !variant.params.some(({ value }) => subjects.includes(fileName(value)))
 
+  /** Another client made the connection, or the text shows neither a client nor an address. */
+  const hasOtherPeer = ({ shown, variant, own }: Compared): boolean =>
+    variant === own &&
+    (peer === undefined
+      ? shown.peer !== undefined && shown.isUntitled && params.length === 0
+      : differ(peer, shown.peer))
+
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
-      (isVerdict && around < AROUND_MIN) ||
+      ((isVerdict || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && needsContext && (!hasContext || around < AROUND_MIN)) ||
       hasOtherLocation(shown))
 
@@ -211,6 +218,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       differ(version, compared.shown.version) ||
       amount >= (compared.shown.limit ?? Infinity) ||
       differ(reporter, compared.shown.service) ||
+      hasOtherPeer(compared) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
       differ(mark, markOf(compared.variant.template)) ||
       hasOtherSubject(compared) ||
@@ -235,7 +243,7 @@ export const differ = (a: string | undefined, b: string | undefined): boolean =>
 
 /** Returns the host of the first address, or the name of the first file. All files below `/usr` count as one. */
 function targetOf(params: readonly Param[]): string | undefined {
-  const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
+  const { kind, value } = params.find((one) => ['path', 'url', 'host'].includes(one.kind)) ?? {}
   const parts = value?.split(/[/\\]/).filter(Boolean)
   return kind === 'url' ? parts?.[1] : value?.startsWith('/usr/') ? '/usr' : parts?.at(-1)
 }

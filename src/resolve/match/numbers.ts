@@ -2,7 +2,8 @@ import { matchesIn } from '../../common/index.ts'
 import { MESSAGE_CHARS_MAX } from '../limits.ts'
 import type { Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { isDistinctive, PRODUCTS, UNREACHED } from './words.ts'
+import { productIn } from './peer.ts'
+import { isDistinctive, UNREACHED } from './words.ts'
 
 /*
  * Numbers differ on every machine, so matching ignores them, except for required versions, standard ports, error
@@ -131,9 +132,8 @@ export function reportingService({ ownLines, primary }: Detail): string | undefi
   const at = ownLines.indexOf(primary?.message.slice(0, 40) ?? '')
   const before = ownLines.slice(ownLines.lastIndexOf('\n', at) + 1, Math.max(at, 0))
   // A path says only where the program is.
-  const hit = PRODUCTS.exec(before.slice(-200).replaceAll(/\S*[/\\]\S*/g, ''))
-  if (hit) return hit.lastIndexOf(hit[0]).toString()
-  return isDistinctive(primary?.template ?? '') ? undefined : TAG.exec(before)?.[1]
+  const product = productIn(before.slice(-200).replaceAll(/\S*[/\\]\S*/g, ''))
+  return product ?? (isDistinctive(primary?.template ?? '') ? undefined : TAG.exec(before)?.[1])
 }
 
 /** Returns the service that usually has a port. */

@@ -5,7 +5,7 @@ import { asPrinted, plainWords, shareOfWords } from '../plain.ts'
 import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { compared, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
+import { compared, comparedWithOuter, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
 import { differ } from './look-alike.ts'
 import { fileName } from './names.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
@@ -73,7 +73,7 @@ export function judged(problem: Problem, candidates: readonly Candidate[]): read
   const all = compared(problem, candidates).flatMap((comparisons, at) => {
     const candidate = candidates[at]
     return candidate
-      ? comparisons
+      ? [...comparisons, ...comparedWithOuter(problem, candidate)]
           .map((best) => ({ candidate, best, ...judge(best) }))
           .reduce((top, one) => (one.confidence > top.confidence ? one : top))
       : []
@@ -225,7 +225,7 @@ export const rank = (problem: Problem, candidates: readonly Candidate[], max = M
       isQuoted: one.best.isQuoted,
       isAround: one.best.isAround,
       isStated: one.best.features.missing === 0,
-      ...reasonsFor(problem, one.best),
+      ...reasonsFor(one.best),
     }))
 const UNSURE = 0.001
 
@@ -262,7 +262,7 @@ export const scoreEach = (problem: Problem, candidates: readonly Candidate[]): r
       .map(({ adds, name }) => ({ name, adds: rounded(adds) }))
       .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
     capped: one.best.isLookAlike,
-    ...reasonsFor(problem, one.best),
+    ...reasonsFor(one.best),
   }))
 }
 
@@ -273,10 +273,9 @@ const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */
-function reasonsFor(
-  { detail: { primary } }: Problem,
-  { secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, isSameTemplate, levels, features }: Comparison,
-): Pick<Match, 'differs' | 'why'> {
+function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
+  const { secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, isSameTemplate, levels, features } = best
+  const primary = best.asked
   const isSame = isSameTemplate || levels.has('template') || levels.has('message')
   const values = isSame ? differences(primary?.params ?? [], variant.params) : []
   const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>

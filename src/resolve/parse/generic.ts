@@ -310,6 +310,7 @@ const ROUTINE = [
   // Runtimes and libraries
   'Test code or tested code (?:removed|did not remove)',
   'ExperimentalWarning: ',
+  'would block \\(IO::E',
   'SLF4J: Failed to load class',
   'Log4j2? could not find a logging',
   'Unable to register cu\\w+ factory',

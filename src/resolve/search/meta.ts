@@ -56,12 +56,14 @@ export interface Shown {
   readonly limit?: number | undefined
   /** The database or broker that reported the error: see `reportingService`. */
   readonly service?: string | undefined
+  /** The client of a failed connection: see `peerOf`. */
+  readonly peer?: string | undefined
   /** The error number in the message: `0x80070005`. */
   readonly number?: string | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.41`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.42`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -195,3 +195,67 @@ test('a timeout in Python is the problem of its client', () => {
     false,
   ])
 })
+
+test('a failed connection is the problem of the library that made it', () => {
+  const java = (...frames: string[]): string =>
+    ['java.net.SocketTimeoutException: Read timed out', 'java.base/java.net.Socket.read', ...frames]
+      .map((line, at) => (at === 0 ? line : `\tat ${line}(Source.java:${at})`))
+      .join('\n')
+  const python = (file: string): string =>
+    `Traceback (most recent call last):\n  File "/usr/lib/python3.11/${file}", line 3, in connect\n    lookup()\nsocket.gaierror: [Errno -2] Name or service not known`
+  const ruby = (file: string): string =>
+    `/usr/lib/ruby/3.1.0/socket.rb:452:in 'read': Connection reset by peer (Errno::ECONNRESET)\n\tfrom /usr/lib/ruby/${file}:9:in 'get'`
+  const reset = 'Error: read ECONNRESET\n    at TCP.onStreamRead (node:internal/stream_base_commons:216:20)'
+  const fetched = `[TypeError: fetch failed] {\n  [cause]: ${reset}\n}`
+  const cases = [
+    [
+      java('org.postgresql.core.PGStream.receiveChar', 'com.shop.Orders.load'),
+      java('org.postgresql.core.PGStream.receive', 'com.acme.Invoices.load'),
+      java('org.apache.http.impl.io.SessionInputBufferImpl.fillBuffer', 'com.shop.Orders.load'),
+    ],
+    [python('site-packages/urllib3/connection.py'), python('http/client.py'), python('smtplib.py')],
+    [ruby('3.1.0/net/http.rb'), ruby('3.3.0/net/http.rb'), ruby('gems/3.1.0/gems/redis-4.8.0/lib/redis.rb')],
+    [fetched, fetched.replace('216', '218'), reset],
+  ]
+  for (const [error = '', ...asked] of cases) assert.deepEqual(areKnown(error, ...asked), [true, false], error)
+})
+
+test('a name that cannot be resolved is the problem of that name', () => {
+  const lookup = (host: string): string => `Error: getaddrinfo EAI_AGAIN ${host}`
+  assert.deepEqual(areKnown(lookup('mail.shop.test'), lookup('mail.shop.test'), lookup('api.bank.test')), [
+    true,
+    false,
+  ])
+})
+
+test('an uncaught fault of C++ is known only with the same output around it', () => {
+  for (const type of ['std::bad_alloc', 'std::out_of_range']) {
+    const crash = (before: string): string =>
+      `${before}\nterminate called after throwing an instance of '${type}'\n  what():  ${type === 'std::bad_alloc' ? type : 'map::at'}\nAborted`
+    const asked = [crash('indexing 14 invoices'), crash('rendering terrain tiles')]
+    assert.deepEqual(areKnown(crash('indexing 12 invoices'), ...asked), [true, false], type)
+  }
+})
+
+test("pytest's line for a failed lookup has its type, and Ruby's wait for a socket is no cause", () => {
+  assert.equal(primaryOf('E       socket.gaierror: [Errno -2] Name or service not known')?.type, 'gaierror')
+  const ruby = `socket.rb:12:in 'connect': Connection refused - connect(2) for 127.0.0.1:6379 (Errno::ECONNREFUSED)
+socket.rb:12:in 'connect': Operation now in progress - connect(2) would block (IO::EINPROGRESSWaitWritable)`
+  assert.equal(primaryOf(ruby)?.type, 'ECONNREFUSED')
+})
+
+test('a fix that was shared with the last exception of a chain is known for the whole output, unless it is generic', () => {
+  const output = (last: string): string => `E       ValueError: invalid literal for int() with base 10: 'x'
+
+test_shop.py:5: ValueError
+
+The above exception was the direct cause of the following exception:
+${'\n    step()'.repeat(30)}
+${last}`
+  const [specific, generic] = [
+    "E       shop.FixtureError: fixture 'orders' is damaged",
+    'E       RuntimeError: setup failed',
+  ]
+  assert.deepEqual(areKnown(specific, output(specific), output(specific.replace('orders', 'users'))), [true, false])
+  assert.deepEqual(areKnown(generic, output(generic)), [false])
+})
