@@ -117,6 +117,7 @@ const BARE: readonly Wording[] = [
     /\bHTTPS?ConnectionPool\(host='([^']{1,253})', port=(\d{1,5})\): Max retries exceeded with url: \S{1,800} \(Caused by (?:\w{1,60}\(){1,3}(?:\d{1,3}, )?['"]?(?:<[^>]{1,200}>[:,] ['"]?)?(.{1,600}?)['"]?\){2,4}$/,
     '\u0001$1\u0001:$2: $3',
   ],
+  [/^(?:\S{1,262}: )?HTTPS?Connection(?:Pool)?\(host='([^']{1,253})', port=(\d{1,5})\)(?=: )/, '\u0001$1\u0001:$2'],
   [/^(Unable to make )(.{1,400}?)( accessible: module )/, "$1'$2'$3"],
   // The reason in parentheses identifies the problem; the branch names do not.
   [/^(\[(?:remote )?rejected\])\s+(\S{1,200}) -> (\S{1,200})/, "$1 '$2' -> '$3'"],

@@ -668,3 +668,28 @@ E: Unable to fetch some archives, maybe run apt-get update or try with --fix-mis
   ] as const)
     assert.match(firstOf(text)?.title ?? '', title)
 })
+
+test('failed connections of Python and Java get the fix for their reason', () => {
+  const chained = (cause: string, error: string): string =>
+    [cause, error]
+      .map((line) => `Traceback (most recent call last):\n  File "shop.py", line 3, in main\n    load()\n${line}\n`)
+      .join('\nThe above exception was the direct cause of the following exception:\n\n')
+  const refused = (error: string): string => chained('ConnectionRefusedError: [Errno 111] Connection refused', error)
+  const reset = '[Errno 104] Connection reset by peer'
+  for (const [text, title] of [
+    [
+      refused(
+        "urllib3.exceptions.NewConnectionError: HTTPConnection(host='127.0.0.1', port=8080): Failed to establish a new connection: [Errno 111] Connection refused",
+      ),
+      /nothing is listening/,
+    ],
+    [refused('redis.exceptions.ConnectionError: Error 111 connecting to cache:6379. Connection refused.'), /^Redis/],
+    [chained(`ConnectionResetError: ${reset}`, `httpx.ReadError: ${reset}`), /closed the connection/],
+    [chained('TimeoutError: timed out', 'httpx.ReadTimeout: timed out'), /does not answer in time/],
+    ['java.net.SocketTimeoutException: Read timed out', /does not answer in time/],
+  ] as const) {
+    const first = firstOf(text)
+    assert.match(first?.title ?? '', title)
+    assert.equal(first?.band, 'known', text)
+  }
+})
