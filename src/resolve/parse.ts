@@ -111,10 +111,15 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
   const cache = new Map<string, LineReaders | null>()
   const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
   let count = 0
+  let draft: Draft | undefined
+  let [previous, repeats] = ['', 0]
   for (let at = 0; at < lines.length;) {
     while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
-    const draft = isQuiet(lines[at]) ? undefined : draftAt(lines, levels, at, cache)
+    repeats = lines[at] === previous && lines[at + 1] === previous ? repeats + 1 : 0
+    previous = lines[at] ?? ''
+    // Within a long run of equal lines, each counts as the one before.
+    if (repeats <= RUN_LINES_MAX) draft = isQuiet(previous) ? undefined : draftAt(lines, levels, at, cache)
     if (draft && draft.weight > 0) {
       count += 1
       const key = repeatKey(draft)
@@ -144,6 +149,8 @@ function quotedBy({ output }: Draft, lines: string[], levels: Severity[]): reado
 
 /** Occurrences kept per repeated message. */
 const REPEATS_MAX = 3
+/** Lines that are read of a run of equal ones, besides its last. */
+const RUN_LINES_MAX = 100
 /** Distinct messages that are counted. */
 const KEYS_MAX = 5000
 
