@@ -259,3 +259,19 @@ ${last}`
   assert.deepEqual(areKnown(specific, output(specific), output(specific.replace('orders', 'users'))), [true, false])
   assert.deepEqual(areKnown(generic, output(generic)), [false])
 })
+
+test('a label is read after a place, in capitals, and with a space before its colon', () => {
+  for (const [label, message] of [
+    ['orders.xml:1: parser error : ', 'xmlParseEntityRef: no name'],
+    ['gawk: cmd. line:1: (FILENAME=orders.txt FNR=1) fatal: ', 'division by zero attempted'],
+    ['RUNTIME ERROR: ', 'max stack frames exceeded'],
+  ])
+    assert.equal(primaryOf(`building orders\n${label}${message}\nmake: *** [all] Error 1`)?.message, message)
+})
+
+test('a long run of equal lines hides neither the error in its last line nor that after it', () => {
+  const flood = 'error: again and again\n'.repeat(1_000)
+  assert.equal(primaryOf(`${flood}TypeError: x is null\n    at load (shop.js:1:2)\n${flood}`)?.type, 'TypeError')
+  const heading = 'Error:\n'.repeat(1_000)
+  assert.equal(primaryOf(`${heading}the tax table is empty`)?.message, 'the tax table is empty')
+})
