@@ -64,6 +64,9 @@ export function causeOf(
     if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
     const isNamed = output.includes(basename(file))
     if (isEditedInline({ file }) || !isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
+    // `go mod tidy` rewrites go.mod after an edit, but adds no replacement of a module.
+    if (basename(file) === 'go.mod' && added.some((line) => line.includes('=>') && !removed.includes(line)))
+      return !all.some(({ command }) => /\bgo mod edit\b/.test(command))
     // Any command may run a formatter, whose time stamp hides the edit before it.
     return isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
   })
@@ -143,8 +146,9 @@ const inLines = ({ lines }: Cause): readonly string[] =>
 
 const actionOf = (cause: Cause): string =>
   [
-    ...(cause.steps.length > 0 ? [`Run ${cause.steps.map(quoted).join(', then ')}.`] : []),
+    // The edit comes first, because a command such as `bundle install` reads it.
     ...(cause.lines.length > 0 ? [`Add ${inLines(cause).join(' and ')}.`] : []),
+    ...(cause.steps.length > 0 ? [`Run ${cause.steps.map(quoted).join(', then ')}.`] : []),
   ].join(' ')
 
 /** Describes the fix in a few words. */

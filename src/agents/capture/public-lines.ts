@@ -1,9 +1,10 @@
-import { basename } from 'node:path/posix'
+import { basename, isAbsolute } from 'node:path/posix'
 import type { FileChange } from './workspace.ts'
 
 /* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
 
 export interface PublicLine {
+  /** Path from the root of the project, which may have several files of one name. */
   readonly file: string
   readonly line: string
   /** The line that it replaced. */
@@ -108,10 +109,16 @@ function linesOf(changed: FileChange): readonly PublicLine[] | undefined {
   const isKept = (line: string): boolean => file.endsWith('.json') && before.includes(line) && after.includes(line)
   const [added, removed] = [after.filter((line) => !isKept(line)), before.filter((line) => !isKept(line))]
   const isReplaced = removed.length === added.length && removed.every((line) => isPublic(file, line))
-  const removesCode = !isReplaced && !SETTINGS.test(file) && !removed.every((line) => ANY_IMPORT.test(line))
-  if (removesCode || !added.every((line) => isPublic(file, line))) return undefined
-  return added.map((line) => ({ file, line, replaced: isReplaced && added.length === 1 ? removed[0] : undefined }))
+  const isSuperseded = (line: string): boolean =>
+    SETTINGS.test(file) ? added.some((one) => nameOf(one) === nameOf(line)) : ANY_IMPORT.test(line)
+  const hidesRemoval = !isReplaced && !removed.every(isSuperseded)
+  // An absolute path is outside the project.
+  if (hidesRemoval || isAbsolute(changed.file) || !added.every((line) => isPublic(file, line))) return undefined
+  return added.map((line, at) => ({ file: changed.file, line, replaced: isReplaced ? removed[at] : undefined }))
 }
+
+/** Returns the name that a line of settings gives a value. */
+const nameOf = (line: string): string | undefined => /^(?:gem )?["']?[\w@/.-]+/.exec(line)?.[0]
 
 const COORDINATES = ['groupId', 'artifactId', 'version', 'scope']
 
