@@ -17,8 +17,8 @@ import { Failures, type Failure as OpenFailure, withLaterSteps } from './failure
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import { type Command, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
-import { hasSwitched, mainFolderOf, reflogOf, type Workspace } from './workspace.ts'
+import { type Command, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
+import { hasSwitched, mainFolderOf, realFolderOf, reflogOf, withoutLinks, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Command {
@@ -93,7 +93,8 @@ export class Capture {
     this.#parts = parts
   }
 
-  async failed(line: CommandRun, output: string, answer: Answer): Promise<void> {
+  async failed(given: CommandRun, output: string, answer: Answer): Promise<void> {
+    const line = withoutLinks(given)
     const { problem } = answer
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
@@ -135,17 +136,18 @@ export class Capture {
 
   /** Returns whether the output contains this command's previous error. */
   repeats(ran: CommandRun, output: string): boolean {
-    const failure = this.#failures.of(ran)
+    const failure = this.#failures.of(withoutLinks(ran))
     return failure !== undefined && output.includes(failure.problem)
   }
 
   /** Records a command that may be part of the fix for other, failing commands. */
   stepped(ran: CommandRun): void {
-    this.#failures.stepped(ran, this.#periodOf(ran))
+    this.#failures.stepped(withoutLinks(ran), this.#periodOf(ran))
   }
 
   /** Records a success. Returns the captured fix, if any. */
-  async passed(line: CommandRun): Promise<Captured | undefined> {
+  async passed(given: CommandRun): Promise<Captured | undefined> {
+    const line = withoutLinks(given)
     const project = this.#projectOf(line.cwd)
     if (project !== undefined) this.#parts.history.passed(project, line.command)
     const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
@@ -252,13 +254,13 @@ export class Capture {
   }
 
   #projectOf(cwd: string): string | undefined {
-    const root = this.#parts.workspace.rootOf(cwd)
+    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
     return root && mainFolderOf(root)
   }
 
   async #keep(failure: Failure, cause: Cause): Promise<Captured> {
     const { installed, output, ran, root } = failure
-    const fix = fixOf(cause, { command: ran.command, output })
+    const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
     const { duplicate, id } = await this.#parts.ask('share', {
       ...fix,
       installed,

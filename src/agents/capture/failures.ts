@@ -3,6 +3,7 @@ import { isVariantOf } from './other-call.ts'
 import { bareCommand } from './shell-line.ts'
 import {
   type Command,
+  inAnyClone,
   isEditing,
   isOnlyEditing,
   isSafeToRepeat,
@@ -71,7 +72,13 @@ export class Failures<One extends Failure> {
   stepped(ran: Command, period: Period): void {
     const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
     for (const one of this.#open.values()) {
-      if (keyOf(one.ran) === keyOf(ran) || !`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) continue
+      if (keyOf(one.ran) === keyOf(ran)) continue
+      if (!`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) {
+        // The same agent may have built a library in another project, which others have elsewhere or not at all.
+        if (period.session !== undefined && period.session === one.ran.session)
+          one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isRepeatable: false })))
+        continue
+      }
       const isOtherSession = [one.ran.session, period.session].every(Boolean) && one.ran.session !== period.session
       // The edit of another agent would look like a part of the fix.
       if (isOtherSession && isEditing(ran.command))
@@ -91,9 +98,9 @@ export class Failures<One extends Failure> {
     const failure = this.all().findLast(
       ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isVariantOf(ran.command, command),
     )
-    return (
-      failure && { ...failure, earlier: [], steps: [{ command, isRepeatable: isSafeToRepeat(command), ...period }] }
-    )
+    if (!failure) return undefined
+    const call = inAnyClone({ command, cwd }, failure.root)
+    return { ...failure, earlier: [], steps: [{ command: call, isRepeatable: isSafeToRepeat(call), ...period }] }
   }
 
   /**

@@ -1,3 +1,4 @@
+import { homedir } from 'node:os'
 import { join, resolve, sep } from 'node:path'
 import { isPassed, showsError, understand } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
@@ -16,7 +17,7 @@ const COMMENTS = /^(?:\s*#.*\n)+/
 const LINE_BREAK = / ?\\\n */g
 /** `rtk` runs a command and shortens its output for the agent. */
 const PROXY = /(?<=^|&& |[;|] )rtk (?:proxy )?/g
-const CHANGE_FOLDER = /^cd\s+["']?([^"'&;|$~]+?)["']?\s*&&\s*(.+)$/s
+const CHANGE_FOLDER = /^cd\s+(?=[^\s&])["']?((?:~|\$HOME)(?=[/"\s]))?([^"'&;|$~]*?)["']?\s*&&\s*(.+)$/s
 /** Filters that write no file, except a log. */
 const FILTER = String.raw`\|\s*(?:cat|head|tail|grep|rg|sed -n|tee(?=[^|]*(?:log|/tmp/)))\b[^|&;>]*`
 /** `; echo $?` and `|| true`. */
@@ -28,7 +29,8 @@ const QUOTED = /'[^']*'|"(?:[^"\\]|\\.)*"/gs
 /** Returns a command as a person would type it, with its folder. */
 export function bareCommand({ command: given, cwd }: Command): BareCommand {
   const line = given.replace(COMMENTS, '').replaceAll(LINE_BREAK, ' ').replaceAll(PROXY, '').trim()
-  const [, folder = '.', rest = line] = CHANGE_FOLDER.exec(line) ?? []
+  const [, home, path = '.', rest = line] = CHANGE_FOLDER.exec(line) ?? []
+  const folder = (home ? homedir() : '') + path.replaceAll('\\ ', ' ')
   const tail = TAIL.exec(rest)
   const isInQuotes = /['"]/.test(rest.slice(0, tail?.index).replaceAll(QUOTED, ''))
   const cut = isInQuotes ? undefined : tail

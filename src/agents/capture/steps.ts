@@ -1,3 +1,4 @@
+import { homedir } from 'node:os'
 import { relative } from 'node:path/posix'
 import { shellWord } from '../../common/index.ts'
 import { riskOf } from '../../safety/index.ts'
@@ -60,6 +61,10 @@ const INVESTIGATES = new RegExp(
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)|[ "']\.(?:schema|tables)\b| showmigrations\b`,
     String.raw` (?:--(?:help|check|explain|dry-run|list[\w-]*)|-fsyntax-only)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
+    String.raw`^(?:bundle|cargo|composer|gem|conda|(?:micro)?mamba) (?:search|outdated|diagnose|doctor|platform|repoquery|why-not)\b`,
+    String.raw`^(?:conda|(?:micro)?mamba|rustup) \w+ (?:list|--show)\b|^bundle (?:env|config)$|^composer config -l\b| artisan \w+:list\b`,
+    String.raw`^R(?:script)? (?:CMD config|(?:-\S+ )*-e ["'](?!.*install\.)(?:sessionInfo|packageVersion|\.libPaths|installed\.packages|library|print|cat|Sys\.getenv|R\.version|renv::status)\b)`,
+    String.raw`^cmake (?:-L[AH]*|--system-information)(?!\S)|^\S+ --?print-|^git (?:submodule$|worktree )`,
     String.raw`\b(?:python[\d.]*|node|bun|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
@@ -72,7 +77,7 @@ const READINESS = /^pg_isready\b/
 const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 /** Commands that edit files. Their effect is visible in the diff. */
 const EDITS =
-  /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |[^-=0-9&]>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
+  /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |(?:[;&]|\bdo|-exec) (?:sed|perl) -\w*i|[^-=0-9&]>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 export const SWITCHES =
@@ -99,12 +104,16 @@ export const isCheck = (command: string): boolean =>
   !PUBLISHES.test(command) &&
   !RECORDS.test(command) &&
   !mayHoldSecret(command) &&
+  !OWN_PLACE.test(withTilde(command)) &&
   !GENERATED_WORD.test(command)
 
-/** Folders that tools regenerate, or anything inside them. */
+/** Files and folders that tools regenerate, or anything inside them. */
 export const GENERATED =
-  /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
+  /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|cmake-build-\w+|CMakeFiles|CMakeCache\.txt|[\w*-]+\.o|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
 const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
+/** Files that an agent writes to try something, and source code, whose removal is visible in the diff. */
+const SCRATCH =
+  /^\/tmp\/|\.(?:[cm]?[jt]sx?|py|rb|php|go|rs|java|[ch](?:pp)?|R|sh|sql|md|txt|log|out|tmp|bak|orig)["']?$/
 
 /** `NAME=value` before a command or after `export`. */
 export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
@@ -124,6 +133,9 @@ const SKIPS = /SKIP|IGNORE|VERIFY|INSECURE|UNSAFE|UNAUTHORIZED|FORCE|HUSKY|BREAK
 
 const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
+/** Commands that store the login of a package registry. */
+const STORES_LOGIN =
+  /\bcomposer config .*\b(?:http-basic|bearer)\.|\bbundle config (?:set )?(?:--\w+ )?(?!build\.|mirror\.|local\.)\S+\.\S+ \S/
 /** Package installations, which are exempt because package names contain words such as "auth" too. */
 const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
 /**
@@ -136,7 +148,7 @@ const RANDOM_WORD =
 type Use = 'none' | 'repeatable' | 'unrepeatable'
 
 /** Returns a command with relative paths for the files of its project, so that it works in other clones. */
-function inAnyClone({ command, cwd }: Command, root: string): string {
+export function inAnyClone({ command, cwd }: Command, root: string): string {
   // After `cd` and in a link, a relative path means something else.
   if (/\b(?:cd|ln) /.test(command)) return command
   const paths = new RegExp(String.raw`(?<=^|[\s='"])${RegExp.escape(root)}(?:/[\w./@-]*)?(?![\w./@-])`, 'g')
@@ -179,13 +191,32 @@ export function isOnlyEditing(line: string): boolean {
   return parts.some(isEditing) && parts.every((part) => isEditing(part) || riskOf(part) === 'none')
 }
 
+const SHELL_KEYWORD = /^(?:for|while|do|done|if|then|else|fi)\b/
+
+/** Returns whether the diff of the project shows all that an editing line did: it has no step, and no file elsewhere. */
+const isSeenInDiff = (line: string): boolean =>
+  (line.replaceAll(HEREDOC_BODY, '$1').replaceAll(LOGGED, '').match(PART) ?? [])
+    .map((part) => part.trim())
+    .every((part) =>
+      isEditing(part)
+        ? !/[\s>"'](?:~|\/etc)\//.test(withTilde(part))
+        : SHELL_KEYWORD.test(part) || ['none', 'aside'].includes(useOfPart(part)),
+    )
+
+/** Replaces each spelling of the user's home folder by `~`. */
+const withTilde = (command: string): string =>
+  command.replaceAll(/\$HOME\b|\$\{HOME\}/g, '~').replaceAll(`${homedir()}/`, '~/')
+
+/** A place that one person chose in their home folder. Tools use hidden folders, and a few well-known ones. */
+const OWN_PLACE = /~\/(?!\.|(?:go|bin|Library|R|\w*(?:conda|mamba|forge)\d?)\b)/
+
 function useOf(line: string): Use {
   const command = withoutMessages(line).replaceAll(
     /\bgit (?:(?:-C \S+|-c [\w.]+=(?:"[^"]*"|\S*)|--no-pager) )+/g,
     'git ',
   )
   if (SWITCHES.test(command) || PERSONAL.test(command) || SILENCES.test(command)) return 'unrepeatable'
-  if (isEditing(command)) return 'none'
+  if (isEditing(command)) return isSeenInDiff(command) ? 'none' : 'unrepeatable'
   // The parts of a loop cannot be judged alone.
   if (!/\bexport /.test(command) && riskOf(command) === 'none') return 'none'
   const uses = (command.replaceAll(LOGGED, '').match(PART) ?? []).map((part) => useOfPart(part.trim()))
@@ -201,8 +232,9 @@ function useOf(line: string): Use {
 function useOfPart(command: string): Use | 'aside' {
   const removed = REMOVES.exec(command)?.[1]?.split(/\s+/)
   if (removed) {
-    const generated = removed.filter((path) => GENERATED.test(path.replace(/^\.\//, ''))).length
-    return generated === removed.length ? 'repeatable' : generated === 0 ? 'aside' : 'unrepeatable'
+    const others = removed.filter((path) => !GENERATED.test(path.replace(/^\.\//, '')))
+    if (others.length === 0) return 'repeatable'
+    return others.length === removed.length && others.every((path) => SCRATCH.test(path)) ? 'aside' : 'unrepeatable'
   }
   if (INVESTIGATES.test(command) || SENTENCE.test(command)) return 'aside'
   if (CHECKS.test(command) && ![PREPARES, SETS_UP, MIGRATES].some((form) => form.test(command))) return 'aside'
@@ -217,7 +249,10 @@ function useOfPart(command: string): Use | 'aside' {
 const riskWithoutSudo = (command: string): string => riskOf(command.replace(/^sudo /, ''))
 
 export const isSafeToRepeat = (command: string): boolean =>
-  riskWithoutSudo(command) !== 'destructive' && !PUBLISHES.test(command) && !mayHoldSecret(command)
+  riskWithoutSudo(command) !== 'destructive' &&
+  !PUBLISHES.test(command) &&
+  !mayHoldSecret(command) &&
+  !OWN_PLACE.test(withTilde(command))
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line
@@ -228,6 +263,7 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
 /** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
 const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
+  STORES_LOGIN.test(line) ||
   (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
 
 const isPublic = (name: string, value: string): boolean =>

@@ -1,10 +1,10 @@
-import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { readText, runGit } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
-import { GENERATED } from './steps.ts'
+import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
 /*
  * Finds what changed in a folder between two moments. Git stores the snapshots in a folder of this node. They begin with a copy of
@@ -31,7 +31,7 @@ const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.
 
 /** Files of settings and keys. */
 const SETTINGS =
-  /(?:^|\/)\.env|(?:rc|file)$|(?:config|settings)[\w.]*\.(?:[jt]s|php|py|rb)$|\.(?:cfg|conf|env|ini|json|key|mod|pem|properties|tfvars|toml|txt|xml|ya?ml|\w+proj)$/
+  /(?:^|\/)\.env|(?:rc|file)$|(?:config|settings)[\w.]*\.(?:[jt]s|php|py|rb)$|\.(?:cfg|conf|env|ini|json|key|mod|pem|properties|tfvars|toml|txt|work|xml|ya?ml|\w+proj)$/
 /** The header comment of a generated file. */
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
@@ -75,6 +75,15 @@ export function repositoryOf(cwd: string): string {
   let root = cwd
   while (!existsSync(join(root, '.git')) && dirname(root) !== root) root = dirname(root)
   return existsSync(join(root, '.git')) ? root : cwd
+}
+
+/** Returns a folder without symbolic links; one that is gone as it is. */
+export const realFolderOf = (folder: string): string => (existsSync(folder) ? realpathSync(folder) : folder)
+
+/** Returns a command in its real folder: an agent may reach one project both directly and through a symbolic link. */
+export function withoutLinks<Line extends Command>(line: Line): Line {
+  const cwd = realFolderOf(line.cwd)
+  return cwd === line.cwd ? line : { ...line, cwd, command: inAnyClone(line, repositoryOf(line.cwd)) }
 }
 
 /** Returns the repository that a worktree was made from; any other folder as it is. */

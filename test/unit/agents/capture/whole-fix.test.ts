@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
-import { homedir } from 'node:os'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
-import type { FileChange } from '../../../../src/agents/capture/workspace.ts'
+import { isCheck } from '../../../../src/agents/capture/steps.ts'
+import { type FileChange, withoutLinks } from '../../../../src/agents/capture/workspace.ts'
 
 /* A captured fix is complete and works in another clone, or it is not shared. */
 
@@ -57,4 +59,63 @@ test('a replacement in go.mod is an edit, although `go mod tidy` wrote the file 
   assert.equal(actionAfter(['go mod tidy'], replaced), 'private')
   const byCommand = 'go mod edit -replace a.test/lib=../lib'
   assert.equal(actionAfter([byCommand], replaced), `Run \`${byCommand}\`.`)
+})
+
+test('nothing is kept after a change that the fix would lack', () => {
+  for (const line of [
+    'rm Gemfile.lock',
+    'rm -rf vendor',
+    'rm -rf ~/.m2/repository/com/acme',
+    'echo "region: eu" >> ~/.shop.yml',
+    'echo "127.0.0.1 db" | sudo tee -a /etc/hosts',
+    'sed -i s/src/lib/ composer.json && composer dump-autoload',
+    'cp .env.example .env && sed -i s/changeme/hunter/ .env',
+    'cd ../library && make',
+  ])
+    assert.equal(actionAfter([line, 'make schema']), undefined, line)
+  assert.equal(
+    actionAfter(['rm out/CMakeCache.txt', 'cmake -B out']),
+    'Run `rm out/CMakeCache.txt`, then `cmake -B out`.',
+  )
+})
+
+test('probes, scratch files and edits of the project are not steps', () => {
+  for (const line of [
+    'composer diagnose',
+    'bundle outdated',
+    'micromamba env list',
+    'conda search numpy',
+    'rustup target list --installed',
+    'cmake -LA build',
+    "Rscript -e '.libPaths()'",
+    'rm try.py',
+    'for f in a b; do sed -i s/a/b/ $f; done',
+    'sed -i s/a/b/ a.c && cat a.c',
+    'cd ../library && git log',
+  ])
+    assert.equal(actionAfter([line, 'make schema']), 'Run `make schema`.', line)
+  assert.match(actionAfter(["Rscript -e 'library(renv); install.packages(1)'"]) ?? '', /install\.packages/)
+})
+
+test('places in a home folder and logins of registries are not shared', () => {
+  for (const line of [
+    `cmake -B build -DTiny_DIR=${homedir()}/opt/tiny`,
+    'cp $HOME/Downloads/site.mk .',
+    'composer config http-basic.repo.example.org ana hunter',
+    'bundle config set gems.example.org ana:hunter',
+  ])
+    assert.deepEqual([actionAfter([line]), isCheck(line)], [undefined, false], line)
+  for (const line of ['~/.cargo/bin/cargo update', '~/go/bin/stringer', 'bundle config set build.pg --with-pg'])
+    assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+  for (const folder of [String.raw`~/my\ work/shop`, '"$HOME/my work/shop"'])
+    assert.equal(actionAfter([`cd ${folder} && make schema`]), 'Run `make schema`.', folder)
+})
+
+test('a command that reaches its project through a symbolic link counts for the real folder', (t) => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'capture-')))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const [real, link] = [join(folder, 'shop'), join(folder, 'current')]
+  mkdirSync(real)
+  symlinkSync(real, link)
+  assert.deepEqual(withoutLinks({ command: `sh ${link}/gen.sh`, cwd: link }), { command: 'sh ./gen.sh', cwd: real })
 })
