@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { namesIn, projectHere, readText, replaceSecret, runGit } from '../common/files/index.ts'
@@ -22,7 +23,14 @@ interface Section {
   readonly id?: string | undefined
   /** True once it has left the page. It may return, as with another branch. */
   readonly isGone?: true
+  /** The texts that it had before, the newest last. */
+  readonly earlier?: readonly string[] | undefined
+  /** The `timeOf` its page when it got this text. */
+  readonly since?: number | undefined
 }
+
+/** Earlier texts that are remembered for a section. */
+const EARLIER_MAX = 64
 
 const hashOf = (...parts: readonly unknown[]): string => shortHash(JSON.stringify(parts), 16)
 
@@ -47,6 +55,21 @@ export async function pageAddresses(path: string): Promise<((page: string) => st
   if (prefix === undefined) return undefined
   return (page) => `${project} ${prefix.trim()}${relative(folder, page).replaceAll('\\', '/')}`
 }
+
+/** Returns the time of a page's last commit, or the present time if it has uncommitted changes or is not in Git. */
+function timeOf(page: string): number {
+  const git = (...args: string[]): string =>
+    spawnSync('git', [...args, 'HEAD', '--', `:(literal)${basename(page)}`], { cwd: dirname(page), encoding: 'utf8' })
+      .stdout ?? ''
+  const seconds = git('diff', '--name-only') ? 0 : parseInt(git('rev-list', '-1', '--first-parent', '--timestamp'))
+  return seconds * 1000 || Date.now()
+}
+
+/** Returns the history of a section, extended if its text has changed. */
+const historyOf = (now: Section, old: Section | undefined, time: number): Pick<Section, 'earlier' | 'since'> =>
+  old && old.text !== now.text
+    ? { earlier: [...(old.earlier ?? []), old.text].slice(-EARLIER_MAX), since: time }
+    : { earlier: old?.earlier, since: old?.since }
 
 const contentOf = (page: readonly Section[]): string => page.map(({ body, name }) => `${name} ${body}`).join()
 
@@ -83,6 +106,8 @@ export class PageImport {
     readonly item: PageItem
     readonly now: Section
     readonly old: Section | undefined
+    /** The entry for the next import. */
+    readonly saved: Section
     readonly id: string | undefined
     readonly isChanged: boolean
     /** Equal on every machine. It includes the text, unless repository, path and heading identify the section. */
@@ -105,6 +130,7 @@ export class PageImport {
     scope: readonly unknown[],
     elsewhere: ReadonlyMap<string, readonly Section[]>,
     address?: string,
+    restore = false,
   ) {
     const key = hashOf(realpathSync(page), scope)
     this.#file = join(folder, `${key}.json`)
@@ -127,12 +153,17 @@ export class PageImport {
     const isOnlyReread =
       before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.#file).mtimeMs
     const byName = Map.groupBy(sections, ({ now }) => now.name)
+    const time = sections.some(({ now, old }) => old && old.text !== now.text) ? timeOf(realpathSync(page)) : 0
+    // An old checkout and a revert both bring back an earlier text, but the commit of a revert is newer.
+    const isOutdated = (now: Section, old: Section | undefined): boolean =>
+      !restore && time < (old?.since ?? 0) && old?.earlier?.includes(now.text) === true
     this.sections = sections.map(({ item, now, old }, at) => ({
       item,
       now,
       old,
+      saved: old && isOutdated(now, old) ? old : { ...now, ...historyOf(now, old, time) },
       id: (old ?? copy?.[at])?.id,
-      isChanged: old !== undefined && old.text !== now.text && !isOnlyReread,
+      isChanged: old !== undefined && old.text !== now.text && !isOnlyReread && !isOutdated(now, old),
       sharedKey: hashOf(
         address ?? basename(page),
         nameOf({ ...item, title: redacted(item.title) }),
@@ -148,7 +179,9 @@ export class PageImport {
   /** Saves the ids that the node reported. A section that it refused keeps its earlier entry. */
   save(ids: Readonly<Record<string, string>>): void {
     const text = JSON.stringify([
-      ...this.sections.flatMap(({ now, old }) => (ids[now.text] ? { ...now, id: ids[now.text] } : (old ?? []))),
+      ...this.sections.flatMap(({ now, old, saved }) =>
+        ids[now.text] ? { ...saved, id: ids[now.text] } : (old ?? []),
+      ),
       ...this.#unmatched.map((one) => ({ ...one, isGone: true })),
     ])
     if (text !== readText(this.#file)) replaceSecret(this.#file, Buffer.from(text), 'the list of imported sections')

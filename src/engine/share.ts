@@ -78,7 +78,10 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   }
 }
 
-/** Directs a section of a page to the item that it became on another machine, and counts it as changed. */
+/**
+ * Directs a section of a page to the item that it became on another machine. A text that the item has had before is from
+ * an older checkout; any other counts as newer.
+ */
 function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Contribution> {
   const { draft, imported, item } = given
   if (!imported?.section_key || (yield* node.heads([draft.item])).length > 0) return given
@@ -91,13 +94,9 @@ function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Co
     return known && keys.includes(known.provenance.section_key ?? '') && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
-  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at: node.clock.now() } }
-}
-
-/** Returns true if a stored version of an item has this content. */
-function* hasHad(node: RequestContext, id: ItemId, item: Item): Steps<boolean> {
   const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
-  return versions.some((one) => hasSameContent(one, item))
+  const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
+  return { ...given, draft: { ...draft, item: id }, imported: { ...imported, at } }
 }
 
 /**
@@ -116,9 +115,7 @@ function* write(node: RequestContext, given: Contribution): Steps<WriteResult<Sh
   const compared = head && imported && compareImport(head, item, imported)
   // A fix that `learn` finds in past sessions has no timestamp, so it counts as older than a deletion.
   const isOld = compared ? compared === 'older' || isExcluded : head?.deleted && item.provenance.source === 'import'
-  // A section with an earlier text of its item is from an old checkout.
-  const isEarlier = compared === 'newer' && imported?.section && (yield* hasHad(node, draft.item, item))
-  if (head && (isOld || isEarlier) && !imported?.restore) {
+  if (head && isOld && !imported?.restore) {
     const visibility = visibilityOf(readItem(head.body) ?? {})
     return { reply: { id: draft.item, duplicate: true, kept: true, visibility, ...report } }
   }

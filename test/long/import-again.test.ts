@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -69,8 +70,7 @@ test('importing a page again updates the items of changed sections, and no other
 
   await imported('e.md', 'monday')
   await imported('e.md', 'friday')
-  assert.match(await imported('e.md', 'monday'), /^imported 0 new items from[^]*newer or deleted here: 1/)
-  assert.match(await imported('e.md', 'monday', '--restore'), /^imported 0 new items and 1 newer version/)
+  assert.match(await imported('e.md', 'monday'), /^imported 0 new items and 1 newer version/, 'outside Git')
 
   await imported('c.md', 'mine', '--visibility', 'private')
   await imported('c.md', 'published', '--visibility', 'private')
@@ -79,4 +79,43 @@ test('importing a page again updates the items of changed sections, and no other
   await home.cli(['knowledge', 'publish', published])
   await imported('c.md', 'secret again', '--visibility', 'private')
   assert.equal((await ids())['published'], published, 'a private text does not replace a published one')
+})
+
+test('an old checkout changes nothing, and a revert updates the item', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-beacon', '--no-mdns')
+  const folder = join(home.dir, 'clone')
+  mkdirSync(folder)
+  // Every commit is older than every import, as in a CI job that is behind.
+  let seconds = 1_700_000_000
+  const git = (...args: string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+      cwd: folder,
+      env: { ...process.env, GIT_COMMITTER_DATE: `${seconds++} +0000` },
+      stdio: 'ignore',
+    })
+  const write = (action: string): void => writeFileSync(join(folder, 'help.md'), fix('http', action))
+  const actionAfterImport = async (...flags: string[]): Promise<string | undefined> => {
+    await home.json(['import', 'clone/help.md', ...flags])
+    const { items } = await home.ask<{ items: readonly Listed[] }>('/v1/items')
+    assert.equal(items.length, 1)
+    return items[0]?.solution?.action
+  }
+  git('init', '-b', 'main')
+  for (const action of ['first', 'second']) {
+    write(action)
+    git('add', '.')
+    git('commit', '-m', action)
+    assert.equal(await actionAfterImport(), action)
+  }
+  git('checkout', 'main~')
+  assert.equal(await actionAfterImport(), 'second')
+  assert.equal(await actionAfterImport(), 'second')
+  git('checkout', 'main')
+  git('revert', '--no-edit', 'HEAD')
+  assert.equal(await actionAfterImport(), 'first')
+  write('second')
+  assert.equal(await actionAfterImport(), 'second', 'typed again, not committed')
+  git('checkout', '.')
+  assert.equal(await actionAfterImport('--restore'), 'first')
 })

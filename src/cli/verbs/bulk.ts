@@ -72,7 +72,16 @@ export async function importItems(
   const elsewhere = files ? importedPages(imports) : new Map()
   const addressOf = file !== undefined && files ? await pageAddresses(file) : undefined
   const pages = files?.map(
-    (page) => new PageImport(imports, page, pageItems(page), [visibility, project], elsewhere, addressOf?.(page)),
+    (page) =>
+      new PageImport(
+        imports,
+        page,
+        pageItems(page),
+        [visibility, project],
+        elsewhere,
+        addressOf?.(page),
+        flags.restore,
+      ),
   )
   if (pages?.length === 0)
     throw new SwarmError(
@@ -99,7 +108,7 @@ export async function importItems(
     for (const { id, title } of await allConflicts(flags))
       if (used.has(id))
         say(
-          `  "${plain(title ?? id)}" has another version, which may be newer than this page: mcp-swarm knowledge conflicts ${id}`,
+          `  "${plain(title ?? id)}" has another version, which may be newer than this page; compare them: mcp-swarm knowledge conflicts ${id}`,
         )
   return code
 }
@@ -216,7 +225,7 @@ export async function backup(
 }
 
 const privateRefused = (name: string): string =>
-  `refused: the private items of ${plain(name)}, which is another node or had another key; if they are yours, run it again with --private`
+  `refused: the private items of ${plain(name)}, whose identity differs from this node's; if they are yours, run it again with --private`
 
 export async function restore(
   file: string,
