@@ -512,7 +512,7 @@ export class Engine {
     else if (isFor('replica', message)) this.#perform(this.#replica.receive(peer, message))
     else if (isFor('reconciler', message)) this.#perform(this.#reconciler.receive(peer, message))
     else if (isFor('given', message)) {
-      this.#perform(this.#replica.take(peer, message.revisions))
+      this.#perform(this.#replica.take(peer, message.lost ?? message.revisions))
       this.#perform(this.#reconciler.fetched(peer, message.id, message.covered))
     } else if (isFor('jobs', message)) this.#jobs.summed(peer, message)
     else if (isFor('coordinator', message)) this.#perform(this.#coordinator.receive(peer, message))

@@ -19,6 +19,7 @@ import {
   utf8Length,
   waitFor,
 } from '../common/index.ts'
+import { catchUp } from './catch-up.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Cached, because every peer fetches the same new revisions. */
@@ -65,12 +66,15 @@ export function* rewrite(node: RequestContext, store: KnowledgeStore, old: Revis
 
 /**
  * writeAgain stores a copy of a revision that lost its number. The copy keeps the stamp, so that it replaces no later
- * version. It has another id, so it is left out if this node has replaced or copied the revision: it would be a conflict.
+ * version. It writes nothing if this node has already replaced or copied the revision, because the copy has another id
+ * and would be a conflict.
  */
 export function writeAgain(node: RequestContext, lost: Revision): Steps<void> {
   const { body, deleted, follows = [], hlc, item } = lost
   const id = revisionId(lost)
   return untilStored(node, function* () {
+    // After another reset, only the peers have the copy.
+    yield* catchUp(node)
     const versions = isItemId(item) ? yield* node.versions(item) : []
     const own = versions.filter(({ origin }) => nodeOf(origin) === node.self)
     if (own.some((one) => one.follows?.includes(id) || (one.hlc === hlc && one.body === body))) return

@@ -52,6 +52,11 @@ export const WantReply = z.object({
   id: seq,
   covered: z.int().min(0).max(PAGE_REVISIONS_MAX),
   revisions: z.array(Revision).max(PAGE_REVISIONS_MAX),
+  /**
+   * Sent unasked: revisions of the receiver that lost their number. Earlier releases ignore the field; they would write
+   * these revisions again after every restart.
+   */
+  lost: z.array(Revision).max(PAGE_REVISIONS_MAX).optional(),
 })
 
 /** Gossip: new revisions of the sender, and its last sequence number (large revisions are pulled). */

@@ -249,6 +249,8 @@ export class Replica {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
       if (hlc <= this.#gc.agreed && this.#holdings.isGoneForSure(origin, seq)) continue
+      // Peers send a lost revision at every connection; committing it would repeat the warning.
+      if (this.#lost.size > 0 && this.#lost.has(revisionId(revision))) continue
       const hash = this.#check(from, revision)
       if (hash === undefined) continue
       if (hlc <= STAMP_MAX) fresh.push([revision, hash])
@@ -282,10 +284,6 @@ export class Replica {
   up(peer: NodeId): readonly ReplicaEffect[] {
     this.#pulls.up(peer)
     this.#sendHeads(peer, false)
-    this.#returnLost(
-      peer,
-      this.contradictions.map(({ other }) => other),
-    )
     return this.#evaluate()
   }
 
@@ -446,6 +444,12 @@ export class Replica {
   #heads(from: NodeId, message: Extract<KnowledgeMessage, { kind: 'heads' }>): void {
     const have = fromWire(message.have)
     this.#pulls.setHave(from, have, fromWire(message.gone ?? []))
+    if (!this.#collected.has(from)) {
+      // Below a watermark, the author may have written a revision again, and deleted and collected its item since.
+      const watermark = Math.max(this.#gc.agreed, message.collected ?? 0)
+      const losers = this.contradictions.flatMap(({ other }) => (other.hlc > watermark ? other : []))
+      this.#returnLost(from, losers)
+    }
     this.#collected.set(from, message.collected ?? 0)
     this.#releaseWithheld(new Map(have))
     this.#exchanged.set(from, this.#tick)
@@ -660,14 +664,14 @@ export class Replica {
     }
   }
 
-  /** Sends a peer its revisions that lost their number. Only the proofs have them, and it may never have seen them. */
+  /** Sends a peer its revisions that lost their number. No store holds them, so it cannot fetch them. */
   #returnLost(peer: NodeId, losers: readonly Revision[]): void {
     const left = losers.filter(({ origin }) => nodeOf(origin) === peer && !isPrivateOrigin(origin))
     while (left.length > 0) {
       let bytes = 0
       const end = left.findIndex((one) => (bytes += utf8Length(JSON.stringify(one))) > PAGE_BYTES_MAX)
-      const revisions = left.splice(0, Math.min(end < 0 ? Infinity : Math.max(1, end), PAGE_REVISIONS_MAX))
-      this.#send(peer, { kind: 'given', id: UNASKED, covered: 0, revisions })
+      const lost = left.splice(0, Math.min(end < 0 ? Infinity : Math.max(1, end), PAGE_REVISIONS_MAX))
+      this.#send(peer, { kind: 'given', id: UNASKED, covered: 0, revisions: [], lost })
     }
   }
 

@@ -115,9 +115,9 @@ export class Contradictions {
 
 const LOST = 'lost '
 
-/** Returns the mark of an own revision that lost its number and needs no further copy. */
+/** Returns the entry that marks an own revision as handled after it lost its number: written again, or replaced. */
 export const lostMark = (id: string): SideTableEntry => ({ kind: 'mark', key: LOST + id, body: '' })
 
-/** Returns the ids of the revisions with such a mark. */
+/** Returns the ids of the revisions that have a `lostMark`. */
 export const lostIn = (sideTable: readonly SideTableEntry[]): readonly string[] =>
   sideTable.flatMap(({ key, kind }) => (kind === 'mark' && key.startsWith(LOST) ? key.slice(LOST.length) : []))

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ItemId } from '../../src/common/index.ts'
+import { isItemId, type ItemId } from '../../src/common/index.ts'
+import type { Revision } from '../../src/knowledge/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { MemoryDisk } from '../../src/storage/index.ts'
 import { item, KEEP_S, remove } from '../sim/horizon.ts'
@@ -109,4 +110,48 @@ test('changes that lose their number while their author is away are saved again 
   const { digest } = world.status('a')
   world.crash('a').restart('a').run(100)
   assert.equal(world.status('a').digest, digest, 'each is saved again only once')
+})
+
+/** Returns a swarm in which `a` has saved its changes again, its items, and the revisions that `a` had while offline. */
+function savedAgain() {
+  const world = simulate({ seed: 1, nodes: 3 }).run(60)
+  const held = (): readonly Revision[] => world.node('a').disk.rows.map(({ revision }) => revision)
+  const reset = writeTwice(world)
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 200 })
+  reset()
+  const snapshot = held()
+  untilAllArrived(world.heal())
+  return { world, snapshot, ids: [...new Set(held().map((one) => one.item))].filter(isItemId) }
+}
+
+test('a second reset to the snapshot, which has no marks, saves no change twice', () => {
+  const { ids, snapshot, world } = savedAgain()
+  for (const id of ids) world.wait('b', 'edit', { source: 'cli', id, patch: { title: 'edited' } })
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 200 })
+  const { length } = world.node('b').disk.rows
+  const disk = new MemoryDisk()
+  disk.openKnowledge((run) => run()).store.commit(snapshot, () => {})
+  world.crash('a').node('a').disk = disk
+  untilAllArrived(world.restart('a').run(200))
+  assert.equal(world.status('b').sync.conflicts, 0)
+  assert.equal(world.node('b').disk.rows.length, length)
+})
+
+test('the proofs of an earlier release, which stored no marks, bring back no deleted item', () => {
+  const { world } = savedAgain()
+  const opened = (name: string) => world.node(name).disk.openKnowledge((run) => run())
+  const proofs = ['b', 'c'].flatMap((name) => opened(name).state.shelf.filter(({ kind }) => kind === 'proof'))
+  const lost = new Set(proofs.map(({ body }) => (JSON.parse(body) as [Revision, Revision])[1].item))
+  assert.ok(lost.size > 0)
+  for (const id of [...lost].filter(isItemId)) remove(world, 'a', id)
+  keepBriefly(world)
+  world.runUntil((now) => !now.node('a').disk.rows.some(({ revision }) => lost.has(revision.item)), {
+    ticksMax: 1_200,
+  })
+  world.run(10).crash('a').crash('b')
+  const marks = opened('a').state.shelf.filter(({ key }) => key.startsWith('lost '))
+  opened('a').store.shelve([], marks, () => {})
+  opened('b').store.shelve(proofs, [], () => {})
+  world.restart('a').restart('b').run(100)
+  assert.equal(world.status('a').items, 17 - lost.size)
 })
