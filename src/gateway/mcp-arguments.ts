@@ -11,7 +11,9 @@ import { isObject, readJson } from '../common/index.ts'
 type Schema = z.ZodObject<Record<string, z.ZodType>>
 
 /** Arguments that Gemini CLI and Cline add to every tool. */
-const OF_CLIENTS: ReadonlySet<string> = new Set(['wait_for_previous', 'task_progress'])
+const ADDED_BY_CLIENTS: ReadonlySet<string> = new Set(['wait_for_previous', 'task_progress'])
+/** Objects that are taken as given: an empty one stops the node from adding the packages of the caller's folder. */
+const TAKEN_AS_GIVEN: ReadonlySet<string> = new Set(['applies', 'env'])
 /** Levels of objects and lists that the tools declare: arguments, guide, steps, step, pitfalls. */
 const DEPTH_MAX = 5
 
@@ -23,9 +25,11 @@ function withoutUnused(value: unknown, depth: number = DEPTH_MAX): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutUnused(one, depth - 1)).filter((one) => !isEmpty(one))
   if (!isObject(value)) return value
   return Object.fromEntries(
-    Object.entries(value)
-      .map(([name, one]) => [name, withoutUnused(one, depth - 1)] as const)
-      .filter(([name, one]) => !isEmpty(one) && !(name === 'step' && one === 0) && !OF_CLIENTS.has(name)),
+    Object.entries(value).flatMap(([name, given]) => {
+      if (TAKEN_AS_GIVEN.has(name) && isObject(given)) return [[name, given]]
+      const one = withoutUnused(given, depth - 1)
+      return isEmpty(one) || (name === 'step' && one === 0) || ADDED_BY_CLIENTS.has(name) ? [] : [[name, one]]
+    }),
   )
 }
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { terminal } from '../../../../src/cli/print.ts'
+import { validateArguments } from '../../../../src/gateway/mcp-arguments.ts'
+import { ResolveBody, ShareBody } from '../../../../src/gateway/schema.ts'
 import { guideForTerminal } from '../../../../src/render/index.ts'
 import { Scopes, SWARM_WIDE } from '../../../../src/engine/item-view.ts'
 import { NO_MEMORY } from '../../../support/gateway.ts'
@@ -269,4 +271,13 @@ test('a client that accepts every type is answered', async () => {
   const bench = realGateway({ nodes: 1 })
   assert.deepEqual((await send(bench, 'ping', {}, { accept: '*/*' })).result, {})
   assert.match((await send(bench, 'ping', {}, { accept: 'text/html' })).error?.message ?? '', /Not Acceptable/)
+})
+
+test('an empty `applies` or `env.packages` says "none", and is not the same as leaving it out', () => {
+  const fix = { error: 'zork', action: 'Set zork.', title: '' }
+  const shared = validateArguments(ShareBody, { ...fix, applies: {} })
+  assert.partialDeepStrictEqual(shared, { value: { applies: {} } })
+  const asked = validateArguments(ResolveBody, { error: 'zork', command: '', env: { packages: {} } })
+  assert.partialDeepStrictEqual(asked, { value: { env: { packages: {} } } })
+  assert.ok('value' in validateArguments(ResolveBody, { error: 'zork', env: null }))
 })
