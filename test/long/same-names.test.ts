@@ -51,9 +51,12 @@ test('a machine that was set up again is told from its former identity', async (
 
 test('a start under a new host name points to the earlier node', async (t) => {
   const home = new Home(t)
-  await home.start('former-host', ...QUIET)
-  await home.cli(['stop'])
+  for (const name of ['former-host', 'other']) {
+    await home.start(name, ...QUIET)
+    await home.cli(['stop'])
+  }
   const node = home.spawn(['start', ...QUIET])
   await until('it runs', () => /started in/.test(node.output()))
-  assert.match(node.output(), /is a new node.*mcp-swarm start --name former-host/)
+  assert.match(node.output(), /is a new node.*1 more.*mcp-swarm start --name former-host/)
+  assert.equal(node.output().match(/is a new node/g)?.length, 1)
 })

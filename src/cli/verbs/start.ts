@@ -120,15 +120,16 @@ export async function start(flags: StartFlags): Promise<number> {
   return stopped
 }
 
-/** Warns if the host name leads to a new node while others are stopped here, as after the machine was renamed. */
+/** Warns if a start without a name creates a node beside stopped ones, for example after the machine was renamed. */
 function warnOfOtherNames(state: StatePaths, name: string): void {
   const known = knownNodes(state).filter(({ paths }) => existsSync(paths.identity))
-  if (known.some((one) => one.name === name)) return
+  const [first, ...more] = known.filter(({ holder }) => !holder)
+  if (!first || known.some((one) => one.name === name)) return
   const stop = `mcp-swarm stop ${nodeFlags({ name, paths: nodePaths(state, name) })}`
-  for (const other of known.filter(({ holder }) => !holder))
-    say(
-      `${paint('yellow', '!', process.stderr)} "${name}" is a new node, named after this machine. Your earlier items are in "${other.name}"; to use that one: ${stop} && ${startCommand(other)}`,
-    )
+  const others = more.length > 0 ? ` (and ${more.length} more in ${state.nodes})` : ''
+  say(
+    `${paint('yellow', '!', process.stderr)} "${name}" is a new node, named after this machine. The stopped node "${first.name}"${others} keeps its own private items and memories; to use it instead: ${stop} && ${startCommand(first)}`,
+  )
 }
 
 /** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
