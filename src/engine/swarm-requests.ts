@@ -110,7 +110,7 @@ export function* removeNode(node: RequestContext, { node: name }: { readonly nod
       },
     ]
   })
-  // The connection to a dead node stays open for some seconds.
+  // A node that is listed as dead counts as stopped, although its connection stays open for some seconds.
   const isRunning = (member: MemberId): boolean =>
     (node.coordinator.peers.hasMember(member) && !gone.some((one) => one.member === member)) ||
     member.startsWith(`${node.self}.`)

@@ -451,7 +451,7 @@ function webRequest(request: FastifyRequest): Request {
   for (const [name, value] of Object.entries(request.headers))
     if (value !== undefined && !SECRET_HEADERS.has(name))
       headers.set(name, Array.isArray(value) ? value.join(', ') : value)
-  // The SDK wants both types by name, and refuses a client that accepts every type, as curl does.
+  // The SDK requires both media types by name, so it would refuse `Accept: */*`, which curl sends.
   if ((headers.get('accept') ?? '*/*').includes('*/*')) headers.set('accept', 'application/json, text/event-stream')
   const hasBody = request.method !== 'GET' && request.method !== 'HEAD'
   return new Request(`http://${request.headers.host ?? 'localhost'}${request.url}`, {

@@ -210,7 +210,7 @@ async function restoreFile(
  * items are not encrypted, so this only keeps a colleague's from being restored by mistake.
  */
 export function isOwnBackup({ at, node }: Manifest, paths: NodePaths): boolean {
-  // The original of a copied machine continues with the identity that the copy has given up.
+  // A former identity counts only until `new-identity` replaced it: the machine that this one was copied from still uses it.
   const givenUpAt = statSync(formerKeyFile(paths, node.id), { throwIfNoEntry: false })?.mtimeMs ?? Infinity
   return allIds(paths).includes(node.id) && at <= givenUpAt
 }

@@ -15,7 +15,7 @@ export async function mcp(flags: Common): Promise<number> {
   const load = (): Promise<Bridge> =>
     (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, client)))
   for await (const raw of linesOf(process.stdin)) {
-    // This also removes the byte order mark with which PowerShell and .NET may begin.
+    // `trim` also removes the byte order mark that PowerShell and .NET may send first.
     const line = raw.trim()
     if (line === '') continue
     const message = parsed(line)

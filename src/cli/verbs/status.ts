@@ -93,7 +93,7 @@ function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflict
       equivocators !== '' &&
         paint(
           'yellow',
-          `${equivocators} used numbers twice: harmless after a reset to a snapshot, otherwise look for a copy of its key. Shown for about a day (deletes.keep)`,
+          `${equivocators} used revision numbers twice. This is harmless if it was reset to a snapshot; otherwise another machine has its key. Shown for about a day (deletes.keep)`,
         ),
     ],
   ]
