@@ -220,7 +220,8 @@ export class Capture {
   }
 
   /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
-  warning({ command, cwd }: Pick<CommandRun, 'command' | 'cwd'>): string | undefined {
+  warning(given: Command): string | undefined {
+    const { command, cwd } = withoutLinks(given)
     const past = this.#past(cwd).find((one) => one.command === command)
     return past?.instead && `\`${command}\` failed here before (${past.problem}); \`${past.instead}\` worked.`
   }
@@ -320,7 +321,7 @@ export class Capture {
     what: Pick<PastFailure, 'fixed' | 'instead' | 'isCaptured' | 'isPatch' | 'item' | 'took'>,
   ): void {
     // A command that needs a runner will need it again.
-    const instead = steps.find(({ command }) => addsRunner(ran.command, command))?.command
+    const instead = steps.find(({ command }) => addsRunner(inAnyClone(ran, root), command))?.command
     this.#parts.history.add({
       root: mainFolderOf(root),
       command: ran.command,

@@ -64,7 +64,7 @@ export function causeOf(
     if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
     const isNamed = output.includes(basename(file))
     if (isEditedInline({ file }) || !isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
-    // `go mod tidy` rewrites go.mod after an edit, but adds no replacement of a module.
+    // `go mod tidy` rewrites go.mod but never adds a `replace` directive, so a new one is an edit by hand.
     if (basename(file) === 'go.mod' && added.some((line) => line.includes('=>') && !removed.includes(line)))
       return !all.some(({ command }) => /\bgo mod edit\b/.test(command))
     // Any command may run a formatter, whose time stamp hides the edit before it.

@@ -11,6 +11,7 @@ import {
   type Period,
   type Step,
   stepsIn,
+  TEMPORARY,
   VARIABLE,
 } from './steps.ts'
 
@@ -74,8 +75,9 @@ export class Failures<One extends Failure> {
     for (const one of this.#open.values()) {
       if (keyOf(one.ran) === keyOf(ran)) continue
       if (!`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) {
-        // The same agent may have built a library in another project, which others have elsewhere or not at all.
-        if (period.session !== undefined && period.session === one.ran.session)
+        // A step in another project, such as building a library, may be the fix, but colleagues cannot repeat it.
+        const isExperiment = TEMPORARY.test(ran.cwd) && !TEMPORARY.test(one.root)
+        if (!isExperiment && period.session !== undefined && period.session === one.ran.session)
           one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isRepeatable: false })))
         continue
       }

@@ -1,10 +1,10 @@
-import { basename, isAbsolute } from 'node:path/posix'
+import { basename } from 'node:path/posix'
 import type { FileChange } from './workspace.ts'
 
 /* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
 
 export interface PublicLine {
-  /** Path from the root of the project, which may have several files of one name. */
+  /** Path from the project's root: the name alone may fit several files. */
   readonly file: string
   readonly line: string
   /** The line that it replaced. */
@@ -12,6 +12,8 @@ export interface PublicLine {
 }
 
 const LINES_MAX = 4
+/** A path outside the project, which only a transcript can have. It may name a person or another project. */
+const OUTSIDE = /^(?:[a-z]:|\.\.)?[/\\]/i
 
 const SETTINGS =
   /^(?:package\.json|[jt]sconfig.*\.json|\.(?:babel|eslint|mocha|nyc|prettier|swc)rc(?:\.json)?|pyproject\.toml|setup\.cfg|tox\.ini|pytest\.ini|requirements.*\.txt|Cargo\.toml|go\.mod|composer\.json|Gemfile|Makefile|CMakeLists\.txt|\.nvmrc|\.(?:java|node|python|ruby|terraform|tool)-versions?|rust-toolchain.*)$/
@@ -111,13 +113,13 @@ function linesOf(changed: FileChange): readonly PublicLine[] | undefined {
   const isReplaced = removed.length === added.length && removed.every((line) => isPublic(file, line))
   const isSuperseded = (line: string): boolean =>
     SETTINGS.test(file) ? added.some((one) => nameOf(one) === nameOf(line)) : ANY_IMPORT.test(line)
+  // The shared text lists added lines, so it must not depend on a removal that it does not mention.
   const hidesRemoval = !isReplaced && !removed.every(isSuperseded)
-  // An absolute path is outside the project.
-  if (hidesRemoval || isAbsolute(changed.file) || !added.every((line) => isPublic(file, line))) return undefined
+  if (hidesRemoval || OUTSIDE.test(changed.file) || !added.every((line) => isPublic(file, line))) return undefined
   return added.map((line, at) => ({ file: changed.file, line, replaced: isReplaced ? removed[at] : undefined }))
 }
 
-/** Returns the name that a line of settings gives a value. */
+/** Returns the key of a setting, or the name of a dependency. */
 const nameOf = (line: string): string | undefined => /^(?:gem )?["']?[\w@/.-]+/.exec(line)?.[0]
 
 const COORDINATES = ['groupId', 'artifactId', 'version', 'scope']

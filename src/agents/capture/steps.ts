@@ -63,8 +63,8 @@ const INVESTIGATES = new RegExp(
     String.raw` (?:--(?:help|check|explain|dry-run|list[\w-]*)|-fsyntax-only)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
     String.raw`^(?:bundle|cargo|composer|gem|conda|(?:micro)?mamba) (?:search|outdated|diagnose|doctor|platform|repoquery|why-not)\b`,
     String.raw`^(?:conda|(?:micro)?mamba|rustup) \w+ (?:list|--show)\b|^bundle (?:env|config)$|^composer config -l\b| artisan \w+:list\b`,
-    String.raw`^R(?:script)? (?:CMD config|(?:-\S+ )*-e ["'](?!.*install\.)(?:sessionInfo|packageVersion|\.libPaths|installed\.packages|library|print|cat|Sys\.getenv|R\.version|renv::status)\b)`,
-    String.raw`^cmake (?:-L[AH]*|--system-information)(?!\S)|^\S+ --?print-|^git (?:submodule$|worktree )`,
+    String.raw`^R(?:script)? (?:CMD config|(?:-\S+ )*-e ["'](?!.*install[._])(?:library\([\w.]+\);? ?)*(?:["']|(?:sessionInfo|packageVersion|\.libPaths|installed\.packages|print|cat|Sys\.getenv|R\.version|renv::status)\b))`,
+    String.raw`^cmake (?:-L[AH]*|--system-information)(?!\S)|^\S+ --?print-|^git (?:submodule$|worktree (?!prune|repair))`,
     String.raw`\b(?:python[\d.]*|node|bun|ruby|tsx) (?:-[cep] |/tmp/|\S*\b(?:debug|repro|scratch)\w*\.)`,
   ].join('|'),
   'i',
@@ -104,16 +104,26 @@ export const isCheck = (command: string): boolean =>
   !PUBLISHES.test(command) &&
   !RECORDS.test(command) &&
   !mayHoldSecret(command) &&
-  !OWN_PLACE.test(withTilde(command)) &&
+  !hasPersonalPath(command) &&
   !GENERATED_WORD.test(command)
 
 /** Files and folders that tools regenerate, or anything inside them. */
 export const GENERATED =
   /^(?:[\w-]+\/)*(?:node_modules|dist|build|target|_build|cmake-build-\w+|CMakeFiles|CMakeCache\.txt|[\w*-]+\.o|__pycache__|[\w.-]+\.tsbuildinfo|\.?venv|\.(?:next|nuxt|angular|vite|svelte-kit|turbo|gradle|(?:[a-z]+[-_])?cache))(?:\/(?!\.\.)[\w.@-]+)*\/?$/
-const REMOVES = /^rm(?:\s+-[rRf]+)*\s+(.+)$/
+const REMOVES = /^rm(?:\s+-[rRfv-]+)*\s+(.+)$/
+/** Temporary folders of Linux and macOS, and anything inside them. */
+export const TEMPORARY = /^(?:(?:\/private)?\/(?:tmp|var\/tmp|var\/folders)|\$\{?TMPDIR\}?)(?:\/|$)/
+const SOURCE_EXTENSION = String.raw`\.(?:[cm]?[jt]sx?|py|rb|php|go|rs|java|kt|vue|[ch](?:pp)?|R|sh|sql)`
 /** Files that an agent writes to try something, and source code, whose removal is visible in the diff. */
-const SCRATCH =
-  /^\/tmp\/|\.(?:[cm]?[jt]sx?|py|rb|php|go|rs|java|[ch](?:pp)?|R|sh|sql|md|txt|log|out|tmp|bak|orig)["']?$/
+const SCRATCH = new RegExp(
+  [
+    TEMPORARY.source,
+    String.raw`(?:${SOURCE_EXTENSION}|\.(?:md|txt|html|png|log|out|tmp|bak|backup|orig|pyc|class))$`,
+    String.raw`(?:^|[/_-])(?:te?mp|debug|scratch|repro|try|test|output|coverage)(?:[_-][\w-]{1,40}|\d*)(?:\.(?:json|ya?ml|csv)|/)?$`,
+  ].join('|'),
+)
+
+const isScratch = (path: string): boolean => SCRATCH.test(path.replaceAll(/["']/g, ''))
 
 /** `NAME=value` before a command or after `export`. */
 export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
@@ -135,7 +145,16 @@ const ABOUT_LOGIN =
   /(?<![a-z])(?:log-?in|sign-?in|auth|pass(?:w|\b)|secret|token|credential|(?:api-?)?key\b|licen[cs]e)/i
 /** Commands that store the login of a package registry. */
 const STORES_LOGIN =
-  /\bcomposer config .*\b(?:http-basic|bearer)\.|\bbundle config (?:set )?(?:--\w+ )?(?!build\.|mirror\.|local\.)\S+\.\S+ \S/
+  /\bcomposer config .*\b(?:http-basic|bearer)\.|\bbundle config (?:set )?(?:--\w+ )?(?!(?:build|mirror|local|path)\.)[^\s.]+\.\S+ \S/
+/** Commands that write a text from their arguments into a file, which may be `.env`. */
+const WRITES_TEXT = new RegExp(
+  [
+    String.raw`\b(?:g?sed|perl|ruby|g?awk|yq)(?: [^\s&;]+){0,6}? (?:-[aEnprz0]{0,3}i[ .'"e]|--in-?place)`,
+    String.raw`(?:^|[;&|(] ?|sudo )(?:sd|ex|n?vim?|crudini) |\bdotenvx? set `,
+    String.raw`\b(?:echo|printf|sed|jq) (?:'[^']*'|"[^"]*"|[^'";&\n])*?(?:(?<![-=\d])>|\| *(?:sudo )?(?:sponge|tee(?! \S+\.log))\b)`,
+  ].join('|'),
+)
+const writesText = (line: string): boolean => WRITES_TEXT.test(line.replaceAll(LOGGED, ''))
 /** Package installations, which are exempt because package names contain words such as "auth" too. */
 const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
 /**
@@ -151,9 +170,10 @@ type Use = 'none' | 'repeatable' | 'unrepeatable'
 export function inAnyClone({ command, cwd }: Command, root: string): string {
   // After `cd` and in a link, a relative path means something else.
   if (/\b(?:cd|ln) /.test(command)) return command
-  const paths = new RegExp(String.raw`(?<=^|[\s='"])${RegExp.escape(root)}(?:/[\w./@-]*)?(?![\w./@-])`, 'g')
+  const spellings = [root, withTilde(root), withTilde(root).replace(/^~/, '$HOME')].map(RegExp.escape).join('|')
+  const paths = new RegExp(String.raw`(?<=^|[\s='"])(?:${spellings})(/[\w./@-]*)?(?![\w./@-])`, 'g')
   return command
-    .replaceAll(paths, (path) => `./${relative(cwd, path)}`.replace(/^\.\/(?=\.\.(?:\/|$))/, ''))
+    .replaceAll(paths, (_, path = '') => `./${relative(cwd, root + path)}`.replace(/^\.\/(?=\.\.(?:\/|$))/, ''))
     .replaceAll('git -C ./ ', 'git ')
 }
 
@@ -191,24 +211,37 @@ export function isOnlyEditing(line: string): boolean {
   return parts.some(isEditing) && parts.every((part) => isEditing(part) || riskOf(part) === 'none')
 }
 
-const SHELL_KEYWORD = /^(?:for|while|do|done|if|then|else|fi)\b/
+/** Parts of an editing line that are not steps: loops, conditions, and making the folder of a new file. */
+const AROUND_EDIT = /^(?:for|while|do|done|if|then|else|fi|mkdir)\b/
+const SOURCE_FILE = new RegExp(String.raw`(?<=[ >])[\w./-]+${SOURCE_EXTENSION}(?![\w.])`, 'g')
+/** An edit of a file in the home folder or in `/etc`. The file follows `>` or `mv`, or is the last argument. */
+const EDITS_OUTSIDE = /(?:>|^mv) *["']?(?:~|\/etc)\/| ["']?(?:~|\/etc)\/\S*(?: <<.*)?$/
 
-/** Returns whether the diff of the project shows all that an editing line did: it has no step, and no file elsewhere. */
-const isSeenInDiff = (line: string): boolean =>
-  (line.replaceAll(HEREDOC_BODY, '$1').replaceAll(LOGGED, '').match(PART) ?? [])
-    .map((part) => part.trim())
-    .every((part) =>
-      isEditing(part)
-        ? !/[\s>"'](?:~|\/etc)\//.test(withTilde(part))
-        : SHELL_KEYWORD.test(part) || ['none', 'aside'].includes(useOfPart(part)),
-    )
+/**
+ * Returns whether the project's diff shows everything that an editing line changed. It does not if the line edits a file
+ * outside the project, or also runs a step. Running a script that the line has just edited is an experiment, not a step.
+ */
+function isCoveredByDiff(command: string): boolean {
+  const line = withTilde(command.replaceAll(HEREDOC_BODY, '$1').replaceAll(LOGGED, ''))
+  const parts = (line.match(PART) ?? []).map((part) => part.trim())
+  const scripts = parts.filter(isEditing).flatMap((part) => part.match(SOURCE_FILE) ?? [])
+  return parts.every((part) => {
+    if (isEditing(part)) return !EDITS_OUTSIDE.test(part)
+    if (AROUND_EDIT.test(part) || scripts.some((script) => part.includes(script))) return true
+    return ['none', 'aside'].includes(useOfPart(part))
+  })
+}
 
 /** Replaces each spelling of the user's home folder by `~`. */
 const withTilde = (command: string): string =>
-  command.replaceAll(/\$HOME\b|\$\{HOME\}/g, '~').replaceAll(`${homedir()}/`, '~/')
+  command.replaceAll(
+    new RegExp(String.raw`(?:\$HOME|\$\{HOME\}|(?<![\w.:])${RegExp.escape(homedir())})"?(?=/)`, 'g'),
+    '~',
+  )
 
-/** A place that one person chose in their home folder. Tools use hidden folders, and a few well-known ones. */
-const OWN_PLACE = /~\/(?!\.|(?:go|bin|Library|R|\w*(?:conda|mamba|forge)\d?)\b)/
+/** Returns whether a command names a path in the home folder, other than in a hidden or well-known folder of a tool. */
+const hasPersonalPath = (command: string): boolean =>
+  /~\/(?!\.|(?:go|bin|Library|R|\w*(?:conda|mamba|forge)\d?)(?![\w-]))/.test(withTilde(command))
 
 function useOf(line: string): Use {
   const command = withoutMessages(line).replaceAll(
@@ -216,13 +249,13 @@ function useOf(line: string): Use {
     'git ',
   )
   if (SWITCHES.test(command) || PERSONAL.test(command) || SILENCES.test(command)) return 'unrepeatable'
-  if (isEditing(command)) return isSeenInDiff(command) ? 'none' : 'unrepeatable'
+  if (isEditing(command)) return isCoveredByDiff(command) ? 'none' : 'unrepeatable'
   // The parts of a loop cannot be judged alone.
   if (!/\bexport /.test(command) && riskOf(command) === 'none') return 'none'
   const uses = (command.replaceAll(LOGGED, '').match(PART) ?? []).map((part) => useOfPart(part.trim()))
   if (uses.includes('unrepeatable')) return 'unrepeatable'
   if (!uses.includes('repeatable')) return 'none'
-  return uses.includes('aside') || command.includes('\n') ? 'unrepeatable' : 'repeatable'
+  return uses.includes('aside') || command.includes('\n') || writesText(command) ? 'unrepeatable' : 'repeatable'
 }
 
 /**
@@ -234,7 +267,7 @@ function useOfPart(command: string): Use | 'aside' {
   if (removed) {
     const others = removed.filter((path) => !GENERATED.test(path.replace(/^\.\//, '')))
     if (others.length === 0) return 'repeatable'
-    return others.length === removed.length && others.every((path) => SCRATCH.test(path)) ? 'aside' : 'unrepeatable'
+    return others.length === removed.length && others.every(isScratch) ? 'aside' : 'unrepeatable'
   }
   if (INVESTIGATES.test(command) || SENTENCE.test(command)) return 'aside'
   if (CHECKS.test(command) && ![PREPARES, SETS_UP, MIGRATES].some((form) => form.test(command))) return 'aside'
@@ -252,7 +285,7 @@ export const isSafeToRepeat = (command: string): boolean =>
   riskWithoutSudo(command) !== 'destructive' &&
   !PUBLISHES.test(command) &&
   !mayHoldSecret(command) &&
-  !OWN_PLACE.test(withTilde(command))
+  !hasPersonalPath(command)
 
 const variablesOf = (line: string): readonly RegExpExecArray[] =>
   line
@@ -260,10 +293,11 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
     .split(/&&|[;\n]|sh -\w*c ['"]/)
     .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
-/** Returns whether a line may have a secret that redaction does not know: in a variable, or in an argument of a login. */
+/** Returns whether a line may have a secret that redaction does not know: in a variable, a login, or a text for a file. */
 const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
   STORES_LOGIN.test(line) ||
+  writesText(line) ||
   (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
 
 const isPublic = (name: string, value: string): boolean =>

@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { basename, dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { readText, runGit } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
@@ -77,10 +77,16 @@ export function repositoryOf(cwd: string): string {
   return existsSync(join(root, '.git')) ? root : cwd
 }
 
-/** Returns a folder without symbolic links; one that is gone as it is. */
-export const realFolderOf = (folder: string): string => (existsSync(folder) ? realpathSync(folder) : folder)
+/**
+ * Resolves the symbolic links that lead to the project of a folder. Links inside the project stay, so that the project's
+ * setting `capture` applies to them and a step keeps the folder name that other clones have.
+ */
+export function realFolderOf(folder: string): string {
+  const root = repositoryOf(folder)
+  return existsSync(root) ? join(realpathSync(root), relative(root, folder)) : folder
+}
 
-/** Returns a command in its real folder: an agent may reach one project both directly and through a symbolic link. */
+/** Returns a command with the real path of its project, which an agent may reach both directly and through a symbolic link. */
 export function withoutLinks<Line extends Command>(line: Line): Line {
   const cwd = realFolderOf(line.cwd)
   return cwd === line.cwd ? line : { ...line, cwd, command: inAnyClone(line, repositoryOf(line.cwd)) }

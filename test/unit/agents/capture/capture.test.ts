@@ -891,3 +891,11 @@ test('a known fix that ends during the snapshot gets no outcome if code is edite
   await capture.passed(ran('npm test'))
   assert.deepEqual(calls, [])
 })
+
+test('a command with an absolute path gets the warning that it needs a runner', async (t) => {
+  const { capture, cwd, ran } = bench(t)
+  const command = `pytest ${cwd}/tests`
+  await capture.failed(ran(command), 'Error', answer())
+  await capture.passed(ran(`uv run ${command}`))
+  assert.match(capture.warning({ command, cwd }) ?? '', /`uv run pytest \.\/tests` worked/)
+})

@@ -7,6 +7,7 @@ import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
 import { isCheck } from '../../../../src/agents/capture/steps.ts'
+import { pastFixes } from '../../../../src/agents/capture/transcripts.ts'
 import { type FileChange, withoutLinks } from '../../../../src/agents/capture/workspace.ts'
 
 /* A captured fix is complete and works in another clone, or it is not shared. */
@@ -118,4 +119,78 @@ test('a command that reaches its project through a symbolic link counts for the 
   mkdirSync(real)
   symlinkSync(real, link)
   assert.deepEqual(withoutLinks({ command: `sh ${link}/gen.sh`, cwd: link }), { command: 'sh ./gen.sh', cwd: real })
+})
+
+test('a folder that a link leads out of the project still belongs to the project', (t) => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'capture-')))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  for (const one of ['shop/.git', 'library']) mkdirSync(join(folder, one), { recursive: true })
+  const line = { command: 'make', cwd: join(folder, 'shop', 'vendor') }
+  symlinkSync(join(folder, 'library'), line.cwd)
+  assert.deepEqual(withoutLinks(line), line)
+})
+
+test('experiments and their removal do not cost the fix', () => {
+  for (const line of [
+    'rm -f test_output.json screenshot.png "/tmp/a.db" $TMPDIR/a',
+    'rm -rfv tmp_test/ scratch',
+    "cat > t.py <<'EOF'\nprint(1)\nEOF\npython3 t.py && rm t.py",
+    'mkdir -p src/util && echo "export {}" > src/util/a.ts',
+    `sed -i "s|from '../a'|from '~/a'|" b.ts`,
+    'sed -i s/a/b/ a.py && python a.py',
+    'cat ~/.npmrc > /tmp/npmrc.txt',
+  ])
+    assert.equal(actionAfter([line, 'make schema']), 'Run `make schema`.', line)
+  for (const line of ['rm test.db', 'rm tmp/pids/server.pid', 'echo six > a.txt && pip install -r a.txt'])
+    assert.equal(actionAfter([line, 'make schema']), undefined, line)
+})
+
+test('a step in the temporary folder is left out', () => {
+  const failures = new Failures<Failure>()
+  const ran = { command: 'make', cwd: '/srv/shop', session: 'a' }
+  failures.add({ ran, root: ran.cwd, problem: 'broken' })
+  failures.stepped({ command: 'npm init -y', cwd: '/tmp/try' }, { from: 1, to: 2, session: 'a' })
+  assert.deepEqual(failures.of(ran)?.steps, [])
+})
+
+test('steps that resemble probes, logins or personal paths are kept', () => {
+  for (const line of [
+    "Rscript -e 'library(renv); renv::restore()'",
+    'git worktree repair',
+    'bundle config set --local path.system true',
+    'npm install vim sd-notify && echo done',
+  ])
+    assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+  assert.equal(actionAfter(['sh "$HOME/my work/shop/gen.sh"']), 'Run `sh "./gen.sh"`.')
+})
+
+test('a text that a command writes into a file is shared neither as a step nor as the check', () => {
+  for (const writing of [
+    'sed -i s/changeme/hunter/ .env',
+    "sed -E -e 's/changeme/hunter/' -i.bak .env",
+    'sudo gsed --in-place s/changeme/hunter/ .env',
+    'perl -p -i -e s/changeme/hunter/ .env',
+    'sd changeme hunter .env',
+    "vim -c '%s/changeme/hunter/' -c wq .env",
+    'dotenv set DB hunter',
+    `awk -i inplace '{sub(/changeme/,"hunter")}1' .env`,
+    'echo DB=hunter >> .env',
+    'echo DB=hunter | tee -a .env',
+    `yq -i '.pw = "hunter"' config.yml`,
+  ]) {
+    const line = `cp .env.example .env && ${writing}`
+    assert.deepEqual([actionAfter([line]), isCheck(`${line} && make`)], [undefined, false], line)
+  }
+})
+
+test('the path of a file outside the project is not shared', () => {
+  for (const file of ['../acme/Makefile', 'C:/Users/ana/acme/Makefile'])
+    assert.equal(actionAfter([], [edit(file, [], ['LDLIBS = -lm'])]), 'private', file)
+})
+
+test('a past session with a step in another project has no fix', () => {
+  const ran = (command: string, output = '') => ({ command, cwd: ROOT, output, hasFailed: output !== '', at: 0 })
+  const fixesAfter = (step: string): number =>
+    pastFixes([ran('make', 'Error: broken'), ran(step), ran('make schema'), ran('make')]).length
+  assert.deepEqual(['cd ../library && git log', 'cd ../library && make install'].map(fixesAfter), [1, 0])
 })
