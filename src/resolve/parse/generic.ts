@@ -40,13 +40,13 @@ const ANNOTATION = /^.{1,60}? ::error(?: .{1,400}?)?::(\S.{8,})$/
 /** A message after a failure symbol: `✘ no token`, `[FAIL] x.md: no title`, `FAIL cart is empty`. */
 const MARKED =
   /^\s*(?:\[[^\]\n]{1,60}\] ?){0,3}(?:› +)?(?:[✘❌✗⛔]\ufe0f?|\[FAIL(?:ED)?\]|FAIL:?(?= [\w-]+ \w))\s+(\S.{8,})$/u
-/** A label with up to three words before it: `Template render error: message`, `a.xml:3: parser error : message`. */
+/** A label with words before it: `Template render error: …`, `a.xml:3: parser error : …`, `RUNTIME ERROR: …`. */
 const NAMED_LABEL =
-  /^\s*(?:[^\s:]{1,300}(?::\d{1,7}){1,2}: )?(?:[A-Za-z][\w.-]{1,24} ){1,3}(?:[Ee]rror|ERROR) ?: (\S.*)$/
+  /^\s*(?:(?:[A-Za-z][\w.-]{1,24} ){1,3}[Ee]rror|[^\s:]{1,300}:\d{1,7}: [a-z]{1,24} error |[A-Z]{3,24} ERROR(?=: \S+ \S)): (\S.*)$/
 const WARNING =
   /^\s*(?:mise )?(?:[\w./@-]{1,80}: |[^\s:]{1,300}:\d{1,7}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
-const INNER = /^.{1,300}?[:.)] (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
+const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
 /** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
 const STRUCT_MESSAGE = /\w ?\{.{0,600}?\bmessage: "((?:[^"\\]|\\.){4,400})"/
 /** The error field of a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */

@@ -6,7 +6,7 @@ const py = { family: 'python', language: 'python' } as const
 const lint = { ...py, isCompiler: true } as const
 const PLACE = String.raw`^\s{0,40}(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}\.pyi?):(?<line>\d{1,7}):`
 const TYPED =
-  /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)|(?:[a-z_]\w*\.){1,8}(?:[A-Z]\w*|[a-z]*error|timeout)): )?(?<message>.*)$/
+  /^(?:(?<type>(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)|(?:[a-z_]\w*\.){1,8}(?:[A-Z]\w*|[a-z]*error)|socket\.timeout): )?(?<message>.*)$/
 
 /** Appends the last reason in a chain of `Caused by:`. The first line is the same for a bad certificate and a 404. */
 const withRootCause: ContextReader = (draft, lines, at) => {
