@@ -21,8 +21,10 @@ export interface Parsed {
   readonly cleaned: CleanedText
   /** The primary error first, then the others by their score. */
   readonly occurrences: readonly Occurrence[]
-  /** The error that the primary one caused in the end. */
+  /** The last exception of the chain, if the primary error is one of its causes. */
   readonly outer: Draft | undefined
+  /** The primary error has a cause, which it explains or repeats. */
+  readonly hasCause: boolean
   /** Occurrences found, also beyond OCCURRENCES_MAX. */
   readonly count: number
   /** Runtimes and tools whose versions the text names. */
@@ -73,6 +75,7 @@ export function parse(text: string, exitCode?: number): Parsed {
     cleaned,
     occurrences: chosen.map(({ draft, role }) => occurrenceOf(located(draft, cleaned.lines), role)),
     outer: chosen[0]?.outer,
+    hasCause: chosen[0]?.draft.cause !== undefined,
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }
@@ -118,7 +121,7 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
     at = afterScript(lines, at)
     repeats = lines[at] === previous && lines[at + 1] === previous ? repeats + 1 : 0
     previous = lines[at] ?? ''
-    // Within a long run of equal lines, each counts as the one before.
+    // In a long run of equal lines the last draft is counted again, since reading each line is slow.
     if (repeats <= RUN_LINES_MAX) draft = isQuiet(previous) ? undefined : draftAt(lines, levels, at, cache)
     if (draft && draft.weight > 0) {
       count += 1
@@ -149,7 +152,7 @@ function quotedBy({ output }: Draft, lines: string[], levels: Severity[]): reado
 
 /** Occurrences kept per repeated message. */
 const REPEATS_MAX = 3
-/** Lines that are read of a run of equal ones, besides its last. */
+/** Number of lines that are read at the start of a run of equal lines. Its last line is read too. */
 const RUN_LINES_MAX = 100
 /** Distinct messages that are counted. */
 const KEYS_MAX = 5000

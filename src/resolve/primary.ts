@@ -4,7 +4,7 @@ import { endOf } from './parse/tool.ts'
 export interface Chosen {
   readonly draft: Draft
   readonly role: Role
-  /** The error that ends the chain of causes which this one is in. */
+  /** The last exception of the chain, if this error is one of its causes. */
   readonly outer?: Draft | undefined
 }
 

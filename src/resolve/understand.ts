@@ -77,6 +77,8 @@ export interface Detail {
   readonly peer: string | undefined
   /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
   readonly outer: Problem | undefined
+  /** The text also shows the exception that caused the primary error. */
+  readonly hasCause: boolean
   /** The program that the failed command ran. */
   readonly program: Program
   /** The caller gave an exit code, so the text is the output of a program. */
@@ -109,7 +111,7 @@ const understandText = remembering((text) => understandUncached({ text }), {
 })
 
 function understandUncached(input: ProblemInput): Problem {
-  const { environment, occurrences, lines, origins, outer } = read(input)
+  const { environment, occurrences, lines, origins, outer, hasCause = false } = read(input)
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
   const around = linesAround(lines, primary, vague)
@@ -149,6 +151,7 @@ function understandUncached(input: ProblemInput): Problem {
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
+      hasCause,
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,
     },
@@ -162,12 +165,13 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   origins: readonly number[]
   environment: readonly Runtime[]
   outer?: Draft | undefined
+  hasCause?: boolean
 } {
-  const { cleaned, environment, occurrences, outer } = report
+  const { cleaned, environment, occurrences, outer, hasCause } = report
     ? parse([report.stack, text].filter(Boolean).join('\n'))
     : parse(text, exitCode)
   if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
-    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, outer }
+    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, outer, hasCause }
   const chosen = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
   return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
 }

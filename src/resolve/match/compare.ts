@@ -22,7 +22,7 @@ import {
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {
-  /** The error of the question that was compared. */
+  /** The error that was compared: the primary one, or the last exception of its chain. */
   readonly asked: Occurrence | null
   readonly variant: Variant
   /** The variant is the item's own error, and the item has a sample of it. */
@@ -203,12 +203,13 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
 }
 
 /**
- * Compares the last exception of a chain with a fix that was shared for that line alone. A generic one such as "setup
- * failed" has other causes too.
+ * Compares the last exception of a Python chain with a fix that was shared for that exception without a cause. A
+ * generic message such as "setup failed" has many causes, so its fix is a look-alike.
  */
 export function comparedWithOuter({ detail: { outer, peer } }: Problem, candidate: Candidate): readonly Comparison[] {
   const error = outer?.detail.primary
   if (!error || !candidate.fingerprints.some((print) => outer.detail.prints.has(print))) return []
+  if (unpacked(candidate.meta).meta.shown?.hasCause) return []
   const [[own] = []] = compared({ ...outer, detail: { ...outer.detail, peer } }, [candidate])
   if (!own?.isSample || !own.isSameTemplate) return []
   return [{ ...own, isLookAlike: own.isLookAlike || isGeneric({ type: undefined, ...error }) }]

@@ -51,7 +51,7 @@ export interface Compared {
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|getaddrinfo E\w+ <host>|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** Messages that say only that something failed: the cause is in the text around them. */
 const VERDICT =
   /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit code (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:) .*)\W*$/i
@@ -170,7 +170,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     REASON.test(variant.template) &&
     !variant.params.some(({ value }) => subjects.includes(fileName(value)))
 
-  /** Another client made the connection, or the text shows neither a client nor an address. */
+  /** Another client made the connection. A fix without a title also needs the text to show a client or an address. */
   const hasOtherPeer = ({ shown, variant, own }: Compared): boolean =>
     variant === own &&
     (peer === undefined
@@ -243,7 +243,7 @@ export const differ = (a: string | undefined, b: string | undefined): boolean =>
 
 /** Returns the host of the first address, or the name of the first file. All files below `/usr` count as one. */
 function targetOf(params: readonly Param[]): string | undefined {
-  const { kind, value } = params.find((one) => ['path', 'url', 'host'].includes(one.kind)) ?? {}
+  const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
   const parts = value?.split(/[/\\]/).filter(Boolean)
   return kind === 'url' ? parts?.[1] : value?.startsWith('/usr/') ? '/usr' : parts?.at(-1)
 }

@@ -6,10 +6,11 @@ import { PRODUCTS } from './words.ts'
  * shows which service failed.
  */
 
+/** Reasons of the system. Other timeouts, such as that of a lock, say themselves what they are about. */
 const CONNECTION_FAILED =
-  /connection (?:refused|reset|was (?:forcibly closed|aborted))|actively refused|time(?:d | ?)out|broken pipe|socket hang up|\bE(?:CONNRESET|CONNREFUSED|PIPE|TIMEDOUT)\b|getaddrinfo|name resolution|(?:service|servname provided, or) not known/i
+  /connection (?:refused|reset|was (?:forcibly closed|aborted))|actively refused|(?:read|connect|connection|operation|error|:) timed out|(?:Read|Open|Connect)Timeout: |broken pipe|socket hang up|\bE(?:CONNRESET|CONNREFUSED|PIPE|TIMEDOUT)\b|getaddrinfo|name resolution|(?:service|servname provided, or) not known/i
 
-/** The library of a stack frame or of an error's type, in the first group that matches. */
+/** Patterns that capture a library's name from a stack frame or from the type of an error. */
 const LIBRARY = [
   /^.*(?:-packages|node_modules|gems)[/\\](?!\d)([@\w-]+?)(?:-\d|[/\\.])/,
   /^\s*at (?!java|jdk|sun\.)(?:(?:com|org|io|net)\.(?:apache\.)?)?([a-z]\w+)\.[\w.$<>]+\(/,
@@ -17,11 +18,16 @@ const LIBRARY = [
   /[/\\\s](smtp|ftp|imap|urllib)(?:lib)?[./\\]|\b(http)[/\\]client\.py|\bnet[./](www|http|smtp|ftp)\b|\b(fetch) failed/,
   /^(?:E +)?([a-z]\w+)\.(?<!javax?\.|com\.|org\.|net\.)[\w.]*[A-Z]\w+: /,
 ]
-/** Libraries that carry any protocol. */
-const TRANSPORT = /^(?:io|netty|okio|anyio|eventlet|gevent|uvloop|trio|socket|ssl|asyncio|android|libcore)$/
+/** Libraries that carry any protocol, and so do not show the service. */
+const TRANSPORT =
+  /^(?:io|netty|okio|bouncycastle|conscrypt|anyio|eventlet|gevent|uvloop|trio|socket|ssl|asyncio|kombu|android|libcore)$/
+/** Clients whose names lack that of their database or broker. */
+const CLIENTS = Object.entries({ postgres: /^(?:async)?pg/, rabbitmq: /amqp|pika|bunny/, redis: /lettuce/ })
 const WEB = /http|^hc$|www|urllib|requests|fetch|undici|axios|faraday/
-/** Lines above an error that may have its frames, in Python, or else the error that it caused. */
-const [FRAME_LINES, OUTER_LINES] = [100, 12]
+/** Lines of a stack that are searched. */
+const FRAME_LINES = 100
+/** Lines above an error that are searched for the error that it caused, such as "fetch failed". */
+const OUTER_LINES = 12
 const LINE_CHARS = 300
 
 /** Returns a key for a database or a broker that a text names; the same for all of its clients. */
@@ -30,22 +36,26 @@ export function productIn(text: string): string | undefined {
   return hit?.lastIndexOf(hit[0]).toString()
 }
 
-/** Returns a key for the client of a failed connection: the innermost library in its stack, or its kind of service. */
+/**
+ * Returns a key for the client of a failed connection, which is the innermost library in its stack. All clients of one
+ * database or broker have the same key, and so do all HTTP clients.
+ */
 export function peerOf(
   lines: readonly string[],
   { end, language, message, start, type }: Occurrence,
 ): string | undefined {
   if (!CONNECTION_FAILED.test(`${type}: ${message}`)) return undefined
   const above = (count: number, to: number): string[] => lines.slice(Math.max(0, to - count), to).reverse()
-  const inwardsOut =
+  const innermostFirst =
     language === 'python'
       ? above(FRAME_LINES, end)
       : [...lines.slice(start, Math.min(end, start + FRAME_LINES)), ...above(OUTER_LINES, start)]
-  for (const line of inwardsOut)
+  for (const line of innermostFirst)
     for (const pattern of LIBRARY) {
       const name = pattern.exec(line.slice(0, LINE_CHARS))?.slice(1).find(Boolean)
-      if (name !== undefined && !TRANSPORT.test(name))
-        return productIn(name) ?? (WEB.test(name) ? 'web' : name.replace(/^net-|lib$/, ''))
+      if (name === undefined || TRANSPORT.test(name)) continue
+      const [product = name] = CLIENTS.find(([, client]) => client.test(name)) ?? []
+      return productIn(product) ?? (WEB.test(name) ? 'web' : name.replace(/^net-|lib$/, ''))
     }
   return undefined
 }

@@ -72,11 +72,13 @@ export interface ScoredCandidate {
 export function judged(problem: Problem, candidates: readonly Candidate[]): readonly ScoredCandidate[] {
   const all = compared(problem, candidates).flatMap((comparisons, at) => {
     const candidate = candidates[at]
-    return candidate
-      ? [...comparisons, ...comparedWithOuter(problem, candidate)]
-          .map((best) => ({ candidate, best, ...judge(best) }))
-          .reduce((top, one) => (one.confidence > top.confidence ? one : top))
-      : []
+    if (!candidate) return []
+    const scored = (best: Comparison): ScoredCandidate => ({ candidate, best, ...judge(best) })
+    // A known fix for the cause of an exception ranks above one for the exception.
+    const outer = comparedWithOuter(problem, candidate)
+      .map(scored)
+      .map((one) => ({ ...one, confidence: Math.min(one.confidence, KNOWN_MIN) }))
+    return [...comparisons.map(scored), ...outer].reduce((top, one) => (one.confidence > top.confidence ? one : top))
   })
   // A fix with a sample of the error ranks above a page that only describes its code.
   const bestSample = Math.max(

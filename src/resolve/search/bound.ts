@@ -43,13 +43,18 @@ const CONFLICTS_MAX = 2
 const ANY_CONFLICT = /peer-dep|install-peers|--force|--nodeps|overrides|resolutions|fix-broken|--skip-broken/
 /** A solution for the IPv6 address of localhost. */
 const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
+/** A solution for the network, which holds for any client. */
+const FOR_ANY_CLIENT = /\b(?:vpn|dns|resolv\.conf|(?:https?|all|no)_proxy)\b/
 
 /**
  * Returns the values of an error that its solution is specific to: those that it names or acts on, all names if it
- * installs something missing, the conflicting packages unless it resolves any conflict, the version in the error, and
- * the limit that it sets.
+ * installs something missing, the conflicting packages unless it resolves any conflict, the version in the error, the
+ * limit that it sets, and the client of a failed connection unless it repairs the network.
  */
-export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown, 'bound' | 'limit' | 'version'> {
+export function boundTo(
+  detail: Detail,
+  solution: Item['solution'],
+): Pick<Shown, 'bound' | 'limit' | 'peer' | 'version'> {
   const { context, primary } = detail
   const fixText = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n').toLowerCase()
   const installs = MISSING.test(primary?.message ?? '') && INSTALLS.test(fixText)
@@ -90,6 +95,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Pick<Shown,
     ],
     version: namesVersion(fixText) ? highestVersion(detail) : undefined,
     limit: raisedLimit(detail, fixText),
+    peer: FOR_ANY_CLIENT.test(fixText) ? undefined : detail.peer,
   }
 }
 

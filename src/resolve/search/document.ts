@@ -216,7 +216,7 @@ function shownOf(item: Item, { detail }: Problem): Shown {
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
     service: reportingService(detail),
-    peer: detail.peer,
+    hasCause: detail.hasCause || undefined,
     number: errorNumber(detail),
     fix,
     line: fix && detail.primary?.line,

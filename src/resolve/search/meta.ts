@@ -58,6 +58,8 @@ export interface Shown {
   readonly service?: string | undefined
   /** The client of a failed connection: see `peerOf`. */
   readonly peer?: string | undefined
+  /** The sample also shows the exception that caused its error. */
+  readonly hasCause?: true | undefined
   /** The error number in the message: `0x80070005`. */
   readonly number?: string | undefined
 }

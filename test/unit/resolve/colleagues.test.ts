@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { draftItem } from '../../../src/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
-import { understand } from '../../../src/resolve/index.ts'
+import { showsError, understand } from '../../../src/resolve/index.ts'
 import { clean } from '../../../src/resolve/text/clean.ts'
 import { knowing } from '../../support/resolve-world.ts'
 
@@ -220,12 +220,9 @@ test('a failed connection is the problem of the library that made it', () => {
   for (const [error = '', ...asked] of cases) assert.deepEqual(areKnown(error, ...asked), [true, false], error)
 })
 
-test('a name that cannot be resolved is the problem of that name', () => {
-  const lookup = (host: string): string => `Error: getaddrinfo EAI_AGAIN ${host}`
-  assert.deepEqual(areKnown(lookup('mail.shop.test'), lookup('mail.shop.test'), lookup('api.bank.test')), [
-    true,
-    false,
-  ])
+test('the fix for a failed lookup is known for another host', () => {
+  const lookup = (host: string): string => `Error: getaddrinfo ENOTFOUND ${host}`
+  assert.deepEqual(areKnown(lookup('orders-pr-12.shop.test'), lookup('orders-pr-13.shop.test')), [true])
 })
 
 test('an uncaught fault of C++ is known only with the same output around it', () => {
@@ -274,4 +271,55 @@ test('a long run of equal lines hides neither the error in its last line nor tha
   assert.equal(primaryOf(`${flood}TypeError: x is null\n    at load (shop.js:1:2)\n${flood}`)?.type, 'TypeError')
   const heading = 'Error:\n'.repeat(1_000)
   assert.equal(primaryOf(`${heading}the tax table is empty`)?.message, 'the tax table is empty')
+})
+
+const fixOf = (error: string, action = 'Ask the baker'): Item =>
+  Item.parse(draftItem({ source: 'cli', error, action }, { node: 'a', at: 0 }).item)
+const raisedIn = (library: string, error: string): string =>
+  `Traceback (most recent call last):\n  File "/v/site-packages/${library}/core.py", line 3, in run\n    step()\n${error}\n`
+
+test('the clients of one service share the fix for a failed connection', () => {
+  const reset = (library: string): string =>
+    raisedIn(library, 'ConnectionResetError: [Errno 104] Connection reset by peer')
+  assert.deepEqual(areKnown(reset('pg8000'), reset('asyncpg'), reset('amqp')), [true, false])
+  assert.deepEqual(areKnown(reset('pika'), reset('amqp')), [true])
+})
+
+test('a timeout that the server reports is the same problem in any library', () => {
+  const message = 'canceling statement due to statement timeout'
+  const error = raisedIn('django', `django.db.utils.OperationalError: ${message}`)
+  const asked = [raisedIn('psycopg', `psycopg.errors.QueryCanceled: ${message}`), `ERROR:  ${message}`]
+  assert.deepEqual(areKnown(error, ...asked), [true, true])
+})
+
+test('a fix that repairs the network is known for any client', () => {
+  const lookup = (library: string): string =>
+    raisedIn(library, 'socket.gaierror: [Errno -2] Name or service not known')
+  const bands = ['Connect to the VPN', 'Correct API_URL'].map(
+    (action) => knowing({ fix: fixOf(lookup('urllib3'), action) })({ text: lookup('pika') })[0]?.band,
+  )
+  assert.deepEqual(bands, ['known', 'similar'])
+})
+
+test('the cause of an exception decides before the exception', () => {
+  const outer = "RuntimeError: Failed to load the tax configuration for region 'eu'"
+  const chain = (cause: string): string =>
+    `${raisedIn('tax', cause)}\nThe above exception was the direct cause of the following exception:\n\n${raisedIn('tax', outer)}`
+  const cause = 'json.decoder.JSONDecodeError: Expecting value: line 1 column 1 (char 0)'
+  assert.deepEqual(areKnown(chain('TimeoutError: timed out'), chain(cause)), [false])
+  const matches = knowing({ outer: fixOf(outer), cause: fixOf(cause) })({ text: chain(cause) })
+  assert.deepEqual(
+    matches.map(({ band, item }) => `${item} ${band}`),
+    ['cause known', 'outer known'],
+  )
+})
+
+test('a measurement or a status with the word "error" is no error', () => {
+  for (const line of [
+    'Mean squared error : 0.0123',
+    'Epoch 3 (val) error: 0.031',
+    'LAST ERROR: none',
+    'app.py:12: except socket error: pass',
+  ])
+    assert.equal(showsError(`training\n${line}\ndone`), false, line)
 })
