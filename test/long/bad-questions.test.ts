@@ -89,7 +89,7 @@ test('every strange question gets a clear answer, and the node continues', async
     [{ report: {} }, 'SWARM_BAD_INPUT', /one of `message`, `type`, `code` and `stack` is needed/],
     [{ report: { message: ' ', type: '' } }, 'SWARM_BAD_INPUT', /is needed/],
     [{ report: { type: 5, message: 'x' } }, 'SWARM_BAD_INPUT', /report\.type/],
-    [{ report: { message: 'x', cause: {} } }, 'SWARM_BAD_INPUT', /report\.cause/],
+    [{ report: { message: 'x', cause: { tool: 'node' } } }, 'SWARM_BAD_INPUT', /report\.cause/],
     [{ error: 'x', max_tokens: 1 }, 'SWARM_BAD_INPUT', /max_tokens/],
   ]
   const found: readonly object[] = [
