@@ -6,7 +6,7 @@ import { PRODUCTS } from './words.ts'
  * shows which service failed.
  */
 
-/** Reasons of the system. Other timeouts, such as that of a lock, say themselves what they are about. */
+/** Reasons that the system gives. Other timeouts, such as that of a lock, are not failed connections. */
 const CONNECTION_FAILED =
   /connection (?:refused|reset|was (?:forcibly closed|aborted))|actively refused|(?:read|connect|connection|operation|error|:) timed out|(?:Read|Open|Connect)Timeout: |broken pipe|socket hang up|\bE(?:CONNRESET|CONNREFUSED|PIPE|TIMEDOUT)\b|getaddrinfo|name resolution|(?:service|servname provided, or) not known/i
 
