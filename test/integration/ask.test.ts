@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
+import { effort } from '../support/effort.ts'
 import { THERE } from '../support/errors.ts'
 
 test('ask answers an error, a goal or a question from fixes, guides and memories', async (t) => {
@@ -37,6 +38,8 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     (await home.cli(['ask', `PS C:\\shop> pip install psycopg2\n${missing}`])).stdout,
     /possible matches.*\n.*\(Windows here, known fix is for macOS\)/,
   )
+  // The rest restarts the node with its built-in knowledge, so it belongs to the long run.
+  if (effort(true, false)) return
   await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')

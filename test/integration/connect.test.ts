@@ -13,6 +13,7 @@ import {
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { AGENT_HOMES, Home, until } from '../support/cli.ts'
+import { longTest } from '../support/effort.ts'
 import { HERE, THERE } from '../support/errors.ts'
 
 /* Settings of agents are written, tested as the agent would use them, and restored. */
@@ -251,7 +252,7 @@ test('an agent sees the known fix after a failed command, and a warning after th
   )
 })
 
-test("the node that an agent starts has the user's settings and name", async (t) => {
+longTest("the node that an agent starts has the user's settings and name", async (t) => {
   const home = new Home(t)
   const env = { HOME: home.dir, MCP_SWARM_NAME: 'atlas' }
   await home.cli(['config', 'set', 'share.visibility', 'private'], { env })

@@ -55,7 +55,7 @@ test('dashboard: sign-in, questions, edits, settings and a leader failure', { sk
       await page.emulateMedia({ colorScheme })
       // The modes differ only in their colours.
       const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : []
-      for (const screen of colorScheme === 'dark' ? effort(['', 'knowledge'], SCREENS) : SCREENS) {
+      for (const screen of effort(colorScheme === 'dark' ? [''] : SCREENS.slice(0, 4), SCREENS)) {
         await open(screen)
         const found = await barriersOf(page, ...rules)
         barriers.push(...found.map((text) => `${screen || 'home'}, ${colorScheme}: ${text}`))

@@ -118,7 +118,7 @@ longTest('mistakes with keys are explained', async (t) => {
   }
 })
 
-test('the official client sees the tools of its key', async (t) => {
+longTest('the official client sees the tools of its key', async (t) => {
   const home = new Home(t)
   const { url } = await node(home)
   for (const [scope, wanted] of [
