@@ -101,7 +101,7 @@ test('every strange question gets a clear answer, and the node continues', async
   const guides: readonly [body: object, code: string, says: RegExp][] = [
     [{}, 'SWARM_BAD_INPUT', /either `goal` \(words\) or `guide` \(an id\) is needed/],
     [{ goal: ' ' }, 'SWARM_BAD_INPUT', /goal/],
-    [{ goal: 'x', step: 0 }, 'SWARM_BAD_INPUT', /step/],
+    [{ goal: 'x', step: -1 }, 'SWARM_BAD_INPUT', /step/],
     [{ guide: 'zzz' }, 'SWARM_BAD_INPUT', /not the id of an item/],
     [{ guide: 'k_aaaaaaaaaaaaaaaa' }, 'SWARM_NOT_FOUND', /no guide with this id/],
     [{ goal: 'x', stack: Array.from({ length: 33 }, () => 'x') }, 'SWARM_BAD_INPUT', /stack/],
