@@ -14,8 +14,8 @@ import { basename, join, relative, sep } from 'node:path'
 import { check } from './check.ts'
 import type { Counted } from './run-files.ts'
 
-/** Integration tests that measure how soon nodes notice something; two of them never run at once. */
-const ALONE = ['coordination', 'routing']
+/** Integration tests that measure how soon nodes notice something; no other nodes run beside them. */
+const ALONE = ['routing']
 /** Integration test files that run at once on each core, because they wait half of the time. */
 const WAITING_PER_CORE = 2
 
