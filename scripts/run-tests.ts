@@ -4,7 +4,7 @@
  *   fast         unit, contract, golden, simulation and architecture
  *   integration  real processes, sockets and namespaces
  *   long         crashes, full disks, damaged files, hostile peers and load, and other tests with more seeds
- * Words after the part select test files: `integration health routing` runs these two alone. Prints one line per
+ * Words after the part select test files: `integration keys routing` runs these two alone. Prints one line per
  * passing process, and the whole output of a failing one. With CI=true a skip is a failure.
  */
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process'
