@@ -53,6 +53,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow)
     else command.addArgument(made)
   }
   if ('<command...>' in parts) command.passThroughOptions()
+  if (takesText(command)) acceptLeadingHyphen(command)
   if (verb)
     command.action(async (...given: readonly unknown[]) => {
       process.exitCode = await verb(...given).catch((error: unknown) => {
@@ -64,6 +65,21 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow)
     const text = details === '' ? '' : `\n${command.createHelp().boxWrap(details, TEXT_WIDTH)}\n`
     return `${text}\nExample:\n${example.replaceAll(/^/gm, '  ')}`
   })
+}
+
+const takesText = (command: Command | undefined): boolean =>
+  /^(?:text|goal|words)$/.test(command?.registeredArguments[0]?.name() ?? '')
+
+/** Reads an argument such as "-bash: x: command not found" as text: the name of a flag has no spaces. */
+function acceptLeadingHyphen(command: Command): void {
+  const parse = command.parseOptions.bind(command)
+  command.parseOptions = (args) => {
+    const { operands, unknown } = parse(args)
+    const [first = '', ...others] = unknown
+    if (!/^[^=]*\s/.test(first)) return { operands, unknown }
+    const rest = command.parseOptions(others)
+    return { operands: [...operands, first, ...rest.operands], unknown: rest.unknown }
+  }
 }
 
 /** Flags that every command has come last in its help. */
@@ -97,7 +113,15 @@ export function usageError({ message }: CommanderError, program: Command, args: 
   }
   const named = word !== undefined && subcommands.includes(word) ? `${verb} ${word}` : verb
   const help = named === undefined ? '`mcp-swarm --help` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
-  return new SwarmError('SWARM_USAGE', first, meant === undefined ? help : `Did you mean ${meant}? ${help}`)
+  const quoting =
+    first.startsWith('unknown option') && takesText(command)
+      ? 'If it is part of the text, put the text in quotes. '
+      : ''
+  return new SwarmError(
+    'SWARM_USAGE',
+    first,
+    `${meant === undefined ? '' : `Did you mean ${meant}? `}${quoting}${help}`,
+  )
 }
 
 /** Returns the flag that takes the value from a file. By spelling alone, --token is closer to --open than to --token-file. */
