@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
-import { readText } from '../common/files/index.ts'
+import { expandHome, readText } from '../common/files/index.ts'
 
 /** True in the executable that `npm run build:binary` makes. */
 const isSingleFile = (): boolean => process.getBuiltinModule('node:sea').isSea()
@@ -40,7 +40,7 @@ export const cacheWarning = (launcher: string): string | undefined =>
 /** Returns the variable that leads to the user's settings file, for agents and services, which lack the shell's. */
 export function settingsVariable(): Readonly<Record<string, string>> {
   const { MCP_SWARM_CONFIG: file, XDG_CONFIG_HOME: folder } = process.env
-  return file ? { MCP_SWARM_CONFIG: resolve(file) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}
+  return file ? { MCP_SWARM_CONFIG: resolve(expandHome(file)) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}
 }
 
 /** Returns the file of a program on the PATH. On Windows `npm` is `npm.cmd`, and a path is completed in the same way. */

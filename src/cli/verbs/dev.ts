@@ -19,7 +19,7 @@ export async function dev(flags: DevFlags): Promise<number> {
   const { nodes } = flags
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > NAMES.length)
     throw wrongUsage(`--nodes takes a whole number from 1 to ${NAMES.length}`, 'Try 3.')
-  const root = flags.stateDir ?? join(stateOf(flags).root, 'dev')
+  const root = join(stateOf(flags).root, flags.stateDir === undefined ? 'dev' : '')
   const width = Math.max(...NAMES.slice(0, nodes).map((name) => name.length))
   out(
     paint(

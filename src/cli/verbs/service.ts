@@ -21,7 +21,7 @@ import {
 } from '../units.ts'
 import { givenSettings, startArgs, type StartFlags } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
-import { nodeFlags } from '../../common/files/index.ts'
+import { expandHome, nodeFlags } from '../../common/files/index.ts'
 import { NO_TOKEN, readSources, SYSTEM_SETTINGS, userSettingsFile } from '../../node/config/index.ts'
 
 /* Text of a systemd unit. */
@@ -348,7 +348,7 @@ function planned(unit: Unit, flags: StartFlags): Service {
     )
   // systemd passes the token as a credential, so the service needs no permission to read the file.
   const { tokenFile: file, ...settings } = flags
-  const tokenFile = file === undefined ? undefined : resolve(file)
+  const tokenFile = file === undefined ? undefined : resolve(expandHome(file))
   if (tokenFile !== undefined && !existsSync(tokenFile))
     throw new SwarmError('SWARM_BAD_TOKEN', `${tokenFile} does not exist`, 'Check the path given by --token-file.')
   const args = [

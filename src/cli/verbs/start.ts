@@ -27,6 +27,7 @@ import { stopOrKill } from './stop.ts'
 import { VERSION } from '../version.ts'
 import {
   accepts,
+  expandHome,
   holderOf,
   nodeFlags,
   nodePaths,
@@ -354,7 +355,10 @@ export const startArgs = (settings: readonly ShownSetting[]): readonly string[] 
     if (flag === undefined) return []
     if (typeof value === 'boolean') return value ? [] : [`--no-${flag}`]
     // A member needs no token: the file may be gone.
-    if (flag === 'tokenFile') return existsSync(String(value)) ? [flagText(flag), resolve(String(value))] : []
+    if (flag === 'tokenFile') {
+      const file = resolve(expandHome(String(value)))
+      return existsSync(file) ? [flagText(flag), file] : []
+    }
     const isRepeated = flag === 'join' || flag === 'listen'
     return (isRepeated ? (value as readonly string[]) : [textOf(value)]).flatMap((one) => [flagText(flag), one])
   })

@@ -17,6 +17,7 @@ export {
 } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'
 export {
+  expandHome,
   newKeyCommand,
   nodeFlags,
   type NodePaths,

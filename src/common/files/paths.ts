@@ -26,12 +26,19 @@ export function stateHome({ XDG_STATE_HOME: given = '' }: NodeJS.ProcessEnv): st
   return isUsed ? resolve(given) : join(homedir(), '.local', 'state')
 }
 
+/**
+ * Replaces a leading `~`, which no shell has expanded in a settings file, in an agent's JSON or after `--flag=`. A path
+ * that exists as written stays: earlier releases created a folder named `~`.
+ */
+export const expandHome = (path: string): string =>
+  /^~[/\\]/.test(path) && !existsSync(path) ? join(homedir(), path.slice(2)) : path
+
 /** Uses `--state-dir`, MCP_SWARM_STATE_DIR, systemd's STATE_DIRECTORY, or the XDG default, in this order. */
 export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
-  const root = resolve(
+  const given =
     flag ??
-      (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(stateHome(env), 'mcp-swarm')),
-  )
+    (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(stateHome(env), 'mcp-swarm'))
+  const root = resolve(expandHome(given))
   return {
     root,
     /** Which swarm this user belongs to. */

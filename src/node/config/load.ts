@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { expandHome } from '../../common/files/index.ts'
 import { decodeText, isObject, issueText, nearest, SwarmError } from '../../common/index.ts'
 import { Config } from './schema.ts'
 
@@ -33,6 +34,7 @@ export interface ShownSetting {
   readonly meaning: string
 }
 
+const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
 
 /** Returns every setting with its value and origin, without secrets. */
@@ -69,8 +71,9 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
   const merged: Record<string, unknown> = {}
   const origins = new Map<string, string>()
   for (const source of sources)
-    for (const [key, value] of leavesIn(source)) {
+    for (const [key, given] of leavesIn(source)) {
       if (origins.has(key)) continue
+      const value = FILE_SETTING.test(key) && typeof given === 'string' ? expandHome(given) : given
       origins.set(key, source.name)
       const [group = '', leaf] = key.split('.')
       merged[group] = leaf === undefined ? value : { ...(merged[group] as Settings), [leaf]: value }
@@ -97,7 +100,8 @@ export const NO_TOKEN = 'none'
 
 /** Returns the path of the user's settings file, which may not exist. */
 export const userSettingsFile = (env: NodeJS.ProcessEnv): string =>
-  env['MCP_SWARM_CONFIG'] || join(env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm', 'config.yaml')
+  expandHome(env['MCP_SWARM_CONFIG'] ?? '') ||
+  join(env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm', 'config.yaml')
 
 /** Returns the settings files, strongest first, with the environment's variables above them. */
 export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: string): Promise<readonly Source[]> {
@@ -108,7 +112,7 @@ export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: 
     ['user', userSettingsFile(env)],
     ['system', folder ? join(folder, 'config.yaml') : SYSTEM_SETTINGS],
   ]
-  if (named && !existsSync(named))
+  if (named && !existsSync(userSettingsFile(env)))
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `MCP_SWARM_CONFIG names ${named}, which does not exist`,

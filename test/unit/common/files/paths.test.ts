@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { homedir } from 'node:os'
 import { join, relative } from 'node:path'
 import { test } from 'node:test'
 import { makeDirectory, statePaths } from '../../../../src/common/files/index.ts'
@@ -11,4 +12,10 @@ test('a relative XDG_STATE_HOME is ignored, unless nodes are there already', () 
   assert.equal(rootFor(relative('.', folder)), statePaths({}).root)
   makeDirectory(join(folder, 'mcp-swarm', 'nodes'))
   assert.equal(rootFor(relative('.', folder)), join(folder, 'mcp-swarm'))
+})
+
+test('a state directory that begins with ~ is in the home folder', () => {
+  assert.equal(statePaths({ MCP_SWARM_STATE_DIR: '~/swarm' }).root, join(homedir(), 'swarm'))
+  assert.equal(statePaths({}, '~/swarm').root, join(homedir(), 'swarm'))
+  assert.equal(statePaths({}, '~swarm').root, join(process.cwd(), '~swarm'))
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { loadConfig, readSources, shownSettings } from '../../../../src/node/config/index.ts'
@@ -134,4 +134,11 @@ test('settings are shown without the password of the memory', async () => {
   assert.equal(memory('postgres://db.example/swarm?password=sesame'), 'postgres://db.example/swarm?password=(set)')
   assert.equal(memory('postgres://db.example/swarm'), 'postgres://db.example/swarm')
   assert.equal(memory(''), '')
+})
+
+test('a file setting that begins with ~ is in the home folder', async (t) => {
+  const dir = folder(t)
+  writeFileSync(join(dir, 'config.yaml'), 'tokenFile: ~/token\napi:\n  tlsKey: ~/api.key\n')
+  const { config } = loadConfig(await readSources({}, env(dir), dir))
+  assert.deepEqual([config.tokenFile, config.api.tlsKey], [join(homedir(), 'token'), join(homedir(), 'api.key')])
 })
