@@ -1,6 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { z } from 'zod'
-import { asShared, asSwarmError, isObject, ITEM_DEPTH_MAX, type ItemId, SwarmError } from '../common/index.ts'
+import {
+  asShared,
+  asSwarmError,
+  counted,
+  isObject,
+  ITEM_DEPTH_MAX,
+  type ItemId,
+  SwarmError,
+} from '../common/index.ts'
 import type { ListInput } from '../engine/index.ts'
 import { covers } from './access/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
@@ -35,7 +43,7 @@ export function mountBulk(mount: Mount, parts: GatewayParts): void {
     audited(
       { action: 'knowledge-imported', subject: 'this node' },
       () => imported(parts, lines(), query),
-      ({ added, lines: all }) => `${added} new items from ${all} lines`,
+      ({ added, lines: all }) => `${counted(added, 'new item')} from ${counted(all, 'line')}`,
     ),
   )
 }

@@ -7,7 +7,7 @@ import { ROLES } from '../../cluster/membership/index.ts'
 const PORT = 7743
 
 const LISTEN_RULE =
-  'an IP address of this machine, not a loopback one, with a port if it is not 7743: 192.0.2.10, [2001:db8::1]:443'
+  'use an IP address of this machine, not a loopback one, with a port if it is not 7743: 192.0.2.10, [2001:db8::1]:443'
 
 export interface ListenAddress {
   readonly host: string
