@@ -30,7 +30,7 @@ function lost(error: NodeJS.ErrnoException): void {
   unwritable = true
   const full = error.code === 'ENOSPC'
   const why = `standard output cannot be written: ${full ? 'the disk is full' : error.message}`
-  const next = 'Write it to another place. The node has done what you asked.'
+  const next = 'Write it to another place. The command is not undone.'
   printError(new SwarmError(full ? 'SWARM_DISK_FULL' : 'SWARM_INTERNAL', why, next), verbose)
 }
 
@@ -78,6 +78,13 @@ function explained(thrown: unknown): unknown {
   const call = (thrown as NodeJS.ErrnoException | null)?.syscall
   if (call === 'uv_cwd') return wrongUsage('the current folder was deleted', 'Change to another folder: cd')
   if (call === 'uv_os_homedir') return wrongUsage('this user has no home folder', 'Set HOME to a writable folder.')
+  if (call === 'uv_interface_addresses')
+    return new SwarmError(
+      'SWARM_RUNTIME',
+      'the system refuses to list the network interfaces',
+      'Start the node outside the sandbox. A systemd unit with RestrictAddressFamilies needs AF_NETLINK.',
+      { cause: thrown },
+    )
   // Node.js raises the soft limit to the hard one at its start, so `ulimit -n` does not help.
   if (codeOf(thrown) === 'EMFILE')
     return new SwarmError(
