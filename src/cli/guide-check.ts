@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectHere, readText } from '../common/files/index.ts'
@@ -6,6 +5,7 @@ import { readJson } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
+import { outputEnded, spawnPiped } from './pipes.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
 import { usersEnvironment } from './windows.ts'
@@ -124,17 +124,18 @@ function shell(command: string, cwd: string, msMax: number): Promise<CheckResult
     process.kill(process.pid, signal)
   }
   for (const signal of ENDING_SIGNALS) process.once(signal, interrupt)
-  const child = spawn(command, {
+  const child = spawnPiped(command, [], {
     cwd,
     shell: true,
     detached: !isWindows,
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdin: 'ignore',
+    isMerged: true,
     // Makes runners neither watch for changes nor ask questions, and print English.
     env: { ...usersEnvironment(), CI: 'true', NO_COLOR: '1', LANGUAGE: 'en' },
   })
   const kept = new HeadAndTail(OUTPUT_BYTES / 2, OUTPUT_BYTES / 2)
-  child.stdout.on('data', (chunk: Buffer) => kept.push(chunk))
-  child.stderr.on('data', (chunk: Buffer) => kept.push(chunk))
+  child.stdout?.on('data', (chunk: Buffer) => kept.push(chunk))
+  child.stderr?.on('data', (chunk: Buffer) => kept.push(chunk))
   const { promise, resolve } = Promise.withResolvers<CheckResult>()
   let isLate = false
   const kill = (): void => {
@@ -145,8 +146,8 @@ function shell(command: string, cwd: string, msMax: number): Promise<CheckResult
       // The group has ended.
     }
     // A daemon that left the group would hold the output open.
-    child.stdout.destroy()
-    child.stderr.destroy()
+    child.stdout?.destroy()
+    child.stderr?.destroy()
   }
   const timer = setTimeout(() => {
     isLate = true
@@ -158,7 +159,7 @@ function shell(command: string, cwd: string, msMax: number): Promise<CheckResult
     resolve({ code, isLate, output: `${kept.end().bytes.toString('utf8')}${more}` })
   }
   child.on('error', (error) => end(null, error.message))
-  child.on('close', (code) => end(code))
+  child.on('exit', (code) => void outputEnded(child).then(() => end(code)))
   return promise
 }
 

@@ -5,6 +5,9 @@ import { expandHome, readText } from '../common/files/index.ts'
 /** True in the executable that `npm run build:binary` makes. */
 const isSingleFile = (): boolean => process.getBuiltinModule('node:sea').isSea()
 
+/** Returns true if this process was started with `nohup`, which `bin/mcp-swarm` finds out. */
+export const ignoresHangup = (): boolean => process.env['_MCP_SWARM_NOHUP'] === '1'
+
 /** Returns the command of this program without arguments, to start it again. */
 export const ownCommand = (): readonly string[] =>
   isSingleFile() ? [process.execPath] : [process.execPath, ...process.execArgv, process.argv[1] ?? '']

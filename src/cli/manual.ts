@@ -43,7 +43,7 @@ $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
   explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Lists the three best matching built-in fixes too. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
-  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty.
+  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs, and where sh is dash, no exported functions of bash.
 
 If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
 

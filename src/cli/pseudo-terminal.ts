@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { closeSync, openSync } from 'node:fs'
 import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -37,6 +38,16 @@ export function isInBackground(): boolean {
   // The fields after the command name; see proc_pid_stat(5).
   const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return Number(foreground) > 0 && foreground !== group
+}
+
+/** Returns true if this process has a controlling terminal, even if its input and output are redirected. */
+export function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', 'r'))
+    return true
+  } catch {
+    return process.platform === 'win32'
+  }
 }
 
 const stty = (argument: string): string =>
@@ -97,7 +108,7 @@ export function spawnAtTerminal(script: string, words: readonly string[]): Start
   return {
     child,
     kill(signal) {
-      ending = signal
+      if (!signal.startsWith('SIGUSR')) ending = signal
       try {
         if (group) process.kill(-group, signal)
         else child.kill(signal)

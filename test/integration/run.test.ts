@@ -24,7 +24,9 @@ test('run passes output, exit code and signals through, and shows the known fix 
   assert.equal(theirs, bare.stderr)
   assert.match(ours, /npm install left-pad/)
 
-  const fine = await home.cli(['run', '--', 'sh', '-c', 'cat; echo done >&2'], { input: 'piped through' })
+  const fine = await home.cli(['run', '--', 'sh', '-c', 'cat >/dev/stdout; echo done >/dev/stderr'], {
+    input: 'piped through',
+  })
   assert.deepEqual(fine, { code: 0, stdout: 'piped through', stderr: 'done\n' })
   assert.equal((await home.cli(['run', '--', 'sh', '-c', 'exit 42'])).code, 42)
   assert.equal((await home.cli(['run', '--', 'sh', '-c', 'kill -9 $$'])).code, 137)

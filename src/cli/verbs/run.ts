@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { constants } from 'node:fs'
+import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader, type Reply, runningNode } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
-import { which } from '../launcher.ts'
+import { ignoresHangup, which } from '../launcher.ts'
+import { isOutputMerged, outputEnded, spawnPiped } from '../pipes.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
-import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
+import { hasTerminal, isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
 import { answerTo } from '../text-editor.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
@@ -119,14 +120,19 @@ export async function runBare(
   const [command = ''] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const printed = (): string => kept.end().bytes.toString('utf8')
-  // The terminal sends Ctrl-C to the command too. This process waits for it to end.
-  process.on('SIGINT', () => {})
   let isStopped = false
-  const pass = (signal: NodeJS.Signals): void => {
+  const signalled = Promise.withResolvers<void>()
+  const pass = (signal: NodeJS.Signals): void => started.kill(signal)
+  const stop = (signal: NodeJS.Signals): void => {
     isStopped = true
-    started.kill(signal)
+    pass(signal)
+    signalled.resolve()
   }
-  process.on('SIGTERM', pass).on('SIGHUP', pass)
+  process.on('SIGTERM', stop).on('SIGUSR1', pass).on('SIGUSR2', pass)
+  process.on('SIGHUP', (signal) => ignoresHangup() || stop(signal))
+  // A terminal sends Ctrl-C and Ctrl-\ to the command too. A CI service that cancels a job signals only this process.
+  process.on('SIGINT', (signal) => hasTerminal() || stop(signal))
+  process.on('SIGQUIT', (signal) => hasTerminal() || pass(signal))
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   let started: Started
@@ -141,6 +147,7 @@ export async function runBare(
   for (const name of ['stdout', 'stderr'] as const)
     process[name].once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code !== 'EPIPE') return
+      isStopped = true
       pass('SIGPIPE')
       child[name]?.destroy()
     })
@@ -166,23 +173,28 @@ export async function runBare(
   })
   child.once('error', (error) => resolve(reportNotStarted(command, error, kept)))
   child.once('exit', (code, signal) => {
+    const status = signal ? 128 + os.signals[signal] : (code ?? 1)
     const timer = setInterval(() => leaveOutputToCat(child), LATE_OUTPUT_MS)
-    child.once('close', () => {
+    void outputEnded(child).then(() => {
       clearInterval(timer)
-      resolve(signal ? 128 + os.signals[signal] : (code ?? 1))
+      resolve(status)
     })
+    // A reader that is stuck must not keep this process alive after a signal.
+    void signalled.promise.then(() => setTimeout(() => process.exit(status), 2 * LATE_OUTPUT_MS))
   })
   const code = await promise
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(code))
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    if (signal !== 'SIGHUP' || !ignoresHangup()) process.on(signal, () => process.exit(code))
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
 }
 
 function spawnWithPipes(words: readonly string[]): Started {
   const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
   const batch = batchArgs(words)
-  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : words
-  const child = spawn(program, args, {
-    stdio: ['inherit', 'pipe', 'pipe'],
+  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : ignoresHangup() ? ['nohup', ...words] : words
+  const child = spawnPiped(program, args, {
+    stdin: 'inherit',
+    isMerged: isOutputMerged(),
     env,
     windowsVerbatimArguments: batch !== undefined,
   })
@@ -192,9 +204,13 @@ function spawnWithPipes(words: readonly string[]): Started {
 /** Prints why a command could not be started. Returns the exit code that a shell would. */
 function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoException, kept: HeadAndTail): number {
   const missing = command === '' || code === 'ENOENT' || (code === 'EACCES' && isNowhere(command))
-  const why = missing ? 'command not found' : code === 'EACCES' ? 'permission denied' : message
+  // A script whose first line names a missing interpreter, or ends with a carriage return, fails with ENOENT too.
+  const isScript = command.includes('/') ? existsSync(command) : which(command) !== undefined
+  const absent = isScript ? 'cannot execute: required file not found' : 'command not found'
+  const why = missing ? absent : code === 'EACCES' ? 'permission denied' : message
   say(`mcp-swarm: ${command}: ${why}`)
-  if (missing && /[\s=]/.test(command)) say(`  next: To run a shell command line: mcp-swarm run -- sh -c '…'`)
+  if (missing && !isScript && /[\s=]/.test(command))
+    say(`  next: To run a shell command line: mcp-swarm run -- sh -c '…'`)
   // The error is looked up in the wording of bash, in which others will have shared it.
   else kept.push(Buffer.from(`bash: ${command}: ${why.replace('permission', 'Permission')}\n`))
   return missing ? NOT_FOUND : NOT_EXECUTABLE
@@ -214,11 +230,9 @@ function leaveOutputToCat({ stderr, stdout }: ChildProcess): void {
   }
 }
 
-/** Waits for a slow reader instead of filling memory. */
+/** Waits for a slow reader instead of filling memory. After a failed write, as on a full disk, no `drain` would come. */
 function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStream | null): void {
-  if (to.write(bytes)) return
-  from?.pause()
-  to.once('drain', () => from?.resume())
+  if (!to.write(bytes, () => from?.resume())) from?.pause()
 }
 
 async function printFix({ code, command, output: text }: CommandResult, flags: RunFlags): Promise<void> {

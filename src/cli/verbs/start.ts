@@ -18,6 +18,7 @@ import {
 } from '../client.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
+import { ignoresHangup } from '../launcher.ts'
 import { counted, out, outJson, paint, plain, printError, say, show, wrongUsage } from '../print.ts'
 import { installedText, type Unit, unitCommand, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
@@ -83,6 +84,9 @@ export async function start(flags: StartFlags): Promise<number> {
   leaveFolder(settings)
   keepHeapSmall()
   process.once('exit', abandonLookups)
+  if (ignoresHangup()) process.on('SIGHUP', () => {})
+  // Tools that rotate logs send this signal. Node.js would open its debugger to every user of the machine.
+  process.on('SIGUSR1', () => {})
   // PID 1 in a container ignores signals that have no handler, so one is needed during the start too.
   const endAtOnce = (): never => process.exit(0)
   if (process.pid === 1) process.once('SIGTERM', endAtOnce)
@@ -496,7 +500,11 @@ export async function untilStopped(
   { restarts, verbose }: Options,
 ): Promise<number> {
   const signal = Promise.withResolvers<'signal'>()
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => signal.resolve('signal'))
+  const stop = (): void => signal.resolve('signal')
+  process
+    .on('SIGINT', stop)
+    .on('SIGTERM', stop)
+    .on('SIGHUP', () => ignoresHangup() || stop())
   let node = first
   for (const event of ['uncaughtException', 'unhandledRejection'] as const)
     process.removeAllListeners(event).on(event, (error: unknown) => node.uncaught(error))
