@@ -153,6 +153,12 @@ export function openBeaconSockets(options: BeaconSocketsOptions): BeaconSockets 
         close(sender.socket)
       }
       for (const at of now) if (!senders.has(at.key)) openSender(at)
+      // A socket keeps the memberships of removed interfaces, and Linux allows it only 20.
+      for (const [family, { joined, socket }] of listeners) {
+        if ([...joined].every((key) => senders.has(key))) continue
+        listeners.delete(family)
+        close(socket)
+      }
       for (const family of [4, 6] as const) {
         if (!listeners.has(family) && now.some((entry) => entry.family === family)) listen(family)
       }

@@ -103,3 +103,16 @@ test('a new machine says that it cannot reach the member that it hears', { skip 
     /none from 10\.77\.0\.1:7801 .*firewall/.test((await ben.cli(['status'])).stdout),
   )
 })
+
+test('the beacon is heard on a new interface after others have come and gone', { skip }, async (t) => {
+  const [ana] = machines(t)
+  // Enough for lo, eth0 and one more.
+  sh(ana, 'sysctl -qw net.ipv4.igmp_max_memberships=3')
+  await ana.start('ana')
+  for (const n of [1, 2]) {
+    sh(ana, `ip link add vpn${n} type bridge; ip addr add 10.88.${n}.1/24 dev vpn${n}; ip link set vpn${n} up`)
+    const [command = '', ...args] = ana.on('ip', 'maddr', 'show', 'dev', `vpn${n}`)
+    await until(`vpn${n} is in the group`, () => String(spawnSync(command, args).stdout).includes('239.77.77.77'))
+    sh(ana, `ip link del vpn${n}`)
+  }
+})
