@@ -27,7 +27,9 @@ export function placeOfUrl(url: string): string {
   return `postgres://${hostname || 'localhost'}${port === '' ? '' : `:${port}`}${pathname}`
 }
 
-function urlOf(url: string): URL {
+function urlOf(given: string): URL {
+  // `user@/database?host=/socket` is valid for libpq, but a URL with a user needs a host. The parameter overrides it.
+  const url = /[?&]host=/.test(given) ? given.replace(/^(\w+:\/\/[^/]*@)\//, '$1localhost/') : given
   if (!/^postgres(ql)?:\/\//i.test(url) || !URL.canParse(url))
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
@@ -49,12 +51,35 @@ type Address = Pick<pg.PoolConfig, 'connectionString' | 'ssl'> & {
   readonly plain?: string
 }
 
+/** Values that `pg` knows. It takes any other `sslmode` for `verify-full`, and any other `ssl` makes it crash. */
+const TLS_VALUES = {
+  sslmode: ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify'],
+  ssl: ['true', '1', '0', 'no-verify'],
+}
+
+/** Converts the TLS settings of other clients to those of `pg`. Throws SWARM_BAD_CONFIG for unknown values. */
+function normaliseTls(fields: URLSearchParams): void {
+  if (fields.get('ssl') === 'false') fields.set('ssl', '0')
+  for (const [name, known] of Object.entries(TLS_VALUES)) {
+    const value = fields.get(name)
+    // `sslmode` overrides `ssl`.
+    if (value && !known.includes(value) && (name === 'sslmode' || !fields.get('sslmode')))
+      throw new SwarmError(
+        'SWARM_BAD_CONFIG',
+        `the address of the memory has ${name}=${value}, which is unknown`,
+        'Use sslmode with one of disable, prefer, require, verify-ca and verify-full.',
+      )
+  }
+  if (fields.get('sslmode') === 'no-verify') fields.set('sslmode', 'require')
+}
+
 /** Reads `sslmode` like libpq: `prefer` encrypts if possible, `require` always, `verify-full` verifies the server. */
 function addressOf(url: string): Address {
   const parsed = urlOf(url)
   // `pg` accepts a stray % by encoding the whole address again, which spoils the paths of certificates.
   if (/%(?![\da-f]{2})/i.test(parsed.password)) parsed.password = parsed.password.replaceAll(/%(?!\d\d)/g, '%25')
   const { searchParams: fields } = parsed
+  normaliseTls(fields)
   const mode = fields.get('sslmode')
   if (fields.get('sslrootcert') === 'system') {
     if (mode !== null && mode !== 'verify-full')
