@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, test, type TestContext } from 'node:test'
-import { draft, openRawStore, type RawStore } from '../support/memories.ts'
+import { asks, draft, openRawStore, type RawStore, remember, vectors } from '../support/memories.ts'
 import { Postgres, whyNoPgvector } from '../support/postgres.ts'
 
 // Situations of hosted PostgreSQL services, on a local server.
@@ -32,6 +32,15 @@ const put = (store: RawStore, question: string): Promise<unknown> =>
     (thrown: { code: string }) => thrown.code,
   )
 
+/** Stores vectors and searches them, which creates the table of pgvector. */
+async function searchVectors(store: RawStore): Promise<void> {
+  const values = vectors(3, 8, 7)
+  await remember(store, 'm', values)
+  const asked = [{ space: 'm', values: values[1] as Float32Array }]
+  const [hit] = await store.search({ ...asks(), vectors: asked, limit: 1 })
+  assert.equal(hit?.memory.questionId, 'm1')
+}
+
 test('the spellings of TLS settings that other clients use work, or are refused by name', { skip }, async (t) => {
   const { url } = await newDatabase()
   assert.equal(await put(await open(t, `${url}?ssl=false`), 'q'), 'stored')
@@ -44,4 +53,19 @@ test('an address with a user may name its host as a parameter', { skip }, async 
   const { name, url } = await newDatabase()
   const store = await open(t, `postgres://swarm:secret@/${name}?host=127.0.0.1&port=${new URL(url).port}`)
   assert.equal(await put(store, 'q'), 'stored')
+})
+
+test('pgvector is used from a schema that is not on the search path', { skip }, async (t) => {
+  const { query, url } = await newDatabase()
+  await query('CREATE SCHEMA "Add-ons"; CREATE EXTENSION vector SCHEMA "Add-ons"')
+  await searchVectors(await open(t, url))
+  assert.equal((await query("SELECT 1 FROM pg_indexes WHERE indexdef LIKE '%hnsw%'")).length, 1)
+})
+
+test('pgvector in a schema that the user may not use is not reported as used', { skip }, async (t) => {
+  const { query, url } = await newDatabase()
+  await query(`CREATE SCHEMA closed; CREATE EXTENSION vector SCHEMA closed;
+    CREATE ROLE plain LOGIN; GRANT CREATE ON SCHEMA public TO plain`)
+  const store = await open(t, url.replace('swarm@', 'plain@'))
+  assert.equal((await store.facts()).vectors, 'in-process')
 })

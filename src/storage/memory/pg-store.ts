@@ -4,7 +4,7 @@ import { migrate, MIGRATIONS, newer, versionOf } from './migrations.ts'
 import type { MemoryDb, Dialect } from './dialect.ts'
 import { LOCKS, pgDialect } from './pg-dialect.ts'
 import { pruningForAbsent } from './pg-expiry.ts'
-import { hasHalf, hasPgvector, Pgvector } from './pgvector.ts'
+import { openPgvector } from './pgvector.ts'
 import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
 import type { MemoryFacts, MemoryStore } from '../../memory/index.ts'
@@ -52,7 +52,7 @@ async function prepareServer(db: MemoryDb, now: number): Promise<Prepared> {
       USE_UTF8,
     )
   await (readOnly ? checkTables(db) : makeTables(db, now))
-  const pgvector = (await hasPgvector(db, readOnly)) ? new Pgvector(db, readOnly, await hasHalf(db)) : undefined
+  const pgvector = await openPgvector(db, readOnly)
   return {
     dialect: pgDialect(db, pgvector),
     version: `PostgreSQL ${version.split(' ')[0]}`,

@@ -22,45 +22,47 @@ export const PGVECTOR_FOUND_MAX = 200
 interface VectorTable {
   readonly table: string
   readonly dimensions: number
+  /** Schema of the extension, quoted. */
+  readonly schema: string
   readonly type: 'vector' | 'halfvec'
   isFull: boolean
   filled: number
   filling: Promise<void> | undefined
 }
 
-/** True when half precision is available (pgvector 0.7 and later). */
-export async function hasHalf(db: MemoryDb): Promise<boolean> {
-  const { rows } = await sql<{ there: boolean }>`SELECT to_regtype('halfvec') IS NOT NULL AS there`.execute(db)
-  return rows[0]?.there ?? false
+interface Extension {
+  /** The quoted name of its schema, which need not be on the search path. */
+  readonly schema: string
+  /** True when half precision is available (pgvector 0.7 and later). */
+  readonly hasHalf: boolean
 }
 
-/** True when pgvector is installed, or could be installed. */
-export async function hasPgvector(db: MemoryDb, readOnly: boolean): Promise<boolean> {
-  const { rows } = await sql<{ installed: boolean }>`
-    SELECT EXISTS (SELECT 1 FROM pg_extension WHERE extname = 'vector') AS installed
-    FROM pg_available_extensions WHERE name = 'vector'`.execute(db)
-  const found = rows[0]
-  if (found === undefined || found.installed || readOnly) return found?.installed ?? false
-  try {
-    await sql`CREATE EXTENSION IF NOT EXISTS vector`.execute(db)
-    return true
-  } catch {
-    // This user lacks the right to install it: the in-process search is used instead.
-    return false
-  }
+/** Finds pgvector, and installs it if possible. Returns undefined when this user cannot use it. */
+export async function openPgvector(db: MemoryDb, readOnly: boolean): Promise<Pgvector | undefined> {
+  const { rows: missing } = await sql`
+    SELECT 1 FROM pg_available_extensions WHERE name = 'vector' AND installed_version IS NULL`.execute(db)
+  if (missing.length > 0 && !readOnly)
+    await sql`CREATE EXTENSION IF NOT EXISTS vector`.execute(db).catch(() => {
+      // This user lacks the right to install it: the in-process search is used instead.
+    })
+  const { rows } = await sql<Extension>`
+    SELECT extnamespace::regnamespace::text AS schema,
+      EXISTS (SELECT 1 FROM pg_type WHERE typnamespace = extnamespace AND typname = 'halfvec') AS "hasHalf"
+    FROM pg_extension WHERE extname = 'vector' AND has_schema_privilege(extnamespace, 'USAGE')`.execute(db)
+  return rows[0] && new Pgvector(db, readOnly, rows[0])
 }
 
 /** One pgvector table per space and length, filled from the stored vectors. Until it is filled, `NearIndex` is used. */
 export class Pgvector {
   readonly #db: MemoryDb
   readonly #readOnly: boolean
-  readonly #hasHalf: boolean
+  readonly #extension: Extension
   readonly #tables = new Map<string, VectorTable>()
 
-  constructor(db: MemoryDb, readOnly: boolean, half: boolean) {
+  constructor(db: MemoryDb, readOnly: boolean, extension: Extension) {
     this.#db = db
     this.#readOnly = readOnly
-    this.#hasHalf = half
+    this.#extension = extension
   }
 
   /** Returns undefined while the table is not full. At most PGVECTOR_FOUND_MAX. */
@@ -77,10 +79,10 @@ export class Pgvector {
       if (!near.isFull) await Promise.race([near.filling, pause(FILL_WAIT_MS, undefined, { ref: false })])
     }
     if (!near.isFull) return undefined
-    const asked = sql`${textOf(values, near)}::${sql.raw(near.type)}`
+    const distance = sql`vals OPERATOR(${sql.raw(near.schema)}.<=>) ${textOf(values, near)}::${typeOf(near)}`
     const { rows } = await sql<NearVersion>`
-      SELECT x.version, n.cosine FROM (SELECT id, 1 - (vals <=> ${asked}) AS cosine
-        FROM ${sql.table(near.table)} ORDER BY vals <=> ${asked} LIMIT ${PGVECTOR_FOUND_MAX}) n
+      SELECT x.version, n.cosine FROM (SELECT id, 1 - (${distance}) AS cosine
+        FROM ${sql.table(near.table)} ORDER BY ${distance} LIMIT ${PGVECTOR_FOUND_MAX}) n
       JOIN memory_vectors x ON x.id = n.id ORDER BY n.cosine DESC, x.version DESC`.execute(this.#db)
     // Zero vectors have no cosine.
     return rows.filter(({ cosine }) => Number.isFinite(cosine))
@@ -108,11 +110,13 @@ export class Pgvector {
 
   #tableOf(space: string, dimensions: number): VectorTable | undefined {
     if (this.#readOnly || dimensions < 1 || dimensions > DIMENSIONS_MAX) return undefined
-    const isHalf = this.#hasHalf && dimensions > INDEXED_MAX && dimensions <= HALF_INDEXED_MAX
+    const { hasHalf, schema } = this.#extension
+    const isHalf = hasHalf && dimensions > INDEXED_MAX && dimensions <= HALF_INDEXED_MAX
     const table = `${tablePrefix(space)}${dimensions}${isHalf ? '_half' : ''}`
     const near = this.#tables.get(table) ?? {
       table,
       dimensions,
+      schema,
       type: isHalf ? 'halfvec' : 'vector',
       isFull: false,
       filled: -Infinity,
@@ -138,16 +142,17 @@ export class Pgvector {
     near.isFull = true
   }
 
-  async #make({ dimensions, table, type }: VectorTable): Promise<void> {
+  async #make(near: VectorTable): Promise<void> {
+    const { dimensions, schema, table, type } = near
     await this.#db.transaction().execute(async (db) => {
       // Creating the same table twice at once fails, even with IF NOT EXISTS.
       await sql`SELECT pg_advisory_xact_lock(hashtext(${table}))`.execute(db)
       await sql`CREATE TABLE IF NOT EXISTS ${sql.table(table)} (
         id bigint PRIMARY KEY REFERENCES memory_vectors (id) ON DELETE CASCADE,
-        vals ${sql.raw(`${type}(${dimensions})`)} NOT NULL)`.execute(db)
+        vals ${typeOf(near)}(${sql.lit(dimensions)}) NOT NULL)`.execute(db)
       if (dimensions <= INDEXED_MAX || type === 'halfvec')
         await sql`CREATE INDEX IF NOT EXISTS ${sql.ref(`${table}_hnsw`)} ON ${sql.table(table)}
-          USING hnsw (vals ${sql.raw(`${type}_cosine_ops`)})`.execute(db)
+          USING hnsw (vals ${sql.raw(`${schema}.${type}_cosine_ops`)})`.execute(db)
     })
   }
 }
@@ -155,10 +160,12 @@ export class Pgvector {
 async function add(db: MemoryDb, near: VectorTable, rows: readonly KeptVector[]): Promise<void> {
   // Only for memories that still exist: one may have been deleted since its vector was read.
   await sql`INSERT INTO ${sql.table(near.table)} (id, vals)
-    SELECT x.id, given.vals FROM unnest(${rows.map(({ id }) => id)}::bigint[], ${rows.map(({ values }) => textOf(values, near))}::${sql.raw(near.type)}[])
+    SELECT x.id, given.vals FROM unnest(${rows.map(({ id }) => id)}::bigint[], ${rows.map(({ values }) => textOf(values, near))}::${typeOf(near)}[])
       AS given (id, vals) JOIN memory_vectors x ON x.id = given.id
     ON CONFLICT (id) DO NOTHING`.execute(db)
 }
+
+const typeOf = ({ schema, type }: VectorTable) => sql.raw(`${schema}.${type}`)
 
 const tablePrefix = (space: string): string => `memory_near_${sha256(space).slice(0, 12)}_`
 
