@@ -69,3 +69,19 @@ test('pgvector in a schema that the user may not use is not reported as used', {
   const store = await open(t, url.replace('swarm@', 'plain@'))
   assert.equal((await store.facts()).vectors, 'in-process')
 })
+
+test('the roles of a public web API get no access to memories, and keep their other tables', { skip }, async (t) => {
+  const { query, url } = await newDatabase()
+  await query(`CREATE ROLE anon; CREATE ROLE authenticated; CREATE ROLE reports;
+    ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon, authenticated, reports;
+    CREATE TABLE memory_games (id int)`)
+  const tablesOf = async (role: string): Promise<unknown[]> =>
+    (
+      await query(`SELECT DISTINCT table_name FROM information_schema.table_privileges WHERE grantee = '${role}'`)
+    ).map((row) => row['table_name'])
+  const store = await open(t, url)
+  assert.deepEqual(await tablesOf('anon'), ['memory_games'])
+  await searchVectors(store)
+  for (const role of ['anon', 'authenticated']) assert.deepEqual(await tablesOf(role), ['memory_games'])
+  assert.equal((await tablesOf('reports')).length, 6)
+})

@@ -9,6 +9,7 @@ import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
 import type { MemoryFacts, MemoryStore } from '../../memory/index.ts'
 import { explainPg, isLost, isReadOnly, type OpenedPool, openPool, placeOfUrl, USE_UTF8 } from './pg-pool.ts'
+import { revokeWebAccess } from './pg-rights.ts'
 import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
 
@@ -182,6 +183,7 @@ class PgServer {
       })
       const writes = memoryWrites(db, prepared.dialect)
       const prune = prepared.readOnly ? writes.prune : await pruningForAbsent(db, writes.prune)
+      if (!prepared.readOnly) await revokeWebAccess(db)
       return { ...reads, ...writes, prune, facts: () => this.#facts(prepared) }
     } catch (thrown) {
       this.#ready = undefined

@@ -4,6 +4,7 @@ import { sha256 } from '../../common/index.ts'
 import type { MemoryVector } from '../../memory/index.ts'
 import type { KeptVector, MemoryDb, NearVersion } from './dialect.ts'
 import { floatsOf } from './near-index.ts'
+import { revokeWebAccess } from './pg-rights.ts'
 
 /** Dimensions that pgvector can index in single precision. */
 const INDEXED_MAX = 2000
@@ -153,6 +154,7 @@ export class Pgvector {
       if (dimensions <= INDEXED_MAX || type === 'halfvec')
         await sql`CREATE INDEX IF NOT EXISTS ${sql.ref(`${table}_hnsw`)} ON ${sql.table(table)}
           USING hnsw (vals ${sql.raw(`${schema}.${type}_cosine_ops`)})`.execute(db)
+      await revokeWebAccess(db)
     })
   }
 }
