@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { after, test, type TestContext } from 'node:test'
+import { until } from '../support/cli.ts'
 import { asks, draft, openRawStore, type RawStore, remember, vectors } from '../support/memories.ts'
 import { Postgres, whyNoPgvector } from '../support/postgres.ts'
 
@@ -84,4 +87,53 @@ test('the roles of a public web API get no access to memories, and keep their ot
   await searchVectors(store)
   for (const role of ['anon', 'authenticated']) assert.deepEqual(await tablesOf(role), ['memory_games'])
   assert.equal((await tablesOf('reports')).length, 6)
+})
+
+test('a node leaves a read-only server when its address leads to a writable one', { skip }, async (t) => {
+  const { name, query, server, url } = await newDatabase()
+  await (await openRawStore({ url, file: '' })).close()
+  // Like a changed DNS record, this setting affects only new connections.
+  await query(`ALTER DATABASE ${name} SET default_transaction_read_only = on`)
+  const store = await open(t, url)
+  assert.equal((await store.facts()).readOnly, true)
+  await server.query('postgres', `ALTER DATABASE ${name} RESET default_transaction_read_only`)
+  await until('it can write', async () => !(await store.facts()).readOnly, 15_000)
+  assert.equal(await put(store, 'q'), 'stored')
+})
+
+test('tables that were dropped under a running node are an outage, and are created again', { skip }, async (t) => {
+  const { query, url } = await newDatabase()
+  const store = await open(t, url)
+  await query('DROP SCHEMA public CASCADE; CREATE SCHEMA public')
+  assert.equal(await put(store, 'q'), 'SWARM_MEMORY_DOWN')
+  assert.equal(await put(store, 'q'), 'stored')
+})
+
+test('a proxy that refuses connections with an internal error is an outage', { skip }, async (t) => {
+  const { url } = await newDatabase()
+  const fields = 'SERROR\0CXX000\0Mthe project is paused\0\0'
+  const refusal = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), Buffer.from(fields)])
+  let isPaused = false
+  const sockets: Socket[] = []
+  const proxy = createServer((client) => {
+    sockets.push(client.on('error', () => {}))
+    if (isPaused) return void client.once('data', () => client.end(refusal))
+    const server = connect(Number(new URL(url).port), '127.0.0.1').on('error', () => {})
+    sockets.push(server)
+    client.pipe(server).pipe(client)
+  }).listen(0, '127.0.0.1')
+  t.after(() => void proxy.close())
+  await once(proxy, 'listening')
+  const store = await open(t, url.replace(/:\d+\//, `:${(proxy.address() as AddressInfo).port}/`))
+  isPaused = true
+  for (const socket of sockets) socket.destroy()
+  const failure = (): Promise<{ code?: string; message?: string }> =>
+    store.facts().then(
+      () => ({}),
+      (thrown: Error) => thrown,
+    )
+  await until('the refusal is reported', async () => /paused/.test((await failure()).message ?? ''))
+  assert.equal((await failure()).code, 'SWARM_MEMORY_DOWN')
+  isPaused = false
+  await until('it is back', async () => (await put(store, 'q')) === 'stored')
 })

@@ -11,6 +11,8 @@ const CONNECT_MS_MAX = 3000
 const STATEMENT_MS_MAX = 4000
 const REPLY_MS_MAX = 4500
 const IDLE_MS_MAX = 60_000
+/** Lifetime of a connection to a read-only server: after a failover, a new one may reach the primary. Milliseconds. */
+const READ_ONLY_MS_MAX = 4000
 /** `bigint`: our tables contain numbers and milliseconds below 2^53. */
 const INT8 = 20
 
@@ -134,13 +136,15 @@ export function openPool(url: string, onLost: (error: Error) => void): OpenedPoo
 
 /** Configures each new connection, and discards broken ones. */
 function configured(pool: pg.Pool, open: () => Promise<pg.PoolClient>): PostgresPool {
-  /** True when a pooler such as PgBouncer is between this node and the server. */
-  const pooled = new WeakMap<pg.PoolClient, boolean>()
+  const sessions = new WeakMap<pg.PoolClient, Session>()
   return {
     options: pool.options,
     end: () => pool.end(),
     connect: async () => {
-      const client = await open()
+      const client = await open().catch((thrown: unknown) => {
+        if (thrown instanceof pg.DatabaseError) refusals.add(thrown)
+        throw thrown
+      })
       let broken = false
       const markBroken = (): void => void (broken = true)
       client.on('error', markBroken)
@@ -148,19 +152,17 @@ function configured(pool: pg.Pool, open: () => Promise<pg.PoolClient>): Postgres
         client.off('error', markBroken)
         client.release(broken || destroy)
       }
-      let isPooled = pooled.get(client)
+      let session = sessions.get(client)
       try {
-        if (isPooled === undefined) {
-          isPooled = await hasPooler(client)
-          if (!isPooled) await client.query(settings('SESSION'))
-          pooled.set(client, isPooled)
-        }
+        session ??= await startSession(client)
+        sessions.set(client, session)
       } catch (thrown) {
         release(true)
         throw thrown
       }
+      broken ||= performance.now() > session.until
       const plainly: Ask = (text, values) => client.query({ text, values })
-      const ask = isPooled ? inTransactions(client) : plainly
+      const ask = session.isPooled ? inTransactions(client) : plainly
       const query = async (text: string, parameters: readonly unknown[]): Promise<unknown> => {
         try {
           return await ask(text, [...parameters])
@@ -176,11 +178,24 @@ function configured(pool: pg.Pool, open: () => Promise<pg.PoolClient>): Postgres
 
 type Ask = (text: string, values: unknown[]) => Promise<unknown>
 
-/** A pooler reports its own process; behind it each transaction may use another session. */
-async function hasPooler(client: pg.PoolClient): Promise<boolean> {
-  const { rows } = await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid')
+interface Session {
+  /** True when a pooler such as PgBouncer is between this node and the server. */
+  readonly isPooled: boolean
+  /** After this time the connection is used once more, and closed. */
+  readonly until: number
+}
+
+export const IS_READ_ONLY = "(pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on')"
+
+async function startSession(client: pg.PoolClient): Promise<Session> {
+  const { rows } = await client.query<{ pid: number; readOnly: boolean }>(
+    `SELECT pg_backend_pid() AS pid, ${IS_READ_ONLY} AS "readOnly"`,
+  )
   const { processID } = client as pg.PoolClient & { readonly processID?: number | null }
-  return Boolean(processID) && rows[0]?.pid !== processID
+  // A pooler reports its own process; behind it each transaction may use another session.
+  const isPooled = Boolean(processID) && rows[0]?.pid !== processID
+  if (!isPooled) await client.query(settings('SESSION'))
+  return { isPooled, until: rows[0]?.readOnly ? performance.now() + READ_ONLY_MS_MAX : Infinity }
 }
 
 /**
@@ -226,8 +241,12 @@ const NO_CONNECTION =
 const NO_CONNECTION_TEXT =
   /Connection terminated|Client has encountered a connection error|timeout exceeded when trying to connect|not support SSL|Query read timeout|pool after calling end|driver has already been destroyed/
 
+/** Errors with which a connection was refused. Their codes do not show it: the proxies of hosted servers use XX000. */
+const refusals = new WeakSet<Error>()
+
 /** True when the connection is unusable, or there was none. */
 export const isLost = (thrown: unknown): boolean => {
+  if (thrown instanceof Error && refusals.has(thrown)) return true
   if (NO_CONNECTION.test(codeOf(thrown)) || NO_CONNECTION_TEXT.test(reasonOf(thrown))) return true
   // A host name with several addresses, none of which answers.
   return thrown instanceof AggregateError && thrown.errors.some(isLost)
@@ -236,7 +255,8 @@ export const isLost = (thrown: unknown): boolean => {
 /** True for a serialisation failure, a deadlock or a unique violation: a retry can succeed. */
 export const isClash = (thrown: unknown): boolean => /^(40001|40P01|23505)$/.test(codeOf(thrown))
 
-export const isReadOnly = (thrown: unknown): boolean => codeOf(thrown) === '25006'
+/** True when the server has become read-only, or a table is gone. */
+export const hasChanged = (thrown: unknown): boolean => /^(25006|42P01)$/.test(codeOf(thrown))
 
 function reasonOf(thrown: unknown): string {
   if (thrown instanceof AggregateError && thrown.message === '')
@@ -259,6 +279,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/^42501 .*for (?:table|sequence|database)/, 'Connect as the owner, or grant this user access to it.'],
   [/^(?:42501|3F000)/, 'Run as the owner of the database: GRANT USAGE, CREATE ON SCHEMA public TO <user>'],
   [/^25006/, 'Use the address of the primary server: this one is read-only.'],
+  [/^42P01/, 'Try again: missing tables are created. If only some were dropped, restore the database.'],
   [/^53300/, 'Raise the connection limit of the server or the user, or use a pooler; a node needs up to four.'],
   [/^(?:57014|55P03)/, 'Try again in a moment. If it continues, the database server is overloaded.'],
   [/^E[A-Z]+ .*, (?:open|read)\b/, 'Check sslrootcert, sslcert and sslkey in the address, and use absolute paths.'],

@@ -8,7 +8,16 @@ import { openPgvector } from './pgvector.ts'
 import { callMethod } from '../database-service.ts'
 import { type MemoryMethods, storeOf } from './calls.ts'
 import type { MemoryFacts, MemoryStore } from '../../memory/index.ts'
-import { explainPg, isLost, isReadOnly, type OpenedPool, openPool, placeOfUrl, USE_UTF8 } from './pg-pool.ts'
+import {
+  explainPg,
+  hasChanged,
+  IS_READ_ONLY,
+  isLost,
+  type OpenedPool,
+  openPool,
+  placeOfUrl,
+  USE_UTF8,
+} from './pg-pool.ts'
 import { revokeWebAccess } from './pg-rights.ts'
 import { countsOf, memoryReads } from './reading.ts'
 import { memoryWrites } from './writing.ts'
@@ -17,8 +26,6 @@ import { memoryWrites } from './writing.ts'
 const SERVER_MIN = 130_000
 /** Longest wait for the migration by another node. Milliseconds. */
 const MIGRATION_MS_MAX = 10 * 60_000
-
-const IS_READ_ONLY = sql`(pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on')`
 
 /** Facts about a server whose tables are ready. */
 interface Prepared extends Pick<MemoryFacts, 'version' | 'readOnly' | 'vectors'> {
@@ -37,7 +44,7 @@ async function prepareServer(db: MemoryDb, now: number): Promise<Prepared> {
   const { rows } = await sql<Server>`
     SELECT current_setting('server_version') AS version, current_setting('server_version_num')::int AS number,
       current_setting('server_encoding') AS encoding,
-      ${IS_READ_ONLY} AS "readOnly"`.execute(db)
+      ${sql.raw(IS_READ_ONLY)} AS "readOnly"`.execute(db)
   const { encoding, number, readOnly, version } = rows[0] as Server
   if (number < SERVER_MIN)
     throw new SwarmError(
@@ -139,7 +146,7 @@ class PgServer {
   async #facts({ readOnly: wasReadOnly, vectors, version }: Prepared): Promise<MemoryFacts> {
     const { db } = this.#pool
     const { rows } = await sql<{ bytes: number | null; readOnly: boolean; mayWrite: boolean }>`
-      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes, ${IS_READ_ONLY} AS "readOnly",
+      SELECT sum(pg_total_relation_size(oid))::bigint AS bytes, ${sql.raw(IS_READ_ONLY)} AS "readOnly",
         has_any_column_privilege('memory_versions', 'INSERT') AS "mayWrite" FROM pg_class
       WHERE relkind = 'r' AND relname LIKE 'memory\\_%' AND pg_table_is_visible(oid)`.execute(db)
     const { bytes = null, mayWrite = true, readOnly = wasReadOnly } = rows[0] ?? {}
@@ -164,8 +171,8 @@ class PgServer {
       return value
     } catch (thrown) {
       const error = explainPg(thrown, this.#place)
-      // A primary became a standby, or the reverse: checks the server again.
-      if (isLost(thrown) || isReadOnly(thrown)) this.#ready = undefined
+      // The server was replaced, demoted or reset: checks the server again.
+      if (isLost(thrown) || hasChanged(thrown)) this.#ready = undefined
       if (isLost(thrown)) this.#lost(error)
       throw error
     }
