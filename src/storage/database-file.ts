@@ -6,6 +6,25 @@ import { asSwarmError, codeOf, messageOf, SwarmError } from '../common/index.ts'
 /** File size in bytes; undefined when the file is missing. */
 export const sizeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
 
+/** Changes when a file is removed or replaced by another. */
+export const inodeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.ino
+
+/**
+ * Returns a check that throws once the open file was removed or replaced: SQLite would continue to write to the old
+ * one, which vanishes when it is closed. `save` and `load` are the commands that rescue its content.
+ */
+export function replacementCheck(file: string, save: string, load: string): () => void {
+  const inode = inodeOf(file)
+  return () => {
+    if (inodeOf(file) === inode) return
+    throw new SwarmError(
+      'SWARM_STORE_IO',
+      `another program removed or replaced ${file} while the node was running`,
+      `To keep what the node still has, run \`mcp-swarm ${save}\`. Then run \`mcp-swarm restart\` and \`mcp-swarm ${load}\`.`,
+    )
+  }
+}
+
 /** Creates the directory of a database file, for this user only. Throws the file system's errors. */
 export function makeParentDirectory(file: string): void {
   makeDirectory(dirname(file))

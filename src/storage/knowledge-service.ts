@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { checkHeader, connected, faultIn } from './connection.ts'
-import { explain, isDamage, makeParentDirectory, sizeOf, suspectMark } from './database-file.ts'
+import { explain, isDamage, makeParentDirectory, replacementCheck, sizeOf, suspectMark } from './database-file.ts'
 import { knowledgeLayout, type OpenedState } from './knowledge-schema.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { finishRepair, hasBrokenLog, repair } from './repair.ts'
@@ -89,7 +89,13 @@ export type KnowledgeMethods = ReturnType<typeof knowledgeHandler>['methods']
 export function knowledgeService(db: Database.Database, file: string): Service<Call<KnowledgeMethods>> {
   // Overwrites removed revisions, which would otherwise stay in free pages of the file and of every backup.
   db.pragma('secure_delete = ON')
-  return databaseService(db, file, knowledgeHandler(db))
+  const handler = knowledgeHandler(db)
+  const checkFile = replacementCheck(file, 'backup FILE', 'restore FILE')
+  const begin = (): void => {
+    checkFile()
+    handler.begin()
+  }
+  return databaseService(db, file, db.memory ? handler : { ...handler, begin })
 }
 
 /** Pages per step: half a millisecond, after which waiting commits run. */

@@ -1,19 +1,17 @@
-import { statSync } from 'node:fs'
 import { openSearchFile, type SearchMethods, type SearchOptions } from './search-service.ts'
-import { explain } from './database-file.ts'
+import { explain, inodeOf } from './database-file.ts'
 import { type Call, hostWorker, type WireError, wireError } from './worker.ts'
 
 hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
-  const inodeNow = (): number | undefined => statSync(options.file, { throwIfNoEntry: false })?.ino
   let { service, state } = openSearchFile(options)
-  let inode = inodeNow()
+  let inode = inodeOf(options.file)
   /** Why no index is open; the next check of the indexer tries again. */
   let failure: WireError | undefined
   const reopen = (): void => {
     try {
       if (!failure) service.close()
       service = openSearchFile(options).service
-      inode = inodeNow()
+      inode = inodeOf(options.file)
       failure = undefined
     } catch (thrown) {
       failure = wireError(explain(thrown, options.file))
@@ -24,7 +22,8 @@ hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
     service: {
       answer: (calls) => {
         // Creates a new index when the file was removed or replaced: later writes to it would be lost.
-        if (calls.some(({ method }) => method === 'standing') && (failure || inodeNow() !== inode)) reopen()
+        if (calls.some(({ method }) => method === 'standing') && (failure || inodeOf(options.file) !== inode))
+          reopen()
         const error = failure
         return error ? calls.map(() => ({ ok: false, error })) : service.answer(calls)
       },

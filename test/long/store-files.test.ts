@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, rmSync, statSync } from 'node:fs'
+import { copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import Database from 'better-sqlite3'
@@ -61,4 +61,33 @@ test('a write-ahead log that another program keeps open: a warning, and own writ
   await until('the log is emptied', () => statSync(`${file}-wal`).size < 2 ** 20, 30_000)
   await until('writes are taken', async () => (await share(5_000)).status === 201)
   assert.equal((await home.status()).knowledge.items, items + 1)
+})
+
+test('databases replaced under a running node: writes are refused, and the advice saves the earlier ones', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--with', 'memory')
+  const share = (n: number) => home.cli(['share', '--error', errorOf(n), '--action', `fix${n}`])
+  const store = (n: number) => home.cli(['memory', 'store', '--question', errorOf(n), '--response', `answer${n}`])
+  const files = ['knowledge.db', 'memory.db'].map((name) => join(home.dir, 'nodes/alpha', name))
+  await home.cli(['stop'])
+  for (const file of files) copyFileSync(file, `${file}.old`)
+  await home.start('alpha', '--with', 'memory')
+  await share(1)
+  await store(1)
+  for (const file of files) renameSync(`${file}.old`, file)
+
+  assert.match((await share(2)).stderr, /removed or replaced .*knowledge\.db[^]*mcp-swarm backup FILE/)
+  assert.match((await store(2)).stderr, /removed or replaced .*memory\.db[^]*mcp-swarm memory export FILE/)
+  const [backup, memories] = [join(home.dir, 'backup'), join(home.dir, 'memories')]
+  const advice = [
+    ['backup', backup],
+    ['memory', 'export', memories],
+    ['restart'],
+    ['restore', backup],
+    ['memory', 'import', memories],
+  ]
+  for (const command of advice) assert.equal((await home.cli(command)).code, 0, command.join(' '))
+  assert.match((await home.cli(['resolve', errorOf(1)])).stdout, /fix1/)
+  assert.match((await home.cli(['memory', 'search', errorOf(1)])).stdout, /answer1/)
+  assert.equal((await share(2)).code, 0)
 })

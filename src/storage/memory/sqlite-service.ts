@@ -3,7 +3,7 @@ import { Kysely, SqliteDialect } from 'kysely'
 import { SwarmError } from '../../common/index.ts'
 import type { MemoryFacts } from '../../memory/index.ts'
 import { connect, disconnect, type Layout } from '../connection.ts'
-import { explain, isDamage, makeParentDirectory, sizeOf } from '../database-file.ts'
+import { explain, isDamage, makeParentDirectory, replacementCheck, sizeOf } from '../database-file.ts'
 import { callMethod, IdleCheckpoint } from '../database-service.ts'
 import { type Service, wireError, type WireResult } from '../worker.ts'
 import { isWrite, type MemoryCall, type MemoryMethods } from './calls.ts'
@@ -71,6 +71,7 @@ export function liteService(
   file: string,
 ): Service<MemoryCall, Promise<readonly WireResult[]>> {
   const checkpoint = new IdleCheckpoint(lite, file)
+  const checkFile = replacementCheck(file, 'memory export FILE', 'memory import FILE')
   const dialect = sqliteDialect(lite, db)
   const facts = async (): Promise<MemoryFacts> => ({
     backend: 'sqlite',
@@ -92,6 +93,7 @@ export function liteService(
     }
     try {
       if (!calls.some(isWrite)) return await all()
+      checkFile()
       const results = await inTransaction(lite, all)
       checkpoint.wrote()
       return results
