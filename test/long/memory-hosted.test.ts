@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { join } from 'node:path'
 import { after, test, type TestContext } from 'node:test'
+import { moveMemories } from '../../src/memory/index.ts'
 import { until } from '../support/cli.ts'
 import { asks, draft, openRawStore, type RawStore, remember, vectors } from '../support/memories.ts'
 import { Postgres, whyNoPgvector } from '../support/postgres.ts'
+import { scratch } from '../support/storage.ts'
 
 // Situations of hosted PostgreSQL services, on a local server.
 const skip = whyNoPgvector()
@@ -26,6 +29,18 @@ async function open(t: TestContext, url: string): Promise<RawStore> {
   const store = await openRawStore({ url, file: '' })
   t.after(() => store.close())
   return store
+}
+
+/** Starts a proxy in front of a server, and returns the address through it. `link` connects the two sockets. */
+async function proxied(t: TestContext, url: string, link: (client: Socket, server: Socket) => void): Promise<string> {
+  const proxy = createServer((client) => {
+    const server = connect(Number(new URL(url).port), '127.0.0.1').on('error', () => {})
+    client.on('error', () => {}).on('close', () => server.destroy())
+    link(client, server)
+  }).listen(0, '127.0.0.1')
+  t.after(() => void proxy.close())
+  await once(proxy, 'listening')
+  return url.replace(/:\d+\//, `:${(proxy.address() as AddressInfo).port}/`)
 }
 
 /** Returns "stored", or the code of the error. */
@@ -115,16 +130,12 @@ test('a proxy that refuses connections with an internal error is an outage', { s
   const refusal = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), Buffer.from(fields)])
   let isPaused = false
   const sockets: Socket[] = []
-  const proxy = createServer((client) => {
-    sockets.push(client.on('error', () => {}))
-    if (isPaused) return void client.once('data', () => client.end(refusal))
-    const server = connect(Number(new URL(url).port), '127.0.0.1').on('error', () => {})
-    sockets.push(server)
-    client.pipe(server).pipe(client)
-  }).listen(0, '127.0.0.1')
-  t.after(() => void proxy.close())
-  await once(proxy, 'listening')
-  const store = await open(t, url.replace(/:\d+\//, `:${(proxy.address() as AddressInfo).port}/`))
+  const address = await proxied(t, url, (client, server) => {
+    sockets.push(client, server)
+    if (isPaused) client.once('data', () => client.end(refusal))
+    else client.pipe(server).pipe(client)
+  })
+  const store = await open(t, address)
   isPaused = true
   for (const socket of sockets) socket.destroy()
   const failure = (): Promise<{ code?: string; message?: string }> =>
@@ -136,4 +147,16 @@ test('a proxy that refuses connections with an internal error is an outage', { s
   assert.equal((await failure()).code, 'SWARM_MEMORY_DOWN')
   isPaused = false
   await until('it is back', async () => (await put(store, 'q')) === 'stored')
+})
+
+test('a memory moves to a server that is 40 ms away', { skip }, async (t) => {
+  const from = await openRawStore({ url: '', file: join(scratch(t), 'memory.db') })
+  t.after(() => from.close())
+  await Promise.all(Array.from({ length: 250 }, (_, n) => from.put(draft({ question: `question ${n}` }))))
+  const address = await proxied(t, (await newDatabase()).url, (client, server) => {
+    client.on('data', (bytes) => setTimeout(() => server.write(bytes), 40))
+    server.pipe(client)
+  })
+  const moved = await moveMemories(from, await open(t, address))
+  assert.deepEqual(moved, { versions: 250, added: 250, verified: 250, differ: [] })
 })

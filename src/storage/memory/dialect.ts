@@ -73,6 +73,8 @@ export interface Dialect {
   withLocks<T>(questions: readonly string[], run: (db: MemoryDb) => Promise<T>): Promise<T>
   /** Inserts a version and indexes its words. Returns undefined if it exists or, with `ifNew`, if the question does. */
   insert(db: MemoryDb, row: NewVersion, realms: readonly string[], ifNew: boolean): Promise<Inserted | undefined>
+  /** Inserts versions in their order, in one round trip to a server. Returns how many did not exist. */
+  insertAll(db: MemoryDb, rows: readonly NewVersion[]): Promise<number>
   /** Removes the words of deleted versions. */
   dropWords(db: MemoryDb, ids: readonly number[]): Promise<void>
   /** Returns the best of the newest RANKED_MAX matches, best first. */
@@ -148,22 +150,28 @@ export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean
 
 const NAMES = Object.keys(COLUMNS) as readonly (keyof NewVersion)[]
 
+/** The start of a statement that inserts versions. */
+export const insertInto = (backend: Backend): RawBuilder<unknown> =>
+  sql.raw(`INSERT INTO memory_versions (${NAMES.join(', ')}${backend === 'sqlite' ? '' : ', terms'})`)
+
+/** The values of a version for `insertInto`; for PostgreSQL with the words of its index. */
+export function valuesOf(backend: Backend, row: NewVersion): RawBuilder<unknown> {
+  if (backend === 'sqlite') return sql.join(NAMES.map((column) => row[column]))
+  const values = NAMES.map((column) => sql`${row[column]}::${sql.raw(COLUMNS[column].replace('?', ''))}`)
+  return sql`${sql.join(values)}, array_to_tsvector(${row.forgotten === 1 ? [] : termsOf(row)}::text[])`
+}
+
 /**
  * Inserts a version, and names another question with the same content that the writer may see. Most stored memories are
- * new and need only this statement. `lexemes`: the words of PostgreSQL's index.
+ * new and need only this statement.
  */
 export function insertion(
   backend: Backend,
   row: NewVersion,
   realms: readonly string[],
   ifNew: boolean,
-  lexemes: readonly string[] = [],
 ): RawBuilder<Inserted> {
-  const isLite = backend === 'sqlite'
-  const value = (column: keyof NewVersion): RawBuilder<unknown> =>
-    isLite ? sql`${row[column]}` : sql`${row[column]}::${sql.raw(COLUMNS[column].replace('?', ''))}`
-  return sql`INSERT INTO memory_versions (${sql.raw([...NAMES, ...(isLite ? [] : ['terms'])].join(', '))})
-    SELECT ${sql.join([...NAMES.map(value), ...(isLite ? [] : [sql`array_to_tsvector(${lexemes}::text[])`])])}
+  return sql`${insertInto(backend)} SELECT ${valuesOf(backend, row)}
     WHERE ${
       ifNew ? sql`NOT EXISTS (SELECT 1 FROM memory_versions WHERE question_id = ${row.question_id})` : sql`true`
     }

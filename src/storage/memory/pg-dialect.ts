@@ -1,12 +1,13 @@
 import { sql } from 'kysely'
 import { admitted, NearIndex, type SignRow, type VectorSource } from './near-index.ts'
 import {
+  insertInto,
   insertion,
   type MemoryDb,
   type Dialect,
   RANKED_MAX,
   rowsOf,
-  termsOf,
+  valuesOf,
   type ValueRow,
   type WordHit,
 } from './dialect.ts'
@@ -78,9 +79,14 @@ export function pgDialect(db: MemoryDb, pgvector: Pgvector | undefined): Dialect
       }
     },
     async insert(within, row, realms, ifNew) {
-      const lexemes = row.forgotten === 1 ? [] : termsOf(row)
-      const [inserted] = await rowsOf(within, insertion('postgresql', row, realms, ifNew, lexemes))
+      const [inserted] = await rowsOf(within, insertion('postgresql', row, realms, ifNew))
       return inserted
+    },
+    async insertAll(within, rows) {
+      if (rows.length === 0) return 0
+      const values = sql.join(rows.map((row) => sql`(${valuesOf('postgresql', row)})`))
+      const inserted = sql`${insertInto('postgresql')} VALUES ${values} ON CONFLICT DO NOTHING RETURNING id`
+      return (await rowsOf(within, inserted)).length
     },
     async dropWords(within, ids) {
       await sql`UPDATE memory_versions SET terms = '' WHERE id = ANY(${[...ids]}::bigint[])`.execute(within)

@@ -37,6 +37,11 @@ export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon
       }
       return inserted
     },
+    async insertAll(within, rows) {
+      let count = 0
+      for (const row of rows) if (await this.insert(within, row, [], false)) count += 1
+      return count
+    },
     async dropWords(within, ids) {
       await sql`DELETE FROM memory_words WHERE rowid IN (${sql.join(ids)})`.execute(within)
     },

@@ -224,12 +224,11 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
             WHERE question_id IN (${sql.join(questions)}) AND forgotten = 1`,
         )
         const until = new Map(gone.map(({ question_id, realm, rev }) => [JSON.stringify([question_id, realm]), rev]))
-        let taken = 0
-        for (const row of versions.map(rowOfVersion)) {
-          // A memory that was deleted here stays deleted.
-          if (row.rev <= (until.get(JSON.stringify([row.question_id, row.realm])) ?? 0)) continue
-          if (await dialect.insert(within, row, [], false)) taken += 1
-        }
+        // A memory that was deleted here stays deleted.
+        const rows = versions
+          .map(rowOfVersion)
+          .filter((row) => row.rev > (until.get(JSON.stringify([row.question_id, row.realm])) ?? 0))
+        const taken = await dialect.insertAll(within, rows)
         await updateNewest(within, questions)
         await dropForgotten(within, dialect, questions)
         return taken
