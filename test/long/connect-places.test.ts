@@ -66,3 +66,25 @@ test('the hook names no node in a home directory that machines share', async (t)
   await home.cli(['connect', 'cline', '--no-test'], { env: { HOME: home.dir } })
   assert.doesNotMatch(readFileSync(join(home.dir, '.cline/hooks/PostToolUse'), 'utf8'), /--name|--unix-socket/)
 })
+
+test('doctor finds the trust of Codex in the CODEX_HOME that connect had', async (t) => {
+  const home = new Home(t)
+  const moved = join(home.dir, 'work')
+  await home.cli(['connect', 'codex', '--no-test'], { env: { HOME: home.dir, CODEX_HOME: moved } })
+  appendFileSync(join(moved, 'config.toml'), `[hooks.state."${moved}/hooks.json:post_tool_use:0:0"]\n`)
+  assert.match((await home.cli(['doctor'], { env: { HOME: home.dir } })).stdout, /✓ Codex +connected, with hooks/)
+})
+
+test('a malformed profile of VS Code is reported, and the others are connected', async (t) => {
+  const home = new Home(t)
+  const profiles = join(home.dir, 'Code/User/profiles')
+  for (const name of ['broken', 'work']) mkdirSync(join(profiles, name), { recursive: true })
+  writeFileSync(join(profiles, 'broken/mcp.json'), '{')
+  const env = { HOME: home.dir, XDG_CONFIG_HOME: home.dir }
+  const { code, stderr } = await home.cli(['connect', 'vscode', '--no-test'], { env })
+  assert.notEqual(code, 0)
+  assert.match(stderr, /broken\/mcp.json cannot be read/)
+  assert.match(readFileSync(join(profiles, 'work/mcp.json'), 'utf8'), /mcp-swarm/)
+  assert.equal((await home.cli(['disconnect'], { env })).code, 0)
+  assert.equal(readFileSync(join(profiles, 'broken/mcp.json'), 'utf8'), '{')
+})

@@ -1,6 +1,6 @@
 import { existsSync, globSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { agentHomes, readText } from '../../common/files/index.ts'
 
 /** Command with which a client starts this program. */
@@ -69,8 +69,8 @@ export interface Client {
   hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
   /** Message about a step that the user must take before the client runs new hooks. */
   readonly afterHooks?: string
-  /** Returns true while the user has not taken that step for any hook. */
-  skipsHooks?(place: Place): boolean
+  /** Returns true while the user has not taken that step for any hook. `written`: the files that `connect` wrote. */
+  skipsHooks?(place: Place, written: readonly string[]): boolean
   /** Returns the instructions file that the client reads at the start of a session. */
   instructions(scope: Scope, place: Place): string | undefined
 }
@@ -206,6 +206,12 @@ export const McpSwarm = plugin.server
 const inProjectOnly: Client['instructions'] = (scope, { project }) =>
   scope === 'user' ? undefined : join(project, 'AGENTS.md')
 
+/** Returns the file that Codex reads for an AGENTS.md: the AGENTS.override.md beside it, unless that is missing or empty. */
+export function readByCodex(file: string): string {
+  const override = join(dirname(file), 'AGENTS.override.md')
+  return readText(override).trim() === '' ? file : override
+}
+
 const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
 
 const clineSettings = (place: Place): string =>
@@ -275,10 +281,12 @@ export const CLIENTS: readonly Client[] = [
         timeout: HOOK_S_MAX,
       }),
     afterHooks: 'Codex skips new hooks until you trust them: start `codex`, and confirm when it asks.',
-    // Codex records its trust under the file and the event of each hook.
-    skipsHooks: (place) =>
-      !readText(fileOf('codex', 'user', place, 'config.toml')).includes('hooks.json:post_tool_use:'),
-    instructions: (scope, place) => topFileOf('codex', scope, place, 'AGENTS.md'),
+    // Codex records its trust under the file and the event of each hook. `connect` may have had another CODEX_HOME.
+    skipsHooks: (place, written) =>
+      ![fileOf('codex', 'user', place, 'config.toml'), ...written].some((file) =>
+        readText(file).includes('hooks.json:post_tool_use:'),
+      ),
+    instructions: (scope, place) => readByCodex(topFileOf('codex', scope, place, 'AGENTS.md')),
   },
   {
     id: 'cursor',

@@ -49,6 +49,8 @@ export interface Change {
   readonly after: string | undefined
   /** A step that is left to the user. */
   readonly next?: string
+  /** The reason why the file was skipped. */
+  readonly error?: unknown
 }
 
 /** The record of one written file, kept so that `disconnect` can undo it. */
@@ -97,7 +99,15 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
   const hooks = server.hook === undefined ? [] : (client.hooks?.(scope, place, server.hook) ?? [])
   const notes = client.instructions(scope, place)
   const others = (scope === 'user' && client.otherFiles?.(place)) || []
-  if (target) for (const file of [target.file, ...others]) edit(file, (text) => withEntry(text, { ...target, file }))
+  if (target)
+    for (const file of [target.file, ...others])
+      try {
+        edit(file, (text) => withEntry(text, { ...target, file }))
+      } catch (error) {
+        if (others.length === 0) throw error
+        // The other profiles work without this one.
+        changes.set(file, { client: client.id, file, before: undefined, after: undefined, error })
+      }
   for (const hook of hooks)
     edit(hook.file, (text) =>
       'text' in hook ? withFile(text, hook.text) : withHook(text === '' ? (hook.start ?? '') : text, hook),

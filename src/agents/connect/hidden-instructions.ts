@@ -29,6 +29,7 @@ function fallbacksOf(agent: string, file: string, { env, home }: Place): readonl
   const homes = agentHomes(home, env)
   const [folder, name] = [dirname(file), basename(file)]
   if (agent === 'opencode' && folder === homes.opencode) return [join(home, '.claude', 'CLAUDE.md')]
+  if (agent === 'codex' && name === 'AGENTS.override.md') return [join(folder, 'AGENTS.md')]
   if (Object.values(homes).includes(folder)) return []
   // One file of its own in any of the folders keeps an agent from reading the other name.
   const isOwn = (one: string): boolean => one !== file && dirname(one) !== homes.claude && existsSync(one)

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
 import { asSwarmError, shellWord } from '../../common/index.ts'
-import { type Client, NO_SERVER, type Place, type Scope } from './clients.ts'
+import { type Client, NO_SERVER, type Place, readByCodex, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
-import { withoutBlock } from './instructions.ts'
+import { hasBlock } from './instructions.ts'
 
 /* Reads back what `connect` wrote. Agents do not report a broken server or hook, so `doctor` does. */
 
@@ -37,13 +38,15 @@ export function inspect(client: Client, place: Place, written: readonly string[]
   const target = client.entry('user', place, NO_SERVER)
   const userFiles = [target, ...(client.hooks?.('user', place, () => '') ?? [])].flatMap((one) => one?.file ?? [])
   const ofUser = new Set([...userFiles, ...(client.otherFiles?.(place) ?? [])])
+  const isOfUser = (file: string): boolean =>
+    ofUser.has(file) || dirname(file) === dirname(client.instructions('user', place) ?? '')
   const faults: Fault[] = []
   let hasServer = false
   let isHooked = false
   for (const file of new Set([...userFiles, ...written])) {
     // Settings that the user wrote may be meant for another state directory.
     const fault = (why: string, next?: string): unknown =>
-      written.includes(file) && faults.push({ why, isUserScope: ofUser.has(file), next })
+      written.includes(file) && faults.push({ why, isUserScope: isOfUser(file), next })
     if (file.endsWith('.md')) {
       const hidden = existsSync(file) && !hasUserText(file) ? hiddenBy(file, place) : undefined
       if (hidden)
@@ -51,6 +54,9 @@ export function inspect(client: Client, place: Place, written: readonly string[]
           `${hidden.reader.title} reads ${file} instead of ${hidden.file}`,
           `delete ${file}, which has only the lines of mcp-swarm, and connect again`,
         )
+      const read = client.id === 'codex' ? readByCodex(file) : file
+      if (read !== file && !hasBlock(readText(read)))
+        fault(`Codex reads ${read} instead of ${file}, which has the instructions of mcp-swarm`)
       continue
     }
     try {
@@ -74,10 +80,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
 /** Returns true if a client has the server in this folder. One without settings needs only the instructions. */
 export function isConnected(client: Client, place: Place): boolean {
   const targets = (['user', 'project'] as const).flatMap((scope) => client.entry(scope, place, NO_SERVER) ?? [])
-  if (targets.length === 0) {
-    const text = readText(client.instructions('project', place) ?? '')
-    return withoutBlock(text) !== text
-  }
+  if (targets.length === 0) return hasBlock(readText(client.instructions('project', place) ?? ''))
   return targets.some((target) => {
     try {
       return entryIn(readText(target.file), target) !== undefined

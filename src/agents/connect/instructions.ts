@@ -29,3 +29,5 @@ export function withBlock(text: string, hasTools: boolean): string {
 }
 
 export const withoutBlock = (text: string): string => text.replace(BLOCK, '')
+
+export const hasBlock = (text: string): boolean => BLOCK.test(text)

@@ -97,6 +97,10 @@ export async function connect(names: readonly string[], flags: ConnectFlags): Pr
     try {
       // A file that several clients read is changed once.
       for (const change of connecting(client, flags.scope, place, server)) {
+        if (change.error) {
+          exit = printError(change.error, flags.verbose ?? false)
+          continue
+        }
         if (!flags.dryRun) connections.apply(change)
         done.push(change)
       }

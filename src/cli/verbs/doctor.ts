@@ -548,7 +548,7 @@ function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
       checks.push(warning(title, why, next ?? again))
     }
     if (faults.length > 0) continue
-    if (hasHooks && client.skipsHooks?.(place))
+    if (hasHooks && client.skipsHooks?.(place, connections.filesOf(client)))
       checks.push(
         warning(title, 'connected, but its hooks are not trusted', `start \`${id}\`, and confirm when it asks`),
       )

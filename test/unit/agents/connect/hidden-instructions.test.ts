@@ -127,3 +127,25 @@ test('an agent counts as connected until `disconnect`, which removes only the fo
     assert.deepEqual([home.isConnected(), home.has(created), home.has('shop')], [false, false, true], agent)
   }
 })
+
+test('Codex gets the instructions in AGENTS.override.md, unless that file is empty', (t) => {
+  for (const [scope, folder] of [
+    ['user', '.codex'],
+    ['project', 'shop'],
+  ] as const) {
+    const override = `${folder}/AGENTS.override.md`
+    const home = homeWith(t, { ...CODEX, [override]: '', [`${folder}/AGENTS.md`]: RULES }, 'codex')
+    home.connect(scope)
+    assert.equal(home.read(override), '')
+    assert.deepEqual(home.faults(), [])
+    home.write(override, RULES)
+    assert.match(home.faults().join(), /^Codex reads \S+override.md instead of/)
+    home.connect(scope)
+    assert.match(home.read(override) ?? '', /resolve_error/)
+    assert.deepEqual(home.faults(), [])
+    home.write(override, home.read(override)?.replace(RULES, '') ?? '')
+    assert.match(home.faults().join(), /^Codex reads \S+override.md instead of \S+AGENTS.md$/)
+    home.disconnect()
+    assert.doesNotMatch(home.read(override) ?? '', /mcp-swarm/)
+  }
+})
