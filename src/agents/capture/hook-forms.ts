@@ -175,7 +175,7 @@ const SAVED_IN = /^(?:Output too large to read at once|Large tool result) \([^\n
 /** Real paths of their files. A command could print such a notice too, so no other file is read. */
 const SAVED_FILE = /(?:-copilot-tool-output-[\w-]+|\/chat-session-resources\/.+\/content)\.txt$/
 /** Size of the end of such a file that is read; more takes longer than a hook waits. Bytes. */
-const SAVED_BYTES_MAX = 256 * 1024
+const SAVED_BYTES_MAX = 64 * 1024
 
 /** Returns the output of a command if the agent saved it in a file, and put at most its beginning into the event. */
 export async function savedOutput({ tool_response: response }: Fields): Promise<{ tool_response?: unknown }> {

@@ -514,3 +514,13 @@ test('the exit code of Copilot CLI overrides one in the output', async (t) => {
   assert.equal(await captured(t, ended(1, 0)), 'passed /shop')
   assert.equal(await captured(t, ended(0, 1)), `failed /shop ${ERROR}`)
 })
+
+test('only as much of a saved output is read as can be answered before the hook gives up', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const persistedOutputPath = join(folder, 'b1.txt')
+  const output = 'compiling\n'.repeat(30_000) + ERROR
+  writeFileSync(persistedOutputPath, output)
+  const { tool_response: read } = await savedOutput({ tool_response: { persistedOutputPath } })
+  assert.ok((read as { stdout: string }).stdout === output.slice(-64 * 1024))
+})
