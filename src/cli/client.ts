@@ -5,9 +5,9 @@ import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { codeOf, type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
 import {
+  hasHiddenHolder,
   type Holder,
   holderOf,
-  isOfOtherContainer,
   namesIn,
   nodeFlags,
   type NodePaths,
@@ -114,6 +114,21 @@ export function startCommand(node: LocalNode): string {
 
 const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
 
+/** Returns the error for a node whose process a sandbox or container hides; undefined for any other. */
+export const hiddenError = ({ name, paths }: LocalNode): SwarmError | undefined =>
+  hasHiddenHolder(paths.lock)
+    ? new SwarmError('SWARM_NO_NODE', `"${name}" was started outside this sandbox or container`, OUTSIDE)
+    : undefined
+
+/**
+ * Like `runningNode`, but also returns a hidden node, whose socket the sandbox may allow. Only for commands that do what
+ * an MCP tool does: others would let the node read or write files for the sandbox.
+ */
+export function answeringNode(common: Common): LocalNode {
+  const node = pickNode(common)
+  return hiddenError(node) && !runsElsewhere(node) ? node : runningNode(common)
+}
+
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
 export function runningNode(common: Common): LocalNode & { readonly holder: Holder } {
   const node = pickNode(common)
@@ -125,8 +140,8 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
       `"${node.name}" runs on the machine ${host}`,
       'Run the command there, or give this machine its own --state-dir.',
     )
-  if (isOfOtherContainer(node.paths.lock))
-    throw new SwarmError('SWARM_NO_NODE', `"${node.name}" was started outside this sandbox or container`, OUTSIDE)
+  const hidden = hiddenError(node)
+  if (hidden) throw hidden
   const { root } = stateOf(common)
   if (isForbidden(root))
     throw new SwarmError(
@@ -325,6 +340,8 @@ export async function isSuspended(node: LocalNode): Promise<boolean> {
 export function unreachable(error: unknown, node: LocalNode): unknown {
   const { name, paths } = node
   const code = codeOf(error)
+  const hidden = (isNotListening(error) || code === 'EPERM') && hiddenError(node)
+  if (hidden) return hidden
   if (isNotListening(error))
     return new SwarmError(
       'SWARM_NO_NODE',

@@ -25,6 +25,7 @@ import { outbound } from '../../safety/index.ts'
 import {
   call,
   type Common,
+  hiddenError,
   knownNodes,
   type LocalNode,
   pickNode,
@@ -76,7 +77,8 @@ export async function doctor(flags: Common & { readonly secrets?: boolean }): Pr
     ...(await modules()),
     await config(flags),
     ...(await embeddings()),
-    ...folder(stateOf(flags).root),
+    // A sandbox makes it read-only.
+    ...(hiddenError(node) ? [] : folder(stateOf(flags).root)),
     ...owners(node),
     ...keyFiles(node, flags),
     ...(await running(node)),
@@ -216,6 +218,8 @@ function keyFiles({ paths }: LocalNode, flags: Common): readonly Check[] {
 
 async function running(node: LocalNode): Promise<readonly Check[]> {
   if (runsElsewhere(node)) return [warning('node', `"${node.name}" runs on another machine`, 'run doctor there')]
+  const hidden = hiddenError(node)
+  if (hidden) return [warning('node', hidden.why, hidden.next)]
   if (!node.holder) return [warning('node', `"${node.name}" is not running`, startCommand(node))]
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })

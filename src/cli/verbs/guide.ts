@@ -1,6 +1,6 @@
 import { isItemId, SwarmError } from '../../common/index.ts'
 import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
-import { call, type Common, type LocalNode, runningNode } from '../client.ts'
+import { answeringNode, call, type Common, type LocalNode } from '../client.ts'
 import {
   type Allowed,
   type CheckedStep,
@@ -39,7 +39,7 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
       'Describe what you want to build: mcp-swarm guide "add dark mode to the settings page"',
     )
   const stack = flags.stack ?? (await stackHere())
-  const node = runningNode(flags)
+  const node = answeringNode(flags)
   const answer = await call(node, 'POST /v1/guide', {
     body: {
       ...(isItemId(goal) ? { guide: goal } : { goal }),

@@ -1,7 +1,7 @@
 import { projectHere } from '../../common/files/index.ts'
 import type { Answer } from '../../engine/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
-import { call, type Common, environmentHeader, runningNode } from '../client.ts'
+import { answeringNode, call, type Common, environmentHeader } from '../client.ts'
 import { readError } from '../input.ts'
 import { sayMessage, show, terminal } from '../print.ts'
 
@@ -18,7 +18,7 @@ export const EXIT_NOTHING_KNOWN = 4
 
 export async function resolve(words: readonly string[], flags: ResolveFlags): Promise<number> {
   const [{ text }, project] = await Promise.all([readError(words, flags.file), projectHere()])
-  const node = runningNode(flags)
+  const node = answeringNode(flags)
   const answer = await call(node, 'POST /v1/resolve', {
     headers: environmentHeader(),
     body: {

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { asSwarmError, shellWord } from '../../common/index.ts'
-import { call, type Common, environmentHeader, type Reply, runningNode } from '../client.ts'
+import { answeringNode, call, type Common, environmentHeader, type Reply } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
 import { ignoresHangup, which } from '../launcher.ts'
 import { isOutputMerged, outputEnded, spawnPiped } from '../pipes.ts'
@@ -80,7 +80,7 @@ interface CommandResult {
 /** Reports the command to the node, and prints the captured fix. Does nothing without a node. */
 async function learn({ code, command, output, started }: CommandResult, flags: RunFlags): Promise<void> {
   try {
-    const node = runningNode(flags)
+    const node = answeringNode(flags)
     const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
     const report = (body: object): Promise<Reply<'POST /v1/hooks'>> =>
       call(node, 'POST /v1/hooks', { ...asked, body })
@@ -238,7 +238,7 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
 async function printFix({ code, command, output: text }: CommandResult, flags: RunFlags): Promise<void> {
   if (text.trim() === '') return
   try {
-    const answer = await call(flags, 'POST /v1/resolve', {
+    const answer = await call(answeringNode(flags), 'POST /v1/resolve', {
       timeoutMs: ASK_MS_MAX,
       headers: environmentHeader(),
       body: {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { projectHere } from '../../common/files/index.ts'
 import { asShared, shellWord, SwarmError } from '../../common/index.ts'
 import { firstLine } from '../../render/index.ts'
-import { call, type Common } from '../client.ts'
+import { answeringNode, call, type Common } from '../client.ts'
 import { visibilityIn } from '../flags.ts'
 import { readInput } from '../input.ts'
 import { firstGiven, type ItemFlags, readObject } from '../items.ts'
@@ -37,7 +37,7 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
     )
   const visibility = visibilityIn(flags)
   const body = hasContent ? await fromFlags(flags) : await fromJson(file)
-  const shared = await call(flags, 'POST /v1/items', {
+  const shared = await call(answeringNode(flags), 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
   const { duplicate, id, near = [], note, shortened = [], unsaved, updated } = shared

@@ -34,6 +34,8 @@ import {
   nodePaths,
   readText,
   type StatePaths,
+  refuseOtherContainer,
+  runsInOtherContainer,
   takeLock,
   userId,
 } from '../../common/files/index.ts'
@@ -79,6 +81,8 @@ export async function start(flags: StartFlags): Promise<number> {
   const local = { name, paths: nodePaths(state, name), holder: undefined }
   if (!holderOf(local.paths.lock)) refuseSudo(local)
   if (flags.detach) return detach(local, flags)
+  // Checked before the state directory, whose error in a sandbox would advise a second node.
+  await refuseOtherContainer(local.paths, name)
   if (config.name === undefined) warnOfOtherNames(state, name)
   const settings = shownSettings(loaded)
   leaveFolder(settings)
@@ -266,12 +270,15 @@ const printEvent: NodeOptions['onEvent'] = (event) => {
  */
 async function detach(node: LocalNode, flags: StartFlags): Promise<number> {
   const args = process.argv.slice(2).filter((arg) => arg !== '--detach' && arg !== '-d' && arg !== '--json')
-  if (!holderOf(node.paths.lock)) return startBackground(node, args, flags)
-  const status = await ready(
-    () => node,
-    startLog(node),
-    () => true,
-  )
+  const isHidden = await runsInOtherContainer(node.paths)
+  if (!isHidden && !holderOf(node.paths.lock)) return startBackground(node, args, flags)
+  const status = isHidden
+    ? await call(node, 'GET /v1/status')
+    : await ready(
+        () => node,
+        startLog(node),
+        () => true,
+      )
   await refuseOtherSettings(node, flags, args)
   if (flags.json) outJson({ ...status, already_running: true })
   else {

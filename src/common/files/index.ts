@@ -7,12 +7,15 @@ export {
   accepts,
   type Holder,
   holderOf,
+  hasHiddenHolder,
   isOfOtherContainer,
   isRunning,
   lockNode,
   otherMachineOf,
   refuseCommand,
   refuseOtherMachine,
+  refuseOtherContainer,
+  runsInOtherContainer,
   takeLock,
 } from './lock.ts'
 export { makeDirectory } from './make-directory.ts'

@@ -108,14 +108,28 @@ export async function lockNode(
   name: string,
   command?: string,
 ): Promise<() => void> {
-  if (isOfOtherContainer(paths.lock) && (await accepts(paths.socket)))
-    throw new SwarmError(
-      'SWARM_ALREADY_RUNNING',
-      `node "${name}" runs in another container with the same state directory`,
-      'Run the command in that container (docker exec, kubectl exec), or stop it first.',
-    )
+  await refuseOtherContainer(paths, name)
   return takeLock(paths.lock, name, command)
 }
+
+/** Throws SWARM_ALREADY_RUNNING if the node runs in another pid namespace. */
+export async function refuseOtherContainer(paths: Pick<NodePaths, 'lock' | 'socket'>, name: string): Promise<void> {
+  if (await runsInOtherContainer(paths))
+    throw new SwarmError(
+      'SWARM_ALREADY_RUNNING',
+      `node "${name}" runs outside this sandbox, or in another container with the same state directory`,
+      'Run the command there (docker exec, kubectl exec), or stop it first. Agents use the tools of the MCP server instead.',
+    )
+}
+
+export const runsInOtherContainer = async (paths: Pick<NodePaths, 'lock' | 'socket'>): Promise<boolean> =>
+  isOfOtherContainer(paths.lock) && accepts(paths.socket)
+
+/** Returns whether a process that this pid namespace cannot see keeps the lock fresh. */
+export const hasHiddenHolder = (file: string): boolean => isOfOtherContainer(file) && isFresh(file)
+
+const isFresh = (file: string): boolean =>
+  Math.abs(Date.now() - (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0)) < STALE_MS
 
 /** Returns whether the lock was taken in another pid namespace, such as a container or sandbox. */
 export function isOfOtherContainer(file: string): boolean {
@@ -130,8 +144,7 @@ export function isOfOtherContainer(file: string): boolean {
 export function otherMachineOf(file: string): string | undefined {
   const { boot, host } = (readJson(readText(file)) ?? {}) as { readonly boot?: unknown; readonly host?: unknown }
   if (typeof host !== 'string' || host === hostname() || boot === bootId()) return undefined
-  const touched = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  return Math.abs(Date.now() - touched) < STALE_MS ? host : undefined
+  return isFresh(file) ? host : undefined
 }
 
 /** Throws SWARM_ALREADY_RUNNING if another machine holds the lock. Two processes would damage the node's databases. */
@@ -157,7 +170,7 @@ function pidNamespace(): string | undefined {
   }
 }
 
-/** Returns whether a process listens on a Unix socket, even one that hangs. */
+/** Returns whether a process listens on a Unix socket, even one that hangs; true if a sandbox forbids the test. */
 export async function accepts(path: string): Promise<boolean> {
   // Most commands that read a lock need no sockets.
   const { connect } = await import('node:net')
@@ -167,7 +180,7 @@ export async function accepts(path: string): Promise<boolean> {
       resolve(true)
     })
     // EAGAIN: the node is too busy to accept.
-    socket.on('error', (error) => resolve(codeOf(error) === 'EAGAIN'))
+    socket.on('error', (error) => resolve(['EAGAIN', 'EPERM'].includes(codeOf(error))))
   })
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { rmdirSync, writeFileSync } from 'node:fs'
+import { rmdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { call, defaultName, fromProblem, pickNode, runningNode } from '../../../src/cli/client.ts'
@@ -97,4 +97,13 @@ test('commands do not mean a node that another machine runs in a shared home dir
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, host: 'far-away', boot: 'another' }))
   assert.equal(pickNode({ stateDir }).name, defaultName())
   assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { message: /runs on the machine far-away/ })
+})
+
+test('a lock that a removed container left does not count as a hidden node', () => {
+  const stateDir = scratch()
+  const paths = nodePaths(statePaths({}, stateDir), 'atlas')
+  makeDirectory(paths.dir)
+  writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
+  utimesSync(paths.lock, 1, 1)
+  assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { next: /mcp-swarm start/ })
 })
