@@ -97,6 +97,14 @@ interface HookCall {
 /** A command of the node's owner, whose fix may be captured. */
 type Watched = Parameters<HookParts['capture']['passed']>[0]
 
+/** The event before a command. */
+interface Start {
+  /** Milliseconds since 1970. */
+  readonly at: number
+  readonly id: unknown
+  readonly cwd: string | undefined
+}
+
 /** `isSure`: an exit code or the agent says that the command failed, not only its output. */
 interface Failure {
   readonly output: string
@@ -106,7 +114,7 @@ interface Failure {
 export function mountHooks(mount: Mount, parts: HookParts): void {
   const { ask, askAgain, capture, clock, comparison, log } = parts
   const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
-  const startTimes = new RecentMap<string, number>(EVENTS_MAX)
+  const starts = new RecentMap<string, Start>(EVENTS_MAX)
   /** Notices that each session gets after its next command. */
   const pendingNotices = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
   const preloaded = new RecentMap<string | undefined, true>(CONTEXTS_MAX)
@@ -242,20 +250,25 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (name !== RUN && !preloaded.get(event.session_id)) onDelivered(() => void startLate(call).catch(logError))
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return NOTHING
-    const started = `${event.session_id}\n${command}`
+    const key = `${contextKey(event)}\n${command}`
+    const id = event['tool_use_id']
+    const start = BEFORE.test(name) ? undefined : starts.get(key)
+    // Claude Code reports the folder in which a command ended. Codex, recognised by `turn_id`, knows it only afterwards.
+    const folder = (id !== undefined && id === start?.id && !('turn_id' in event) && start.cwd) || cwd
     // `run` passes an argument list, not a shell command line.
-    const bare = name === RUN || command === undefined ? undefined : bareCommand({ command, cwd: cwd ?? '.' })
+    const bare = name === RUN || command === undefined ? undefined : bareCommand({ command, cwd: folder ?? '.' })
     const watched = isWatched && { command: bare?.command ?? command, cwd: bare?.cwd ?? cwd }
     if (BEFORE.test(name)) {
-      startTimes.set(started, clock.now())
+      starts.set(key, { at: clock.now(), id, cwd })
       return { text: watched ? capture.warning(watched) : undefined }
     }
     const ran = watched && {
       ...watched,
-      startedAt:
-        event.started ?? startTimes.get(started) ?? (event.duration && clock.now() - event.duration - HOOK_MS),
+      startedAt: event.started ?? start?.at ?? (event.duration && clock.now() - event.duration - HOOK_MS),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
-      session: event.session_id,
+      // Subagents have the session id of their parent.
+      session: event['agent_id'] ? contextKey(event) : event.session_id,
+      isUnsandboxed: event.tool_input?.['dangerouslyDisableSandbox'] === true || event['unsandboxed'] === true,
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
       return NOTHING

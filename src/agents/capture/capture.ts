@@ -25,6 +25,8 @@ export interface CommandRun extends Command {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly session?: string | undefined
+  /** True if the agent asked to run it outside its sandbox. */
+  readonly isUnsandboxed?: boolean
   readonly agent: string
   readonly project?: string | undefined
 }
@@ -60,6 +62,8 @@ interface Failure extends OpenFailure {
   tree: string | undefined
   /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
   isTreeLate?: boolean
+  /** The error also occurred outside the agent's sandbox. */
+  isUnsandboxed: boolean
   /** Versions at the time of the failure: its fix may change them. */
   installed: Versions
   /** Length of Git's reflog at the time of the failure. */
@@ -106,6 +110,7 @@ export class Capture {
     const [shown] = known
     if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
     if (before && this.#failures.again(ran, problem.message)) {
+      before.isUnsandboxed ||= ran.isUnsandboxed === true
       const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
       before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
@@ -121,6 +126,7 @@ export class Capture {
       output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
       problem: problem.message,
       tree: undefined,
+      isUnsandboxed: ran.isUnsandboxed === true,
       installed: {},
       reflogChars: reflogOf(root).length,
       shown,
@@ -161,6 +167,8 @@ export class Capture {
       return undefined
     }
     this.#failures.close(failure.ran)
+    // The sandbox may have been the only cause.
+    if (ran.isUnsandboxed && !failure.isUnsandboxed) return undefined
     const isOn = (await this.#parts.modeOf(failure.ran.cwd)) === 'on'
     const cause = await this.#causeOf(failure, success)
     if (cause && !isOn) {

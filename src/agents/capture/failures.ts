@@ -14,6 +14,7 @@ import {
   TEMPORARY,
   VARIABLE,
 } from './steps.ts'
+import { mainFolderOf, repositoryOf } from './workspace.ts'
 
 /** A command that failed and has not succeeded since. */
 export interface Failure {
@@ -74,7 +75,7 @@ export class Failures<One extends Failure> {
     const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
     for (const one of this.#open.values()) {
       if (keyOf(one.ran) === keyOf(ran)) continue
-      if (!`${ran.cwd}${sep}`.startsWith(join(one.root, sep))) {
+      if (!isInProject(ran.cwd, one.root)) {
         // A step in another project, such as building a library, may be the fix, but colleagues cannot repeat it.
         const isExperiment = TEMPORARY.test(ran.cwd) && !TEMPORARY.test(one.root)
         if (!isExperiment && period.session !== undefined && period.session === one.ran.session)
@@ -145,6 +146,14 @@ export class Failures<One extends Failure> {
     }
     return line
   }
+}
+
+/** Returns whether a folder belongs to a project. A worktree does not, although agents create theirs inside it. */
+function isInProject(folder: string, root: string): boolean {
+  const inside = join(root, sep)
+  if (!`${folder}${sep}`.startsWith(inside)) return false
+  const own = repositoryOf(folder)
+  return !own.startsWith(inside) || mainFolderOf(own) === own
 }
 
 const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`

@@ -159,15 +159,18 @@ export function exitCodeIn(output: string): number | undefined {
   return ended ? Number(ended[1] !== undefined) : undefined
 }
 
-/** Returns the exit code and folder of a Codex command, which are in the session file but not in the event. */
+/** Returns the exit code, folder and sandbox of a Codex command, which are in the session file but not in the event. */
 export function endInSession({ tool_use_id: id, transcript_path: file }: Fields): {
   exit_code?: number
   cwd?: string
+  unsandboxed?: boolean
 } {
   if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return {}
-  const [line = ''] = newestLines(file, 1, (one) => one.includes(`"CommandExecution","id":"${String(id)}"`))
+  const lines = newestLines(file, Infinity, (one) => one.includes(`id":"${String(id)}"`))
+  const line = lines.findLast((one) => one.includes('"CommandExecution","id":')) ?? ''
+  const unsandboxed = lines.some((one) => /"arguments":.*require_escalated/.test(one))
   const { cwd, exit_code: exit } = fields(fields(fields(readJson(line))['payload'])['item'])
-  return defined({ exit_code: typeof exit === 'number' ? exit : undefined, cwd: pathOf(cwd) })
+  return defined({ exit_code: typeof exit === 'number' ? exit : undefined, cwd: pathOf(cwd), unsandboxed })
 }
 
 /** Notices of Copilot CLI and VS Code that name the file with a long output. */

@@ -177,13 +177,25 @@ export function inAnyClone({ command, cwd }: Command, root: string): string {
     .replaceAll('git -C ./ ', 'git ')
 }
 
+/** The folder or the activation of a Python environment in the home folder, before `pip install`. */
+const OWN_ENVIRONMENT =
+  /^(?:(?:source|\.) ~\/[\w./-]+\/activate && |~\/[\w./-]+\/bin\/)(?=(?:pip3?|python[\d.]* -m pip) install )/
+const AFTER_INSTALL = /^((?:[\w./ -]+ && )?(?:[\w./-]+ ){1,3}(?:install|add|i) [\w@/.=^~ -]+) && (.+)$/s
+
+/** Returns an installation without the user's own Python environment, and without the probes that follow it. */
+function bareInstall(line: string): string {
+  const command = hasPersonalPath(line) ? withTilde(line).replace(OWN_ENVIRONMENT, '') : line
+  const [, install = command, rest = ''] = AFTER_INSTALL.exec(command) ?? []
+  return !isEditing(rest) && rest.match(PART)?.every((part) => INVESTIGATES.test(part.trim())) ? install : command
+}
+
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
 export function stepsIn(
   { ran, root }: { readonly ran: Command; readonly root: string },
   line: Command,
   period: Period,
 ): readonly Step[] {
-  const command = inAnyClone(line, root)
+  const command = bareInstall(inAnyClone(line, root))
   const use = useOf(command)
   if (use === 'none') return []
   const path = relative(ran.cwd, line.cwd)

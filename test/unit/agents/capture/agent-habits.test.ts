@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { Capture, History } from '../../../../src/agents/capture/index.ts'
+import { repositoryOf } from '../../../../src/agents/capture/workspace.ts'
+import { gatewayBench, HandClock } from '../../../support/gateway.ts'
+
+/* From the events of agents to the commands that are shared, in a project whose files do not change. */
+
+const ERROR = 'Error: it is broken'
+const FAILS = { hook_event_name: 'PostToolUseFailure', error: `Exit code 1\n${ERROR}` }
+
+function bench(t: TestContext) {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'capture-')))
+  t.after(() => rmSync(root, { recursive: true }))
+  mkdirSync(join(root, '.git'))
+  const shared: string[] = []
+  const capture = new Capture({
+    ask: (async (kind: string, { commands }: { commands: readonly { run: string }[] }) => {
+      if (kind === 'share') shared.push(...commands.map(({ run }) => run))
+      return { id: 'k_1' }
+    }) as never,
+    workspace: {
+      rootOf: repositoryOf,
+      snapshot: async () => 'tree',
+      changes: async () => [],
+      unseenWrittenAt: async () => [],
+    } as never,
+    history: new History({ lines: [], append: () => {}, close: async () => {} }),
+    clock: new HandClock(),
+    modeOf: async () => 'on',
+  })
+  const failed = t.mock.method(capture, 'failed')
+  const ask = async () => ({ fixes: [], problem: { tool: null, message: ERROR }, receipt: null })
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask } }).app
+  t.after(() => app.close())
+  let calls = 0
+  /** Sends the events before and after a command. `end`: fields of the second one. */
+  const run = async (command: string, both: object = {}, end: object = {}): Promise<void> => {
+    const event = { session_id: 's', cwd: root, tool_use_id: `call_${++calls}`, tool_input: { command }, ...both }
+    const after = { hook_event_name: 'PostToolUse', tool_response: { stdout: '' }, ...end }
+    for (const one of [{ hook_event_name: 'PreToolUse' }, after])
+      await app.inject({ method: 'POST', url: '/v1/hooks', payload: { ...event, ...one } })
+    await Promise.all(failed.mock.calls.map(({ result }) => result))
+  }
+  return { root, run, shared }
+}
+
+test('a command counts for the folder in which it began, although Claude Code reports the one in which it ended', async (t) => {
+  const { root, run, shared } = bench(t)
+  const [web, app] = [join(root, 'web'), join(root, 'web/app')]
+  mkdirSync(app, { recursive: true })
+  await run('make', { cwd: app }, FAILS)
+  await run('cd .. && npm install', { cwd: app }, { cwd: web })
+  await run('cd app && make', { cwd: web }, { cwd: app })
+  assert.deepEqual(shared, ['(cd .. && npm install)'])
+})
+
+test('the command of a parallel subagent is not shared as a step', async (t) => {
+  const { run, shared } = bench(t)
+  await run('make', { agent_id: 'a' }, FAILS)
+  await run('npm install lodash', { agent_id: 'b' })
+  await run('make schema', { agent_id: 'a' })
+  await run('make', { agent_id: 'a' })
+  assert.deepEqual(shared, [])
+  await run('make', {}, FAILS)
+  await run('make schema', { agent_id: 'c' })
+  await run('make', { agent_id: 'c' })
+  assert.deepEqual(shared, ['make schema'], 'one subagent did all the work')
+})
+
+test('a worktree inside the project is another project', async (t) => {
+  for (const [agent, expected] of [
+    ['b', ['make schema']],
+    [undefined, []],
+  ] as const) {
+    const { root, run, shared } = bench(t)
+    const cwd = join(root, '.claude/worktrees/task')
+    mkdirSync(cwd, { recursive: true })
+    writeFileSync(join(cwd, '.git'), `gitdir: ${root}/.git/worktrees/task\n`)
+    await run('make', {}, FAILS)
+    await run('npm install lodash', { cwd, agent_id: agent })
+    await run('make schema')
+    await run('make')
+    assert.deepEqual(shared, expected)
+  }
+})
+
+test('nothing is shared if a command fails in the sandbox and passes outside of it', async (t) => {
+  const { root, run, shared } = bench(t)
+  const claude = { tool_input: { command: 'make', dangerouslyDisableSandbox: true } }
+  const codex = { turn_id: 't', tool_use_id: 'call_x', transcript_path: join(root, 'rollout-1.jsonl') }
+  const call = {
+    call_id: 'call_x',
+    arguments: JSON.stringify({ cmd: 'make', sandbox_permissions: 'require_escalated' }),
+  }
+  writeFileSync(codex.transcript_path, `${JSON.stringify({ payload: call })}\n`)
+  for (const outside of [claude, codex]) {
+    await run('make', {}, FAILS)
+    await run('npm rebuild')
+    await run('make', outside)
+    assert.deepEqual(shared, [])
+  }
+  await run('make', {}, FAILS)
+  await run('make', claude, FAILS)
+  await run('make schema')
+  await run('make', claude)
+  assert.deepEqual(shared, ['make schema'], 'it failed outside too')
+})
+
+test('an installation is shared without the personal environment and the probe after it', async (t) => {
+  const { run, shared } = bench(t)
+  for (const [line, step] of [
+    ['~/venv/bin/pip install six', 'pip install six'],
+    [`${homedir()}/envs/acme/bin/python3 -m pip install six`, 'python3 -m pip install six'],
+    ['source $HOME/venv/bin/activate && pip install six', 'pip install six'],
+    ['pip install six && python -c "import six; print(six)"', 'pip install six'],
+    ['~/venv/bin/pip install ~/wheels/six.whl'],
+    ['python3 -m venv ~/venv && ~/venv/bin/pip install six'],
+    ['npm install prettier && npx prettier --write .'],
+    ['(cd web && npm install zod && node -e 1)'],
+  ] as const) {
+    await run('make', {}, FAILS)
+    await run(line)
+    await run('make')
+    assert.equal(shared.pop(), step, line)
+  }
+})
