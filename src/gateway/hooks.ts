@@ -13,6 +13,7 @@ import {
   isOfCursor,
   isStillRunning,
   isTrivial,
+  leavesSandbox,
   looksFailed,
   placeOfError,
   ranUntilTimeout,
@@ -268,7 +269,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       // Subagents have the session id of their parent.
       session: event['agent_id'] ? contextKey(event) : event.session_id,
-      isUnsandboxed: event.tool_input?.['dangerouslyDisableSandbox'] === true || event['unsandboxed'] === true,
+      isUnsandboxed: leavesSandbox(event.tool_input ?? {}) || event['unsandboxed'] === true,
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))
       return NOTHING

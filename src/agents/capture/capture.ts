@@ -13,7 +13,7 @@ import {
   type Success,
   withoutUndoing,
 } from './cause.ts'
-import { Failures, type Failure as OpenFailure, withLaterSteps } from './failures.ts'
+import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, withLaterSteps } from './failures.ts'
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
@@ -21,12 +21,10 @@ import { type Command, inAnyClone, lastArgumentOf, type Period, SWITCHES } from 
 import { hasSwitched, mainFolderOf, realFolderOf, reflogOf, withoutLinks, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
-export interface CommandRun extends Command {
+export interface CommandRun extends Attempt {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly session?: string | undefined
-  /** True if the agent asked to run it outside its sandbox. */
-  readonly isUnsandboxed?: boolean
   readonly agent: string
   readonly project?: string | undefined
 }
@@ -62,8 +60,6 @@ interface Failure extends OpenFailure {
   tree: string | undefined
   /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
   isTreeLate?: boolean
-  /** The error also occurred outside the agent's sandbox. */
-  isUnsandboxed: boolean
   /** Versions at the time of the failure: its fix may change them. */
   installed: Versions
   /** Length of Git's reflog at the time of the failure. */
@@ -110,7 +106,6 @@ export class Capture {
     const [shown] = known
     if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
     if (before && this.#failures.again(ran, problem.message)) {
-      before.isUnsandboxed ||= ran.isUnsandboxed === true
       const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
       before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
@@ -126,7 +121,6 @@ export class Capture {
       output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
       problem: problem.message,
       tree: undefined,
-      isUnsandboxed: ran.isUnsandboxed === true,
       installed: {},
       reflogChars: reflogOf(root).length,
       shown,
@@ -167,8 +161,7 @@ export class Capture {
       return undefined
     }
     this.#failures.close(failure.ran)
-    // The sandbox may have been the only cause.
-    if (ran.isUnsandboxed && !failure.isUnsandboxed) return undefined
+    if (hasLeftSandbox(failure, ran)) return undefined
     const isOn = (await this.#parts.modeOf(failure.ran.cwd)) === 'on'
     const cause = await this.#causeOf(failure, success)
     if (cause && !isOn) {

@@ -16,9 +16,16 @@ import {
 } from './steps.ts'
 import { mainFolderOf, repositoryOf } from './workspace.ts'
 
+export interface Attempt extends Command {
+  /** True if the agent asked to run it outside its sandbox. */
+  readonly isUnsandboxed?: boolean
+}
+
 /** A command that failed and has not succeeded since. */
 export interface Failure {
-  readonly ran: Command & Pick<Period, 'session'>
+  readonly ran: Attempt & Pick<Period, 'session'>
+  /** The error came again outside the agent's sandbox. */
+  isBeyondSandbox?: boolean
   /** Commands below this folder may be a part of the fix. */
   readonly root: string
   /** The message of the error. */
@@ -47,9 +54,10 @@ export class Failures<One extends Failure> {
   }
 
   /** Records that a command failed with the same error as last time. Returns false for a new error. */
-  again(ran: Command, problem: string): boolean {
+  again(ran: Attempt, problem: string): boolean {
     const failure = this.of(ran)
     if (failure?.problem !== problem) return false
+    if (ran.isUnsandboxed) failure.isBeyondSandbox = true
     for (const step of failure.steps) step.isFailedAttempt = true
     return true
   }
@@ -155,6 +163,10 @@ function isInProject(folder: string, root: string): boolean {
   const own = repositoryOf(folder)
   return !own.startsWith(inside) || mainFolderOf(own) === own
 }
+
+/** Returns whether a command failed only inside the agent's sandbox and passed outside, so that nothing else may have helped. */
+export const hasLeftSandbox = ({ isBeyondSandbox, ran }: Failure, passed: Attempt): boolean =>
+  passed.isUnsandboxed === true && !ran.isUnsandboxed && !isBeyondSandbox
 
 const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
 

@@ -66,6 +66,10 @@ export function folderOf(cwd: unknown, args: Fields): unknown {
   return typeof cwd === 'string' && typeof folder === 'string' ? resolve(cwd, folder) : cwd
 }
 
+/** Returns whether the arguments of a shell tool ask Claude Code or Codex to run the command outside its sandbox. */
+export const leavesSandbox = (args: Fields): boolean =>
+  args['dangerouslyDisableSandbox'] === true || args['sandbox_permissions'] === 'require_escalated'
+
 /** Cline runs several commands in one call; the event is about the one that failed. */
 function fromCline(given: Fields): Fields {
   const { executionTimeMs, parameters, result, toolName } = fields(given['postToolUse'] ?? given['preToolUse'])
@@ -168,10 +172,12 @@ export function endInSession({ tool_use_id: id, transcript_path: file }: Fields)
   if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return {}
   const lines = newestLines(file, Infinity, (one) => one.includes(`id":"${String(id)}"`))
   const line = lines.findLast((one) => one.includes('"CommandExecution","id":')) ?? ''
-  const unsandboxed = lines.some((one) => /"arguments":.*require_escalated/.test(one))
-  const { cwd, exit_code: exit } = fields(fields(fields(readJson(line))['payload'])['item'])
+  const unsandboxed = lines.some((one) => leavesSandbox(fields(parsed(payloadOf(one)['arguments']))))
+  const { cwd, exit_code: exit } = fields(payloadOf(line)['item'])
   return defined({ exit_code: typeof exit === 'number' ? exit : undefined, cwd: pathOf(cwd), unsandboxed })
 }
+
+const payloadOf = (line: string): Fields => fields(fields(readJson(line))['payload'])
 
 /** Notices of Copilot CLI and VS Code that name the file with a long output. */
 const SAVED_IN = /^(?:Output too large to read at once|Large tool result) \([^\n/]*: (\/.*)/

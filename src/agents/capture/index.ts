@@ -12,6 +12,7 @@ export {
   hookEvent,
   isOfCursor,
   isStillRunning,
+  leavesSandbox,
   looksFailed,
   ranUntilTimeout,
   savedOutput,

@@ -5,16 +5,24 @@ import { agentHomes, readText } from '../../common/files/index.ts'
 import { type Fields, HOUR_MS, isObject, readJson, shellWord } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
-import { type Failure, Failures, withLaterSteps } from './failures.ts'
-import { exitCodeIn, folderOf, isUnfinished, looksFailed, pathOf, withoutWrapping } from './hook-forms.ts'
+import { type Attempt, type Failure, Failures, hasLeftSandbox, withLaterSteps } from './failures.ts'
+import {
+  exitCodeIn,
+  folderOf,
+  isUnfinished,
+  leavesSandbox,
+  looksFailed,
+  pathOf,
+  withoutWrapping,
+} from './hook-forms.ts'
 import { fields, list } from './json.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking } from './shell-line.ts'
-import { type Command, isEditing } from './steps.ts'
+import { isEditing } from './steps.ts'
 import { type FileChange, repositoryOf } from './workspace.ts'
 
 /* Reads the session transcripts of coding agents on this machine as lists of commands and edits. */
 
-export interface PastCommand extends Command {
+export interface PastCommand extends Attempt {
   readonly output: string
   readonly hasFailed: boolean
   /** Milliseconds since 1970. */
@@ -44,9 +52,19 @@ const pastCommand = (
   output: string,
   hasFailed: boolean,
   at: unknown,
+  args: Fields = {},
 ): readonly Event[] =>
   typeof command === 'string' && !NOT_STARTED.test(withoutWrapping(output))
-    ? [{ cwd: textOf(cwd), command: command.trim(), output: withoutWrapping(output), hasFailed, at: timeOf(at) }]
+    ? [
+        {
+          cwd: textOf(cwd),
+          command: command.trim(),
+          output: withoutWrapping(output),
+          hasFailed,
+          at: timeOf(at),
+          ...(leavesSandbox(args) && { isUnsandboxed: true }),
+        },
+      ]
     : []
 
 /** Returns an edit event from the arguments of an agent's tool: a text and its replacement. */
@@ -101,7 +119,7 @@ const claude: Reader = (lines) => {
         branch = gitBranch
         return [
           ...switched,
-          ...pastCommand(cwd, input['command'], textOf(part['content']), hasFailed, line['timestamp']),
+          ...pastCommand(cwd, input['command'], textOf(part['content']), hasFailed, line['timestamp'], input),
         ]
       }
       if (hasFailed || !/^(?:Edit|MultiEdit|Write)$/.test(textOf(known.call['name']))) return []
@@ -131,11 +149,21 @@ function lineOf(command: unknown): unknown {
 
 /** Codex records each command when it ends, which may be long after the answer to its call. */
 const codex: Reader = (lines, folder) => {
+  const calls = new Map(
+    lines.map(({ payload }) => fields(payload)).flatMap((one) => ('arguments' in one ? [[one['call_id'], one]] : [])),
+  )
   const events = lines.flatMap(({ payload, timestamp }) => {
     const item = fields(fields(payload)['item'])
     const { aggregated_output: output, command, cwd, exit_code: exit } = item
     if (Array.isArray(command) && typeof exit === 'number')
-      return pastCommand(pathOf(cwd), lineOf(command), textOf(output), exit !== 0, timestamp)
+      return pastCommand(
+        pathOf(cwd),
+        lineOf(command),
+        textOf(output),
+        exit !== 0,
+        timestamp,
+        argumentsOf(calls.get(item['id']) ?? {}),
+      )
     return item['status'] === 'completed' ? changed(item['changes'], timestamp) : []
   })
   return events.length > 0 ? events : codexCalls(lines, folder)
@@ -194,7 +222,10 @@ const codexCalls: Reader = (lines) => {
     // A script may print the output without the exit code; words such as "error" in it prove nothing.
     if (call['name'] === 'exec' && waitsFor === undefined && exitCodeIn(result) === undefined) continue
     if (!textOf(line).includes('*** Begin Patch'))
-      events.set(call['call_id'], pastCommand(folderOf(cwd, args), line, output, looksFailed(output), timestamp))
+      events.set(
+        call['call_id'],
+        pastCommand(folderOf(cwd, args), line, output, looksFailed(output), timestamp, args),
+      )
     else if (result.includes('Success. Updated')) events.set(id, patched(line, timestamp))
   }
   return [...events.values()].flat()
@@ -345,6 +376,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       return []
     }
     failures.close(failure.ran)
+    if (hasLeftSandbox(failure, ran)) return []
     return [failure, ...withLaterSteps(failure)].flatMap((one) => {
       const cause = causeOf(inProject(edits.slice(one.editsBefore), one), one.steps, period, one.ran.output)
       // It is unclear which of several errors an edit was for.

@@ -43,7 +43,7 @@ function bench(t: TestContext) {
     const after = { hook_event_name: 'PostToolUse', tool_response: { stdout: '' }, ...end }
     for (const one of [{ hook_event_name: 'PreToolUse' }, after])
       await app.inject({ method: 'POST', url: '/v1/hooks', payload: { ...event, ...one } })
-    await Promise.all(failed.mock.calls.map(({ result }) => result))
+    await Promise.all(failed.mock.calls.map(async ({ result }) => result))
   }
   return { root, run, shared }
 }

@@ -407,3 +407,29 @@ test('nothing is found in a session if files may have changed unseen', (t) => {
   ]
   assert.deepEqual(unseen, [0, 0, 0, 0, 0])
 })
+
+test('a past command that passed only outside the sandbox has no fix', (t) => {
+  const { home, write } = sessions(t)
+  const ran = (id: string, cmd: string, exit: number, more = {}): readonly object[] => [
+    { payload: { type: 'function_call', call_id: id, arguments: JSON.stringify({ cmd, ...more }) } },
+    {
+      payload: {
+        item: { id, command: ['sh', '-c', cmd], cwd: '/shop', exit_code: exit, aggregated_output: 'error: EPERM' },
+      },
+    },
+  ]
+  const counts = [false, true].map((isOutside) => {
+    write('.claude/projects/-shop/a.jsonl', [
+      ...claude(1, 'Bash', { command: 'make' }, 'Exit code 2\nerror: EPERM', true),
+      ...claude(2, 'Bash', { command: 'npm rebuild' }, 'ok'),
+      ...claude(3, 'Bash', { command: 'make', dangerouslyDisableSandbox: isOutside }, 'ok'),
+    ])
+    write('.codex/sessions/a.jsonl', [
+      ...ran('a', 'make', 2),
+      ...ran('b', 'npm rebuild', 0),
+      ...ran('c', 'make', 0, { sandbox_permissions: isOutside ? 'require_escalated' : 'use_default' }),
+    ])
+    return [...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length
+  })
+  assert.deepEqual(counts, [2, 0])
+})
