@@ -7,6 +7,14 @@ import { signal } from '@preact/signals'
 
 const TOKEN = 'mcp-swarm.session'
 
+try {
+  localStorage.getItem(TOKEN)
+} catch (error) {
+  document.body.className = 'signed-out'
+  document.body.textContent = `The dashboard cannot sign you in, because this browser blocks cookies and site data. Allow them for ${location.host}, then run: mcp-swarm dashboard`
+  throw error
+}
+
 /** State of the session. `expired`: the node refused it while the page was open. */
 export const session = signal<'none' | 'valid' | 'expired'>('none')
 

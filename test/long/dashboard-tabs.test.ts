@@ -40,3 +40,13 @@ test(
     await are('live')
   },
 )
+
+test('a browser that blocks site data is told to allow it', { skip: whyNoBrowser() }, async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const page = await (await openBrowser(t)).newPage()
+  await page.addInitScript(`for (const name of ['localStorage', 'sessionStorage'])
+    Object.defineProperty(window, name, { get() { throw new DOMException('denied', 'SecurityError') } })`)
+  await page.goto((await home.cli(['dashboard', '--print'])).stdout.trim())
+  await page.getByText('this browser blocks cookies and site data').waitFor()
+})
