@@ -123,15 +123,8 @@ const relevance = ({ best, candidate }: ScoredCandidate): number =>
 /** Score factor of an item that shares no library. */
 const LIBRARIES_BASE = 0.3
 
-function judge({
-  isAboutOtherLine,
-  isByTitle,
-  isLookAlike,
-  isQuoted,
-  isSample,
-  isUntitled,
-  features,
-}: Comparison): Pick<ScoredCandidate, 'confidence' | 'weights'> {
+function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'weights'> {
+  const { isAboutOtherLine, isByTitle, isLookAlike, isQuoted, isSample, isUntitled, features } = comparison
   const weights: Weights = isSample ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
@@ -142,16 +135,6 @@ function judge({
     : features.template + features.exact + features.code > 0
   return { weights, confidence: isIdentified ? confidence : Math.min(confidence, LEXICAL_MAX) }
 }
-
-/** The contribution of one feature, in logits. */
-interface Contribution {
-  readonly name: string
-  readonly adds: number
-}
-const contributions = (weights: Weights, features: Comparison['features']): readonly Contribution[] =>
-  (Object.entries(weights) as [Feature, number][])
-    .map(([name, weight]) => ({ name, adds: weight * features[name] }))
-    .filter(({ adds }) => adds !== 0)
 
 /** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
 const isChanceMatch = ({ isAround, isSample, levels, secondaryLevels, features }: Comparison): boolean =>
@@ -245,7 +228,7 @@ export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
   /** Levels at which the item shares a fingerprint with the text. */
   readonly fingerprints: readonly Level[]
   /** Each feature's contribution to the logit of the confidence, largest first. */
-  readonly weights: readonly Contribution[]
+  readonly weights: readonly { readonly name: string; readonly adds: number }[]
   /** The item is a look-alike, which lowers its confidence: see `look-alike.ts`. */
   readonly capped: boolean
 }
@@ -260,8 +243,9 @@ export const scoreEach = (problem: Problem, candidates: readonly Candidate[]): r
     band: one.confidence >= KNOWN_MIN ? 'known' : shown.has(one.candidate.item) ? 'similar' : null,
     score: rounded(one.candidate.score),
     fingerprints: [...new Set(one.candidate.fingerprints.flatMap((print) => levelOf(print) ?? []))],
-    weights: contributions(one.weights, one.best.features)
-      .map(({ adds, name }) => ({ name, adds: rounded(adds) }))
+    weights: (Object.entries(one.weights) as [Feature, number][])
+      .filter(([name]) => one.best.features[name] !== 0)
+      .map(([name, weight]) => ({ name, adds: rounded(weight * one.best.features[name]) }))
       .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
     capped: one.best.isLookAlike,
     ...reasonsFor(one.best),
@@ -276,9 +260,8 @@ const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */
 function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
-  const { secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, isSameTemplate, levels, features } = best
-  const primary = best.asked
-  const isSame = isSameTemplate || levels.has('template') || levels.has('message')
+  const { asked: primary, secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, levels, features } = best
+  const isSame = features.template > 0
   const values = isSame ? differences(primary?.params ?? [], variant.params) : []
   const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
     ours && theirs && ours !== theirs ? [`${what}${ours} instead of ${theirs}`] : []
