@@ -144,7 +144,7 @@ const BARE: readonly Wording[] = [
     "$1'$2': ",
   ],
   [
-    /^([\w$.[\]()<>?]{1,200}) is not (a function|iterable|a constructor|defined|an object|a promise)\b/,
+    /^([\w$.[\]()<>?]{1,200}(?:\/\d)?) is not (a function|iterable|a constructor|defined|an object|a promise)\b/,
     "'$1' is not $2",
   ],
   [

@@ -48,8 +48,9 @@ const FOR_ANY_CLIENT = /\b(?:vpn|dns|resolv\.conf|(?:https?|all|no)_proxy)\b/
 
 /**
  * Returns the values of an error that its solution is specific to: those that it names or acts on, all names if it
- * installs something missing, the conflicting packages unless it resolves any conflict, the version in the error, the
- * limit that it sets, and the client of a failed connection unless it repairs the network.
+ * installs something missing, the conflicting packages unless it resolves any conflict, a generated file that it
+ * deletes, the version in the error, the limit that it sets, and the client of a failed connection unless it repairs
+ * the network.
  */
 export function boundTo(
   detail: Detail,
@@ -72,8 +73,9 @@ export function boundTo(
     .slice(0, CONFLICTS_MAX)
   const isSpecific = !ANY_CONFLICT.test(fixText) || conflicting.some((name) => hasWord(fixText, name))
   const isIpv6 = primary?.params.some(({ value }) => /^\[?::1\b/.test(value)) === true && USES_IPV4.test(fixText)
+  const paths = (primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? value : []))
   const candidates = [
-    ...(primary?.params ?? []).flatMap(({ kind, value }) => (kind === 'path' ? (STEM.exec(value)?.[1] ?? []) : [])),
+    ...paths.flatMap((path) => STEM.exec(path)?.[1] ?? []),
     ...(context.match(PACKAGE_FOLDER) ?? []),
     ...(context.match(GIT_HOST) ?? []),
     ...(context.match(IDENTIFIER) ?? []),
@@ -89,6 +91,7 @@ export function boundTo(
         ...values,
         ...parts,
         ...targetsOf(detail, solution),
+        ...(DELETES.test(fixText) ? signsOfGenerated([...paths, ...(context.match(LISTED_FILE) ?? [])]) : []),
         ...(isSpecific ? conflicting : []),
         ...(isIpv6 ? ['::1'] : []),
       ]),
@@ -129,3 +132,12 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
   const shown = values.filter((value, at) => hasWhole(at === 0 ? context : excerpt, value))
   return shown.length > 0 && riskOf(run) === 'destructive' ? [...ids, ...shown] : ids
 }
+
+/** Words that throw a file away, unlike "remove the comma". */
+const DELETES = /\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/
+/** The last sign in a path that a tool wrote the file: a lock, installed packages, a hidden file or folder. */
+const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(node_modules|go\.sum|\.\w[\w-]{1,40})(?=$|[/\\:]))/
+
+/** Returns the signs that files are generated. A fix that deletes such a file would lose work in another. */
+const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
+  paths.flatMap((path) => GENERATED.exec(path.toLowerCase())?.slice(1).find(Boolean) ?? []).slice(0, TARGETS_MAX)

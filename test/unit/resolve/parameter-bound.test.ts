@@ -195,3 +195,41 @@ test('advice to install again is not specific to a name', () => {
   const again = learnt(missing("'@acme/linux'"), 'Delete node_modules and run npm install again.')
   assert.equal(isCapped(again, "Error: the optional package was not found. npm has a bug, see '@acme/mac'"), false)
 })
+
+test('a fix that throws a generated file away is not known for a file that someone wrote', () => {
+  const overwritten =
+    'error: Your local changes to the following files would be overwritten by checkout:\n\t%\nAborting'
+  const conflict = 'CONFLICT (content): Merge conflict in %'
+  const damaged = 'error: error reading %; zip END header not found'
+  const rows = [
+    [overwritten, 'Discard the change.', 'poetry.lock', 'api/poetry.lock', 'src/cart.py'],
+    [conflict, 'Regenerate it with npm install.', 'package-lock.json', 'web/package-lock.json', 'tsconfig.json'],
+    [damaged, 'Delete it; Maven fetches it again.', '/ci/.m2/junit.jar', '/srv/.m2/guava.jar', 'lib/billing.jar'],
+  ] as const
+  for (const [text, action, own, generated, written] of rows) {
+    const band = (fix: string, file: string): string | undefined =>
+      asked({ ...learnt(text.replace('%', own), fix), title: text.slice(0, 20) }, text.replace('%', file))?.band
+    assert.equal(band(action, generated), 'known', generated)
+    assert.equal(band(action, written), 'similar', written)
+    assert.equal(band('Remove the stray lines.', written), 'known', written)
+  }
+})
+
+test('the reason why a Go type does not implement an interface decides, in old and new wording', () => {
+  const line = './a.go:6:12: cannot use pg{} (value of type pg) as'
+  const reason = 'pg does not implement Store'
+  const template = (text: string): string | undefined => understand({ text }).primary?.template
+  const pointer = template(`${line} Store value in argument to f: ${reason} (method Save has pointer receiver)`)
+  const old = `${line} type Store in argument to f:\n\t${reason}`
+  assert.equal(template(`${old} (Save method has pointer receiver)`), pointer)
+  assert.notEqual(template(`${old} (missing Save method)`), pointer)
+})
+
+test('a fix for one undefined function of jq is not known for another', () => {
+  const error = (name: string): string =>
+    `jq: error: ${name}/0 is not defined at <top-level>, line 1:\njq: 1 compile error`
+  const fix = learnt(error('toarray'), 'Upgrade jq.')
+  assert.equal(asked(fix, error('toarray'))?.band, 'known')
+  assert.deepEqual(asked(fix, error('b'))?.differs, ['name b/0 instead of toarray/0'])
+  assert.equal(asked(fix, error('b'))?.band, 'similar')
+})
