@@ -1,8 +1,9 @@
+import { isUtf8 } from 'node:buffer'
 import { randomUUID } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import websocket from '@fastify/websocket'
 import fastify, { type FastifyInstance, type FastifyRequest, type FastifyServerFactory } from 'fastify'
-import { sha256, SwarmError } from '../common/index.ts'
+import { decodeConsole, sha256, SwarmError } from '../common/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
 import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
 import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
@@ -63,10 +64,12 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
   app.decorateRequest('bodySum', '')
   const parseJson = app.getDefaultJsonParser('error', 'error')
   // A DELETE may name a content type and send no body; handlers that need a body check for it.
-  app.addContentTypeParser<string>(
+  app.addContentTypeParser<Buffer>(
     ['application/json', MERGE_PATCH],
-    { parseAs: 'string' },
-    (request, body, done) => {
+    { parseAs: 'buffer' },
+    (request, bytes, done) => {
+      // Windows PowerShell sends Latin-1, and writes files in UTF-16.
+      const body = isUtf8(bytes) ? bytes.toString() : decodeConsole(bytes)
       if (request.headers['idempotency-key'] !== undefined) request.bodySum = sha256(body)
       return body === '' ? done(null) : parseJson(request, body, done)
     },

@@ -37,3 +37,13 @@ test('a similar fix that tries to instruct agents is not named, and others are s
   assert.equal(honest.near, undefined)
   assert.ok(sharedForAgent(await share('npm install')).includes(framed('a node', 'npm ci')))
 })
+
+test('a body in Latin-1 or UTF-16 is the same fix as in UTF-8', async () => {
+  const { send } = realGateway()
+  const json = JSON.stringify({ error: 'Error: Größe ungültig', action: 'Größe ändern' })
+  const share = async (body: Buffer) => (await send('POST', '/v1/items', body)).json<Shared>()
+  const { id } = await share(Buffer.from(json))
+  assert.match(id, /^k_/)
+  assert.equal((await share(Buffer.from(json, 'latin1'))).id, id)
+  assert.equal((await share(Buffer.from(`\ufeff${json}`, 'utf16le'))).id, id)
+})
