@@ -5,7 +5,7 @@ import { readJson } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
-import { outputEnded, spawnPiped } from './pipes.ts'
+import { openPipes, outputEnded, spawnPiped } from './pipes.ts'
 import { joinLines, plain } from './print.ts'
 import { projectFolder } from './stack.ts'
 import { usersEnvironment } from './windows.ts'
@@ -116,7 +116,8 @@ interface CheckResult {
 }
 
 /** Runs a command in its own process group, so that a time-out ends everything it started. */
-function shell(command: string, cwd: string, msMax: number): Promise<CheckResult> {
+async function shell(command: string, cwd: string, msMax: number): Promise<CheckResult> {
+  const pipes = await openPipes(true)
   const isWindows = process.platform === 'win32'
   // Ctrl-C does not reach another process group.
   const interrupt = (signal: NodeJS.Signals): void => {
@@ -129,7 +130,7 @@ function shell(command: string, cwd: string, msMax: number): Promise<CheckResult
     shell: true,
     detached: !isWindows,
     stdin: 'ignore',
-    isMerged: true,
+    pipes,
     // Makes runners neither watch for changes nor ask questions, and print English.
     env: { ...usersEnvironment(), CI: 'true', NO_COLOR: '1', LANGUAGE: 'en' },
   })

@@ -1,27 +1,31 @@
-import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:child_process'
-import { closeSync, constants, fstatSync, mkdtempSync, openSync, rmSync } from 'node:fs'
+import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, constants, fstatSync, openSync } from 'node:fs'
 import { Socket } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 
 /*
  * Starts a user's command with real pipes for its output. Node.js uses sockets, which Linux cannot open as /dev/stdout
  * or /dev/stderr, so `echo failed >/dev/stderr` would fail.
  */
 
+/** The descriptors of both ends of a pipe. */
+export interface Pipe {
+  readonly read: number
+  readonly write: number
+}
+
 interface PipeOptions extends Omit<SpawnOptions, 'stdio'> {
   readonly stdin: 'ignore' | 'inherit'
-  /** Sends the error output to `stdout` too, which keeps the order of the lines. */
-  readonly isMerged: boolean
+  /** From `openPipes`. With none, Node.js uses sockets. */
+  readonly pipes: readonly Pipe[]
 }
 
 /** Starts a command. Its `close` event does not wait for the output; `outputEnded` does. */
 export function spawnPiped(
   program: string,
   args: readonly string[],
-  { isMerged, stdin, ...options }: PipeOptions,
+  { pipes, stdin, ...options }: PipeOptions,
 ): ChildProcess {
-  const pipes = process.platform === 'linux' ? openPipes(isMerged ? ['out'] : ['out', 'err']) : []
   const [out, err = out] = pipes
   try {
     const child = spawn(program, args, { ...options, stdio: [stdin, out?.write ?? 'pipe', err?.write ?? 'pipe'] })
@@ -32,26 +36,38 @@ export function spawnPiped(
   }
 }
 
-/** Returns no pipes without `mkfifo` or a writable temporary folder. */
-function openPipes(names: readonly string[]): { readonly read: number; readonly write: number }[] {
-  let folder: string | undefined
+/** Keeps two pipes open as descriptors 4 and 5, prints the id of its process, and waits for the end of its input. */
+const HOLD_PIPES = 'exec 3<&0; : | { : | { read -r pid _ </proc/self/stat; echo $pid; read -r _; } 5<&0 <&3; } 4<&0'
+
+/**
+ * Opens a pipe for each output, or one for both, which keeps the order of the lines. Returns none without /proc.
+ * A shell creates them, because Node.js cannot. With named pipes, `>/dev/stdout` would block once the reader is gone.
+ */
+export async function openPipes(isMerged: boolean): Promise<readonly Pipe[]> {
+  if (process.platform !== 'linux') return []
   try {
-    const cwd = (folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-')))
-    spawnSync('mkfifo', names, { cwd, stdio: 'ignore' })
-    return names.map((name) => ({
-      read: openSync(join(cwd, name), constants.O_RDONLY | constants.O_NONBLOCK),
-      write: openSync(join(cwd, name), constants.O_WRONLY),
-    }))
+    const shell = spawn('/bin/sh', ['-c', HOLD_PIPES], { stdio: ['pipe', 'pipe', 'ignore'], env: {} })
+    const closed = once(shell, 'close')
+    try {
+      const [pid] = await Promise.race([once(shell.stdout, 'data'), closed.then(() => [])])
+      return (isMerged ? [4] : [4, 5]).map((fd) => ({
+        read: openSync(`/proc/${Number(pid)}/fd/${fd}`, constants.O_RDONLY | constants.O_NONBLOCK),
+        write: openSync(`/proc/${Number(pid)}/fd/${fd}`, constants.O_WRONLY),
+      }))
+    } finally {
+      shell.stdin.destroy()
+      await closed
+    }
   } catch {
     return []
-  } finally {
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true })
   }
 }
 
 /** Resolves when all output of a command has been read, or is given up. */
 export const outputEnded = ({ stderr, stdout }: ChildProcess): Promise<unknown> =>
-  Promise.all([stdout, stderr].map((pipe) => pipe?.closed === false && new Promise((end) => pipe.once('close', end))))
+  Promise.all(
+    [stdout, stderr].map(async (pipe) => pipe?.closed === false && new Promise((end) => pipe.once('close', end))),
+  )
 
 /** Returns true if both outputs of this process go to one place, as after `2>&1`. */
 export function isOutputMerged(): boolean {

@@ -22,11 +22,6 @@ test('run keeps the order of both outputs if they go to one place', { skip }, (t
   assert.equal(stdout, 'a\nb\n'.repeat(50))
 })
 
-test('run works without a temporary folder', (t) => {
-  const { stderr, stdout } = shell(new Home(t), `TMPDIR=/missing "$0" run -- sh -c 'echo a; echo b >&2'`)
-  assert.deepEqual([stdout, stderr], ['a\n', 'b\n'])
-})
-
 test('run ends with its command when the output is on a full disk', { skip }, (t) => {
   const { status, stderr } = shell(new Home(t), `exec "$0" run -- seq 200000 >/dev/full`)
   assert.match(stderr, /the disk is full/)
@@ -87,4 +82,29 @@ test('a node under nohup survives SIGHUP, and opens no debugger on SIGUSR1', { s
   assert.doesNotMatch(printed, /Debugger/)
   node.kill('SIGTERM')
   await until('the node has stopped', () => node.exitCode === 0)
+})
+
+test('a command that opens /dev/stdout after its reader has gone does not block', { skip }, (t) => {
+  const script = 'trap : PIPE; yes; (echo late >/dev/stdout); echo ended >&2'
+  const { stderr, stdout } = shell(new Home(t), `"$0" run -- sh -c '${script}' | head -1`)
+  assert.deepEqual([stdout, stderr], ['y\n', 'ended\n'])
+})
+
+test('SIGINT to the process group reaches the command once', { skip }, (t) => {
+  const script = 'process.on("SIGINT", console.log); process.kill(0, "SIGINT"); setTimeout(() => {}, 1000)'
+  const { stdout } = shell(new Home(t), `setsid -w "$0" run -- "${process.execPath}" -e '${script}'`)
+  assert.equal(stdout, 'SIGINT 2\n')
+})
+
+test('a slow reader gets all output of a command that survived a signal', { skip }, (t) => {
+  const script = 'trap "got=1" HUP; kill -HUP $PPID; until [ $got ]; do :; done; head -c 150000 /dev/zero; touch done'
+  const reader = 'until [ -e done ]; do sleep 0.1; done; sleep 2; wc -c'
+  assert.equal(shell(new Home(t), `"$0" run -- sh -c '${script}' | (${reader})`).stdout, '150000\n')
+})
+
+test('under nohup, run reports a missing command itself and adds no variable', { skip }, (t) => {
+  const { stderr, stdout } = shell(new Home(t), 'nohup "$0" run -- missing; nohup "$0" run -- env')
+  assert.match(stderr, /^mcp-swarm: missing: command not found/)
+  assert.match(stdout, /^PATH=/m)
+  assert.doesNotMatch(stdout, /NOHUP/)
 })

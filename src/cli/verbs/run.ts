@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { answeringNode, call, type Common, environmentHeader, type Reply } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
 import { ignoresHangup, which } from '../launcher.ts'
-import { isOutputMerged, outputEnded, spawnPiped } from '../pipes.ts'
+import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
 import { hasTerminal, isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
 import { answerTo } from '../text-editor.ts'
@@ -28,6 +29,10 @@ const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
 /** Time to wait for remaining output after the command has exited. Milliseconds. */
 const LATE_OUTPUT_MS = 500
+/** Time in which a signal to the process group has reached its other members. Milliseconds. */
+const GROUP_SIGNAL_MS = 250
+/** Starts a command that ignores SIGHUP. `nohup` itself would take away its input. */
+const IGNORE_HANGUP = ['/bin/sh', '-c', 'trap "" HUP; unset _MCP_SWARM_NOHUP; exec "$@"', 'sh']
 /** Messages that a shell prints when a signal kills a program, by exit code. */
 const CRASHES: Readonly<Record<number, string>> = {
   132: 'Illegal instruction',
@@ -120,29 +125,41 @@ export async function runBare(
   const [command = ''] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const printed = (): string => kept.end().bytes.toString('utf8')
-  let isStopped = false
-  const signalled = Promise.withResolvers<void>()
-  const pass = (signal: NodeJS.Signals): void => started.kill(signal)
-  const stop = (signal: NodeJS.Signals): void => {
-    isStopped = true
-    pass(signal)
-    signalled.resolve()
-  }
-  process.on('SIGTERM', stop).on('SIGUSR1', pass).on('SIGUSR2', pass)
-  process.on('SIGHUP', (signal) => ignoresHangup() || stop(signal))
-  // A terminal sends Ctrl-C and Ctrl-\ to the command too. A CI service that cancels a job signals only this process.
-  process.on('SIGINT', (signal) => hasTerminal() || stop(signal))
-  process.on('SIGQUIT', (signal) => hasTerminal() || pass(signal))
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
+  const pipes = script ? [] : await openPipes(isOutputMerged())
+  let isStopped = false
+  let received: NodeJS.Signals | undefined
+  let exitSoon: (() => void) | undefined
+  const pass = (signal: NodeJS.Signals): void => started.kill(signal)
+  const stop = (signal: NodeJS.Signals, send = pass): void => {
+    isStopped = true
+    received = signal
+    send(signal)
+    exitSoon?.()
+  }
+  process
+    .on('SIGTERM', () => stop('SIGTERM'))
+    .on('SIGUSR1', pass)
+    .on('SIGUSR2', pass)
+  process.on('SIGHUP', (signal) => ignoresHangup() || stop(signal))
+  // A terminal sends Ctrl-C and Ctrl-\ to the command too. A CI service that cancels a job signals only this process.
+  const probe = hasTerminal() ? undefined : spawnGroupProbe()
+  // Many programs skip their cleanup on a second SIGINT, so one that went to the whole group is not repeated.
+  const interrupt = (): void =>
+    void sleep(GROUP_SIGNAL_MS).then(() => probe?.signalCode === 'SIGINT' || pass('SIGINT'))
+  process.on('SIGINT', (signal) => probe && stop(signal, interrupt))
+  process.on('SIGQUIT', (signal) => probe && pass(signal))
   let started: Started
   try {
-    started = script ? spawnAtTerminal(script, words) : spawnWithPipes(words)
+    started = script ? spawnAtTerminal(script, words) : spawnWithPipes(words, pipes)
   } catch (error) {
+    probe?.kill()
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
     return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
   }
   const { child } = started
+  child.once('close', () => probe?.kill())
   // If the reader has stopped (`| head`), the command meets a closed pipe, as it would without this process.
   for (const name of ['stdout', 'stderr'] as const)
     process[name].once('error', ({ code }: NodeJS.ErrnoException) => {
@@ -179,8 +196,9 @@ export async function runBare(
       clearInterval(timer)
       resolve(status)
     })
-    // A reader that is stuck must not keep this process alive after a signal.
-    void signalled.promise.then(() => setTimeout(() => process.exit(status), 2 * LATE_OUTPUT_MS))
+    // A stuck reader must not keep this process alive after a signal, unless the command has survived that signal.
+    exitSoon = () => setTimeout(() => process.exit(status), 2 * LATE_OUTPUT_MS).unref()
+    if (received && status === 128 + os.signals[received]) exitSoon()
   })
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -188,13 +206,18 @@ export async function runBare(
   return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
 }
 
-function spawnWithPipes(words: readonly string[]): Started {
+/** Starts an idle process, which a signal ends only if it was sent to the whole process group. */
+const spawnGroupProbe = (): ChildProcess =>
+  spawn('cat', { stdio: ['pipe', 'ignore', 'ignore'] }).on('error', () => {})
+
+function spawnWithPipes(words: readonly string[], pipes: readonly Pipe[]): Started {
   const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
   const batch = batchArgs(words)
-  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : ignoresHangup() ? ['nohup', ...words] : words
+  const wrapper = ignoresHangup() && exists(words[0] ?? '') ? IGNORE_HANGUP : []
+  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : [...wrapper, ...words]
   const child = spawnPiped(program, args, {
     stdin: 'inherit',
-    isMerged: isOutputMerged(),
+    pipes,
     env,
     windowsVerbatimArguments: batch !== undefined,
   })
@@ -205,7 +228,7 @@ function spawnWithPipes(words: readonly string[]): Started {
 function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoException, kept: HeadAndTail): number {
   const missing = command === '' || code === 'ENOENT' || (code === 'EACCES' && isNowhere(command))
   // A script whose first line names a missing interpreter, or ends with a carriage return, fails with ENOENT too.
-  const isScript = command.includes('/') ? existsSync(command) : which(command) !== undefined
+  const isScript = exists(command)
   const absent = isScript ? 'cannot execute: required file not found' : 'command not found'
   const why = missing ? absent : code === 'EACCES' ? 'permission denied' : message
   say(`mcp-swarm: ${command}: ${why}`)
@@ -271,6 +294,9 @@ function colourful(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     ...env,
   }
 }
+
+const exists = (command: string): boolean =>
+  command.includes('/') ? existsSync(command) : which(command) !== undefined
 
 /** Returns true for a missing command. Node.js reports EACCES if a folder of PATH is not accessible. */
 const isNowhere = (command: string): boolean => !command.includes('/') && which(command, constants.F_OK) === undefined
