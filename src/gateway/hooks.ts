@@ -268,7 +268,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
       startedAt: event.started ?? start?.at ?? (event.duration && clock.now() - event.duration - HOOK_MS),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       // Subagents have the session id of their parent.
-      session: event['agent_id'] ? contextKey(event) : event.session_id,
+      session: event['agent_id'] ? `${event.session_id}\n${contextKey(event)}` : event.session_id,
       isUnsandboxed: leavesSandbox(event.tool_input ?? {}) || event['unsandboxed'] === true,
     }
     if (event.is_interrupt === true || ranUntilTimeout(event.error ?? textIn(event.tool_response), event.exit_code))

@@ -86,7 +86,11 @@ export class Failures<One extends Failure> {
       if (!isInProject(ran.cwd, one.root)) {
         // A step in another project, such as building a library, may be the fix, but colleagues cannot repeat it.
         const isExperiment = TEMPORARY.test(ran.cwd) && !TEMPORARY.test(one.root)
-        if (!isExperiment && period.session !== undefined && period.session === one.ran.session)
+        // A subagent with a worktree has a task of its own; elsewhere it may work on this failure.
+        const [stepBy, failedIn] = [period, one.ran].map(({ session }) =>
+          isWorktree(repositoryOf(ran.cwd)) ? session : session?.split('\n')[0],
+        )
+        if (!isExperiment && stepBy !== undefined && stepBy === failedIn)
           one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isRepeatable: false })))
         continue
       }
@@ -161,8 +165,10 @@ function isInProject(folder: string, root: string): boolean {
   const inside = join(root, sep)
   if (!`${folder}${sep}`.startsWith(inside)) return false
   const own = repositoryOf(folder)
-  return !own.startsWith(inside) || mainFolderOf(own) === own
+  return !own.startsWith(inside) || !isWorktree(own)
 }
+
+const isWorktree = (root: string): boolean => mainFolderOf(root) !== root
 
 /** Returns whether a command failed only inside the agent's sandbox and passed outside, so that nothing else may have helped. */
 export const hasLeftSandbox = ({ isBeyondSandbox, ran }: Failure, passed: Attempt): boolean =>

@@ -14,7 +14,7 @@ export interface Command {
 export interface Period {
   readonly from: number
   readonly to: number
-  /** The agent's session in which it ran; none for a person's command. */
+  /** The agent's session in which it ran, and for a subagent its id in a second line. None for a person's command. */
   readonly session?: string | undefined
 }
 
@@ -180,13 +180,21 @@ export function inAnyClone({ command, cwd }: Command, root: string): string {
 /** The folder or the activation of a Python environment in the home folder, before `pip install`. */
 const OWN_ENVIRONMENT =
   /^(?:(?:source|\.) ~\/[\w./-]+\/activate && |~\/[\w./-]+\/bin\/)(?=(?:pip3?|python[\d.]* -m pip) install )/
-const AFTER_INSTALL = /^((?:[\w./ -]+ && )?(?:[\w./-]+ ){1,3}(?:install|add|i) [\w@/.=^~ -]+) && (.+)$/s
+const INSTALLER = String.raw`(?:sudo )?(?:[\w./-]*/|python[\d.]* -m |uv )?(?:pip3?|uv|poetry|conda|npm|pnpm|yarn|bun|gem|bundle|cargo|go|apt(?:-get)?|apk|dnf|brew)`
+/** An installation by a package manager, and the rest of the line. */
+const AFTER_INSTALL = new RegExp(
+  String.raw`^((?:[\w./ -]+ && )?${INSTALLER} (?:-y )?(?:install|add|i) [\w@/.=^~ -]+) && (.+)$`,
+  's',
+)
+/** Parts of a probe that may change something: a pipe into another program, or a call such as `nltk.download()`. */
+const MAY_CHANGE = /\|(?! *(?:head|tail|grep)\b)|(?<!console)\.\w+\(/
 
 /** Returns an installation without the user's own Python environment, and without the probes that follow it. */
 function bareInstall(line: string): string {
   const command = hasPersonalPath(line) ? withTilde(line).replace(OWN_ENVIRONMENT, '') : line
   const [, install = command, rest = ''] = AFTER_INSTALL.exec(command) ?? []
-  return !isEditing(rest) && rest.match(PART)?.every((part) => INVESTIGATES.test(part.trim())) ? install : command
+  if (isEditing(rest) || MAY_CHANGE.test(rest)) return command
+  return rest.match(PART)?.every((part) => INVESTIGATES.test(part.trim())) ? install : command
 }
 
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */

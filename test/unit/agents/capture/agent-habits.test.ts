@@ -121,10 +121,24 @@ test('an installation is shared without the personal environment and the probe a
     ['python3 -m venv ~/venv && ~/venv/bin/pip install six'],
     ['npm install prettier && npx prettier --write .'],
     ['(cd web && npm install zod && node -e 1)'],
+    ['npm i zod && node -e "console.log(require(`zod`))"', 'npm i zod'],
+    [`pip install nltk && python -c "import nltk; nltk.download('punkt')"`],
+    ['pip install six && pip list | xargs pip install -U'],
+    ['npm i zod && npm info zod || npm i yup'],
+    ['accounts user add alice S3cretPw && accounts list'],
   ] as const) {
     await run('make', {}, FAILS)
     await run(line)
     await run('make')
     assert.equal(shared.pop(), step, line)
   }
+})
+
+test('nothing is shared if a subagent ran a step in another project', async (t) => {
+  const { run, shared } = bench(t)
+  await run('make', {}, FAILS)
+  await run('make install', { cwd: bench(t).root, agent_id: 'a' })
+  await run('make schema')
+  await run('make')
+  assert.deepEqual(shared, [])
 })
