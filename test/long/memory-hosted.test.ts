@@ -59,13 +59,20 @@ async function searchVectors(store: RawStore): Promise<void> {
   assert.equal(hit?.memory.questionId, 'm1')
 }
 
-test('the spellings of TLS settings that other clients use work, or are refused by name', { skip }, async (t) => {
-  const { url } = await newDatabase()
-  assert.equal(await put(await open(t, `${url}?ssl=false`), 'q'), 'stored')
-  for (const field of ['ssl=require', 'sslmode=required', 'sslmode=disabled'])
-    await assert.rejects(open(t, `${url}?${field}`), { code: 'SWARM_BAD_CONFIG', message: new RegExp(field) })
-  await assert.rejects((await open(t, `${url}?sslmode=no-verify`)).facts(), /does not support SSL/)
-})
+test(
+  'the spellings of TLS settings that other clients use work, and an unknown one is named in the error',
+  { skip },
+  async (t) => {
+    const { url } = await newDatabase()
+    assert.equal(await put(await open(t, `${url}?ssl=false`), 'q'), 'stored')
+    for (const field of ['ssl=require', 'sslmode=required', 'sslmode=disabled'])
+      await assert.rejects((await open(t, `${url}?${field}`)).facts(), {
+        code: 'SWARM_MEMORY_DOWN',
+        message: new RegExp(`does not support SSL.*${field} is unknown`),
+      })
+    await assert.rejects((await open(t, `${url}?sslmode=no-verify`)).facts(), /does not support SSL/)
+  },
+)
 
 test('an address with a user may name its host as a parameter', { skip }, async (t) => {
   const { name, url } = await newDatabase()
@@ -97,6 +104,9 @@ test('the roles of a public web API get no access to memories, and keep their ot
     (
       await query(`SELECT DISTINCT table_name FROM information_schema.table_privileges WHERE grantee = '${role}'`)
     ).map((row) => row['table_name'])
+  await open(t, url)
+  assert.equal((await tablesOf('authenticated')).length, 5, 'without the API, the roles may be those of other nodes')
+  await query('CREATE ROLE authenticator NOINHERIT IN ROLE anon, authenticated')
   const store = await open(t, url)
   assert.deepEqual(await tablesOf('anon'), ['memory_games'])
   await searchVectors(store)

@@ -53,26 +53,27 @@ type Address = Pick<pg.PoolConfig, 'connectionString' | 'ssl'> & {
   readonly plain?: string
 }
 
-/** Values that `pg` knows. It takes any other `sslmode` for `verify-full`, and any other `ssl` makes it crash. */
+/** Known values. `pg` takes any other `sslmode` for `verify-full`, and any other `ssl` makes it crash. */
 const TLS_VALUES = {
   sslmode: ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify'],
-  ssl: ['true', '1', '0', 'no-verify'],
+  ssl: ['true', 'false', '1', '0', 'no-verify'],
 }
 
-/** Converts the TLS settings of other clients to those of `pg`. Throws SWARM_BAD_CONFIG for unknown values. */
+/** Returns the TLS setting of an address if its value is unknown. The rest of a malformed value may hold a password. */
+function unknownTls(fields: URLSearchParams): string | undefined {
+  // `sslmode` overrides `ssl`.
+  const name = fields.get('sslmode') ? 'sslmode' : 'ssl'
+  const value = fields.get(name)
+  return !value || TLS_VALUES[name].includes(value) ? undefined : `${name}=${value.replace(/[^\w-].*/s, '…')}`
+}
+
+/** Converts the TLS settings of other clients to those of `pg`. An unknown value acts as `verify-full`. */
 function normaliseTls(fields: URLSearchParams): void {
+  if (unknownTls(fields)?.startsWith('ssl=')) fields.set('sslmode', 'verify-full')
+  if (fields.get('sslmode')) fields.delete('ssl')
   if (fields.get('ssl') === 'false') fields.set('ssl', '0')
-  for (const [name, known] of Object.entries(TLS_VALUES)) {
-    const value = fields.get(name)
-    // `sslmode` overrides `ssl`.
-    if (value && !known.includes(value) && (name === 'sslmode' || !fields.get('sslmode')))
-      throw new SwarmError(
-        'SWARM_BAD_CONFIG',
-        `the address of the memory has ${name}=${value}, which is unknown`,
-        'Use sslmode with one of disable, prefer, require, verify-ca and verify-full.',
-      )
-  }
-  if (fields.get('sslmode') === 'no-verify') fields.set('sslmode', 'require')
+  if (fields.get('sslmode') === 'no-verify' && fields.get('uselibpqcompat') !== 'false')
+    fields.set('sslmode', 'require')
 }
 
 /** Reads `sslmode` like libpq: `prefer` encrypts if possible, `require` always, `verify-full` verifies the server. */
@@ -124,8 +125,11 @@ export function openPool(url: string, onLost: (error: Error) => void): OpenedPoo
     },
   })
   pool.on('error', onLost)
+  const unknown = unknownTls(urlOf(url).searchParams)
   const connect = (): Promise<pg.PoolClient> =>
     pool.connect().catch((thrown: unknown) => {
+      if (unknown && thrown instanceof Error)
+        thrown.message = `${reasonOf(thrown)} (${unknown} is unknown, and acts as sslmode=verify-full)`
       if (plain === undefined || !(thrown instanceof Error) || !NO_TLS.test(thrown.message)) throw thrown
       pool.options.connectionString = plain
       return pool.connect()
