@@ -144,7 +144,7 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   'node/adviser': { may: ['common', 'engine', 'safety'], packages: ['zod'] },
   'node/audit': { may: ['common', 'common/files'], packages: [] },
-  'node/config': { may: ['cluster/membership', 'common'], packages: ['zod', 'yaml'] },
+  'node/config': { may: ['cluster/membership', 'common', 'common/files'], packages: ['zod', 'yaml'] },
   'node/telemetry': { may: ['safety'], packages: ['pino'] },
   starter: {
     may: ['common', 'engine', 'knowledge', 'resolve', 'resolve/guide'],

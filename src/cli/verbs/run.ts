@@ -1,14 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { answeringNode, call, type Common, environmentHeader, type Reply } from '../client.ts'
 import { HeadAndTail } from '../input.ts'
 import { ignoresHangup, which } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
 import { paint, plain, say, terminal, withNext } from '../print.ts'
-import { hasTerminal, isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
+import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
+import { forwardSignals } from '../signals.ts'
 import { answerTo } from '../text-editor.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
@@ -29,8 +29,6 @@ const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
 /** Time to wait for remaining output after the command has exited. Milliseconds. */
 const LATE_OUTPUT_MS = 500
-/** Time in which a signal to the process group has reached its other members. Milliseconds. */
-const GROUP_SIGNAL_MS = 250
 /** Starts a command that ignores SIGHUP. `nohup` itself would take away its input. */
 const IGNORE_HANGUP = ['/bin/sh', '-c', 'trap "" HUP; unset _MCP_SWARM_NOHUP; exec "$@"', 'sh']
 /** Messages that a shell prints when a signal kills a program, by exit code. */
@@ -128,44 +126,27 @@ export async function runBare(
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   const pipes = script ? [] : await openPipes(isOutputMerged())
-  let isStopped = false
-  let received: NodeJS.Signals | undefined
-  let exitSoon: (() => void) | undefined
-  const pass = (signal: NodeJS.Signals): void => started.kill(signal)
-  const stop = (signal: NodeJS.Signals, send = pass): void => {
-    isStopped = true
-    received = signal
-    send(signal)
-    exitSoon?.()
+  const signals = forwardSignals((signal) => started.kill(signal))
+  const notStarted = (error: Error): number => {
+    const code = reportNotStarted(command, error, kept)
+    signals.exited(code)
+    return code
   }
-  process
-    .on('SIGTERM', () => stop('SIGTERM'))
-    .on('SIGUSR1', pass)
-    .on('SIGUSR2', pass)
-  process.on('SIGHUP', (signal) => ignoresHangup() || stop(signal))
-  // A terminal sends Ctrl-C and Ctrl-\ to the command too. A CI service that cancels a job signals only this process.
-  const probe = hasTerminal() ? undefined : spawnGroupProbe()
-  // Many programs skip their cleanup on a second SIGINT, so one that went to the whole group is not repeated.
-  const interrupt = (): void =>
-    void sleep(GROUP_SIGNAL_MS).then(() => probe?.signalCode === 'SIGINT' || pass('SIGINT'))
-  process.on('SIGINT', (signal) => probe && stop(signal, interrupt))
-  process.on('SIGQUIT', (signal) => probe && pass(signal))
   let started: Started
   try {
     started = script ? spawnAtTerminal(script, words) : spawnWithPipes(words, pipes)
   } catch (error) {
-    probe?.kill()
     // Node.js throws some errors instead of emitting them, such as an empty name or ENOTDIR.
-    return { code: reportNotStarted(command, error as Error, kept), isStopped, printed }
+    return { code: notStarted(error as Error), isStopped: false, printed }
   }
   const { child } = started
-  child.once('close', () => probe?.kill())
+  let isReaderGone = false
   // If the reader has stopped (`| head`), the command meets a closed pipe, as it would without this process.
   for (const name of ['stdout', 'stderr'] as const)
     process[name].once('error', ({ code }: NodeJS.ErrnoException) => {
       if (code !== 'EPIPE') return
-      isStopped = true
-      pass('SIGPIPE')
+      isReaderGone = true
+      started.kill('SIGPIPE')
       child[name]?.destroy()
     })
   const { promise, resolve } = Promise.withResolvers<number>()
@@ -188,7 +169,7 @@ export async function runBare(
     keep('stderr', chunk)
     forward(chunk, process.stderr, child.stderr)
   })
-  child.once('error', (error) => resolve(reportNotStarted(command, error, kept)))
+  child.once('error', (error) => resolve(notStarted(error)))
   child.once('exit', (code, signal) => {
     const status = signal ? 128 + os.signals[signal] : (code ?? 1)
     const timer = setInterval(() => leaveOutputToCat(child), LATE_OUTPUT_MS)
@@ -196,19 +177,13 @@ export async function runBare(
       clearInterval(timer)
       resolve(status)
     })
-    // A stuck reader must not keep this process alive after a signal, unless the command has survived that signal.
-    exitSoon = () => setTimeout(() => process.exit(status), 2 * LATE_OUTPUT_MS).unref()
-    if (received && status === 128 + os.signals[received]) exitSoon()
+    signals.exited(status)
   })
   const code = await promise
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     if (signal !== 'SIGHUP' || !ignoresHangup()) process.on(signal, () => process.exit(code))
-  return { code, isStopped: isStopped || code === 128 + os.signals.SIGINT, printed }
+  return { code, isStopped: signals.isStopped() || isReaderGone || code === 128 + os.signals.SIGINT, printed }
 }
-
-/** Starts an idle process, which a signal ends only if it was sent to the whole process group. */
-const spawnGroupProbe = (): ChildProcess =>
-  spawn('cat', { stdio: ['pipe', 'ignore', 'ignore'] }).on('error', () => {})
 
 function spawnWithPipes(words: readonly string[], pipes: readonly Pipe[]): Started {
   const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
