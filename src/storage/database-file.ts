@@ -6,7 +6,7 @@ import { asSwarmError, codeOf, messageOf, SwarmError } from '../common/index.ts'
 /** File size in bytes; undefined when the file is missing. */
 export const sizeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
 
-/** Changes when a file is removed or replaced by another. */
+/** Returns the inode number, which changes when a file is replaced; undefined when the file is missing. */
 export const inodeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.ino
 
 /**
@@ -15,8 +15,12 @@ export const inodeOf = (file: string): number | undefined => statSync(file, { th
  */
 export function replacementCheck(file: string, save: string, load: string): () => void {
   const inode = inodeOf(file)
+  const folder = inodeOf(dirname(file))
   return () => {
-    if (inodeOf(file) === inode) return
+    const now = inodeOf(file)
+    if (now === inode) return
+    // If the whole folder was moved or unmounted, the file is still in it and keeps the writes.
+    if (now === undefined && inodeOf(dirname(file)) !== folder) return
     throw new SwarmError(
       'SWARM_STORE_IO',
       `another program removed or replaced ${file} while the node was running`,

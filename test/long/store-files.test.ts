@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import Database from 'better-sqlite3'
@@ -90,4 +90,17 @@ test('databases replaced under a running node: writes are refused, and the advic
   assert.match((await home.cli(['resolve', errorOf(1)])).stdout, /fix1/)
   assert.match((await home.cli(['memory', 'search', errorOf(1)])).stdout, /answer1/)
   assert.equal((await share(2)).code, 0)
+})
+
+test('a node whose folder is moved while it runs takes writes, and keeps them', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const moved = join(home.dir, 'moved')
+  mkdirSync(moved)
+  renameSync(join(home.dir, 'nodes'), join(moved, 'nodes'))
+  const shared = await home.cli(['share', '--error', errorOf(1), '--action', 'fix1', '--state-dir', moved])
+  renameSync(join(moved, 'nodes'), join(home.dir, 'nodes'))
+  assert.equal(shared.code, 0, shared.stderr)
+  await home.cli(['restart'])
+  assert.match((await home.cli(['resolve', errorOf(1)])).stdout, /fix1/)
 })
