@@ -104,3 +104,13 @@ test('a node whose folder is moved while it runs takes writes, and keeps them', 
   await home.cli(['restart'])
   assert.match((await home.cli(['resolve', errorOf(1)])).stdout, /fix1/)
 })
+
+test('backup and export do not replace a database of the node, even with --force', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  for (const verb of ['backup', 'export'])
+    for (const name of ['knowledge.db', 'knowledge.db-wal']) {
+      const { stderr } = await home.cli([verb, '--force', join(home.dir, 'nodes/alpha', name)])
+      assert.match(stderr, /database that is in use/, `${verb} ${name}`)
+    }
+})

@@ -5,14 +5,20 @@ import { fileReason } from './state-error.ts'
 
 /**
  * Returns the absolute path of an output file, with symlinks resolved. Throws SWARM_BAD_INPUT for a pipe, a device or
- * a dangling link, because the final rename would replace it.
+ * a dangling link, and SWARM_CONFLICT for an open database, because the final rename would replace it.
  */
 export function fileToWrite(file: string): string {
   if (!isTaken(file)) return resolve(file)
   const found = existsSync(file) ? statSync(file) : undefined
-  if (found?.isFile()) return realpathSync(file)
+  if (found?.isFile()) return unlessOpenDatabase(realpathSync(file))
   if (found?.isDirectory()) throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file in it.')
   throw new SwarmError('SWARM_BAD_INPUT', `${file} is not a regular file`, 'Name a file, or leave it out.')
+}
+
+/** SQLite keeps a write-ahead log beside each database that a node has open. A backup has none. */
+function unlessOpenDatabase(file: string): string {
+  if (!existsSync(`${file.replace(/-(?:wal|shm)$/, '')}-wal`)) return file
+  throw new SwarmError('SWARM_CONFLICT', `${file} belongs to a database that is in use`, 'Choose another name.')
 }
 
 /** Explains why a file that the user named could not be written. */
