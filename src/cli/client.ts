@@ -8,6 +8,7 @@ import {
   hasHiddenHolder,
   type Holder,
   holderOf,
+  isOfOtherContainer,
   namesIn,
   nodeFlags,
   type NodePaths,
@@ -15,6 +16,7 @@ import {
   otherMachineOf,
   projectHere,
   readText,
+  runsInOtherContainer,
   stateDirFlag,
   type StatePaths,
   statePaths,
@@ -114,19 +116,31 @@ export function startCommand(node: LocalNode): string {
 
 const OUTSIDE = 'Run the command outside of it. Agents use the tools of the MCP server instead.'
 
-/** Returns the error for a node whose process a sandbox or container hides; undefined for any other. */
-export const hiddenError = ({ name, paths }: LocalNode): SwarmError | undefined =>
-  hasHiddenHolder(paths.lock)
-    ? new SwarmError('SWARM_NO_NODE', `"${name}" was started outside this sandbox or container`, OUTSIDE)
-    : undefined
+/** Returns the error for a node whose process a sandbox or container hides. */
+export const hiddenError = ({ name }: LocalNode): SwarmError =>
+  new SwarmError('SWARM_NO_NODE', `"${name}" was started outside this sandbox or container`, OUTSIDE)
 
 /**
- * Like `runningNode`, but also returns a hidden node, whose socket the sandbox may allow. Only for commands that do what
- * an MCP tool does: others would let the node read or write files for the sandbox.
+ * Returns whether the node runs in another pid namespace. Its socket decides if it is visible here, because the lock
+ * of a killed node stays fresh for a minute, and that of a suspended node grows old.
+ */
+export const runsHidden = async ({ paths }: LocalNode): Promise<boolean> =>
+  existsSync(paths.socket) ? runsInOtherContainer(paths) : hasHiddenHolder(paths.lock)
+
+/** Returns the nodes of the state directory that run in another pid namespace. */
+export async function hiddenNodes(state: StatePaths): Promise<readonly LocalNode[]> {
+  const nodes = knownNodes(state)
+  const isHidden = await Promise.all(nodes.map(runsHidden))
+  return nodes.filter((_, at) => isHidden[at])
+}
+
+/**
+ * Like `runningNode`, but also returns a hidden node, whose socket the sandbox may allow. Use it only in commands
+ * that an MCP tool also offers: with others, such as `backup`, the node would write files outside the sandbox.
  */
 export function answeringNode(common: Common): LocalNode {
   const node = pickNode(common)
-  return hiddenError(node) && !runsElsewhere(node) ? node : runningNode(common)
+  return hasHiddenHolder(node.paths.lock) && !runsElsewhere(node) ? node : runningNode(common)
 }
 
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
@@ -140,8 +154,7 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
       `"${node.name}" runs on the machine ${host}`,
       'Run the command there, or give this machine its own --state-dir.',
     )
-  const hidden = hiddenError(node)
-  if (hidden) throw hidden
+  if (hasHiddenHolder(node.paths.lock)) throw hiddenError(node)
   const { root } = stateOf(common)
   if (isForbidden(root))
     throw new SwarmError(
@@ -155,9 +168,10 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
     !service && existsSync(system.file)
       ? ` For the system service, use sudo and --state-dir ${systemFolder(system)}`
       : ''
+  const orSuspended = isOfOtherContainer(node.paths.lock) ? ', or is suspended outside this sandbox or container' : ''
   throw new SwarmError(
     'SWARM_NO_NODE',
-    `"${node.name}" is not running in ${root}`,
+    `"${node.name}" is not running in ${root}${orSuspended}`,
     `Start it with \`${startCommand(node)}\`${service ? '' : ', or with --detach in the background'}.${orSystem}`,
   )
 }
@@ -340,8 +354,7 @@ export async function isSuspended(node: LocalNode): Promise<boolean> {
 export function unreachable(error: unknown, node: LocalNode): unknown {
   const { name, paths } = node
   const code = codeOf(error)
-  const hidden = (isNotListening(error) || code === 'EPERM') && hiddenError(node)
-  if (hidden) return hidden
+  if (['ENOENT', 'EPERM'].includes(code) && hasHiddenHolder(paths.lock)) return hiddenError(node)
   if (isNotListening(error))
     return new SwarmError(
       'SWARM_NO_NODE',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { globSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { globSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { Home, LAUNCHER } from '../support/cli.ts'
+import { accepts } from '../../src/common/files/index.ts'
+import { Home, LAUNCHER, until } from '../support/cli.ts'
 
 const OWN_PIDS = ['-rpf', '--mount-proc', '--kill-child']
 const skip = spawnSync('unshare', [...OWN_PIDS, 'true']).status !== 0 && 'unshare is not allowed'
@@ -44,4 +45,29 @@ test('commands in a sandbox use the node if they may, and never take it for dead
   ])
     assert.match(inside(args, env), /outside this sandbox.*\n.*MCP server/, args.join(' '))
   assert.equal(readFileSync(lock, 'utf8'), holder)
+})
+
+test('a suspended node of another container counts as running, and a killed one does not', async (t) => {
+  const home = new Home(t)
+  assert.equal((await home.cli(['start', '--detach', ...ALONE])).code, 0)
+  const [lock = ''] = globSync(join(home.dir, 'nodes/*/lock'))
+  const { pid } = JSON.parse(readFileSync(lock, 'utf8')) as { readonly pid: number }
+  const output = async (...args: string[]): Promise<string> => {
+    const { stderr, stdout } = await home.cli(args)
+    return stdout + stderr
+  }
+  process.kill(pid, 'SIGSTOP')
+  try {
+    writeFileSync(lock, JSON.stringify({ pid, started: 'another process', namespace: 'pid:[1]' }))
+    utimesSync(lock, 1, 1)
+    for (const args of [['status'], ['doctor'], ['stop', '--all']])
+      assert.match(await output(...args), /outside this sandbox/, args[0])
+  } finally {
+    process.kill(pid, 'SIGKILL')
+  }
+  utimesSync(lock, new Date(), new Date())
+  await until('the socket is closed', async () => !(await accepts(join(dirname(lock), 'api.sock'))))
+  assert.match(await output('stop', '--all'), /no node is running/)
+  assert.match(await output('doctor'), /is not running/)
+  assert.match(await output('resolve', 'Error: x'), /mcp-swarm start/)
 })

@@ -31,6 +31,7 @@ import {
   pickNode,
   type Reply,
   runsElsewhere,
+  runsHidden,
   serviceOf,
   startCommand,
   stateOf,
@@ -77,8 +78,8 @@ export async function doctor(flags: Common & { readonly secrets?: boolean }): Pr
     ...(await modules()),
     await config(flags),
     ...(await embeddings()),
-    // A sandbox makes it read-only.
-    ...(hiddenError(node) ? [] : folder(stateOf(flags).root)),
+    // In a sandbox the state directory is read-only, which is no fault.
+    ...((await runsHidden(node)) ? [] : folder(stateOf(flags).root)),
     ...owners(node),
     ...keyFiles(node, flags),
     ...(await running(node)),
@@ -218,8 +219,10 @@ function keyFiles({ paths }: LocalNode, flags: Common): readonly Check[] {
 
 async function running(node: LocalNode): Promise<readonly Check[]> {
   if (runsElsewhere(node)) return [warning('node', `"${node.name}" runs on another machine`, 'run doctor there')]
-  const hidden = hiddenError(node)
-  if (hidden) return [warning('node', hidden.why, hidden.next)]
+  if (await runsHidden(node)) {
+    const { next, why } = hiddenError(node)
+    return [warning('node', why, next)]
+  }
   if (!node.holder) return [warning('node', `"${node.name}" is not running`, startCommand(node))]
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })

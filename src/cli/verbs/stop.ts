@@ -1,7 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { holderOf, nodeFlags } from '../../common/files/index.ts'
-import { call, type Common, hiddenError, type LocalNode, knownNodes, runningNode, stateOf } from '../client.ts'
+import {
+  call,
+  type Common,
+  hiddenError,
+  hiddenNodes,
+  type LocalNode,
+  knownNodes,
+  runningNode,
+  stateOf,
+} from '../client.ts'
 import { paint, plain, say, show } from '../print.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
@@ -15,8 +24,8 @@ export async function stop(flags: Common & { readonly all?: boolean; readonly le
   const targets: readonly LocalNode[] = flags.all
     ? knownNodes(stateOf(flags)).filter(({ holder }) => holder)
     : [runningNode(flags)]
-  const hidden = targets.length === 0 && knownNodes(stateOf(flags)).map(hiddenError).find(Boolean)
-  if (hidden) throw hidden
+  const [hidden] = targets.length === 0 ? await hiddenNodes(stateOf(flags)) : []
+  if (hidden) throw hiddenError(hidden)
   // Nodes leave one at a time, so that each can hand over to the remaining ones.
   const left: string[] = []
   for (const target of flags.leave ? targets : []) if (await leave(target)) left.push(target.name)

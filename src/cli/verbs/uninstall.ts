@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/index.ts'
 import { namesIn, refuseOtherMachine, temporaryFolder } from '../../common/files/index.ts'
-import { call, type Common, hiddenError, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
+import { call, type Common, hiddenNodes, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
 import { counted, paint, say, show, wrongUsage } from '../print.ts'
 
@@ -105,7 +105,10 @@ export async function uninstall(
     for (const args of services) spawnSync(program, [...before, ...args])
     // Its warning names a node that could not leave, and so stays a member.
     spawnSync(program, [...before, 'stop', '--all', '--leave', ...place], { stdio: ['ignore', 'ignore', 'inherit'] })
-    const running = knownNodes(stateOf(flags)).filter((node) => node.holder ?? hiddenError(node))
+    const running = [
+      ...knownNodes(stateOf(flags)).filter(({ holder }) => holder),
+      ...(await hiddenNodes(stateOf(flags))),
+    ]
     if (running.length > 0) {
       say(`${running.map(({ name }) => name).join(', ')} did not stop, so nothing was removed`)
       return 1

@@ -122,10 +122,11 @@ export async function refuseOtherContainer(paths: Pick<NodePaths, 'lock' | 'sock
     )
 }
 
+/** Returns whether the lock is from another pid namespace, and the node's socket accepts connections. */
 export const runsInOtherContainer = async (paths: Pick<NodePaths, 'lock' | 'socket'>): Promise<boolean> =>
   isOfOtherContainer(paths.lock) && accepts(paths.socket)
 
-/** Returns whether a process that this pid namespace cannot see keeps the lock fresh. */
+/** Returns whether the lock is from another pid namespace, and was touched in the last minute. */
 export const hasHiddenHolder = (file: string): boolean => isOfOtherContainer(file) && isFresh(file)
 
 const isFresh = (file: string): boolean =>
