@@ -176,12 +176,14 @@ export class Workspace {
 
   /**
    * Returns the modification times of files that snapshots leave out, because an edit of one may be the fix. These are
-   * ignored settings such as `.env`, files marked `skip-worktree` or `assume-unchanged`, and changed files in submodules.
+   * ignored settings such as `.env`, files marked `skip-worktree` or `assume-unchanged`, changed files that have a
+   * filter, and changed files in submodules.
    */
   async unseenWrittenAt(root: string): Promise<readonly number[]> {
-    const [ignored, tracked, inSubmodules] = await Promise.all([
+    const [ignored, tracked, uncommitted, inSubmodules] = await Promise.all([
       this.#git(root, 'ls-files', '-z', '--others', '--ignored', '--directory', '--exclude-standard'),
       this.#git(root, 'ls-files', '-z', '-v').catch(() => ''),
+      this.#uncommitted(root).catch(() => undefined),
       changedInSubmodules(root),
     ])
     const settings = ignored.split('\0').filter((name) => SETTINGS.test(name))
@@ -191,13 +193,16 @@ export class Workspace {
     const present = [...Map.groupBy(frozen, dirname)].flatMap(([folder, all]) =>
       existsSync(join(root, folder)) ? all : [],
     )
-    return [...settings, ...present, ...inSubmodules].map((name) => writtenAt(root, name))
+    return [...settings, ...present, ...(uncommitted?.filtered ?? []), ...inSubmodules].map((name) =>
+      writtenAt(root, name),
+    )
   }
 
   async #snapshot(root: string): Promise<string> {
     if (!existsSync(this.#repositoryOf(root))) await this.#create(root)
-    const large = (await this.#largeFiles(root)).map((name) => `:(exclude,literal)${name}`)
-    await this.#git(root, 'add', '--all', '--ignore-errors', '--', ...large).catch(
+    const { filtered, plain } = await this.#uncommitted(root)
+    const leftOut = [...filtered, ...(await largeFiles(root, plain))].map((name) => `:(exclude,literal)${name}`)
+    await this.#git(root, 'add', '--all', '--ignore-errors', '--', ...leftOut).catch(
       (error: { readonly code?: unknown }) => {
         // Exit code 1: some files were left out, such as unreadable ones.
         if (error.code !== 1) throw error
@@ -206,27 +211,29 @@ export class Workspace {
     return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
   }
 
-  /** Returns the new and changed files that are too large to copy. Throws if the others are too large together. */
-  async #largeFiles(root: string): Promise<readonly string[]> {
-    const names = await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard')
-    const large: string[] = []
-    let bytes = 0
-    for (const name of names.match(/[^\0]+/g) ?? []) {
-      const { size } = await lstat(join(root, name)).catch(() => ({ size: 0 }))
-      if (size > FILE_BYTES_MAX) large.push(name)
-      else if ((bytes += size) > SNAPSHOT_BYTES_MAX) throw new Error(`${root} has too much data for a snapshot`)
-    }
-    return large
+  /**
+   * Returns the new and changed files, with and without the attribute `filter`. A filter such as git-crypt keeps a file's
+   * plain text out of the repository, and snapshots run no filters.
+   */
+  async #uncommitted(root: string): Promise<Record<'filtered' | 'plain', readonly string[]>> {
+    const args = ['ls-files', '-z', '--others', '--modified', '--exclude-standard']
+    const list = async (...paths: readonly string[]): Promise<ReadonlySet<string>> =>
+      new Set((await this.#git(root, ...args, ...paths)).match(/[^\0]+/g))
+    const all = await list()
+    // A pathspec cannot ask for an attribute with any value, only for its absence.
+    const plain = all.size === 0 ? all : await list(':(attr:!filter)', ':(attr:-filter)')
+    return { filtered: [...all.difference(plain)], plain: [...plain] }
   }
 
   async #create(root: string): Promise<void> {
     const repository = this.#repositoryOf(root)
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 })
-    const [{ excluded, index, objects }] = await Promise.all([
+    const [{ attributes, excluded, index, objects }] = await Promise.all([
       projectRepository(root),
       this.#git(root, 'init', '--quiet'),
     ])
     writeFileSync(join(repository, 'info', 'exclude'), [...excluded, ...SKIPPED, ''].join('\n'))
+    writeFileSync(join(repository, 'info', 'attributes'), attributes)
     if (index === undefined || !existsSync(index)) return
     writeFileSync(join(repository, 'objects', 'info', 'alternates'), `${objects}\n`)
     copyFileSync(index, join(repository, 'index'))
@@ -252,6 +259,18 @@ export class Workspace {
   }
 }
 
+/** Returns the files that are too large to copy. Throws if the others are too large together. */
+async function largeFiles(root: string, names: readonly string[]): Promise<readonly string[]> {
+  const large: string[] = []
+  let bytes = 0
+  for (const name of names) {
+    const { size } = await lstat(join(root, name)).catch(() => ({ size: 0 }))
+    if (size > FILE_BYTES_MAX) large.push(name)
+    else if ((bytes += size) > SNAPSHOT_BYTES_MAX) throw new Error(`${root} has too much data for a snapshot`)
+  }
+  return large
+}
+
 /** Returns the tracked files that were changed in the submodules of a repository. */
 async function changedInSubmodules(root: string): Promise<readonly string[]> {
   const changed: string[] = []
@@ -265,12 +284,12 @@ async function changedInSubmodules(root: string): Promise<readonly string[]> {
 }
 
 /**
- * Returns the patterns that the user's Git ignores in addition to .gitignore, and the index and objects of the
- * project's repository.
+ * Returns the patterns that the user's Git ignores in addition to .gitignore, and the local attributes, index and
+ * objects of the project's repository.
  */
 async function projectRepository(
   root: string,
-): Promise<{ excluded: readonly string[]; index?: string; objects?: string }> {
+): Promise<{ attributes: string; excluded: readonly string[]; index?: string; objects?: string }> {
   const { HOME, XDG_CONFIG_HOME } = process.env
   const ask = async (...args: readonly string[]): Promise<string> =>
     (await git(root, args, { HOME, XDG_CONFIG_HOME }).catch(() => '')).trim()
@@ -282,8 +301,9 @@ async function projectRepository(
   const [exclude = '', index, objects] = paths.match(/.+/g)?.map((path) => resolve(root, path)) ?? []
   const files = [ignored || join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'git', 'ignore'), exclude]
   const excluded = files.map((file) => readText(file))
+  const attributes = exclude && readText(join(dirname(exclude), 'attributes'))
   // The index cannot be reused with SHA-256 objects or converted line endings.
-  return index && objects && form === '' ? { excluded, index, objects } : { excluded }
+  return index && objects && form === '' ? { attributes, excluded, index, objects } : { attributes, excluded }
 }
 
 function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {

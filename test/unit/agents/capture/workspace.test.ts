@@ -88,3 +88,18 @@ test('changes are found in repositories whose index cannot be used', async (t) =
   crlf.git('add', '--all')
   assert.deepEqual(await crlf.changedBy(() => crlf.write('a.txt', 'one\r\ntwo\r\n')), ['a.txt - +two\r'])
 })
+
+test('files with a filter, such as git-crypt, stay out of snapshots, and their edits count as unseen', async (t) => {
+  const { changedBy, git, root, workspace, write } = project(t)
+  write('.gitattributes', 'deploy/*.yml filter=git-crypt\nopen.yml -filter\n')
+  write('.git/info/attributes', 'local.yml filter=crypt\n')
+  write('deploy/old.yml', 'one\n')
+  git('add', '--all')
+  write('deploy/old.yml', 'not committed\n')
+  const secret = ['deploy/old.yml', 'deploy/new.yml', 'new/local.yml']
+  const changes = await changedBy(() =>
+    [...secret, 'a.txt', 'new/b.txt', 'deploy/open.yml'].forEach((name) => write(name, 'two\n')),
+  )
+  assert.deepEqual(changes, ['a.txt -one +two', 'deploy/open.yml - +two', 'new/b.txt - +two'])
+  assert.equal((await workspace.unseenWrittenAt(root)).length, secret.length)
+})
