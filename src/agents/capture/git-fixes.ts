@@ -34,7 +34,12 @@ const PLAIN_DIFF = [
 ]
 
 const git = (cwd: string, ...args: readonly string[]): Promise<string> =>
-  runGit(cwd, [...PLAIN_OUTPUT, ...args], { timeout: GIT_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX })
+  runGit(cwd, [...PLAIN_OUTPUT, ...args], {
+    timeout: GIT_MS_MAX,
+    maxBuffer: OUTPUT_BYTES_MAX,
+    // A partial clone would download the files of each commit, and may ask for a password.
+    env: { ...process.env, GIT_ALLOW_PROTOCOL: '' },
+  })
 
 /** Returns the fixes in the repository that contains a folder; none outside a repository. */
 export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
@@ -59,7 +64,8 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   })
   const found: PastFix[] = []
   for (const { at, hash, output } of named.slice(0, FIXES_MAX)) {
-    const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash))
+    // Skips a commit that is too large, or whose files a partial clone lacks.
+    const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash).catch(() => ''))
     if (!changes.some(({ file }) => SETTINGS.test(file))) continue
     const cause = causeOf(changes, [], { from: at, to: at }, output)
     if (cause) found.push({ failure: { cwd, command: '', output, hasFailed: true, at }, cause })

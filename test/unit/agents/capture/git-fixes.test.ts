@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
 import { causeInWords, gitFixes } from '../../../../src/agents/capture/index.ts'
 
 test('commits that quote an error and change a setting are fixes', async (t) => {
@@ -55,4 +56,19 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   assert.deepEqual(await newest(), ['+cart==2'], 'not an earlier attempt')
   git('revert', '--no-edit', 'HEAD')
   assert.deepEqual(await newest(), ['+cart==1'], 'not a commit that was reverted')
+})
+
+test('a partial clone downloads nothing, and commits whose files it lacks are skipped', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'history-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const git = (...args: string[]): unknown =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder })
+  git('init', '-q')
+  git('config', 'uploadpack.allowFilter', 'true')
+  writeFileSync(join(folder, 'requirements.txt'), 'cart==2\n')
+  git('add', '.')
+  git('commit', '-qm', 'Fix CI\n\nError: the cart is empty')
+  git('clone', '-q', '--no-checkout', '--filter=blob:none', pathToFileURL(folder).href, 'partial')
+  assert.equal((await gitFixes(folder)).length, 1)
+  assert.deepEqual(await gitFixes(join(folder, 'partial')), [])
 })
