@@ -61,7 +61,8 @@ function timeOf(page: string): number {
   const git = (...args: string[]): string =>
     spawnSync('git', [...args, 'HEAD', '--', `:(literal)${basename(page)}`], { cwd: dirname(page), encoding: 'utf8' })
       .stdout ?? ''
-  const seconds = git('diff', '--name-only') ? 0 : parseInt(git('rev-list', '-1', '--first-parent', '--timestamp'))
+  // `git diff` would rewrite the user's index.
+  const seconds = git('diff-index', '--patch') ? 0 : parseInt(git('rev-list', '-1', '--first-parent', '--timestamp'))
   return seconds * 1000 || Date.now()
 }
 

@@ -136,14 +136,19 @@ async function reportSuccess(note: string, post: Post | undefined): Promise<void
 /** Returns the output of a Git command, or an empty text if it fails. */
 function git(...args: readonly string[]): string {
   try {
-    return execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+    return execFileSync('git', ['--no-optional-locks', ...args], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+      maxBuffer: Infinity,
+    })
   } catch {
     return ''
   }
 }
 
+/** Uses `diff-index`, because `git diff` rewrites the index and runs the user's diff programs. */
 const workingTreeHash = (): string =>
-  shortHash(git('rev-parse', 'HEAD') + git('diff', 'HEAD') + git('status', '--porcelain'), 16)
+  shortHash(git('rev-parse', 'HEAD') + git('diff-index', '--patch', 'HEAD', '--') + git('status', '--porcelain'), 16)
 
 /** Build servers check out a commit, and name its branch in a variable. */
 const branchHere = (): string =>

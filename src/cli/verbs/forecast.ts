@@ -202,7 +202,8 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
   const base = dots === '...' ? git('merge-base', from || 'HEAD', to || 'HEAD').trim() : from || 'HEAD'
   const target = dots === undefined ? undefined : to || 'HEAD'
   const between = ['--name-only', '-z', '--no-renames', '--end-of-options', base, ...(target ? [target] : []), '--']
-  const names = git('-C', root, 'diff', ...between)
+  // Git would rewrite the user's index to leave out the files that were only touched.
+  const names = git('-C', root, '-c', 'diff.autoRefreshIndex=false', 'diff', ...between)
   const at = (revision: string, file: string): string => {
     try {
       return run('-C', root, 'show', `${revision}:${file}`)
@@ -225,6 +226,7 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
       after: read('after', file),
       manifest: (side: 'after' | 'before') => read(side, manifestOf(file)),
     }))
+    .filter(({ after, before }) => after !== before)
   return files.map((one) => {
     const replaced = files.find(
       ({ after, file }) =>
