@@ -38,7 +38,7 @@ export async function filesHere(folder: string): Promise<(named: string) => Plac
   }
   const [files, makers] = await Promise.all([
     git('ls-files', '-co', '--exclude-standard'),
-    git('grep', '--untracked', '-lE', '-e', ENTRY),
+    git('grep', '--no-color', '--untracked', '-lE', '-e', ENTRY),
   ])
   const entries = byDepth(makers.filter((file) => !isTest(file)))
   const folders = new Set(files.flatMap((file) => above(file)))

@@ -105,6 +105,7 @@ test('files of a guide are found under their names in this project', async (t) =
     'web/App.js': '',
     '.pre-commit-config.yaml': '',
   })
+  execFileSync('git', ['config', 'color.ui', 'always'], { cwd: folder })
   const place = await filesHere(folder)
   const places = {
     'package.json': 'package.json',
