@@ -349,9 +349,14 @@ export async function dashboard({ print = false, ...flags }: Common & { readonly
   ])
   const url = `${api.url}/#ticket=${ticket}`
   if (flags.json || print) return show(flags, { url }, () => url, addressHints(api))
-  if (await opened(url))
+  const { BROWSER, DISPLAY, WAYLAND_DISPLAY } = process.env
+  const opener = OPENERS[process.platform]
+  // VS Code sets BROWSER on remote machines and in containers, which seldom have xdg-open.
+  const isOpen = (await opened(url, ...(opener ?? ['xdg-open']))) || (!!BROWSER && (await opened(url, BROWSER)))
+  if (!isOpen) say('no browser could be started')
+  // Without a screen, xdg-open starts a text browser that the user does not see, and reports success.
+  else if (opener || BROWSER || DISPLAY || WAYLAND_DISPLAY)
     return show(flags, { url }, () => `${paint('green', '●')} the dashboard of ${node.name} opens in your browser`)
-  say('no browser could be started')
   return show(flags, { url }, () => url, addressHints(api))
 }
 
@@ -370,8 +375,7 @@ export function addressHints({ lan, url }: Pick<Status['api'], 'lan' | 'url'>): 
   ]
 }
 
-function opened(url: string): Promise<boolean> {
-  const [command, ...args] = OPENERS[process.platform] ?? ['xdg-open']
+function opened(url: string, command: string, ...args: readonly string[]): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>()
   const child = spawn(command, [...args, url], { stdio: 'ignore', detached: true })
   child.once('error', () => resolve(false)).once('exit', (code) => resolve(code === 0))
