@@ -14,8 +14,9 @@ export const ownAddresses = (): OwnAddress[] =>
     .flatMap(([name, infos = []]) => infos.map((info) => ({ ...info, name })))
     .sort((a, b) => rankOf(a) - rankOf(b))
 
-function rankOf({ family, internal, name }: OwnAddress): number {
-  if (internal) return family === 'IPv4' ? 0 : 3
+function rankOf({ address, family, internal, name }: OwnAddress): number {
+  // Other machines seldom reach a further address of the loopback interface, such as WSL's 10.255.255.254.
+  if (internal) return address === '127.0.0.1' ? 0 : 3
   if (VIRTUAL.test(name)) return 4
   return family === 'IPv4' ? 1 : 2
 }

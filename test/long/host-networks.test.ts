@@ -53,13 +53,14 @@ test('a node with a public address listens on it, and puts it in tokens', { skip
   await connection(server, 'laptop')
 })
 
-test("an interface that is newer than Docker's bridges is in tokens and sends beacons", { skip }, async (t) => {
+test("Docker's bridges and addresses on lo keep no interface from tokens and beacons", { skip }, async (t) => {
   const [ana, ben] = machines(t)
   sh(
     ana,
     `for n in $(seq 10 29); do
       ip link add br-0123456789$n up type veth peer name veth$n; ip link set veth$n up
       ip addr add 172.20.$n.1/24 dev br-0123456789$n
+      ip addr add 10.255.255.$n/32 dev lo
     done
     ip addr flush dev eth0; ip link add dock0 up type bridge; ip link set eth0 master dock0
     ip addr add 10.77.0.1/24 brd + dev dock0`,
