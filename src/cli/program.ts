@@ -2,6 +2,7 @@ import { type Argument, Command, type CommanderError, Help, Option } from 'comma
 import { COMMANDS, type CommandRow } from './commands.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
+import { meantCommand } from './synonyms.ts'
 import { VERSION } from './version.ts'
 import { nearest, SwarmError } from '../common/index.ts'
 
@@ -94,21 +95,24 @@ function ownOptionsFirst(this: Help, command: Command): Option[] {
 export function usageError({ message }: CommanderError, program: Command, args: readonly string[]): SwarmError {
   const [first = '', ...rest] = message.replace(/^error: /, '').split('\n')
   const verbs = program.commands.map((command) => command.name())
-  const verb = args.find((arg) => verbs.includes(arg))
+  const verb = first.startsWith(`unknown command '${args[0]}'`) ? undefined : args.find((arg) => verbs.includes(arg))
   const command = program.commands.find((one) => one.name() === verb)
   const meant =
+    (verb === undefined ? meantCommand(program, args[0] ?? '') : undefined) ??
     longerFlag(first, command) ??
     /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ??
     nearestChoice(first)
   const word = args.slice(args.indexOf(verb ?? '') + 1).find((arg) => !arg.startsWith('-'))
   const subcommands = command?.commands.map((one) => one.name()) ?? []
   const isUnknown = word !== undefined && subcommands.length > 0 && !subcommands.includes(word)
-  if (first.startsWith('too many arguments') && isUnknown) {
+  // Commander reports the flags of an unknown subcommand first.
+  if (isUnknown && (first.startsWith('too many arguments') || word === args[1])) {
     const close = nearest(word, subcommands)
+    const other = meantCommand(program, word, verb) ?? (close && `${verb} ${close}`)
     return new SwarmError(
       'SWARM_USAGE',
       `unknown command '${verb} ${word}'`,
-      `${close ? `Did you mean ${verb} ${close}? ` : ''}See \`mcp-swarm ${verb} --help\`.`,
+      `${other ? `Did you mean ${other}? ` : ''}See \`mcp-swarm ${verb} --help\`.`,
     )
   }
   const named = word !== undefined && subcommands.includes(word) ? `${verb} ${word}` : verb

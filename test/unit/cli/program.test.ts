@@ -26,3 +26,25 @@ test('an unknown flag among the words of a question is refused, with the advice 
   assert.match(String(parsed('resolve', '--nme=my node')), /--help/)
   assert.doesNotMatch(String(parsed('status', '--- FAIL: x')), /quotes/)
 })
+
+test('a word from another tool gets the command with its meaning, and a typing error the closest one', () => {
+  const meant = (typed: string): string | undefined => {
+    const [program, args] = [createProgram(), typed.split(' ')]
+    try {
+      program.parse(args, { from: 'user' })
+    } catch (error) {
+      return /Did you mean (.+)\?/.exec(usageError(error as CommanderError, program, args).next)?.[1]
+    }
+    return assert.fail(`${typed} is a command`)
+  }
+  const expected = {
+    setup: 'connect',
+    'search status': 'knowledge search',
+    'knowledge remove k_1': 'knowledge delete',
+    'knowledge add --error x': 'share',
+    'keys create --label ci': 'keys new',
+    'keys rotat': 'keys rotate',
+    'token list': undefined,
+  }
+  assert.deepEqual(Object.fromEntries(Object.keys(expected).map((typed) => [typed, meant(typed)])), expected)
+})

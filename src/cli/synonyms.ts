@@ -1,0 +1,40 @@
+import type { Command } from 'commander'
+
+/* Finds the command that a user means by a word from another tool. By spelling, `setup` is closest to `stop`. */
+
+/** Subcommands that mean the same. */
+const SYNONYMS: readonly (readonly string[])[] = [
+  ['get', 'show', 'view', 'info'],
+  ['delete', 'remove', 'rm', 'forget', 'revoke', 'unset'],
+  ['new', 'add', 'create', 'store'],
+  ['list', 'ls'],
+  ['search', 'find', 'grep'],
+]
+
+/** Commands, and what users type for them. */
+const GUESSES: Readonly<Record<string, readonly string[]>> = {
+  start: ['up', 'init'],
+  'start --join': ['join'],
+  stop: ['down'],
+  connect: ['setup', 'install'],
+  dashboard: ['ui', 'web', 'open'],
+  resolve: ['fix'],
+  share: ['add', 'save', 'knowledge add', 'knowledge new', 'knowledge create'],
+  'knowledge edit': ['edit'],
+  nodes: ['peers', 'members', 'ps', 'nodes list', 'nodes ls'],
+  'nodes approve': ['approve', 'nodes add'],
+  'token new': ['invite'],
+  'config list': ['config show'],
+  folders: ['folders list', 'folders ls'],
+}
+
+/** Returns the command that is meant by an unknown word, alone or after the command `verb`. */
+export function meantCommand(program: Command, word: string, verb?: string): string | undefined {
+  const typed = verb === undefined ? word : `${verb} ${word}`
+  const guess = Object.keys(GUESSES).find((command) => GUESSES[command]?.includes(typed))
+  if (guess) return guess
+  const parent = program.commands.find((one) => one.name() === (verb ?? 'knowledge'))
+  const same = SYNONYMS.find((words) => words.includes(word))
+  const found = parent?.commands.find((one) => same?.includes(one.name()))
+  return found && `${parent?.name()} ${found.name()}`
+}
