@@ -2,7 +2,7 @@ import { type Argument, Command, type CommanderError, Help, Option } from 'comma
 import { COMMANDS, type CommandRow } from './commands.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
-import { meantCommand } from './synonyms.ts'
+import { meantCommand, meantFlag } from './synonyms.ts'
 import { VERSION } from './version.ts'
 import { nearest, SwarmError } from '../common/index.ts'
 
@@ -97,11 +97,6 @@ export function usageError({ message }: CommanderError, program: Command, args: 
   const verbs = program.commands.map((command) => command.name())
   const verb = first.startsWith(`unknown command '${args[0]}'`) ? undefined : args.find((arg) => verbs.includes(arg))
   const command = program.commands.find((one) => one.name() === verb)
-  const meant =
-    (verb === undefined ? meantCommand(program, args[0] ?? '') : undefined) ??
-    longerFlag(first, command) ??
-    /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ??
-    nearestChoice(first)
   const word = args.slice(args.indexOf(verb ?? '') + 1).find((arg) => !arg.startsWith('-'))
   const subcommands = command?.commands.map((one) => one.name()) ?? []
   const isUnknown = word !== undefined && subcommands.length > 0 && !subcommands.includes(word)
@@ -115,7 +110,14 @@ export function usageError({ message }: CommanderError, program: Command, args: 
       `${other ? `Did you mean ${other}? ` : ''}See \`mcp-swarm ${verb} --help\`.`,
     )
   }
-  const named = word !== undefined && subcommands.includes(word) ? `${verb} ${word}` : verb
+  const subcommand = command?.commands.find((one) => one.name() === word)
+  const flag = /^unknown option '(-[-a-z]+)['=]/.exec(first)?.[1]
+  const meant =
+    (verb === undefined ? meantCommand(program, args[0] ?? '') : undefined) ??
+    (flag && meantFlag(subcommand ?? command ?? program, flag)) ??
+    /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ??
+    nearestChoice(first)
+  const named = subcommand ? `${verb} ${word}` : verb
   const help = named === undefined ? '`mcp-swarm --help` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
   const quoting =
     first.startsWith('unknown option') && takesText(command)
@@ -126,13 +128,6 @@ export function usageError({ message }: CommanderError, program: Command, args: 
     first,
     `${meant === undefined ? '' : `Did you mean ${meant}? `}${quoting}${help}`,
   )
-}
-
-/** Returns the flag that takes the value from a file. By spelling alone, --token is closer to --open than to --token-file. */
-function longerFlag(message: string, command: Command | undefined): string | undefined {
-  const [, given] = /^unknown option '(--[a-z]+)['=]/.exec(message) ?? []
-  const end = given === '--file' ? '-file' : `${given}-file`
-  return given && command?.options.find(({ long }) => long?.endsWith(end))?.long
 }
 
 /** Commander suggests commands and flags, but not values of a flag. */

@@ -1,14 +1,23 @@
 import type { Command } from 'commander'
 
-/* Finds the command that a user means by a word from another tool. By spelling, `setup` is closest to `stop`. */
+/* Finds the command or flag that a user means by a word from another tool. By spelling, `setup` is closest to `stop`. */
 
-/** Subcommands that mean the same. */
+/** Subcommands and flags that mean the same. */
 const SYNONYMS: readonly (readonly string[])[] = [
   ['get', 'show', 'view', 'info'],
   ['delete', 'remove', 'rm', 'forget', 'revoke', 'unset'],
   ['new', 'add', 'create', 'store'],
   ['list', 'ls'],
   ['search', 'find', 'grep'],
+  ['--detach', '--daemon', '--background'],
+  ['--join', '--peer'],
+  ['--action', '--fix', '--solution'],
+  ['--run', '--command'],
+  ['--lines', '--tail'],
+  ['--yes', '-y', '--force'],
+  ['--json', '--format'],
+  ['--ttl', '--expires'],
+  ['--version', '-v'],
 ]
 
 /** Commands, and what users type for them. */
@@ -34,7 +43,16 @@ export function meantCommand(program: Command, word: string, verb?: string): str
   const guess = Object.keys(GUESSES).find((command) => GUESSES[command]?.includes(typed))
   if (guess) return guess
   const parent = program.commands.find((one) => one.name() === (verb ?? 'knowledge'))
-  const same = SYNONYMS.find((words) => words.includes(word))
-  const found = parent?.commands.find((one) => same?.includes(one.name()))
+  const found = parent?.commands.find((one) => areSynonyms(word, one.name()))
   return found && `${parent?.name()} ${found.name()}`
 }
+
+/** Returns the flag of a command that is meant by an unknown one. */
+export function meantFlag({ options }: Command, given: string): string | undefined {
+  // By spelling, --token is closer to --open than to --token-file.
+  const end = given === '--file' ? '-file' : `${given}-file`
+  return options.find(({ long = '' }) => long.endsWith(end) || areSynonyms(given, long))?.long
+}
+
+const areSynonyms = (a: string, b: string): boolean =>
+  SYNONYMS.some((words) => words.includes(a) && words.includes(b))

@@ -27,7 +27,7 @@ test('an unknown flag among the words of a question is refused, with the advice 
   assert.doesNotMatch(String(parsed('status', '--- FAIL: x')), /quotes/)
 })
 
-test('a word from another tool gets the command with its meaning, and a typing error the closest one', () => {
+test('a word from another tool gets the command or flag with its meaning, and a typing error the closest one', () => {
   const meant = (typed: string): string | undefined => {
     const [program, args] = [createProgram(), typed.split(' ')]
     try {
@@ -43,6 +43,10 @@ test('a word from another tool gets the command with its meaning, and a typing e
     'knowledge remove k_1': 'knowledge delete',
     'knowledge add --error x': 'share',
     'keys create --label ci': 'keys new',
+    'share --solution x': '--action',
+    'knowledge delete k_1 --force': '--yes',
+    'logs --tail=5': '--lines',
+    'status --force': undefined,
     'keys rotat': 'keys rotate',
     'token list': undefined,
   }
