@@ -10,8 +10,9 @@ const TOKEN = 'mcp-swarm.session'
 try {
   localStorage.getItem(TOKEN)
 } catch (error) {
-  document.body.className = 'signed-out'
-  document.body.textContent = `The dashboard cannot sign you in, because this browser blocks cookies and site data. Allow them for ${location.host}, then run: mcp-swarm dashboard`
+  const page = document.body.appendChild(document.createElement('main'))
+  page.className = 'signed-out'
+  page.textContent = `The dashboard cannot sign you in, because this browser blocks cookies and site data. Allow them for ${location.host}, then run: mcp-swarm dashboard`
   throw error
 }
 
