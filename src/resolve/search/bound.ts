@@ -133,11 +133,16 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
   return shown.length > 0 && riskOf(run) === 'destructive' ? [...ids, ...shown] : ids
 }
 
-/** Words that throw a file away, unlike "remove the comma". */
-const DELETES = /\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/
-/** The last sign in a path that a tool wrote the file: a lock, installed packages, a hidden file or folder. */
-const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(node_modules|go\.sum|\.\w[\w-]{1,40})(?=$|[/\\:]))/
+/** Words that throw a file away, unlike "remove the comma" or the choice to "stash or discard". */
+const DELETES =
+  /^(?!.*\bstash).*\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/s
+/** Folders of installed packages, whatever hidden folders lie above or below them. */
+const INSTALLED = /\b(node_modules|site-packages)\b/
+/** The last sign in a path that a tool wrote the file: a lock, or a hidden file or folder that holds no source code. */
+const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(go\.sum|\.(?!github|jenkins|worktrees)\w[\w-]{1,40})(?=$|[/\\:]))/
 
 /** Returns the signs that files are generated. A fix that deletes such a file would lose work in another. */
 const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
-  paths.flatMap((path) => GENERATED.exec(path.toLowerCase())?.slice(1).find(Boolean) ?? []).slice(0, TARGETS_MAX)
+  paths
+    .flatMap((path) => (INSTALLED.exec(path) ?? GENERATED.exec(path.toLowerCase()))?.slice(1).find(Boolean) ?? [])
+    .slice(0, TARGETS_MAX)

@@ -248,7 +248,7 @@ export const compiled: readonly Tool[] = [
       [/^(undefined: |declared (?:and|but) not used: )(\S{1,200})$/, "$1'$2'"],
       [/^(\S{1,200}) declared (?:and|but) not used$/, "declared and not used: '$1'"],
       [
-        /^cannot use .{1,800} (\S{1,200}) does not implement (\S{1,200}) \(.{0,100}?(missing|wrong type|pointer receiver).*/,
+        /^cannot use .{1,800} (\S{1,200}) does not implement (\S{1,200}) \((?:.{1,100} has )?(missing|wrong type|pointer receiver).*/,
         "'$1' does not implement '$2' (method: $3)",
       ],
       [

@@ -233,3 +233,25 @@ test('a fix for one undefined function of jq is not known for another', () => {
   assert.deepEqual(asked(fix, error('b'))?.differs, ['name b/0 instead of toarray/0'])
   assert.equal(asked(fix, error('b'))?.band, 'similar')
 })
+
+test('a fix that deletes something is known whatever hidden folders lie on the way', () => {
+  const damaged = 'error: error reading %; zip END header not found'
+  const overwritten = 'error: Your local changes to the following files would be overwritten by checkout:\n\t%'
+  const rows = [
+    [damaged, 'Delete the installed packages.', '/a/node_modules/.pnpm/x/a.jar', '/b/node_modules/x/a.jar'],
+    [damaged, 'Delete the environment.', '/a/.venv/lib/site-packages/a.jar', '/b/env/lib/site-packages/a.jar'],
+    [damaged, 'Delete the output and build again.', '/a/.jenkins/workspace/target/a.jar', '/b/target/a.jar'],
+    [overwritten, 'Commit, stash or discard the changes.', 'yarn.lock', 'src/cart.py'],
+  ] as const
+  for (const [text, action, own, other] of rows) {
+    const fix = { ...learnt(text.replace('%', own), action), title: text.slice(0, 20) }
+    assert.equal(asked(fix, text.replace('%', other))?.band, 'known', own)
+  }
+})
+
+test('a Go package named "missing" is not read as a missing method', () => {
+  const text =
+    './a.go:6:12: cannot use p (variable of type *missing.I) as I value in assignment: ' +
+    '*missing.I does not implement I (type *missing.I is pointer to interface, not interface)'
+  assert.equal(understand({ text }).primary?.template, 'cannot use <q> as <q> value')
+})
