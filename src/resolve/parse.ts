@@ -10,7 +10,16 @@ import { isHeading, isRoutine, lastLinesOf, ROUTINE_WEIGHT, whole } from './pars
 import { languageOf, placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { afterScript, choose, failedSteps, isSymptom, passedFiles, repeatKey, testNoise } from './primary.ts'
+import {
+  afterScript,
+  choose,
+  failedSteps,
+  isSymptom,
+  passedFiles,
+  repeatKey,
+  survived,
+  testNoise,
+} from './primary.ts'
 import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
@@ -69,7 +78,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   )
   const last = failed === undefined || isExplained ? undefined : lastLinesOf(cleaned.lines, failed)
   if (last) drafts.push(last)
-  const noise = drafts.length > 1 ? testNoise(cleaned.lines) : []
+  const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps, noise }, counts)
   return {
     cleaned,
@@ -114,15 +123,18 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
   const readersAt = readersOf(lines)
   const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
   let count = 0
-  let draft: Draft | undefined
-  let [previous, repeats] = ['', 0]
+  const repeated = new Map<LineReaders | null, { times: number; draft: Draft | undefined }>()
   for (let at = 0; at < lines.length;) {
     while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
-    repeats = lines[at] === previous && lines[at + 1] === previous ? repeats + 1 : 0
-    previous = lines[at] ?? ''
-    // In a long run of equal lines the last draft is counted again, since reading each line is slow.
-    if (repeats <= RUN_LINES_MAX) draft = isQuiet(previous) ? undefined : draftAt(lines, levels, at, readersAt)
+    const [line = '', next = ''] = [lines[at], lines[at + 1]]
+    const readers = isQuiet(line) ? null : readersAt(at)
+    const before = repeated.get(readers)
+    // Reading is slow, so the draft of a frequent line is counted again, unless details may follow it.
+    const mayGoOn = next !== line && (line.endsWith(':') || /^\s/.test(next))
+    const isFrequent = before !== undefined && before.times >= SAME_READS_MAX && !mayGoOn
+    const draft = isFrequent ? before.draft : isQuiet(line) ? undefined : draftAt(lines, levels, at, readers)
+    if (readers && (draft?.end ?? at) <= at + 1) repeated.set(readers, { times: (before?.times ?? 0) + 1, draft })
     if (draft && draft.weight > 0) {
       count += 1
       const key = repeatKey(draft)
@@ -152,8 +164,8 @@ function quotedBy({ output }: Draft, lines: string[], levels: Severity[]): reado
 
 /** Occurrences kept per repeated message. */
 const REPEATS_MAX = 3
-/** Number of lines that are read at the start of a run of equal lines. Its last line is read too. */
-const RUN_LINES_MAX = 100
+/** Times that an error of one line is read, if it differs only in numbers. */
+const SAME_READS_MAX = 300
 /** Distinct messages that are counted. */
 const KEYS_MAX = 5000
 
@@ -170,13 +182,11 @@ const READ_LINES_MAX = 15_000
 /** Lines at the end of a text that are read in any case. */
 const LAST_LINES = 1000
 
-type ReadersAt = (at: number) => LineReaders | null
-
 /**
  * Returns a function that gives the readers for a line; null if it has no trigger word, or too many like it were read.
  * Lines that differ only in numbers share their readers and count once: a long log has a few dozen kinds.
  */
-function readersOf(lines: readonly string[]): ReadersAt {
+function readersOf(lines: readonly string[]): (at: number) => LineReaders | null {
   const cache = new Map<string, LineReaders | null>()
   const counts = new Map<string, number>()
   let total = 0
@@ -203,8 +213,8 @@ function readersOf(lines: readonly string[]): ReadersAt {
 /** Longest line that is cached. UTF-16 units. */
 const KIND_CHARS_MAX = 240
 
-function draftAt(lines: string[], levels: Severity[], at: number, readersAt: ReadersAt): Draft | undefined {
-  let readers = readersAt(at)
+function draftAt(lines: string[], levels: Severity[], at: number, first: LineReaders | null): Draft | undefined {
+  let readers = first
   // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
   for (let layer = 0; readers && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
     readers = new LineReaders(lines[at] ?? '')

@@ -1,5 +1,6 @@
 import type { Draft, Role } from './occurrence.ts'
 import { endOf } from './parse/tool.ts'
+import { passedAt } from './text/document-like.ts'
 
 export interface Chosen {
   readonly draft: Draft
@@ -14,7 +15,7 @@ export interface Run {
   /** Number of lines in the text; an error's position is measured against it. */
   readonly lines?: number
   readonly steps?: readonly Step[]
-  /** Line ranges whose errors failed no test, such as the output of passing tests. */
+  /** Line ranges whose errors did not fail the run, such as the output of passing tests. */
   readonly noise?: readonly Step[]
 }
 
@@ -38,11 +39,13 @@ const ELSEWHERE_PENALTY = 60
 const LATER_STEP_PENALTY = 10
 /** Penalty per doubling of the distance to the end of the step, measured in units of `NEAR_LINES`. */
 const DISTANCE_PENALTY = 2
-/** Penalty for an error that failed no test. */
+/** Penalty for an error that did not fail the run. */
 const NOISE_PENALTY = 30
 const NEAR_LINES = 16
 /** Drafts up to this weight are warnings. */
 const WARNING_WEIGHT_MAX = 45
+/** Drafts from this weight on have a label such as "error:", or a tool's rule read them. */
+const CLEAR_WEIGHT = 60
 /** Length of the message prefix that `repeatKey` compares. */
 const KEY_CHARS = 200
 
@@ -51,7 +54,7 @@ const CASCADE =
   /^(?:current transaction is aborted|cannot continue (?:due to|because of) (?:earlier|previous)|skipped (?:due to|because of) (?:earlier|previous)|aborting due to|too many errors|compilation aborted|dependency (?:failed|job failed)|dependenc(?:y|ies) [‘'].{1,400} (?:is|are) not available for package|previous errors? |Invariant Violation: (?:Module AppRegistry is not|"\w{1,80}" has not been) )/i
 /** Messages that report a failure without its cause: `exited with code 1`, `build failed`. */
 const SYMPTOM =
-  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) [^:]{0,80}|exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^pub \w{1,12} failed \(\d{1,3}\)$|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
+  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|(?<![a-z], )abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\bfound \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) [^:]{0,80}|exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^pub \w{1,12} failed \(\d{1,3}\)$|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
 const SYMPTOM_END =
   /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|(?:as|than|not) expected)[.:,]?$/i
 /** A quoted name, a path, a number or an identifier. */
@@ -87,7 +90,7 @@ export function choose(
     let score = weigh(chosen, draft.start / lines, run)
     score -= floodPenalty(counts.get(repeatKey(draft)) ?? 1, draft)
     score += positionScore(draft)
-    if (run.noise?.some(({ start, exit }) => draft.start > start && draft.start < exit)) score -= NOISE_PENALTY
+    if (isWithin(run.noise ?? [], draft)) score -= NOISE_PENALTY
     return { chosen, score }
   })
   const causes = scored.filter(({ chosen: { draft } }) => mayBeCause(draft))
@@ -280,6 +283,56 @@ export function testNoise(lines: readonly string[]): readonly Step[] {
   }
   return noise
 }
+
+/** Lines that say that the error above them is ignored: `|| true` in a traced script, and a `-` before a recipe. */
+const IGNORED_ABOVE = /^\+{1,8} (?:true|:)$|^g?make.{1,300} Error \d+ \(ignored\)$/
+/** Python's heading of an exception during cleanup. */
+const IGNORED_BELOW = /^Exception ignored /
+const RETRY = /\b(?:retrying|will retry|trying again|(?:unavailable|not ready).{1,40}(?:sleeping|waiting))\b/i
+const RECOVERED =
+  /^(?!.*(?:\bnot?\b|n't|fail|error|until|waiting)).*\b(?:connected|succeeded|successful(?:ly)?|is (?:up|ready))\b/i
+/** Lines after a retry in which its success is looked for. */
+const RETRY_LINES_MAX = 40
+/** Lines between the start of an error and the line that says that it is retried. */
+const RETRIED_LINES = 3
+/** Lines above the summary of passing tests, where a runner complains of too little coverage. */
+const SUMMARY_LINES = 4
+/** Headings below which a test runner reports the tests that failed. Errors above them were only logged. */
+const REPORT =
+  /^(?: {2}1\) (?:Failure|Error):|Failures:| {2}\d+ failing|There w(?:as|ere) \d+ (?:failure|error)s?:|=+ (?:FAILURES|ERRORS) =+|✖ failing tests:)$/
+
+/**
+ * Returns the line ranges of errors that the run survived: ignored, retried with success, or logged while tests ran.
+ * Returns none if no clear error lies outside them, since one of them is then the best explanation.
+ */
+export function survived(lines: readonly string[], drafts: readonly Draft[]): readonly Step[] {
+  const ranges: Step[] = []
+  const passed = passedAt(lines) - SUMMARY_LINES
+  let step = -1
+  let hasReport = false
+  let retries: Step | undefined
+  for (const [at, line] of lines.entries()) {
+    if (ranges.length >= STEPS_MAX) break
+    if (retries && at > retries.exit + RETRY_LINES_MAX) retries = undefined
+    if (START.test(line) || EXIT.test(line)) [step, hasReport] = [at, false]
+    if (!hasReport && (at === passed || REPORT.test(line))) {
+      ranges.push({ start: step, exit: at })
+      hasReport = true
+    }
+    if (IGNORED_ABOVE.test(line)) ranges.push({ start: at - 2, exit: at })
+    else if (IGNORED_BELOW.test(line)) ranges.push({ start: at - 1, exit: at + 2 })
+    else if (RETRY.test(line)) retries = { start: retries?.start ?? at - RETRIED_LINES - 1, exit: at }
+    else if (retries && RECOVERED.test(line)) {
+      ranges.push({ start: retries.start, exit: at })
+      retries = undefined
+    }
+  }
+  const isCause = (draft: Draft): boolean => draft.weight >= CLEAR_WEIGHT && mayBeCause(draft)
+  return drafts.some((draft) => isCause(draft) && !isWithin(ranges, draft)) ? ranges : []
+}
+
+const isWithin = (ranges: readonly Step[], draft: Draft): boolean =>
+  ranges.some(({ start, exit }) => draft.start > start && draft.start < exit)
 
 /** Bun's heading of a test file, and the first line of its summary. */
 const BUN_FILE = /^(?:::group::|##\[group\])?\S{1,300}[._](?:test|spec)\.[cm]?[jt]sx?:$/

@@ -38,14 +38,19 @@ export function documentKind(lines: readonly string[]): 'code' | 'prose' | undef
 
 /** Summaries of runs without failures. */
 const PASSED =
-  /^\s*(?:\d+ (?:examples?|tests?|doctests?)(?:, \d+ \w+)?, 0 failures|OK \(\d+ tests?|\d+ runs?, \d+ assertions?, 0 failures, 0 errors|ok\s{1,4}\S+\s+(?:[\d.]+s|\(cached\))|PASS$|test result: ok|Tests:\s+\d+ passed, \d+ total|(?:={3,60} )?\d+ passed(?:, \d{1,6} (?:skipped|warnings?|deselected|xfailed)){0,4} in [\d.]{1,12}s|[#ℹ] fail 0$|\[?(?:INFO\]? )?BUILD SUCCESS(?:FUL)?\b|Build succeeded\.|All tests (?:passed|successful)|Tests? Files?\s+\d+ passed|\d+ passing \(|Ran \d+ tests? in|nothing added to commit|.* working tree clean)/
+  /^\s*(?:\d+ (?:examples?|tests?|doctests?)(?:, \d+ \w+)?, 0 failures|OK \(\d+ tests?|\d+ runs?, \d+ assertions?, 0 failures, 0 errors|ok\s{1,4}\S+\s+(?:[\d.]+s|\(cached\))|PASS$|test result: ok|Tests:\s+\d+ passed, \d+ total|(?:={3,60} )?\d+ passed(?:, \d{1,6} (?:skipped|warnings?|deselected|xfailed)){0,4} in [\d.]{1,12}s|[#ℹ] fail 0$|\[?(?:INFO\]? )?BUILD SUCCESS(?:FUL)?\b|Build succeeded\.|All tests (?:passed|successful)|Tests? Files?\s+\d+ passed|\d+ passing(?: \(|$)|Ran \d+ tests? in|nothing added to commit|.* working tree clean)/
 /** Failure summaries, which can appear alongside those of passing tests or packages. */
 const FAILED =
   /^(?:FAILED \(|(?:=+ )?[1-9]\d* failed\b|FAIL\b|test result: FAILED|\s*[1-9]\d* failing$|\s*Tests?(?: Files| Suites)?:?\s+[1-9]\d* failed)/
 const ENDING_LINES = 200
 
-/** Returns whether a run reports success, in which case words such as "error" may just be part of a test name. */
-export function isPassed(lines: readonly string[]): boolean {
-  const ending = lines.slice(-ENDING_LINES)
-  return ending.some((line) => PASSED.test(line)) && !ending.some((line) => FAILED.test(line))
+/** Returns the last line in which a run reports success; -1 without one, or if it also reports a failure. */
+export function passedAt(lines: readonly string[]): number {
+  const from = Math.max(0, lines.length - ENDING_LINES)
+  const ending = lines.slice(from)
+  const at = ending.findLastIndex((line) => PASSED.test(line))
+  return at < 0 || ending.some((line) => FAILED.test(line)) ? -1 : from + at
 }
+
+/** Returns whether a run reports success, in which case words such as "error" may just be part of a test name. */
+export const isPassed = (lines: readonly string[]): boolean => passedAt(lines) >= 0
