@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -35,4 +35,17 @@ test('a project can reduce capturing, never extend it', async (t) => {
   assert.equal(await set('on', 'off', below), 'off', 'it applies to the folders of the repository')
   writeFileSync(join(below, '.mcp-swarm.yaml'), 'capture: off\n')
   assert.equal(await set('on', '', below), 'off')
+})
+
+test('a project file applies to all folders below it, and to the worktrees of its repository', async (t) => {
+  const top = mkdtempSync(join(tmpdir(), 'capture-mode-'))
+  t.after(() => rmSync(top, { recursive: true, force: true }))
+  for (const folder of ['shop/.git', 'shop/acme/api', 'shop/acme/lib/.git', 'shop/web', 'task/acme', 'plain/api'])
+    mkdirSync(join(top, folder), { recursive: true })
+  for (const folder of ['shop/acme', 'plain']) writeFileSync(join(top, folder, '.mcp-swarm.yaml'), 'capture: off\n')
+  writeFileSync(join(top, 'task/.git'), `gitdir: ${top}/shop/.git/worktrees/task\n`)
+  symlinkSync(join(top, 'shop/acme/api'), join(top, 'link'))
+  for (const folder of ['shop/acme/api', 'shop/acme/lib', 'task/acme', 'plain/api', 'plain/deleted', 'link'])
+    assert.equal(await modeOf(join(top, folder)), 'off', folder)
+  for (const folder of ['shop', 'shop/web', 'task']) assert.equal(await modeOf(join(top, folder)), 'on', folder)
 })
