@@ -82,6 +82,8 @@ interface CommandResult {
 
 /** Reports the command to the node, and prints the captured fix. Does nothing without a node. */
 async function learn({ code, command, output, started }: CommandResult, flags: RunFlags): Promise<void> {
+  // The node has its own environment, and would not see the variable.
+  if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
   try {
     const node = answeringNode(flags)
     const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { Home } from '../support/cli.ts'
+
+const ERROR = 'Error: the ledger of the shop is sealed'
+const BUILD = ['sh', '-c', `test -f open || { echo "${ERROR}"; exit 1; }`]
+
+/** Makes a repository with one commit. */
+function repository(home: Home, ...init: readonly string[]) {
+  const cwd = join(home.dir, 'shop')
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true })
+    writeFileSync(join(cwd, name), text)
+  }
+  const git = (...args: readonly string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], {
+      cwd,
+      stdio: 'ignore',
+    })
+  mkdirSync(cwd)
+  git('init', ...init)
+  git('commit', '--allow-empty', '-m', 'begin')
+  return { cwd, git, write }
+}
+
+test('run captures nothing with MCP_SWARM_CAPTURE=off', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-beacon', '--no-mdns')
+  const { cwd, write } = repository(home)
+  const repair = async (mode: string): Promise<string> => {
+    const options = { cwd, env: { MCP_SWARM_CAPTURE: mode } }
+    rmSync(join(cwd, 'open'), { force: true })
+    await home.cli(['run', '--', ...BUILD], options)
+    write('open', 'yes\n')
+    return (await home.cli(['run', '--', ...BUILD], options)).stderr
+  }
+  assert.equal(await repair('off'), '')
+  assert.match(await repair(''), /kept what fixed/)
+})
