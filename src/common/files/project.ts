@@ -30,17 +30,20 @@ function currentFolder(): string | undefined {
   }
 }
 
-/** Returns undefined outside a repository. */
-export async function cloneHere(cwd = currentFolder()): Promise<Clone | undefined> {
+/** Returns the clone around a folder, by default the current one; undefined outside a repository. */
+export async function cloneHere(named?: string): Promise<Clone | undefined> {
+  const cwd = named ?? currentFolder()
   if (cwd === undefined) return undefined
+  // A node that was started in a Git hook inherits the variables of that repository, and is asked about others.
+  const env = named === undefined ? process.env : { ...process.env, GIT_DIR: undefined, GIT_COMMON_DIR: undefined }
   // Starting Git takes a tenth of a short command's run time, so calls that cannot find anything are skipped.
-  const folder = process.env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
+  const folder = env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined
   const settings = readText(join(folder, 'config'))
   const mayBeChosen = settings === '' || /\[mcp-swarm\]/i.test(settings)
   const [listed, chosen] = await Promise.all([
-    git(cwd, 'remote', '-v'),
-    mayBeChosen ? git(cwd, 'config', '--local', PROJECT_SETTING) : '',
+    git(cwd, env, 'remote', '-v'),
+    mayBeChosen ? git(cwd, env, 'config', '--local', PROJECT_SETTING) : '',
   ])
   const remotes = new Map(Array.from(listed.matchAll(REMOTE), ([, name = '', url = '']) => [name, url]))
   const usual = remotes.get('origin') ?? remotes.values().next().value ?? ''
@@ -50,8 +53,8 @@ export async function cloneHere(cwd = currentFolder()): Promise<Clone | undefine
 const REMOTE = /^(.+)\t(.+) \(fetch\)/gm
 
 /** Returns the output of Git; empty if it fails. */
-const git = async (cwd: string, ...args: readonly string[]): Promise<string> =>
-  (await runGit(cwd, args, { timeout: GIT_MS_MAX, maxBuffer: 65_536 }).catch(() => '')).trim()
+const git = async (cwd: string, env: NodeJS.ProcessEnv, ...args: readonly string[]): Promise<string> =>
+  (await runGit(cwd, args, { env, timeout: GIT_MS_MAX, maxBuffer: 65_536 }).catch(() => '')).trim()
 
 /** Returns the nearest `.git`, which is a file in worktrees and submodules. */
 function gitFolderOf(folder: string): string | undefined {

@@ -58,3 +58,11 @@ test('without a remote, repository or folder there is no project, and no error',
   assert.equal(await projectHere(bare), undefined)
   assert.equal(await projectHere(join(bare, 'missing')), undefined)
 })
+
+test("a named folder keeps its project in the environment of another repository's hook", async (t) => {
+  const shop = repository(t, [['origin', 'git@github.com:acme/shop.git']])
+  process.env['GIT_DIR'] = join(repository(t, [['origin', 'git@github.com:acme/bank.git']]), '.git')
+  const projects = Promise.all([projectHere(shop), projectHere()])
+  delete process.env['GIT_DIR']
+  assert.deepEqual(await projects, ['github.com/acme/shop', 'github.com/acme/bank'])
+})
