@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
+import { Workspace } from '../../src/agents/capture/index.ts'
 import { Home } from '../support/cli.ts'
 
 const ERROR = 'Error: the ledger of the shop is sealed'
@@ -39,4 +40,21 @@ test('run captures nothing with MCP_SWARM_CAPTURE=off', async (t) => {
   }
   assert.equal(await repair('off'), '')
   assert.match(await repair(''), /kept what fixed/)
+})
+
+test('an edit is found beside thousands of files with a filter', async (t) => {
+  const home = new Home(t)
+  const { cwd, write } = repository(home)
+  write('.gitattributes', '*.png filter=lfs\n')
+  // Together the names are too long for a command line.
+  const folder = `${'images'.repeat(40)}/`.repeat(3)
+  for (let n = 0; n < 10_000; n++) write(`${folder}${n}.png`, '')
+  const workspace = new Workspace(join(home.dir, 'snapshots'))
+  const before = (await workspace.snapshot(cwd, 0)) ?? ''
+  for (const name of ['a.txt', 'new.png']) write(name, 'two\n')
+  const changes = await workspace.changes(cwd, before, (await workspace.snapshot(cwd, 0)) ?? '')
+  assert.deepEqual(
+    changes?.map(({ file }) => file),
+    ['a.txt'],
+  )
 })

@@ -201,7 +201,7 @@ export class Workspace {
   async #snapshot(root: string): Promise<string> {
     if (!existsSync(this.#repositoryOf(root))) await this.#create(root)
     const { filtered, plain } = await this.#uncommitted(root)
-    const leftOut = [...filtered, ...(await largeFiles(root, plain))].map((name) => `:(exclude,literal)${name}`)
+    const leftOut = [...exclusionsOf(filtered, plain), ...(await largeFiles(root, plain)).map(exclusionOf)]
     await this.#git(root, 'add', '--all', '--ignore-errors', '--', ...leftOut).catch(
       (error: { readonly code?: unknown }) => {
         // Exit code 1: some files were left out, such as unreadable ones.
@@ -257,6 +257,20 @@ export class Workspace {
       GIT_CONFIG_GLOBAL: process.platform === 'win32' ? 'NUL' : '/dev/null',
     })
   }
+}
+
+const exclusionOf = (name: string): string => `:(exclude,literal)${name}`
+
+/**
+ * Returns pathspecs that exclude `names` and none of `kept`, by file extension where possible. Git compares each file
+ * with each pathspec, and a project may have thousands of images in Git LFS.
+ */
+function exclusionsOf(names: readonly string[], kept: readonly string[]): ReadonlySet<string> {
+  const extensionOf = (name: string): string => /\.\w+$/.exec(name)?.[0] ?? ''
+  const needed = new Set(['', ...kept.map(extensionOf)])
+  return new Set(
+    names.map((name) => (needed.has(extensionOf(name)) ? exclusionOf(name) : `:(exclude)*${extensionOf(name)}`)),
+  )
 }
 
 /** Returns the files that are too large to copy. Throws if the others are too large together. */
