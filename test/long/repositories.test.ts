@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -58,3 +58,31 @@ test('an edit is found beside thousands of files with a filter', async (t) => {
     ['a.txt'],
   )
 })
+
+const hasReftable = spawnSync('git', ['init', '-h'], { encoding: 'utf8' }).stdout.includes('ref-format')
+
+test(
+  'with reftable a checkout is no fix, and a commit is one',
+  { skip: !hasReftable && 'needs Git 2.45' },
+  async (t) => {
+    const home = new Home(t)
+    await home.start('alpha', '--no-beacon', '--no-mdns')
+    const { cwd, git, write } = repository(home, '--ref-format=reftable')
+    const build = async (): Promise<string> => (await home.cli(['run', '--', ...BUILD], { cwd })).stderr
+    const commit = (branch: string): void => {
+      git('checkout', '-b', branch)
+      write('open', 'yes\n')
+      git('add', '.')
+      git('commit', '-m', 'open')
+    }
+    commit('other')
+    git('checkout', '-')
+    await build()
+    git('checkout', 'other')
+    assert.equal(await build(), '')
+    git('checkout', '-')
+    await build()
+    commit('repair')
+    assert.match(await build(), /kept what fixed/)
+  },
+)

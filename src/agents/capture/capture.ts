@@ -63,7 +63,7 @@ interface Failure extends OpenFailure {
   /** Versions at the time of the failure: its fix may change them. */
   installed: Versions
   /** Length of Git's reflog at the time of the failure. */
-  readonly reflogChars: number
+  readonly reflogChars: Promise<number>
   /** The known fix that gets the outcome: the first one, or the one that was applied. */
   shown: ShownFix | undefined
   /** All known fixes for the error that have no outcome yet. */
@@ -122,7 +122,7 @@ export class Capture {
       problem: problem.message,
       tree: undefined,
       installed: {},
-      reflogChars: reflogOf(root).length,
+      reflogChars: reflogOf(root).then(({ length }) => length),
       shown,
       known,
     })
@@ -130,6 +130,7 @@ export class Capture {
     const [tree, installed] = await Promise.all([
       this.#parts.workspace.snapshot(root, this.#parts.clock.now()),
       installedIn(ran.cwd),
+      failure?.reflogChars,
     ])
     if (failure) Object.assign(failure, { tree, installed, isTreeLate: failure.steps.length > 0 })
   }
@@ -196,7 +197,7 @@ export class Capture {
     const { reflogChars, root, shown, steps, tree: before } = failure
     // People run Git without `mcp-swarm run`.
     const isSeen = [failure.ran, ...steps].some(({ command }) => SWITCHES.test(command))
-    if (!isSeen && hasSwitched(reflogOf(root).slice(reflogChars))) return undefined
+    if (!isSeen && hasSwitched((await reflogOf(root)).slice(await reflogChars))) return undefined
     const isEdit = (at: number): boolean => at > failure.since && !isWrittenBy([...steps, success], at)
     const { workspace } = this.#parts
     const [tree, unseen] =

@@ -98,15 +98,23 @@ export function mainFolderOf(root: string): string {
   return main === undefined ? root : resolve(root, main)
 }
 
-/** Returns Git's log of the commits that were checked out; empty without one. */
-export function reflogOf(root: string): string {
-  const own = /^gitdir: (.+)$/m.exec(readText(join(root, '.git')))?.[1] ?? '.git'
-  return readText(resolve(root, own, 'logs', 'HEAD'))
+/** Returns the folder in which Git keeps the state of a working tree. */
+const gitFolderOf = (root: string): string =>
+  resolve(root, /^gitdir: (.+)$/m.exec(readText(join(root, '.git')))?.[1] ?? '.git')
+
+const reflogFileOf = (root: string): string => readText(join(gitFolderOf(root), 'logs', 'HEAD'))
+
+/** Returns Git's log of the commits that were checked out, in the format of its file; empty without one. */
+export async function reflogOf(root: string): Promise<string> {
+  if (!existsSync(join(gitFolderOf(root), 'reftable'))) return reflogFileOf(root)
+  const args = ['log', '--walk-reflogs', '--no-show-signature', '--format=%H %x09%gs']
+  const lines = (await git(root, args, userSettings()).catch(() => '')).match(/.+/g)?.reverse() ?? []
+  return lines.map((line, at) => `${lines[at - 1]?.split(' ')[0] ?? 0} ${line}\n`).join('')
 }
 
-/** Returns the commit that is checked out in a repository; undefined without a reflog. */
+/** Returns the commit that is checked out in a repository; undefined without a reflog file. */
 export function commitOf(root: string): string | undefined {
-  const reflog = reflogOf(root).trimEnd()
+  const reflog = reflogFileOf(root).trimEnd()
   return reflog.slice(reflog.lastIndexOf('\n') + 1).split(' ')[1]
 }
 
@@ -304,9 +312,9 @@ async function changedInSubmodules(root: string): Promise<readonly string[]> {
 async function projectRepository(
   root: string,
 ): Promise<{ attributes: string; excluded: readonly string[]; index?: string; objects?: string }> {
-  const { HOME, XDG_CONFIG_HOME } = process.env
+  const { XDG_CONFIG_HOME } = process.env
   const ask = async (...args: readonly string[]): Promise<string> =>
-    (await git(root, args, { HOME, XDG_CONFIG_HOME }).catch(() => '')).trim()
+    (await git(root, args, userSettings()).catch(() => '')).trim()
   const [paths, ignored, form] = await Promise.all([
     ask('rev-parse', '--git-path', 'info/exclude', '--git-path', 'index', '--git-path', 'objects'),
     ask('config', '--path', 'core.excludesFile'),
@@ -320,7 +328,13 @@ async function projectRepository(
   return index && objects && form === '' ? { attributes, excluded, index, objects } : { attributes, excluded }
 }
 
+/** Returns the variables by which Git finds the user's settings. */
+function userSettings(): NodeJS.ProcessEnv {
+  const { HOME, XDG_CONFIG_HOME } = process.env
+  return { HOME, XDG_CONFIG_HOME }
+}
+
 function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
-  const maxBuffer = args.includes('ls-files') ? NAMES_BYTES_MAX : DIFF_BYTES_MAX
+  const maxBuffer = args.includes('diff') ? DIFF_BYTES_MAX : NAMES_BYTES_MAX
   return runGit(root, args, { timeout: GIT_MS_MAX, maxBuffer, env: { PATH: process.env['PATH'], ...env } })
 }
