@@ -23,11 +23,11 @@ const SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024
 /** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
 const KEPT_MS = 4 * DAY_MS
 /**
- * Files left out of snapshots: generated files, secrets, and files that editors, agents and servers write in the
- * background.
+ * Files left out of snapshots: generated files, secrets, and files that editors, agents, servers and other version
+ * control systems write in the background.
  */
 const SKIPPED = `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
-  .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen`.split(/\s+/)
+  .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen .hg .jj .sl .svn`.split(/\s+/)
 
 /** Files of settings and keys. */
 const SETTINGS =

@@ -103,3 +103,9 @@ test('files with a filter, such as git-crypt, stay out of snapshots, and their e
   assert.deepEqual(changes, ['a.txt -one +two', 'deploy/open.yml - +two', 'new/b.txt - +two'])
   assert.equal((await workspace.unseenWrittenAt(root)).length, secret.length)
 })
+
+test('the files of Mercurial and Jujutsu are no changes', async (t) => {
+  const { changedBy, write } = project(t)
+  const written = ['a.txt', '.hg/last-message.txt', '.jj/working_copy/checkout']
+  assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
+})
