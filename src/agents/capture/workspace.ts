@@ -316,14 +316,20 @@ async function projectRepository(
   const ask = async (...args: readonly string[]): Promise<string> =>
     (await git(root, args, userSettings()).catch(() => '')).trim()
   const [paths, ignored, form] = await Promise.all([
-    ask('rev-parse', '--git-path', 'info/exclude', '--git-path', 'index', '--git-path', 'objects'),
+    ask('rev-parse', '--git-path', 'index', '--git-path', 'objects'),
     ask('config', '--path', 'core.excludesFile'),
     ask('config', '--get-regexp', String.raw`^(core\.autocrlf|extensions\.objectformat)$`, 'true|sha256'),
   ])
-  const [exclude = '', index, objects] = paths.match(/.+/g)?.map((path) => resolve(root, path)) ?? []
-  const files = [ignored || join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'git', 'ignore'), exclude]
+  // Git answers nothing about a repository of another user, whose rules must still keep files out.
+  const own = gitFolderOf(root)
+  const info = resolve(own, readText(join(own, 'commondir')).trim(), 'info')
+  const [index, objects] = paths.match(/.+/g)?.map((path) => resolve(root, path)) ?? []
+  const files = [
+    ignored || join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'git', 'ignore'),
+    join(info, 'exclude'),
+  ]
   const excluded = files.map((file) => readText(file))
-  const attributes = exclude && readText(join(dirname(exclude), 'attributes'))
+  const attributes = readText(join(info, 'attributes'))
   // The index cannot be reused with SHA-256 objects or converted line endings.
   return index && objects && form === '' ? { attributes, excluded, index, objects } : { attributes, excluded }
 }

@@ -109,3 +109,13 @@ test('the files of Mercurial and Jujutsu are no changes', async (t) => {
   const written = ['a.txt', '.hg/last-message.txt', '.jj/working_copy/checkout']
   assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
 })
+
+test('local rules keep files out even if Git refuses the repository', async (t) => {
+  const { changedBy, git, write } = project(t)
+  write('.git/info/exclude', 'mine.cfg\n')
+  write('.git/info/attributes', 'secret.cfg filter=crypt\n')
+  // Has the same effect as another owner, which only root could set.
+  git('config', 'core.repositoryFormatVersion', '99')
+  const written = ['a.txt', 'mine.cfg', 'secret.cfg']
+  assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
+})
