@@ -86,3 +86,23 @@ test(
     assert.match(await build(), /kept what fixed/)
   },
 )
+
+test('ci reads the project and the branch from the variables of build servers', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-beacon', '--no-mdns')
+  const { cwd, git, write } = repository(home)
+  const url = 'https://git.example/team/shop'
+  git('remote', 'add', 'origin', url)
+  await home.cli(['share', '--project', '--error', ERROR, '--action', 'Open it'], { cwd })
+  git('remote', 'remove', 'origin')
+  const build = async (variables: Readonly<Record<string, string>>): Promise<string> => {
+    const env = { RUNNER_TEMP: home.dir, GITHUB_REPOSITORY: '', CI_PROJECT_URL: '', ...variables }
+    return (await home.cli(['ci', '--', ...BUILD], { cwd, env })).stderr
+  }
+  assert.match(await build({ CI_PROJECT_URL: `${url}-other` }), /nothing known/)
+  assert.match(await build({ GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'team/shop' }), /known fix/)
+  assert.match(await build({ BUILDKITE_REPO: 'git@git.example:team/shop.git', BUILDKITE_BRANCH: 'a' }), /known fix/)
+  write('open', '')
+  assert.doesNotMatch(await build({ BUILDKITE_BRANCH: 'b' }), /reported/)
+  assert.match(await build({ BUILDKITE_BRANCH: 'a' }), /reported/)
+})

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere } from '../../common/files/index.ts'
-import { asSwarmError, joinLines, shortHash } from '../../common/index.ts'
+import { asSwarmError, joinLines, projectName, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
@@ -89,7 +89,7 @@ async function resolved(text: string, command: string, exitCode: number, post: P
       exit_code: exitCode,
       agent: 'mcp-swarm ci',
       env,
-      project: await projectHere(),
+      project: (await projectHere()) ?? projectOfBuild(),
     })
   const ask = withStarter(async () => NOTHING, starterOf(say))
   const answer = await ask('resolve', { text, command, exitCode, env })
@@ -151,6 +151,19 @@ const workingTreeHash = (): string =>
   shortHash(git('rev-parse', 'HEAD') + git('diff-index', '--patch', 'HEAD', '--') + git('status', '--porcelain'), 16)
 
 /** Build servers check out a commit, and name its branch in a variable. */
+const BRANCH_VARIABLES = `GITHUB_REF CI_COMMIT_REF_NAME BRANCH_NAME GIT_BRANCH BUILD_SOURCEBRANCH CIRCLE_BRANCH
+  BUILDKITE_BRANCH BITBUCKET_BRANCH`.split(/\s+/)
+
 const branchHere = (): string =>
-  ['GITHUB_REF', 'CI_COMMIT_REF_NAME', 'BRANCH_NAME'].map((name) => process.env[name]).join() +
-  git('branch', '--show-current')
+  BRANCH_VARIABLES.map((name) => process.env[name]).join() + git('branch', '--show-current')
+
+/** The repository's URL on GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite and Bitbucket. */
+const URL_VARIABLES = `CI_PROJECT_URL GIT_URL BUILD_REPOSITORY_URI CIRCLE_REPOSITORY_URL BUILDKITE_REPO
+  BITBUCKET_GIT_HTTP_ORIGIN`.split(/\s+/)
+
+/** Returns the project that the build server names. A job's container may lack Git, or not own the checkout. */
+function projectOfBuild(): string | undefined {
+  const { GITHUB_REPOSITORY: repository, GITHUB_SERVER_URL: server } = process.env
+  const urls = [server && repository && `${server}/${repository}`, ...URL_VARIABLES.map((name) => process.env[name])]
+  return projectName(urls.find(Boolean) ?? '')
+}
