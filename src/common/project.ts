@@ -30,6 +30,8 @@ export function projectName(remote: string): string | undefined {
     .replace(/\.git$/, '')
     .replace(/^(?:scm|v3)\/(?=[^/]+\/)/, '')
     .replace('/_git/', '/')
+    // Names in Azure DevOps may have spaces.
+    .replaceAll(' ', '%20')
   return name === '' || place === '' || /[\s\\]/.test(place) ? undefined : `${name}/${place}`
 }
 
