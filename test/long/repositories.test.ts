@@ -106,3 +106,22 @@ test('ci reads the project and the branch from the variables of build servers', 
   assert.doesNotMatch(await build({ BUILDKITE_BRANCH: 'b' }), /reported/)
   assert.match(await build({ BUILDKITE_BRANCH: 'a' }), /reported/)
 })
+
+test('forecast works from a subfolder in a hook, and says that a clone is shallow', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-beacon', '--no-mdns')
+  const { cwd, git, write } = repository(home)
+  const lock = (version: string): void =>
+    write(
+      'web/package-lock.json',
+      JSON.stringify({ lockfileVersion: 3, packages: { 'node_modules/react': { version } } }),
+    )
+  lock('17.0.0')
+  git('add', '.')
+  git('commit', '-m', 'lock')
+  lock('19.0.0')
+  const inHook = { cwd: join(cwd, 'web'), env: { GIT_DIR: join(cwd, '.git') } }
+  assert.match((await home.cli(['forecast'], inHook)).stdout, /^1 package changed/)
+  git('clone', '--depth=1', `file://${cwd}`, '../shallow')
+  assert.match((await home.cli(['forecast', 'HEAD~1'], { cwd: join(home.dir, 'shallow') })).stderr, /--unshallow/)
+})

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
-import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
+import { byVersion, type Locked, lockedPackages, lockfileNames, repositoryOf } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText } from '../../common/files/index.ts'
 import { asSwarmError, codeOf, decodeConsole, SwarmError } from '../../common/index.ts'
@@ -193,11 +193,14 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
       const said = String((error as { readonly stderr?: unknown }).stderr ?? error)
       throw wrongUsage(
         `git: ${said.trim().split('\n')[0]}`,
-        'Run it in a Git repository with a commit, or name two lockfiles.',
+        existsSync(join(repositoryOf(process.cwd()), '.git', 'shallow'))
+          ? 'This clone is shallow. Fetch both revisions with their history (git fetch --unshallow), or name two lockfiles.'
+          : 'Run it in a Git repository with a commit, or name two lockfiles.',
       )
     }
   }
-  const root = git('rev-parse', '--show-toplevel').trim()
+  // In a hook of a worktree, Git takes the current folder for the top.
+  const root = git('-C', repositoryOf(process.cwd()), 'rev-parse', '--show-toplevel').trim()
   const [, from = range, dots, to = ''] = /^(.*?)(\.{2,3})(.*)$/.exec(range) ?? []
   const base = dots === '...' ? git('merge-base', from || 'HEAD', to || 'HEAD').trim() : from || 'HEAD'
   const target = dots === undefined ? undefined : to || 'HEAD'
