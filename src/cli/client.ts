@@ -154,10 +154,24 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
       `"${node.name}" runs on the machine ${host}`,
       'Run the command there, or give this machine its own --state-dir.',
     )
-  if (hasHiddenHolder(node.paths.lock)) throw hiddenError(node)
+  throw hasHiddenHolder(node.paths.lock) ? hiddenError(node) : notRunning(common, node)
+}
+
+/** Like `runningNode`, but asks the socket, so that a killed container counts as stopped at once. */
+export async function liveNode(common: Common): Promise<LocalNode & { readonly holder: Holder }> {
+  const node = pickNode(common)
+  if (!isOfOtherContainer(node.paths.lock) || node.holder || runsElsewhere(node)) return runningNode(common)
+  throw (await runsHidden(node)) ? hiddenError(node) : notRunning(common, node, !existsSync(node.paths.socket))
+}
+
+function notRunning(
+  common: Common,
+  node: LocalNode,
+  mayBeSuspended = isOfOtherContainer(node.paths.lock),
+): SwarmError {
   const { root } = stateOf(common)
   if (isForbidden(root))
-    throw new SwarmError(
+    return new SwarmError(
       'SWARM_NO_NODE',
       `you have no access to ${root}`,
       'Run the command as its owner, or with sudo.',
@@ -168,8 +182,8 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
     !service && existsSync(system.file)
       ? ` For the system service, use sudo and --state-dir ${systemFolder(system)}`
       : ''
-  const orSuspended = isOfOtherContainer(node.paths.lock) ? ', or is suspended outside this sandbox or container' : ''
-  throw new SwarmError(
+  const orSuspended = mayBeSuspended ? ', or is suspended outside this sandbox or container' : ''
+  return new SwarmError(
     'SWARM_NO_NODE',
     `"${node.name}" is not running in ${root}${orSuspended}`,
     `Start it with \`${startCommand(node)}\`${service ? '' : ', or with --detach in the background'}.${orSystem}`,
@@ -257,7 +271,7 @@ export async function call<Route extends string>(
   route: Route,
   asked: CallOptions = {},
 ): Promise<Reply<Route>> {
-  const node = 'paths' in where ? where : runningNode(where)
+  const node = 'paths' in where ? where : await liveNode(where)
   const text = await textOf(await send(node, route, asked)).catch((error: unknown) => {
     throw unreachable(error, node)
   })
@@ -266,7 +280,7 @@ export async function call<Route extends string>(
 
 /** Returns a streamed answer. Throws like `call`. */
 export async function send(where: Common | LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
-  const node = 'paths' in where ? where : runningNode(where)
+  const node = 'paths' in where ? where : await liveNode(where)
   const until = Date.now() + STARTING_MS_MAX
   for (;;)
     try {

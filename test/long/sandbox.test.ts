@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { accepts } from '../../src/common/files/index.ts'
+import { accepts, lockNode, nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 
 const OWN_PIDS = ['-rpf', '--mount-proc', '--kill-child']
@@ -68,6 +68,25 @@ test('a suspended node of another container counts as running, and a killed one 
   utimesSync(lock, new Date(), new Date())
   await until('the socket is closed', async () => !(await accepts(join(dirname(lock), 'api.sock'))))
   assert.match(await output('stop', '--all'), /no node is running/)
-  assert.match(await output('doctor'), /is not running/)
+  for (const verb of ['doctor', 'status', 'stop'])
+    assert.match(await output(verb), /is not running(?!.*suspended)/, verb)
   assert.match(await output('resolve', 'Error: x'), /mcp-swarm start/)
+})
+
+test('a container does not start a node whose lock is taken before its socket exists', { skip }, async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  await home.cli(['stop'])
+  const paths = nodePaths(statePaths({}, home.dir), 'alpha')
+  const release = await lockNode(paths, 'alpha')
+  t.after(release)
+  const holder = readFileSync(paths.lock, 'utf8')
+  const { stderr } = spawnSync('unshare', [...OWN_PIDS, LAUNCHER, 'start', '--name', 'alpha', ...ALONE], {
+    env: { ...home.env, HOME: home.dir },
+    encoding: 'utf8',
+    timeout: 20_000,
+    killSignal: 'SIGKILL',
+  })
+  assert.match(stderr, /another process uses the files.*SWARM_ALREADY_RUNNING/s)
+  assert.equal(readFileSync(paths.lock, 'utf8'), holder)
 })

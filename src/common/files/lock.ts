@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { hostname } from 'node:os'
 import { dirname } from 'node:path'
+import type { Database } from 'better-sqlite3'
 import { codeOf, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
@@ -81,15 +82,7 @@ export function holderOf(file: string): Holder | undefined {
 export function takeLock(file: string, name: string, command?: string): () => void {
   for (let attempt = 0; attempt < 3; attempt++) {
     if (create(file, command)) return process.platform === 'win32' ? deleteAtExit(file) : hold(file)
-    refuseOtherMachine(file, name)
-    const holder = holderOf(file)
-    refuseCommand(holder, name)
-    if (holder)
-      throw new SwarmError(
-        'SWARM_ALREADY_RUNNING',
-        `node "${name}" runs as process ${holder.pid}`,
-        `Stop it with \`mcp-swarm stop ${nodeFlags({ name, paths: { dir: dirname(file) } })}\`, or start another node with --name.`,
-      )
+    refuseHolder(file, name)
     removeStale(file)
   }
   throw new SwarmError(
@@ -99,9 +92,22 @@ export function takeLock(file: string, name: string, command?: string): () => vo
   )
 }
 
+/** Throws SWARM_ALREADY_RUNNING if another machine, or a process that is visible here, holds the lock. */
+function refuseHolder(file: string, name: string): void {
+  refuseOtherMachine(file, name)
+  const holder = holderOf(file)
+  refuseCommand(holder, name)
+  if (holder)
+    throw new SwarmError(
+      'SWARM_ALREADY_RUNNING',
+      `node "${name}" runs as process ${holder.pid}`,
+      `Stop it with \`mcp-swarm stop ${nodeFlags({ name, paths: { dir: dirname(file) } })}\`, or start another node with --name.`,
+    )
+}
+
 /**
  * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a
- * node counts as running while its socket accepts connections.
+ * process counts as running while it holds the kernel's lock or, as in release 0.1.0, listens on the node's socket.
  */
 export async function lockNode(
   paths: Pick<NodePaths, 'lock' | 'socket'>,
@@ -109,7 +115,42 @@ export async function lockNode(
   command?: string,
 ): Promise<() => void> {
   await refuseOtherContainer(paths, name)
-  return takeLock(paths.lock, name, command)
+  const unlock = await lockInKernel(`${paths.lock}.db`)
+  if (!unlock) {
+    refuseHolder(paths.lock, name)
+    throw new SwarmError(
+      'SWARM_ALREADY_RUNNING',
+      `another process uses the files of "${name}", possibly in another container with the same state directory`,
+      'Stop it first, or give each container its own state directory.',
+    )
+  }
+  try {
+    const release = takeLock(paths.lock, name, command)
+    return () => {
+      release()
+      unlock()
+    }
+  } catch (error) {
+    unlock()
+    throw error
+  }
+}
+
+/**
+ * Takes a lock that the kernel releases when this process ends, through SQLite, because Node.js has no file locks.
+ * Returns the release function; undefined if another process holds the lock. Only Linux has pid namespaces.
+ */
+async function lockInKernel(file: string): Promise<(() => void) | undefined> {
+  let db: Database | undefined
+  try {
+    if (process.platform === 'linux') db = new (await import('better-sqlite3')).default(file, { timeout: 0 })
+    db?.exec('PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE')
+  } catch (error) {
+    db?.close()
+    // After any other error the lock file decides alone, and reports a fault of the folder.
+    if (codeOf(error) === 'SQLITE_BUSY') return undefined
+  }
+  return () => void db?.close()
 }
 
 /** Throws SWARM_ALREADY_RUNNING if the node runs in another pid namespace. */
@@ -220,7 +261,7 @@ function hold(file: string): () => void {
   return () => {
     clearInterval(timer)
     // Another process may have deleted and recreated the folder in the meantime, or taken over the lock.
-    if (holderOf(file) || otherMachineOf(file) !== undefined) return
+    if (holderOf(file) || isOfOtherContainer(file) || otherMachineOf(file) !== undefined) return
     try {
       unlinkSync(file)
     } catch {}
