@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import Database from 'better-sqlite3'
@@ -113,4 +113,17 @@ test('backup and export do not replace a database of the node, even with --force
       const { stderr } = await home.cli([verb, '--force', join(home.dir, 'nodes/alpha', name)])
       assert.match(stderr, /database that is in use/, `${verb} ${name}`)
     }
+})
+
+test('an emptied memory.db is replaced with a warning, and a new one without', async (t) => {
+  const home = new Home(t)
+  const warns = async (): Promise<boolean> => {
+    await home.start('alpha', '--with', 'memory')
+    await until('the memory is open', async () => (await home.cli(['memory', 'status'])).code === 0)
+    await home.cli(['stop'])
+    return /memory.db was an empty file/.test((await home.cli(['logs'])).stdout)
+  }
+  assert.equal(await warns(), false)
+  writeFileSync(join(home.dir, 'nodes/alpha/memory.db'), '')
+  assert.equal(await warns(), true)
 })

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs'
 import { SwarmError } from '../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
+import { sizeOf } from '../database-file.ts'
 import { callMethod } from '../database-service.ts'
 import { bytesOf, type FileOptions, toPromise, WorkerClient, workerEntry } from '../worker.ts'
 import { openPgStore } from './pg-store.ts'
@@ -34,12 +36,15 @@ const late = (): SwarmError =>
   )
 
 /** The memory in one SQLite file, in a thread of its own. Rejects with errors of opening the file. */
-async function openLiteStore(file: string): Promise<MemoryStore> {
+async function openLiteStore(file: string, onNote: (text: string) => void): Promise<MemoryStore> {
   const worker = new WorkerClient<FileOptions, MemoryCall>({
     entry: workerEntry('memory-worker', import.meta.url),
     name: 'the memory',
   })
+  const wasEmpty = existsSync(file) && sizeOf(file) === 0
   await worker.open({ file, now: Date.now() })
+  if (wasEmpty)
+    onNote(`${file} was an empty file, so the memory starts empty; to load an export: mcp-swarm memory import FILE`)
   return storeOf(
     (one) => toPromise((done) => worker.ask(one, bytesOf(one.args), done)),
     () => worker.close(),
@@ -51,7 +56,7 @@ export interface MemoryStoreOptions {
   readonly url: string
   /** The SQLite file; created when missing, unused when there is a `url`. */
   readonly file: string
-  /** Called when a server cannot search by vectors, with a sentence for the log, without the password. */
+  /** Called with a warning for the log, without the password: the file was empty, or a server cannot search vectors. */
   readonly onNote?: ((text: string) => void) | undefined
 }
 
@@ -61,6 +66,6 @@ export interface MemoryStoreOptions {
  * reject with SWARM_MEMORY_DOWN until it is back. No call takes longer than five seconds.
  */
 export async function openMemoryStore({ file, onNote = () => {}, url }: MemoryStoreOptions): Promise<MemoryStore> {
-  const store = url === '' ? await openLiteStore(file) : await openPgStore({ url, onNote })
+  const store = url === '' ? await openLiteStore(file, onNote) : await openPgStore({ url, onNote })
   return withDeadline(store)
 }
