@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { chownSync, statSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { after, test, type TestContext } from 'node:test'
@@ -170,3 +172,28 @@ test('a memory moves to a server that is 40 ms away', { skip }, async (t) => {
   const moved = await moveMemories(from, await open(t, address))
   assert.deepEqual(moved, { versions: 250, added: 250, verified: 250, differ: [] })
 })
+
+test(
+  'channel_binding=require accepts only SCRAM over TLS',
+  { skip: skip ?? (spawnSync('openssl', ['version']).status !== 0 && 'needs openssl') },
+  async (t) => {
+    const server = await Postgres.start(t)
+    const [shown] = await server.query('postgres', 'SHOW data_directory')
+    const folder = String(shown?.['data_directory'])
+    await server.query('postgres', "CREATE ROLE app SUPERUSER LOGIN PASSWORD 'secret'")
+    await server.query('postgres', "CREATE ROLE plain SUPERUSER LOGIN PASSWORD 'secret'")
+    await server.kill('SIGINT')
+    const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout server.key -out server.crt'
+    execFileSync('openssl', request.split(' '), { cwd: folder, stdio: 'ignore' })
+    chownSync(join(folder, 'server.key'), statSync(folder).uid, statSync(folder).gid)
+    const methods = { app: 'scram-sha-256', plain: 'password', swarm: 'trust' }
+    const rules = Object.entries(methods).map(([user, method]) => `host all ${user} 127.0.0.1/32 ${method}\n`)
+    writeFileSync(join(folder, 'pg_hba.conf'), rules.join(''))
+    await server.run('ssl=on')
+    const as = (user: string, more = ''): Promise<RawStore> =>
+      open(t, `${server.url('postgres').replace('swarm@', `${user}:secret@`)}?channel_binding=require${more}`)
+    for (const more of ['', '&sslmode=require']) assert.equal(await put(await as('app', more), 'q'), 'stored')
+    for (const store of [await as('plain'), await as('swarm'), await as('app', '&sslmode=disable')])
+      await assert.rejects(store.facts(), { code: 'SWARM_MEMORY_DOWN', message: /offers no channel binding/ })
+  },
+)

@@ -67,10 +67,14 @@ function unknownTls(fields: URLSearchParams): string | undefined {
   return !value || TLS_VALUES[name].includes(value) ? undefined : `${name}=${value.replace(/[^\w-].*/s, '…')}`
 }
 
+const requiresBinding = (fields: URLSearchParams): boolean => fields.get('channel_binding') === 'require'
+
 /** Converts the TLS settings of other clients to those of `pg`. An unknown value acts as `verify-full`. */
 function normaliseTls(fields: URLSearchParams): void {
   if (unknownTls(fields)?.startsWith('ssl=')) fields.set('sslmode', 'verify-full')
   if (fields.get('sslmode')) fields.delete('ssl')
+  if (requiresBinding(fields) && !fields.has('ssl') && !fields.has('sslmode') && !fields.has('sslrootcert'))
+    fields.set('sslmode', 'require')
   if (fields.get('ssl') === 'false') fields.set('ssl', '0')
   if (fields.get('sslmode') === 'no-verify' && fields.get('uselibpqcompat') !== 'false')
     fields.set('sslmode', 'require')
@@ -104,14 +108,36 @@ function addressOf(url: string): Address {
   return { connectionString: withMode('prefer'), plain: withMode('disable') }
 }
 
+/**
+ * Client for `channel_binding=require`: the server must prove that it knows the password and is the other end of this
+ * TLS connection. `pg` alone only prefers that, and would send the password to any server that asks for it.
+ */
+class BindingClient extends pg.Client {
+  constructor(config?: pg.ClientConfig) {
+    super({ ...config, enableChannelBinding: true })
+    const { connection } = this
+    // Runs before `pg` handles each message, until the last one of SCRAM, whose signature `pg` checks.
+    const check = ({ mechanisms, name }: { readonly name: string; readonly mechanisms?: string[] }): void => {
+      if (name === 'authenticationSASLFinal') return void connection.off('message', check)
+      if (mechanisms?.includes('SCRAM-SHA-256-PLUS') ?? /^(?:authenticationSASLContinue|error|notice)$/.test(name))
+        return
+      connection.removeAllListeners('readyForQuery')
+      connection.stream.destroy(new Error('the server offers no channel binding'))
+    }
+    connection.on('message', check)
+  }
+}
+
 /** Errors of a server that does not encrypt, or not for this user. */
 const NO_TLS = /not support SSL|, SSL encryption$/
 
 /** Connects at first use. `onLost` is called when an idle connection breaks. */
 export function openPool(url: string, onLost: (error: Error) => void): OpenedPool {
   const { plain, ...address } = addressOf(url)
+  const { searchParams: fields } = urlOf(url)
   const pool = new pg.Pool({
     ...address,
+    Client: requiresBinding(fields) ? BindingClient : pg.Client,
     max: CONNECTIONS_MAX,
     connectionTimeoutMillis: CONNECT_MS_MAX,
     idleTimeoutMillis: IDLE_MS_MAX,
@@ -125,7 +151,7 @@ export function openPool(url: string, onLost: (error: Error) => void): OpenedPoo
     },
   })
   pool.on('error', onLost)
-  const unknown = unknownTls(urlOf(url).searchParams)
+  const unknown = unknownTls(fields)
   const connect = (): Promise<pg.PoolClient> =>
     pool.connect().catch((thrown: unknown) => {
       if (unknown && thrown instanceof Error)
@@ -243,7 +269,7 @@ const settings = (scope: 'SESSION' | 'LOCAL'): string => `
 const NO_CONNECTION =
   /^(E(CONN|NOTFOUND|TIMEDOUT|PIPE|HOST|NET|AI_|NOENT|PROTO|ACCES)|08|57P0[1-5]|53300|28|3D000|SELF_SIGNED|CERT_|UNABLE_TO|DEPTH_ZERO|ERR_TLS|ERR_SSL)/
 const NO_CONNECTION_TEXT =
-  /Connection terminated|Client has encountered a connection error|timeout exceeded when trying to connect|not support SSL|Query read timeout|pool after calling end|driver has already been destroyed/
+  /Connection terminated|Client has encountered a connection error|timeout exceeded when trying to connect|not support SSL|no channel binding|Query read timeout|pool after calling end|driver has already been destroyed/
 
 /** Errors with which a connection was refused. Their codes do not show it: the proxies of hosted servers use XX000. */
 const refusals = new WeakSet<Error>()
@@ -274,6 +300,10 @@ export const USE_UTF8 =
 /** Remedies by an error's code and text. They name no setting: the address may be from a file, or a move's target. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/statement pooling/, 'Set `pool_mode = transaction` or `session` in the settings of PgBouncer.'],
+  [
+    /channel binding/,
+    'channel_binding=require needs TLS up to the server, and scram-sha-256 in its pg_hba.conf. Otherwise replace it with sslmode=verify-full.',
+  ],
   [/^28000 .*no encryption$/, 'Add sslmode=require to the address, or allow this machine in pg_hba.conf.'],
   [/^28000 .*pg_hba/, 'Allow this machine, user and database in pg_hba.conf.'],
   [/^28000 .*certificate/, 'Add a client certificate to the address: sslcert=FILE and sslkey=FILE.'],
