@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { suite, test, type TestContext } from 'node:test'
 import type { Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
@@ -56,6 +58,18 @@ suite('two hosts on one network, no address given', { skip }, () => {
     const pair = await nodes(t, openNetwork(t, { hosts: 2, multicastRoute: true }), () => ({ beacon: false }))
     await bothUp(pair)
     assert.ok((await Promise.all(pair.map((node) => sourceOf(node, 'mdns')))).some((mdns) => mdns?.found === 1))
+  })
+
+  test('the report says that mDNS cannot work while another program has its port', async (t) => {
+    const network = openNetwork(t, { hosts: 2, multicastRoute: true })
+    const [program = '', ...args] = network.on(0)
+    const script = "require('node:dgram').createSocket('udp4').bind(5353, () => console.log('bound'))"
+    const other = spawn(program, [...args, process.execPath, '-e', script])
+    t.after(() => other.kill())
+    await once(other.stdout, 'data')
+    const [blocked, free] = await nodes(t, network, () => ({ beacon: false }))
+    assert.match((await sourceOf(blocked, 'mdns'))?.detail ?? '', /port 5353 is not available \(EADDRINUSE\)/)
+    assert.equal((await sourceOf(free, 'mdns'))?.ok, true)
   })
 
   test('a network with IPv6 only', async (t) => {

@@ -24,23 +24,26 @@ export class Sources {
   }
 }
 
-/** libp2p's mDNS does not report that it cannot send; asking the system for a route costs no packet. */
+const MDNS_GROUP = '224.0.0.251'
+const MDNS_PORT = 5353
+
+/** Returns the state of mDNS. libp2p does not report that it cannot listen or send. */
 export async function mdnsReport(found: number): Promise<DiscoveryReport> {
-  const error = await noRoute('224.0.0.251', 5353)
-  return error === undefined
-    ? discovery('mdns', found, `asking every ${MDNS_MS / 1000} s; ${peersText(found)} answered`)
-    : discovery('mdns', found, `no route for multicast (${error}), nothing is sent`, false)
+  const fault = await mdnsFault()
+  const detail = fault ?? `asking every ${MDNS_MS / 1000} s; ${peersText(found)} answered`
+  return discovery('mdns', found, detail, fault === undefined)
 }
 
-/** Returns why packets to an address cannot leave this host; connecting a UDP socket only looks up the route. */
-function noRoute(address: string, port: number): Promise<string | undefined> {
+/** Returns why a socket like that of libp2p cannot work. Connecting a UDP socket only looks up the route. */
+function mdnsFault(): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const socket = createSocket('udp4')
-    const done = (error?: Error | null): void => {
+    const socket = createSocket({ type: 'udp4', reuseAddr: true })
+    const done = (what: string) => (error?: Error | null) => {
       socket.close()
-      resolve(error ? codeOf(error) || error.message : undefined)
+      resolve(error ? `${what} (${codeOf(error) || error.message}), nothing is sent` : undefined)
     }
-    // Node.js passes an error to this callback, whatever its type says.
-    socket.connect(port, address, done)
+    socket.once('error', done(`UDP port ${MDNS_PORT} is not available`))
+    // Node.js passes an error to the callback of `connect`, whatever its type says.
+    socket.bind(MDNS_PORT, () => socket.connect(MDNS_PORT, MDNS_GROUP, done('no route for multicast')))
   })
 }
