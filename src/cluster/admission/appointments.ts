@@ -88,11 +88,18 @@ export class KeyRecovery {
       const why = `the swarm's key is not on this machine, but on ${nameOf(this.holder)}`
       return done(failed(new SwarmError('SWARM_FORBIDDEN', why, 'Run it there.')))
     }
-    const old = connected.filter(({ node }) => !this.reads(node)).map(({ name }) => name)
+    const old = connected.filter(({ node }) => this.isOld(node)).map(({ name }) => name)
     if (old.length > 0)
       return refuse(
         `${old.join(', ')} runs an older version that would not accept a key signed by the members`,
         'Update mcp-swarm there first, or stop that node.',
+      )
+    // A silent peer may have the swarm's key, or be of an older version.
+    const silent = connected.filter(({ node }) => !this.#peers.has(node)).map(({ name }) => name)
+    if (silent.length > 0)
+      return refuse(
+        `${silent.join(', ')} is connected, but has not answered yet`,
+        'Try again in a minute, or stop that node.',
       )
     const at = clock.now()
     const wish: DraftAppointment = { swarm: authority.swarm, from: authority.root, to, at, until: at + graceMs }

@@ -128,3 +128,12 @@ test('a member counts as too old only after it has sent a message of an older re
   one.receive(node, { kind: 'roll', digest: other.authority.digest, holds: false })
   assert.deepEqual(one.tooOld, [])
 })
+
+test('a member that has not answered since it connected is not called an older version', () => {
+  const members = new Members(4)
+  members.connect(1, 2)
+  const [, one, , silent] = members.all
+  assert.ok(one && silent)
+  one.up(silent.certificate.node)
+  assert.match(why(members.replace(1)), /has not answered yet/)
+})
