@@ -149,7 +149,8 @@ export const leave = ({ coordinate }: RequestContext): Steps<LeaveResult> =>
 /** Counts one use of a join token. Fails if no use is left or there is no leader. */
 export function redeem(node: RequestContext, { node: joining, ticket, until, uses }: Redeem, done: Done<void>): void {
   const command = { do: 'redeem', ticket, node: joining, uses, until, at: 0 } as const
-  sendCommand(node, `redeem ${ticket} ${joining.slice(-12)}`, command, (result) => {
+  // A node may ask again while its first request waits. Each has its own key; the leader counts the node once.
+  sendCommand(node, `redeem ${ticket} ${randomKey(node)}`, command, (result) => {
     if (!result.ok) return done(result)
     const { outcome } = result.value
     if (outcome.ok) return done(ok(undefined))
@@ -175,13 +176,15 @@ export function sendCommand(
   coordinate((coordinator) => coordinator.ask(key, { do: 'command', command }, done))
 }
 
+const randomKey = ({ random }: RequestContext): string =>
+  random.below(0x1_0000_0000).toString(16) + random.below(0x1_0000_0000).toString(16)
+
 /** `key`: an idempotency key; random by default. */
 function askLeader(node: RequestContext, what: string, question: AskBody, key: string | null = null): Steps<Reply> {
-  const { coordinate, random, self } = node
-  const part = (): string => random.below(0x1_0000_0000).toString(16)
+  const { coordinate, self } = node
   return waitFor((done) =>
     coordinate((coordinator) =>
-      coordinator.ask(key ?? `${what} ${self.slice(-8)} ${part()}${part()}`, question, done),
+      coordinator.ask(key ?? `${what} ${self.slice(-8)} ${randomKey(node)}`, question, done),
     ),
   )
 }
