@@ -102,6 +102,8 @@ function fail(thrown: unknown): void {
   // One cause may fail several things at once.
   if (hasFailed) return
   hasFailed = true
+  // `lost` has reported that standard output cannot be written.
+  if (unwritable && codeOf(thrown) === 'SWARM_OUTPUT_FILE') return leave(1)
   const error = explained(thrown)
   if (own.includes('--json')) outJson(errorJson(error))
   leave(printError(error, verbose))
