@@ -90,3 +90,16 @@ test('a container does not start a node whose lock is taken before its socket ex
   assert.match(stderr, /another process uses the files.*SWARM_ALREADY_RUNNING/s)
   assert.equal(readFileSync(paths.lock, 'utf8'), holder)
 })
+
+test('a start without discovery names a system that refuses to list its interfaces', async (t) => {
+  const home = new Home(t)
+  const filter = join(home.dir, 'filter.cjs')
+  writeFileSync(
+    filter,
+    `require('node:os').networkInterfaces = () => {
+      throw Object.assign(new Error('EAFNOSUPPORT'), { syscall: 'uv_interface_addresses' })
+    }`,
+  )
+  const { stderr } = await home.cli(['start', ...ALONE], { env: { NODE_OPTIONS: `--require ${filter}` } })
+  assert.match(stderr, /refuses to list the network interfaces/)
+})

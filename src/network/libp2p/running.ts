@@ -180,6 +180,8 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     if (!listensOn(node, listening)) throw portInUse(listening.port)
   } catch (thrown) {
     await halt()
+    // Throws if the system refuses to list its interfaces, which libp2p treats like a busy port.
+    ownAddresses()
     throw thrown instanceof SwarmError ? thrown : portInUse(listening.port)
   }
   if (listening.port !== wanted && wanted !== 0) {
