@@ -1,4 +1,4 @@
-import { existsSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, fstatSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { makeDirectory } from '../common/files/index.ts'
 import { asSwarmError, codeOf, messageOf, SwarmError } from '../common/index.ts'
@@ -20,13 +20,26 @@ export function replacementCheck(file: string, save: string, load: string): () =
     const now = inodeOf(file)
     if (now === inode) return
     // If the whole folder was moved or unmounted, the file is still in it and keeps the writes.
-    if (now === undefined && inodeOf(dirname(file)) !== folder) return
+    if (now === undefined && inodeOf(dirname(file)) !== folder && !isUnlinked(inode)) return
     throw new SwarmError(
       'SWARM_STORE_IO',
       `another program removed or replaced ${file} while the node was running`,
       `To keep what the node still has, run \`mcp-swarm ${save}\`. Then run \`mcp-swarm restart\` and \`mcp-swarm ${load}\`.`,
     )
   }
+}
+
+/** Returns whether a file that this process has open was deleted; false if the system does not list open files. */
+function isUnlinked(inode: number | undefined): boolean {
+  return (existsSync('/dev/fd') ? readdirSync('/dev/fd') : []).some((fd) => {
+    try {
+      const { ino, nlink } = fstatSync(Number(fd))
+      return ino === inode && nlink === 0
+    } catch {
+      // It was closed after the listing.
+      return false
+    }
+  })
 }
 
 /** Creates the directory of a database file, for this user only. Throws the file system's errors. */

@@ -113,6 +113,8 @@ test('backup and export do not replace a database of the node, even with --force
       const { stderr } = await home.cli([verb, '--force', join(home.dir, 'nodes/alpha', name)])
       assert.match(stderr, /database that is in use/, `${verb} ${name}`)
     }
+  writeFileSync(join(home.dir, 'notes-wal'), '')
+  assert.equal((await home.cli(['export', '--force', join(home.dir, 'notes-wal')])).code, 0, 'it has no database')
 })
 
 test('an emptied memory.db is replaced with a warning, and a new one without', async (t) => {
@@ -126,4 +128,16 @@ test('an emptied memory.db is replaced with a warning, and a new one without', a
   assert.equal(await warns(), false)
   writeFileSync(join(home.dir, 'nodes/alpha/memory.db'), '')
   assert.equal(await warns(), true)
+})
+
+test('a node whose folder is deleted while it runs refuses writes', async (t) => {
+  const home = new Home(t)
+  const { api } = await home.start('alpha')
+  const socketPath = join(home.dir, 'kept.sock')
+  renameSync(api.socket, socketPath)
+  const socket = new Api({ socketPath })
+  t.after(() => socket.close())
+  rmSync(join(home.dir, 'nodes'), { recursive: true, maxRetries: 3 })
+  const { text } = await socket.call({ method: 'POST', path: '/v1/items', body: { title: 'lost', text: 'a note' } })
+  assert.match(text, /SWARM_STORE_IO/)
 })

@@ -17,7 +17,8 @@ export function fileToWrite(file: string): string {
 
 /** SQLite keeps a write-ahead log beside each database that a node has open. A backup has none. */
 function unlessOpenDatabase(file: string): string {
-  if (!existsSync(`${file.replace(/-(?:wal|shm)$/, '')}-wal`)) return file
+  const database = file.replace(/-(?:wal|shm)$/, '')
+  if (!existsSync(database) || !existsSync(`${database}-wal`)) return file
   throw new SwarmError('SWARM_CONFLICT', `${file} belongs to a database that is in use`, 'Choose another name.')
 }
 
