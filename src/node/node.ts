@@ -454,7 +454,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const starting = withStarter(engine.ask.bind(engine), starter)
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
   const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))
-  const capture = new Capture({ ask, clock, workspace: new Workspace(paths.workspaces), history, modeOf })
+  const capture = new Capture({
+    ask,
+    clock,
+    workspace: new Workspace(paths.workspaces),
+    history,
+    modeOf: (folder) => modeOf(folder, (text) => remark('warn', text)),
+  })
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
   const upgrades = new Upgrades(clock, await journal(paths.upgrades, UPGRADE_LINES_MAX, environments))

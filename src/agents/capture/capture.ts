@@ -1,3 +1,4 @@
+import { dirname, join } from 'node:path'
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
@@ -163,8 +164,12 @@ export class Capture {
     }
     this.#failures.close(failure.ran)
     if (hasLeftSandbox(failure, ran)) return undefined
-    const isOn = (await this.#parts.modeOf(failure.ran.cwd)) === 'on'
     const cause = await this.#causeOf(failure, success)
+    // An edited file may be in a folder with a stricter setting.
+    const folders = [failure.ran.cwd, ...(cause?.files ?? []).map((file) => dirname(join(failure.root, file)))]
+    const modes = await Promise.all(folders.map((folder) => this.#parts.modeOf(folder)))
+    if (modes.includes('off')) return undefined
+    const isOn = !modes.includes('ask')
     if (cause && !isOn) {
       const draft = `d${success.to.toString(36)}`
       this.#drafts.set(draft, { failure, cause })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -14,7 +14,6 @@ test('a project can reduce capturing, never extend it', async (t) => {
     else process.env['MCP_SWARM_CAPTURE'] = before
   })
   const set = async (user: string, project: string, cwd = folder): Promise<string> => {
-    // Environment variables take precedence over files, so the user's own file is used here.
     const config = join(folder, 'config.yaml')
     writeFileSync(config, `capture: ${user}\n`)
     writeFileSync(join(folder, '.mcp-swarm.yaml'), project === '' ? '' : `capture: ${project}\n`)
@@ -35,6 +34,8 @@ test('a project can reduce capturing, never extend it', async (t) => {
   assert.equal(await set('on', 'off', below), 'off', 'it applies to the folders of the repository')
   writeFileSync(join(below, '.mcp-swarm.yaml'), 'capture: off\n')
   assert.equal(await set('on', '', below), 'off')
+  process.env['MCP_SWARM_CAPTURE'] = 'on'
+  assert.equal(await set('on', 'off'), 'off', 'the variable does not outrank the project')
 })
 
 test('a project file applies to all folders below it, and to the worktrees of its repository', async (t) => {
@@ -48,4 +49,19 @@ test('a project file applies to all folders below it, and to the worktrees of it
   for (const folder of ['shop/acme/api', 'shop/acme/lib', 'task/acme', 'plain/api', 'plain/deleted', 'link'])
     assert.equal(await modeOf(join(top, folder)), 'off', folder)
   for (const folder of ['shop', 'shop/web', 'task']) assert.equal(await modeOf(join(top, folder)), 'on', folder)
+})
+
+test('an invalid file above a folder is named, and ignored if another user left it in a shared folder', async (t) => {
+  const top = mkdtempSync(join(tmpdir(), 'capture-mode-'))
+  t.after(() => rmSync(top, { recursive: true, force: true }))
+  const file = join(top, '.mcp-swarm.yaml')
+  chmodSync(top, 0o1777)
+  writeFileSync(file, '[]\n')
+  const warnings: string[] = []
+  assert.equal(await modeOf(join(top, 'shop'), (text) => warnings.push(text)), 'off')
+  assert.ok(warnings[0]?.includes(file), warnings[0])
+  // Only root can give a file away.
+  if (process.geteuid?.() !== 0) return
+  chownSync(file, 1, 1)
+  assert.equal(await modeOf(join(top, 'shop')), 'on')
 })

@@ -49,7 +49,7 @@ function bench(
       workspace: new Workspace(join(folder, 'git')),
       history: new History(journal),
       clock,
-      modeOf: async () => mode,
+      modeOf: async (one) => (one === join(cwd, 'off') ? 'off' : mode),
     })
   const ran = (command: string) => {
     clock.pass(60_000)
@@ -898,4 +898,13 @@ test('a command with an absolute path gets the warning that it needs a runner', 
   await capture.failed(ran(command), 'Error', answer())
   await capture.passed(ran(`uv run ${command}`))
   assert.match(capture.warning({ command, cwd }) ?? '', /`uv run pytest \.\/tests` worked/)
+})
+
+test('an edit in a subfolder where capture is off is not kept', async (t) => {
+  const { calls, capture, cwd, ran, write } = bench(t)
+  mkdirSync(join(cwd, 'off'))
+  await capture.failed(ran('make'), 'Error', answer())
+  write('off/a.js', 'start()\n')
+  assert.equal(await capture.passed(ran('make')), undefined)
+  assert.deepEqual(calls, [])
 })
