@@ -50,7 +50,8 @@ function sectionsIn(file: string): readonly Section[] {
 /** Returns a function that names the pages at `path` alike in all clones. Undefined outside a clone with a remote. */
 export async function pageAddresses(path: string): Promise<((page: string) => string) | undefined> {
   const folder = statSync(path).isDirectory() ? path : dirname(path)
-  const project = await projectHere(folder)
+  // A working tree without `.git` has its repository in GIT_DIR.
+  const project = (await projectHere(folder)) ?? (process.env['GIT_DIR'] ? await projectHere() : undefined)
   const prefix = project && (await runGit(folder, ['rev-parse', '--show-prefix'], {}).catch(() => undefined))
   if (prefix === undefined) return undefined
   return (page) => `${project} ${prefix.trim()}${relative(folder, page).replaceAll('\\', '/')}`

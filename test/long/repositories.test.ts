@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { Workspace } from '../../src/agents/capture/index.ts'
+import { pageAddresses } from '../../src/cli/imported-pages.ts'
 import { Home } from '../support/cli.ts'
 
 const ERROR = 'Error: the ledger of the shop is sealed'
@@ -122,6 +123,21 @@ test('forecast works from a subfolder in a hook, and says that a clone is shallo
   lock('19.0.0')
   const inHook = { cwd: join(cwd, 'web'), env: { GIT_DIR: join(cwd, '.git') } }
   assert.match((await home.cli(['forecast'], inHook)).stdout, /^1 package changed/)
+  git('clone', '--bare', '.', 'site.git')
+  write('site/web/package-lock.json', readFileSync(join(cwd, 'web/package-lock.json'), 'utf8'))
+  const deployed = { cwd: join(cwd, 'site'), env: { GIT_DIR: '../site.git', GIT_WORK_TREE: '.' } }
+  assert.match((await home.cli(['forecast'], deployed)).stdout, /^1 package changed/)
   git('clone', '--depth=1', `file://${cwd}`, '../shallow')
   assert.match((await home.cli(['forecast', 'HEAD~1'], { cwd: join(home.dir, 'shallow') })).stderr, /--unshallow/)
+})
+
+test('imported pages keep their names in a working tree whose repository is in GIT_DIR', async (t) => {
+  const home = new Home(t)
+  const { cwd, git } = repository(home)
+  git('remote', 'add', 'origin', 'https://git.example/team/shop')
+  Object.assign(process.env, { GIT_DIR: join(cwd, '.git'), GIT_WORK_TREE: home.dir })
+  const addressOf = await pageAddresses(home.dir).finally(() => {
+    for (const name of ['GIT_DIR', 'GIT_WORK_TREE']) delete process.env[name]
+  })
+  assert.equal(addressOf?.(join(home.dir, 'a.md')), 'git.example/team/shop a.md')
 })

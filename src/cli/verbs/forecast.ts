@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { basename, dirname, join, posix } from 'node:path'
+import { basename, dirname, isAbsolute, join, posix } from 'node:path'
 import { byVersion, type Locked, lockedPackages, lockfileNames, repositoryOf } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText } from '../../common/files/index.ts'
@@ -199,8 +199,10 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
       )
     }
   }
-  // In a hook of a worktree, Git takes the current folder for the top.
-  const root = git('-C', repositoryOf(process.cwd()), 'rev-parse', '--show-toplevel').trim()
+  // In a hook of a worktree, Git takes the current folder for the top. Variables that a user sets may be relative.
+  const { GIT_DIR = '', GIT_WORK_TREE } = process.env
+  const folder = isAbsolute(GIT_DIR) && !GIT_WORK_TREE ? repositoryOf(process.cwd()) : '.'
+  const root = git('-C', folder, 'rev-parse', '--show-toplevel').trim()
   const [, from = range, dots, to = ''] = /^(.*?)(\.{2,3})(.*)$/.exec(range) ?? []
   const base = dots === '...' ? git('merge-base', from || 'HEAD', to || 'HEAD').trim() : from || 'HEAD'
   const target = dots === undefined ? undefined : to || 'HEAD'
