@@ -33,7 +33,7 @@ test('a word from another tool gets the command or flag with its meaning, and a 
     try {
       program.parse(args, { from: 'user' })
     } catch (error) {
-      return /Did you mean (.+)\?/.exec(usageError(error as CommanderError, program, args).next)?.[1]
+      return /Did you mean (.+)\?/.exec(usageError(error as CommanderError, program, args).next ?? '')?.[1]
     }
     return assert.fail(`${typed} is a command`)
   }
