@@ -5,6 +5,7 @@ import { chownSync, statSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { after, test, type TestContext } from 'node:test'
+import { text } from 'node:stream/consumers'
 import { moveMemories } from '../../src/memory/index.ts'
 import { until } from '../support/cli.ts'
 import { asks, draft, openRawStore, type RawStore, remember, vectors } from '../support/memories.ts'
@@ -197,3 +198,21 @@ test(
       await assert.rejects(store.facts(), { code: 'SWARM_MEMORY_DOWN', message: /offers no channel binding/ })
   },
 )
+
+test('channel_binding=require sends no password after a wrong signature', async (t) => {
+  const authentication = (kind: number): Buffer => Buffer.from([0x52, 0, 0, 0, 8, 0, 0, 0, kind])
+  const [SASL_FINAL, CLEAR_TEXT] = [12, 3]
+  const received = Promise.withResolvers<string>()
+  const server = createServer((socket) =>
+    socket.once('data', () => {
+      received.resolve(text(socket))
+      socket.end(Buffer.concat([SASL_FINAL, CLEAR_TEXT].map(authentication)))
+    }),
+  ).listen(0, '127.0.0.1')
+  t.after(() => server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const url = `postgres://app:secret@127.0.0.1:${port}/db?channel_binding=require&sslmode=disable`
+  await assert.rejects(async () => (await open(t, url)).facts())
+  assert.equal(await received.promise, '')
+})

@@ -116,13 +116,18 @@ class BindingClient extends pg.Client {
   constructor(config?: pg.ClientConfig) {
     super({ ...config, enableChannelBinding: true })
     const { connection } = this
+    const close = (error?: Error): void => {
+      connection.removeAllListeners('readyForQuery')
+      connection.stream.destroy(error)
+    }
+    // After a wrong signature `pg` keeps the connection, and would still answer a request for the password.
+    connection.once('error', () => close())
     // Runs before `pg` handles each message, until the last one of SCRAM, whose signature `pg` checks.
     const check = ({ mechanisms, name }: { readonly name: string; readonly mechanisms?: string[] }): void => {
       if (name === 'authenticationSASLFinal') return void connection.off('message', check)
       if (mechanisms?.includes('SCRAM-SHA-256-PLUS') ?? /^(?:authenticationSASLContinue|error|notice)$/.test(name))
         return
-      connection.removeAllListeners('readyForQuery')
-      connection.stream.destroy(new Error('the server offers no channel binding'))
+      close(new Error('the server offers no channel binding'))
     }
     connection.on('message', check)
   }
@@ -303,6 +308,10 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [
     /channel binding/,
     'channel_binding=require needs TLS up to the server, and scram-sha-256 in its pg_hba.conf. Otherwise replace it with sslmode=verify-full.',
+  ],
+  [
+    /not support SSL/,
+    'Turn on TLS in the server. On one machine, remove sslmode and channel_binding from the address instead.',
   ],
   [/^28000 .*no encryption$/, 'Add sslmode=require to the address, or allow this machine in pg_hba.conf.'],
   [/^28000 .*pg_hba/, 'Allow this machine, user and database in pg_hba.conf.'],
