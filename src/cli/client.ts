@@ -138,13 +138,13 @@ export async function hiddenNodes(state: StatePaths): Promise<readonly LocalNode
  * Like `runningNode`, but also returns a hidden node, whose socket the sandbox may allow. Use it only in commands
  * that an MCP tool also offers: with others, such as `backup`, the node would write files outside the sandbox.
  */
-export function answeringNode(common: Common): LocalNode {
+export async function answeringNode(common: Common): Promise<LocalNode> {
   const node = pickNode(common)
   return hasHiddenHolder(node.paths.lock) && !runsElsewhere(node) ? node : runningNode(common)
 }
 
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
-export function runningNode(common: Common): LocalNode & { readonly holder: Holder } {
+export async function runningNode(common: Common): Promise<LocalNode & { readonly holder: Holder }> {
   const node = pickNode(common)
   if (node.holder) return { ...node, holder: node.holder }
   const host = otherMachineOf(node.paths.lock)
@@ -154,24 +154,10 @@ export function runningNode(common: Common): LocalNode & { readonly holder: Hold
       `"${node.name}" runs on the machine ${host}`,
       'Run the command there, or give this machine its own --state-dir.',
     )
-  throw hasHiddenHolder(node.paths.lock) ? hiddenError(node) : notRunning(common, node)
-}
-
-/** Like `runningNode`, but asks the socket, so that a killed container counts as stopped at once. */
-export async function liveNode(common: Common): Promise<LocalNode & { readonly holder: Holder }> {
-  const node = pickNode(common)
-  if (!isOfOtherContainer(node.paths.lock) || node.holder || runsElsewhere(node)) return runningNode(common)
-  throw (await runsHidden(node)) ? hiddenError(node) : notRunning(common, node, !existsSync(node.paths.socket))
-}
-
-function notRunning(
-  common: Common,
-  node: LocalNode,
-  mayBeSuspended = isOfOtherContainer(node.paths.lock),
-): SwarmError {
+  if (await runsHidden(node)) throw hiddenError(node)
   const { root } = stateOf(common)
   if (isForbidden(root))
-    return new SwarmError(
+    throw new SwarmError(
       'SWARM_NO_NODE',
       `you have no access to ${root}`,
       'Run the command as its owner, or with sudo.',
@@ -182,8 +168,9 @@ function notRunning(
     !service && existsSync(system.file)
       ? ` For the system service, use sudo and --state-dir ${systemFolder(system)}`
       : ''
+  const mayBeSuspended = isOfOtherContainer(node.paths.lock) && !existsSync(node.paths.socket)
   const orSuspended = mayBeSuspended ? ', or is suspended outside this sandbox or container' : ''
-  return new SwarmError(
+  throw new SwarmError(
     'SWARM_NO_NODE',
     `"${node.name}" is not running in ${root}${orSuspended}`,
     `Start it with \`${startCommand(node)}\`${service ? '' : ', or with --detach in the background'}.${orSystem}`,
@@ -271,7 +258,7 @@ export async function call<Route extends string>(
   route: Route,
   asked: CallOptions = {},
 ): Promise<Reply<Route>> {
-  const node = 'paths' in where ? where : await liveNode(where)
+  const node = 'paths' in where ? where : await runningNode(where)
   const text = await textOf(await send(node, route, asked)).catch((error: unknown) => {
     throw unreachable(error, node)
   })
@@ -280,7 +267,7 @@ export async function call<Route extends string>(
 
 /** Returns a streamed answer. Throws like `call`. */
 export async function send(where: Common | LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
-  const node = 'paths' in where ? where : await liveNode(where)
+  const node = 'paths' in where ? where : await runningNode(where)
   const until = Date.now() + STARTING_MS_MAX
   for (;;)
     try {

@@ -39,7 +39,7 @@ export async function writeLines(
 ): Promise<WrittenFile> {
   const target = file === undefined || file === '-' ? undefined : fileToWrite(file)
   if (target !== undefined) refuseExisting(target, flags)
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const stream = await send(node, route, { query, timeoutMs: SILENCE_MS })
   let lines = 0
   const shown = progress((count) => `${counted(count, 'line')} written`)

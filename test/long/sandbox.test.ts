@@ -68,7 +68,7 @@ test('a suspended node of another container counts as running, and a killed one 
   utimesSync(lock, new Date(), new Date())
   await until('the socket is closed', async () => !(await accepts(join(dirname(lock), 'api.sock'))))
   assert.match(await output('stop', '--all'), /no node is running/)
-  for (const verb of ['doctor', 'status', 'stop'])
+  for (const verb of ['doctor', 'status', 'stop', 'nodes', 'restart'])
     assert.match(await output(verb), /is not running(?!.*suspended)/, verb)
   assert.match(await output('resolve', 'Error: x'), /mcp-swarm start/)
 })

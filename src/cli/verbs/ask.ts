@@ -33,7 +33,7 @@ const TEAM_ITEM_MIN = 0.03
 
 export async function ask(words: readonly string[], flags: Common & { readonly file?: string }): Promise<number> {
   const { text } = await readError(words, flags.file)
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const best = bestOf(await answersTo(node, text.trim()))
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)

@@ -15,7 +15,7 @@ const params = { key: 'x.bench' }
 const WRITES = 20
 
 export async function bench({ seconds = 20, ...flags }: BenchFlags): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const { items } = await call(node, 'GET /v1/items', { query: { kind: 'fix', limit: FIXES_MAX } })
   // A busy node forwards questions to others, so the errors of private items must not be used.
   const known = items.flatMap((item) => ('error' in item && !item.scope ? (item.error?.sample ?? []) : []))

@@ -204,7 +204,7 @@ export async function backup(
   const target = file === undefined ? undefined : fileToWrite(file)
   // Asked first, because the copy is of the state at its beginning.
   await sayLag(flags)
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const { paths } = node
   const { root, swarm, swarmKey } = stateOf(flags)
   const keys = [swarm, swarmKey, paths.identity, paths.membership, paths.keys].filter((one) => existsSync(one))

@@ -25,7 +25,7 @@ export async function foldersAdd(
   /** `key`: file with the key of another machine; `-` for standard input. */
   { as, key, ...flags }: Common & { readonly as?: string; readonly key?: string },
 ): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const path = resolve(given)
   const inside = relative(homedir(), path)
   const name = as ?? (inside === '' || inside.startsWith('..') ? basename(path) : inside.split(sep).join('/'))
@@ -50,7 +50,7 @@ async function keyIn(file: string): Promise<string> {
 }
 
 export async function foldersRemove(given: string, flags: Common): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const { folders: all } = await call(node, 'GET /v1/folders')
   const name = all.find((one) => one.name === given || one.path === resolve(given))?.name ?? given
   const reply = await call(node, 'DELETE /v1/folders/:name', { params: { name } })

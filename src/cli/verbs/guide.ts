@@ -39,7 +39,7 @@ export async function guide(words: readonly string[], flags: GuideFlags): Promis
       'Describe what you want to build: mcp-swarm guide "add dark mode to the settings page"',
     )
   const stack = flags.stack ?? (await stackHere())
-  const node = answeringNode(flags)
+  const node = await answeringNode(flags)
   const answer = await call(node, 'POST /v1/guide', {
     body: {
       ...(isItemId(goal) ? { guide: goal } : { goal }),

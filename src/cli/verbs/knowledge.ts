@@ -85,7 +85,7 @@ async function whyEmpty(flags: Common, isFiltered: boolean): Promise<string> {
 
 /** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */
 async function* pagesOf(flags: Common, query: Query, most = Infinity, from?: string): AsyncGenerator<Page> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   let left = most
   let cursor = from
   do {

@@ -16,7 +16,7 @@ const HAND_OVER_MS_MAX = 3_000
 const POLL_MS = 50
 
 export async function stepDown(flags: Common & { readonly to?: string }): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const before = await call(node, 'GET /v1/leader')
   let reply = await call(node, 'POST /v1/leader/step-down', { body: { to: flags.to } })
   const until = performance.now() + HAND_OVER_MS_MAX
@@ -79,7 +79,7 @@ function leaderText(reply: Leader): string {
 
 /** Continues without the lost voters. Without --yes it only shows what may be lost. */
 export async function recover(flags: Common & { readonly yes?: boolean }): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const now = await call(node, 'GET /v1/leader')
   if (now.leader)
     throw new SwarmError(

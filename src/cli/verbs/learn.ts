@@ -38,7 +38,7 @@ async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> 
 }
 
 export async function learn(flags: LearnFlags): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const seen = new Set<string>()
   const unknown = new Map<string, LearnedFix>()
   const folders = new Map<string, { readonly isOff: boolean; readonly project: string | undefined }>()

@@ -127,7 +127,7 @@ async function piped(): Promise<string> {
 
 /** Deletes memories in order. Stops at the first error, and reports those deleted before it. */
 export async function memoryForget(ids: readonly string[], flags: Common): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const query = { project: await projectHere() }
   const forgotten: string[] = []
   try {
@@ -159,7 +159,7 @@ export const memoryOf = (node: LocalNode): Promise<Reply<'GET /v1/memory'>> =>
 
 /** Prints the state of this node's memory. Exit code 10 when it cannot be reached. */
 export async function memoryStatus(flags: Common): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const reply = await memoryOf(node)
   show(flags, reply, ({ memory }) =>
     memory === null

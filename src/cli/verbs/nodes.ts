@@ -32,7 +32,7 @@ type Nodes = Reply<'GET /v1/nodes'>
 const COLOURS = { healthy: 'green', suspect: 'yellow', dead: 'red', left: 'dim' } as const
 
 export async function nodes(flags: Common): Promise<number> {
-  const asked = runningNode(flags)
+  const asked = await runningNode(flags)
   const reply = await call(asked, 'GET /v1/nodes')
   const waiting = flags.json ? undefined : await pendingText(asked)
   return show(flags, reply, () =>

@@ -20,7 +20,7 @@ const WHY: Readonly<Record<string, string>> = {
 }
 
 export async function personalityList(flags: Common): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const project = await projectHere()
   const [{ personalities }, voices] = await Promise.all([
     call(node, 'GET /v1/personalities'),
@@ -54,7 +54,7 @@ export async function personalityShow(
   name: string | undefined,
   flags: Common & { readonly lang?: string; readonly prompt?: boolean; readonly versions?: boolean },
 ): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const query = { name, lang: flags.lang, project: await projectHere() }
   const chosen = await call(node, 'GET /get_personality', { query })
   if (flags.versions) {
@@ -97,7 +97,7 @@ export async function personalityUse(
   if (flags.project && agent !== undefined)
     throw cannotCombine('--project', '--agent', 'Run the command once for each.')
   const project = flags.project ? await requireProject('choose one for the swarm') : undefined
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const reply = await call(node, 'PUT /v1/voices', { body: { name: name ?? null, project, agent } })
   const { speaks } = await call(node, 'GET /v1/voices')
   const whose = plain(agent === undefined ? (project ?? 'the swarm') : `agent ${agent}`)
@@ -119,7 +119,7 @@ interface WriteFlags extends Common {
 }
 
 export async function personalityEdit(name: string, flags: WriteFlags): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const params = { name }
   const { etag, personality } = await call(node, 'GET /v1/personalities/:name', { params })
   // The edited text is based on the version that was shown.
@@ -131,7 +131,7 @@ export async function personalityEdit(name: string, flags: WriteFlags): Promise<
 
 /** Creates a personality, starting from a copy of `neutral`. */
 export async function personalityNew(name: string, flags: WriteFlags): Promise<number> {
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   const { personality } = await call(node, 'GET /v1/personalities/:name', { params: { name: 'neutral' } })
   const { translations: _translations, ...template } = personality
   return write('new', name, flags, { ...template, name }, (text) => {

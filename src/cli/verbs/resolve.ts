@@ -18,7 +18,7 @@ export const EXIT_NOTHING_KNOWN = 4
 
 export async function resolve(words: readonly string[], flags: ResolveFlags): Promise<number> {
   const [{ text }, project] = await Promise.all([readError(words, flags.file), projectHere()])
-  const node = answeringNode(flags)
+  const node = await answeringNode(flags)
   const answer = await call(node, 'POST /v1/resolve', {
     headers: environmentHeader(),
     body: {

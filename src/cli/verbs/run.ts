@@ -85,7 +85,7 @@ async function learn({ code, command, output, started }: CommandResult, flags: R
   // The node has its own environment, and would not see the variable.
   if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
   try {
-    const node = answeringNode(flags)
+    const node = await answeringNode(flags)
     const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
     const report = (body: object): Promise<Reply<'POST /v1/hooks'>> =>
       call(node, 'POST /v1/hooks', { ...asked, body })
@@ -238,7 +238,7 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
 async function printFix({ code, command, output: text }: CommandResult, flags: RunFlags): Promise<void> {
   if (text.trim() === '') return
   try {
-    const answer = await call(answeringNode(flags), 'POST /v1/resolve', {
+    const answer = await call(await answeringNode(flags), 'POST /v1/resolve', {
       timeoutMs: ASK_MS_MAX,
       headers: environmentHeader(),
       body: {

@@ -37,7 +37,7 @@ export async function share(named: string | undefined, flags: ShareFlags): Promi
     )
   const visibility = visibilityIn(flags)
   const body = hasContent ? await fromFlags(flags) : await fromJson(file)
-  const shared = await call(answeringNode(flags), 'POST /v1/items', {
+  const shared = await call(await answeringNode(flags), 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
   const { duplicate, id, near = [], note, shortened = [], unsaved, updated } = shared

@@ -384,7 +384,7 @@ const textOf = (value: unknown): string => (Array.isArray(value) ? value.join(',
 export async function restart(flags: StartFlags): Promise<number> {
   // Validated before the stop, so that a wrong flag changes nothing.
   const given = givenSettings(flags)
-  const node = runningNode(flags)
+  const node = await runningNode(flags)
   refuseMainProcess(node, node.holder.pid)
   const unit = unitOf(node.holder.pid)
   if (unit?.isOwn && installedText(unit) !== '') return restartService(node, unit, flags)

@@ -9,7 +9,7 @@ import {
   membershipWarning,
   type Warning,
 } from '../../common/index.ts'
-import { call, type Common, type LocalNode, type Reply, liveNode } from '../client.ts'
+import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import {
   ageText,
   ago,
@@ -166,7 +166,7 @@ export async function apiWarnings(node: LocalNode, { api: { lan } }: Status): Pr
 }
 
 export async function status(flags: Common): Promise<number> {
-  const asked = await liveNode(flags)
+  const asked = await runningNode(flags)
   const reply = await call(asked, 'GET /v1/status')
   if (flags.json) return show(flags, reply, () => '')
   const { clock_offset_ms: offset, coordination, knowledge, node, questions, stage, swarm, vectors } = reply
@@ -274,7 +274,7 @@ const RECENT = 10
 
 /** Shows the nodes and the newest requests until Ctrl-C; only once if the output is not a terminal. */
 export async function top(flags: Common): Promise<number> {
-  const node = await liveNode(flags)
+  const node = await runningNode(flags)
   for (;;) {
     const [nodes, activity] = await Promise.all([call(node, 'GET /v1/nodes'), call(node, 'GET /v1/activity')])
     const recent = (activity.recent ?? []).slice(0, RECENT)
@@ -297,7 +297,7 @@ export async function top(flags: Common): Promise<number> {
 const MESSAGE_CHARS = 80
 
 export async function report({ days = 7, ...flags }: Common & { readonly days?: number }): Promise<number> {
-  const node = await liveNode(flags)
+  const node = await runningNode(flags)
   const reply = await call(node, 'GET /v1/report', { query: { days } })
   if (flags.json) return show(flags, reply, () => '')
   const { errors, missing, repairs, saved_s: saved } = reply
@@ -342,7 +342,7 @@ const OPENERS: Readonly<Record<string, readonly [command: string, ...args: strin
 
 /** Opens the dashboard of the local node. The URL contains a one-time ticket, valid for a minute. */
 export async function dashboard({ print = false, ...flags }: Common & { readonly print?: boolean }): Promise<number> {
-  const node = await liveNode(flags)
+  const node = await runningNode(flags)
   const [{ api }, { ticket }] = await Promise.all([
     call(node, 'GET /v1/status'),
     call(node, 'POST /v1/session/tickets'),

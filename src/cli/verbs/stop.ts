@@ -8,7 +8,7 @@ import {
   hiddenNodes,
   type LocalNode,
   knownNodes,
-  liveNode,
+  runningNode,
   stateOf,
 } from '../client.ts'
 import { paint, plain, say, show } from '../print.ts'
@@ -23,7 +23,7 @@ const LEAVE_MS_MAX = 10_000
 export async function stop(flags: Common & { readonly all?: boolean; readonly leave?: boolean }): Promise<number> {
   const targets: readonly LocalNode[] = flags.all
     ? knownNodes(stateOf(flags)).filter(({ holder }) => holder)
-    : [await liveNode(flags)]
+    : [await runningNode(flags)]
   const [hidden] = targets.length === 0 ? await hiddenNodes(stateOf(flags)) : []
   if (hidden) throw hiddenError(hidden)
   // Nodes leave one at a time, so that each can hand over to the remaining ones.

@@ -25,7 +25,7 @@ test('a command waits for a node that is starting, and names one that is not run
   assert.deepEqual(await calling, { term: 7 })
 })
 
-test('without a running node, commands mean the only node of this machine, whatever its name', () => {
+test('without a running node, commands mean the only node of this machine, whatever its name', async () => {
   const stateDir = scratch()
   const create = (name: string): void => {
     const paths = nodePaths(statePaths({}, stateDir), name)
@@ -35,17 +35,17 @@ test('without a running node, commands mean the only node of this machine, whate
   assert.equal(pickNode({ stateDir }).name, defaultName())
   create('atlas')
   assert.equal(pickNode({ stateDir }).name, 'atlas')
-  assert.throws(() => runningNode({ stateDir }), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
+  await assert.rejects(runningNode({ stateDir }), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
   create('borealis')
   assert.equal(pickNode({ stateDir }).name, defaultName())
 })
 
-test('in a sandbox that hides the node, commands do not advise to start one', () => {
+test('in a sandbox that hides the node, commands do not advise to start one', async () => {
   const stateDir = scratch()
   const paths = nodePaths(statePaths({}, stateDir), 'atlas')
   makeDirectory(paths.dir)
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
-  assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
+  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
 })
 
 test('the refusal of a running node does not say that no node runs', () => {
@@ -89,21 +89,21 @@ test('explains a connection that closes in the middle of a reply', async (t) => 
   })
 })
 
-test('commands do not mean a node that another machine runs in a shared home directory', () => {
+test('commands do not mean a node that another machine runs in a shared home directory', async () => {
   const stateDir = scratch()
   const paths = nodePaths(statePaths({}, stateDir), 'atlas')
   makeDirectory(paths.dir)
   writeFileSync(paths.identity, '')
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, host: 'far-away', boot: 'another' }))
   assert.equal(pickNode({ stateDir }).name, defaultName())
-  assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { message: /runs on the machine far-away/ })
+  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { message: /runs on the machine far-away/ })
 })
 
-test('a lock that a removed container left does not count as a hidden node', () => {
+test('a lock that a removed container left does not count as a hidden node', async () => {
   const stateDir = scratch()
   const paths = nodePaths(statePaths({}, stateDir), 'atlas')
   makeDirectory(paths.dir)
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
   utimesSync(paths.lock, 1, 1)
-  assert.throws(() => runningNode({ stateDir, name: 'atlas' }), { next: /mcp-swarm start/ })
+  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { next: /mcp-swarm start/ })
 })
