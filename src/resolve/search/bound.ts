@@ -135,7 +135,7 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
 
 /** Words that throw a file away, unlike "remove the comma" or the choice to "stash or discard". */
 const DELETES =
-  /^(?!.*\bstash).*\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/s
+  /^(?!.*\b(?:stash\b[^.;]{0,40} or|or (?:git )?stash)\b).*\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/s
 /** Folders of installed packages, whatever hidden folders lie above or below them. */
 const INSTALLED = /\b(node_modules|site-packages)\b/
 /** The last sign in a path that a tool wrote the file: a lock, or a hidden file or folder that holds no source code. */

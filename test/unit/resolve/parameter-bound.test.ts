@@ -255,3 +255,9 @@ test('a Go package named "missing" is not read as a missing method', () => {
     '*missing.I does not implement I (type *missing.I is pointer to interface, not interface)'
   assert.equal(understand({ text }).primary?.template, 'cannot use <q> as <q> value')
 })
+
+test('a fix that discards a lockfile instead of stashing it is not known for a source file', () => {
+  const text = 'error: Your local changes to the following files would be overwritten by checkout:\n\t'
+  const fix = { ...learnt(`${text}yarn.lock`, 'Do not stash it. Discard the changes.'), title: text.slice(0, 20) }
+  assert.equal(asked(fix, `${text}src/cart.py`)?.band, 'similar')
+})
