@@ -79,7 +79,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const last = failed === undefined || isExplained ? undefined : lastLinesOf(cleaned.lines, failed)
   if (last) drafts.push(last)
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
-  const chosen = choose(drafts, { exitCode, lines: cleaned.lines.length, steps, noise }, counts)
+  const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   return {
     cleaned,
     occurrences: chosen.map(({ draft, role }) => occurrenceOf(located(draft, cleaned.lines), role)),
@@ -131,7 +131,7 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
     const readers = isQuiet(line) ? null : readersAt(at)
     const before = repeated.get(readers)
     // Reading is slow, so the draft of a frequent line is counted again, unless details may follow it.
-    const mayGoOn = next !== line && (line.endsWith(':') || /^\s/.test(next))
+    const mayGoOn = next !== line && (line.endsWith(':') || /^(?:\s|at )/.test(next))
     const isFrequent = before !== undefined && before.times >= SAME_READS_MAX && !mayGoOn
     const draft = isFrequent ? before.draft : isQuiet(line) ? undefined : draftAt(lines, levels, at, readers)
     if (readers && (draft?.end ?? at) <= at + 1) repeated.set(readers, { times: (before?.times ?? 0) + 1, draft })

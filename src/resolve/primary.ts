@@ -12,8 +12,7 @@ export interface Chosen {
 /** What the caller knows about the run. */
 export interface Run {
   readonly exitCode?: number | undefined
-  /** Number of lines in the text; an error's position is measured against it. */
-  readonly lines?: number
+  readonly lines?: readonly string[]
   readonly steps?: readonly Step[]
   /** Line ranges whose errors did not fail the run, such as the output of passing tests. */
   readonly noise?: readonly Step[]
@@ -83,7 +82,7 @@ export function choose(
   counts: ReadonlyMap<string, number> = new Map(),
 ): Chosen[] {
   const all = drafts.flatMap((draft) => causeChain(draft))
-  const lines = Math.max(run.lines ?? 0, drafts.at(-1)?.end ?? 0, 1)
+  const lines = Math.max(run.lines?.length ?? 0, drafts.at(-1)?.end ?? 0, 1)
   const positionScore = positionScorer(drafts, run.steps)
   const scored = all.map((chosen) => {
     const { draft } = chosen
@@ -98,12 +97,14 @@ export function choose(
     const near = causes.filter(({ chosen: { draft } }) => areNear(draft, exit.chosen.draft))
     if (near.length > 0) exit.score = Math.min(exit.score, Math.max(...near.map(({ score }) => score)) - 1)
   }
-  const [best] = scored.toSorted((a, b) => b.score - a.score)
-  if (best === undefined) return []
+  const sorted = scored.toSorted((a, b) => b.score - a.score)
+  const [first] = sorted
+  if (first === undefined) return []
+  const isUnexplained = isAboutServerError(first.chosen.draft, run.lines ?? [])
+  const best = (isUnexplained && sorted.find(({ chosen }) => isException(chosen.draft))) || first
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
-  const rest = scored
+  const rest = sorted
     .filter((entry) => entry !== best)
-    .toSorted((a, b) => b.score - a.score)
     .map(({ chosen: { draft, role } }): Chosen => {
       const key = repeatKey(draft)
       const isRepeat = seen.has(key)
@@ -128,6 +129,21 @@ export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): bool
 const mayBeCause = (draft: Draft): boolean =>
   draft.weight >= WARNING_WEIGHT_MAX && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
+
+const isAssertion = ({ message, type }: Draft): boolean =>
+  /^(?:Failed )?(?:assert|expect)/i.test(message) || /assert/i.test(type ?? '')
+const isException = (draft: Draft): boolean =>
+  draft.type !== undefined && draft.weight >= CLEAR_WEIGHT && mayBeCause(draft) && !isAssertion(draft)
+/** The status of a server error and that of a success, unlike line numbers in a stack or a source excerpt. */
+const STATUSES = [/(?<![\w:.])500\b(?![:.]\d| \|)/, /(?<![\w:.])20[014]\b(?![:.]\d| \|)/]
+/** Lines of an assertion in which its values are looked for. */
+const ASSERTION_LINES = 10
+
+/** Returns whether an assertion compares HTTP status 500 with a success. The exception behind it says more. */
+function isAboutServerError(draft: Draft, lines: readonly string[]): boolean {
+  const shown = [draft.message, ...lines.slice(draft.start, draft.start + ASSERTION_LINES)].join('\n')
+  return isAssertion(draft) && STATUSES.every((status) => status.test(shown))
+}
 
 /** Returns an error and its chain of causes. */
 function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
@@ -208,7 +224,7 @@ function positionScorer(drafts: readonly Draft[], steps: readonly Step[] = []): 
 
 /** Returns whether a draft only reports that something failed, without saying why. */
 export function isSymptom({ code, message }: Draft): boolean {
-  if (code !== undefined) return false
+  if (code !== undefined || message.startsWith('Assertion with ')) return false
   const hit = SYMPTOM.exec(message)
   // A message that goes on to give a reason is not a symptom: "Build failed: no such file or directory".
   const reason = hit && /^: (?!\d{1,3} \(Exit value)(.{16,})/s.exec(message.slice(hit.index + hit[0].length))?.[1]
@@ -289,36 +305,30 @@ const IGNORED_ABOVE = /^\+{1,8} (?:true|:)$|^g?make.{1,300} Error \d+ \(ignored\
 /** Python's heading of an exception during cleanup. */
 const IGNORED_BELOW = /^Exception ignored /
 const RETRY = /\b(?:retrying|will retry|trying again|(?:unavailable|not ready).{1,40}(?:sleeping|waiting))\b/i
-const RECOVERED =
-  /^(?!.*(?:\bnot?\b|n't|fail|error|until|waiting)).*\b(?:connected|succeeded|successful(?:ly)?|is (?:up|ready))\b/i
+const RECOVERED = /^(?!.*(?:\bnot?\b|n't|fail|error|until|waiting)).*\b(?:connected|succeeded|is (?:up|ready))\b/i
 /** Lines after a retry in which its success is looked for. */
 const RETRY_LINES_MAX = 40
 /** Lines between the start of an error and the line that says that it is retried. */
 const RETRIED_LINES = 3
 /** Lines above the summary of passing tests, where a runner complains of too little coverage. */
 const SUMMARY_LINES = 4
-/** Headings below which a test runner reports the tests that failed. Errors above them were only logged. */
-const REPORT =
-  /^(?: {2}1\) (?:Failure|Error):|Failures:| {2}\d+ failing|There w(?:as|ere) \d+ (?:failure|error)s?:|=+ (?:FAILURES|ERRORS) =+|✖ failing tests:)$/
+/** Lines that separate two programs: the heading of a package's script, and the end of a crash or of a failed script. */
+const BOUNDARY = /^(?:> \S{1,100}@\S{0,40} \S|Node\.js v\d|npm (?:error|ERR!) |={3,80} test session starts )/
 
 /**
- * Returns the line ranges of errors that the run survived: ignored, retried with success, or logged while tests ran.
+ * Returns the line ranges of errors that the run survived: ignored, retried with success, or logged by passing tests.
  * Returns none if no clear error lies outside them, since one of them is then the best explanation.
  */
 export function survived(lines: readonly string[], drafts: readonly Draft[]): readonly Step[] {
   const ranges: Step[] = []
   const passed = passedAt(lines) - SUMMARY_LINES
   let step = -1
-  let hasReport = false
   let retries: Step | undefined
   for (const [at, line] of lines.entries()) {
     if (ranges.length >= STEPS_MAX) break
     if (retries && at > retries.exit + RETRY_LINES_MAX) retries = undefined
-    if (START.test(line) || EXIT.test(line)) [step, hasReport] = [at, false]
-    if (!hasReport && (at === passed || REPORT.test(line))) {
-      ranges.push({ start: step, exit: at })
-      hasReport = true
-    }
+    if (START.test(line) || EXIT.test(line) || BOUNDARY.test(line)) step = at
+    if (at === passed) ranges.push({ start: step, exit: at })
     if (IGNORED_ABOVE.test(line)) ranges.push({ start: at - 2, exit: at })
     else if (IGNORED_BELOW.test(line)) ranges.push({ start: at - 1, exit: at + 2 })
     else if (RETRY.test(line)) retries = { start: retries?.start ?? at - RETRIED_LINES - 1, exit: at }

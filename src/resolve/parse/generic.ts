@@ -10,7 +10,7 @@ const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
 /** Passing tests and progress. */
 const PASSING =
-  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error| as .{1,80} not )|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|Scenario(?: Outline)?: |(?:Given|When|Then|And|But) .{1,300} # \S{1,200}:\d+$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
+  /^\s*(?:[✓✔√✅•·]|checking (?!.*error: ).{1,200}\.\.\. |[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|ok \d|PASS\b|\[\s*OK|\[\d+\/\d+\]|\d+ passing|(?:Expected Fail|Unexpected Pass|Fail|Timeout): {2,20}\d{1,6} *$|# |--? (?!error )|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Compiling|Downloading|Finished|Running(?! error| as .{1,80} not )|running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$|Scenario(?: Outline)?: |(?:Given|When|Then|And|But) .{1,300} # \S{1,200}:\d+$|\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$)/
 
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
 const TYPED =
@@ -46,7 +46,8 @@ const NAMED_LABEL =
 const WARNING =
   /^\s*(?:mise )?(?:[\w./@-]{1,80}: |[^\s:]{1,300}:\d{1,7}: ){0,2}\[?(?:warning|warn|WARNING|WARN|Warning|deprecated|DeprecationWarning)\b\]?[:!]?\s*(.*)$/
 /** A failed assertion of an unknown test runner. */
-const ASSERTION = /^\s*(?:ASSERT(?:ION)?(?: FAILED)?|Assertion Failed): ?(\S.{3,})$/
+const ASSERTION =
+  /^\s*(?:(?:ASSERT(?:ION)?(?: FAILED)?|Assertion Failed): ?|(?<=\s)(?=Expected .{1,600} to (?:be|equal|contain|have) .{1,600}\.$))(\S.{3,})$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
 /** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */

@@ -35,9 +35,25 @@ test('passing tests do not excuse the error of an earlier step', () => {
   assert.equal(causeOf('$ build', LOGGED, exit, '$ test', TESTS, CAUSE, exit), 'no scales')
 })
 
-test('the report of a failed test comes before what the tests logged', () => {
-  const logged = "t.rb:3:in `weigh': no scales (ArgumentError)\n\tfrom t.rb:3:in `test_a'"
-  assert.equal(causeOf(logged, '.F', '', '  1) Failure:', 'T#test_b [t.rb:4]:', 'Expected: 3'), 'Expected: 3')
+test('a logged exception comes before an assertion about HTTP status 500, but not before others', () => {
+  const report = (values: string): string =>
+    `\n  1 failing\n\n  1) tea\n       weighs:\n\n      AssertionError: expected ${values}\n      at t (/shop/a.js:500:200)`
+  assert.equal(causeOf(LOGGED, report('500 to equal 200')), 'no scales')
+  assert.equal(causeOf(LOGGED, report('3 to equal 4')), 'expected 3 to equal 4')
+})
+
+test('passing tests do not excuse the crash of an earlier program', () => {
+  assert.equal(causeOf(LOGGED, '', 'Node.js v24.1.0', TESTS, CAUSE), 'no scales')
+})
+
+test('the success of something else does not excuse a failed retry', () => {
+  assert.match(causeOf(REFUSED, 'Retrying in 1s', 'Cleanup finished successfully', CAUSE) ?? '', /refused/)
+})
+
+test("Jasmine's and ExUnit's assertions come before other lines, and Meson's totals are no errors", () => {
+  assert.equal(causeOf('  Message:', '    Expected 3 to be 4.', '2 specs, 1 failure'), 'Expected 3 to be 4.')
+  assert.equal(causeOf('tea is missing', '     Assertion with == failed'), 'Assertion with == failed')
+  assert.equal(causeOf('tea is missing', '', 'Unexpected Pass:    0', 'Timeout:            0'), 'tea is missing')
 })
 
 test('a failed assertion comes before the titles and totals of tests', () => {
@@ -58,6 +74,6 @@ test('a reason before "aborting" comes before the exit status of the caller', ()
 
 test('a line that is repeated between others is read again when a stack follows it', () => {
   const flood = 'Error: no scales\nwarning: slow\n'.repeat(400)
-  const { count, occurrences } = parse(`${flood}Error: no scales\n    at weigh (/shop/tea.js:1:30)`)
+  const { count, occurrences } = parse(`${flood}Error: no scales\nat weigh (/shop/tea.js:1:30)`)
   assert.deepEqual([count, occurrences[0]?.file], [801, 'tea.js'])
 })
