@@ -9,7 +9,7 @@ import { test } from 'node:test'
  */
 const modules: Readonly<Record<string, Rules>> = {
   common: { may: [], packages: [], pure: true },
-  'common/files': { may: ['common'], packages: ['better-sqlite3'] },
+  'common/files': { may: ['common'], packages: [] },
   raft: { may: ['common'], packages: [], pure: true },
   'cluster/membership': { may: ['common'], packages: ['zod'], pure: true },
   'cluster/leadership': { may: ['cluster/membership', 'common', 'raft'], packages: ['zod'], pure: true },

@@ -1,6 +1,7 @@
 export { modeOf } from './capture.ts'
 export { openKeyring } from './keys.ts'
 export { noLanKey } from './lan.ts'
+export { lockNode } from './lock.ts'
 export { itemsWithSecrets, moveMemory, restoreLater } from './stopped-node.ts'
 export { memoryUrl } from './memory.ts'
 export { renewIdentity } from './membership.ts'

@@ -22,7 +22,6 @@ import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
 import { saveSleepTime, loadOrigin, loadSleepTime, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
 import {
   type Journal,
-  lockNode,
   newestLines,
   type NodePaths,
   nodePaths,
@@ -58,6 +57,7 @@ import {
 import { type Log, type LogLevel, openLog } from './telemetry/index.ts'
 import { createBackups } from './backups.ts'
 import { modeOf } from './capture.ts'
+import { lockNode } from './lock.ts'
 import { type LoggedEvent, writeEvent, writeNamed } from './event-log.ts'
 import { openKeyring, openSessions } from './keys.ts'
 import { prepareLan } from './lan.ts'

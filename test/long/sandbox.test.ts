@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { accepts, lockNode, nodePaths, statePaths } from '../../src/common/files/index.ts'
+import { accepts, nodePaths, statePaths } from '../../src/common/files/index.ts'
+import { lockNode } from '../../src/node/lock.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 
 const OWN_PIDS = ['-rpf', '--mount-proc', '--kill-child']

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { lockNode, makeDirectory, stateError } from '../../common/files/index.ts'
+import { makeDirectory, stateError } from '../../common/files/index.ts'
 import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
@@ -166,7 +166,7 @@ async function withFiles<Answer>(
   work: (ring: Keyring) => KeyChange<Answer>,
 ): Promise<Answer> {
   const clock = { now: () => Date.now() }
-  const { openKeyring } = await import('../../node/index.ts')
+  const { lockNode, openKeyring } = await import('../../node/index.ts')
   const release = await lockNode(paths, name)
   try {
     const { auditEvent, reply } = work(openKeyring(paths, clock))

@@ -1,4 +1,4 @@
-import { lockNode, nodeFlags } from '../../common/files/index.ts'
+import { nodeFlags } from '../../common/files/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { lagText } from '../../render/index.ts'
 import {
@@ -265,7 +265,7 @@ export async function newIdentity(flags: Common): Promise<number> {
       `"${name}" is running`,
       `Stop it first: mcp-swarm stop ${nodeFlags({ name, paths })}`,
     )
-  const { renewIdentity } = await import('../../node/index.ts')
+  const { lockNode, renewIdentity } = await import('../../node/index.ts')
   const release = await lockNode(paths, name)
   try {
     const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now })

@@ -11,7 +11,6 @@ import {
 } from 'node:fs'
 import { hostname } from 'node:os'
 import { dirname } from 'node:path'
-import type { Database } from 'better-sqlite3'
 import { codeOf, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
@@ -93,7 +92,7 @@ export function takeLock(file: string, name: string, command?: string): () => vo
 }
 
 /** Throws SWARM_ALREADY_RUNNING if another machine, or a process that is visible here, holds the lock. */
-function refuseHolder(file: string, name: string): void {
+export function refuseHolder(file: string, name: string): void {
   refuseOtherMachine(file, name)
   const holder = holderOf(file)
   refuseCommand(holder, name)
@@ -103,54 +102,6 @@ function refuseHolder(file: string, name: string): void {
       `node "${name}" runs as process ${holder.pid}`,
       `Stop it with \`mcp-swarm stop ${nodeFlags({ name, paths: { dir: dirname(file) } })}\`, or start another node with --name.`,
     )
-}
-
-/**
- * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a
- * process counts as running while it holds the kernel's lock or, as in release 0.1.0, listens on the node's socket.
- */
-export async function lockNode(
-  paths: Pick<NodePaths, 'lock' | 'socket'>,
-  name: string,
-  command?: string,
-): Promise<() => void> {
-  await refuseOtherContainer(paths, name)
-  const unlock = await lockInKernel(`${paths.lock}.db`)
-  if (!unlock) {
-    refuseHolder(paths.lock, name)
-    throw new SwarmError(
-      'SWARM_ALREADY_RUNNING',
-      `another process uses the files of "${name}", possibly in another container with the same state directory`,
-      'Stop it first, or give each container its own state directory.',
-    )
-  }
-  try {
-    const release = takeLock(paths.lock, name, command)
-    return () => {
-      release()
-      unlock()
-    }
-  } catch (error) {
-    unlock()
-    throw error
-  }
-}
-
-/**
- * Takes a lock that the kernel releases when this process ends, through SQLite, because Node.js has no file locks.
- * Returns the release function; undefined if another process holds the lock. Only Linux has pid namespaces.
- */
-async function lockInKernel(file: string): Promise<(() => void) | undefined> {
-  let db: Database | undefined
-  try {
-    if (process.platform === 'linux') db = new (await import('better-sqlite3')).default(file, { timeout: 0 })
-    db?.exec('PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE')
-  } catch (error) {
-    db?.close()
-    // After any other error the lock file decides alone, and reports a fault of the folder.
-    if (codeOf(error) === 'SQLITE_BUSY') return undefined
-  }
-  return () => void db?.close()
 }
 
 /** Throws SWARM_ALREADY_RUNNING if the node runs in another pid namespace. */
@@ -213,9 +164,9 @@ function pidNamespace(): string | undefined {
 }
 
 /** Returns whether a process listens on a Unix socket, even one that hangs; true if a sandbox forbids the test. */
-export async function accepts(path: string): Promise<boolean> {
+export function accepts(path: string): Promise<boolean> {
   // Most commands that read a lock need no sockets.
-  const { connect } = await import('node:net')
+  const { connect } = process.getBuiltinModule('node:net')
   return new Promise((resolve) => {
     const socket = connect(path, () => {
       socket.destroy()

@@ -6,7 +6,8 @@ import { createServer } from 'node:net'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { holderOf, lockNode, takeLock } from '../../../../src/common/files/index.ts'
+import { holderOf, takeLock } from '../../../../src/common/files/index.ts'
+import { lockNode } from '../../../../src/node/lock.ts'
 import { until } from '../../../support/cli.ts'
 
 function lockFile(t: TestContext): string {
