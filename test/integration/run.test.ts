@@ -188,7 +188,7 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
   await assert.rejects(home.status(), /no node runs/)
 })
 
-test('ci names the variable of a missing key', async (t) => {
+longTest('ci names the variable of a missing key', async (t) => {
   const home = new Home(t)
   const { url } = (await home.start('alpha')).api
   const { code, stderr } = await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom >&2; exit 3'])

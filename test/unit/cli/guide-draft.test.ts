@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { draftGuide } from '../../../src/cli/guide-draft.ts'
+import { longTest } from '../../support/effort.ts'
 
 type Commit = (message: string, files: Readonly<Record<string, string>>) => void
 
@@ -80,7 +81,7 @@ test('merges a fixup into the commit that it names, not into the latest', async 
   )
 })
 
-test('says so when there are more commits than a guide has steps', async (t) => {
+longTest('says so when there are more commits than a guide has steps', async (t) => {
   const { commit, folder } = repository(t)
   for (let at = 1; at <= 32; at++) commit(`step ${at}`, { 'a.js': String(at) })
   const write = t.mock.method(process.stderr, 'write', () => true)

@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import { Capture, type CaptureMode, History, Workspace } from '../../../../src/agents/capture/index.ts'
 import type { Answer } from '../../../../src/engine/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
+import { longTest } from '../../../support/effort.ts'
 
 interface Call {
   readonly kind: string
@@ -82,7 +83,7 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.match((await open().briefing(cwd)) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
-test('a formatter that writes the edited file is not taken for the fix', async (t) => {
+longTest('a formatter that writes the edited file is not taken for the fix', async (t) => {
   for (const formatter of ['npx prettier --write .', 'uv run black src', 'gofmt -w .', 'pre-commit run -a']) {
     const { capture, clock, ran, shared, write } = bench(t)
     await capture.failed(ran('make'), 'Error', answer())
@@ -186,7 +187,7 @@ test('an edit in one line with the command is kept as a patch', async (t) => {
   }
 })
 
-test('a fix names the files of its project by relative paths', async (t) => {
+longTest('a fix names the files of its project by relative paths', async (t) => {
   for (const [line, run] of [
     ['npm --prefix ROOT/lib run build', 'npm --prefix ../lib run build'],
     ['ROOT/web/.venv/bin/pip install -e "ROOT"', './.venv/bin/pip install -e ".."'],
@@ -244,7 +245,7 @@ test('attempts after which the command failed in the same way are no part of the
   }
 })
 
-test('Git may take an attempt back, but what it restores is no fix', async (t) => {
+longTest('Git may take an attempt back, but what it restores is no fix', async (t) => {
   for (const undo of ['git restore a.js', 'git checkout -- a.js', 'git stash'])
     for (const restored of ['broken()\n', 'start()\n']) {
       const { capture, clock, ran, shared, write } = bench(t)
@@ -385,7 +386,7 @@ test('a known fix with a runner gets its outcome, and is not saved again with ot
   )
 })
 
-test('a fix may name a test tool, a test file or a range of versions', async (t) => {
+longTest('a fix may name a test tool, a test file or a range of versions', async (t) => {
   for (const run of [
     'npm run db:test:prepare',
     'npm audit fix',

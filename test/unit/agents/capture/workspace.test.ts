@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Workspace } from '../../../../src/agents/capture/index.ts'
 import { DAY_MS } from '../../../../src/common/index.ts'
+import { longTest } from '../../../support/effort.ts'
 
 /** Makes a repository whose index has `a.txt` and `.vscode/settings.json`. */
 function project(t: TestContext, ...init: readonly string[]) {
@@ -78,7 +79,7 @@ test('files that the repository has are not copied, and the snapshots of a proje
   assert.ok(first && !readdirSync(snapshots).includes(first))
 })
 
-test('changes are found in repositories whose index cannot be used', async (t) => {
+longTest('changes are found in repositories whose index cannot be used', async (t) => {
   const [split, sha256, crlf] = [project(t), project(t, '--object-format=sha256'), project(t)]
   split.git('update-index', '--split-index')
   for (const { changedBy, write } of [split, sha256])
