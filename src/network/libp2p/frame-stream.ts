@@ -42,7 +42,6 @@ export class FrameStream {
     if (stream.status !== 'open') queueMicrotask(() => this.#break('the stream was closed at once'))
     stream.addEventListener('close', (event) => this.#break(event.error?.message ?? 'the peer closed the stream'))
     stream.addEventListener('remoteCloseWrite', () => this.#break('the peer closed the stream'))
-    // Stays registered: `stream.onDrain()` resolves only once.
     stream.addEventListener('drain', () => this.#flushSoon())
     stream.addEventListener('message', ({ data }) => {
       this.#received = true

@@ -40,8 +40,8 @@ type Key = Parameters<LevelDatastore['get']>[0]
 type Options = Parameters<LevelDatastore['get']>[1]
 
 /**
- * Keeps in memory what the disk refuses. libp2p writes to the peer store for every new stream, and resets the stream if
- * that fails: a node with a full disk could not connect to any other.
+ * Keeps in memory what the disk refuses. libp2p writes to the peer store when it opens a stream, and resets the stream
+ * if that fails: a node with a full disk could not connect to any other.
  */
 class PeerDatastore extends LevelDatastore {
   readonly #unsaved = new Map<string, Uint8Array>()
