@@ -1,29 +1,38 @@
 import { AWS_CALL } from '../clients.ts'
 import type { Draft } from '../occurrence.ts'
+import { KEYWORD } from '../parse/generic.ts'
 import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 
 /** Results of an Ansible task that give no reason. */
-const NO_REASON = /^(?:non-zero return code|MODULE FAILURE|All items completed)|Unknown error\.$/
+const NO_REASON =
+  /^(?:non-zero return code|MODULE FAILURE|All items completed|Shared connection to )|Unknown error\.$/
 /** Text before the reason, which differs between versions of Ansible. */
 const STAGES =
   /^(?:(?:Task|Module|Action) failed: |Finalization of task args for '\S{1,200}' failed: |Error while resolving value for '\S{1,200}': |Unexpected \w{1,80} error: |The task includes an option with an undefined variable\.+ (?:The error was: )?)+/g
 
 /** Fields of a task's result that may have the reason, best first. */
-const FIELDS = ['msg', 'stderr', 'module_stderr', 'reason', 'message']
+const FIELDS = ['msg', 'stderr', 'module_stderr', 'reason', 'message', 'stdout', 'module_stdout']
 const RESULT_LINES_MAX = 100
 /** Weight of the first line of a quoted output: below an error with a label in that output. */
 const FIRST_LINE_WEIGHT = 66
 
 type Reason = Pick<Draft, 'message'> & Partial<Draft>
 
-/** Returns the first line of a field in JSON, or the exception of a traceback in it. */
+/** Returns the line of a field that gives the reason. Standard output begins with progress, and may have no reason. */
+const reasonIn = (rows: readonly string[], field: string): string | undefined =>
+  field.endsWith('stdout')
+    ? rows.findLast((row) => /\berror:/i.test(row) || KEYWORD.test(row))?.replace(/^error: /i, '')
+    : rows.find(Boolean)
+
+/** Returns the reason in a field in JSON, or the exception of a traceback in it. */
 function inJson(text: string, field: string): Reason | undefined {
   const value = new RegExp(`"${field}": "((?:[^"\\\\\\n]|\\\\.){1,8000})`).exec(text)?.[1]?.replaceAll('\\"', '"')
   const rows = value?.split(/\\[nrt]/).filter((row) => row.trim() !== '') ?? []
   const start = rows.findLastIndex((row) => row.includes('Traceback (most'))
   const thrown = start < 0 ? undefined : findBelow(rows, start + 1, /^(?:\w+\.)*([A-Z]\w+): (.+)/, rows.length)
   if (thrown) return { type: thrown[1], message: thrown[2] ?? '' }
-  return rows[0] === undefined ? undefined : { message: rows[0] }
+  const message = reasonIn(rows, field)
+  return message === undefined ? undefined : { message }
 }
 
 /** Returns a field of the YAML below a line. A block of several lines is read like a text of its own. */
@@ -35,16 +44,20 @@ function inYaml(lines: readonly string[], at: number, field: string): Reason | u
   const to = endOf(lines, row + 1, new RegExp(`^${indent} |^$`), end - row - 1)
   const [head = '', ...rest] = lines.slice(row, to).map((line) => line.trim())
   const output = { from: row + 1, to, indent: indent + indent }
-  const first = rest.find(Boolean)
-  if (/^\w+: \|/.test(head) && first) return { message: first, weight: FIRST_LINE_WEIGHT, end, output }
+  const first = reasonIn(rest, field)
+  if (/^\w+: \|/.test(head)) return first ? { message: first, weight: FIRST_LINE_WEIGHT, end, output } : undefined
   const value = [head.replace(/^\w+: (?:[|>][\d+-]*$)?/, ''), ...rest].join(' ').trim()
-  const message = value.replace(/^(['"])(.*)\1$/, '$2').replaceAll("''", "'")
-  return message === '' ? undefined : { message, end }
+  const message = reasonIn([value.replace(/^(['"])(.*)\1$/, '$2').replaceAll("''", "'")], field)
+  return message === undefined ? undefined : { message, end }
 }
 
 /** Reads the message from the result of an Ansible task. */
 const readTaskResult: ContextReader = (draft, lines, at) => {
-  const text = lines.slice(at, at + 40).join('\n')
+  // The item of a loop may have fields with the same names.
+  const text = lines
+    .slice(at, at + 40)
+    .join('\n')
+    .replace(/"item": \{[^{}]{0,2000}\}/, '')
   const isYaml = /^(?:changed=\w+)?$/.test(draft.message)
   const reasons = FIELDS.flatMap((field) => (isYaml ? inYaml(lines, at, field) : inJson(text, field)) ?? [])
   if (draft.message === '' && reasons.length === 0) return undefined
@@ -86,7 +99,7 @@ export const clouds: readonly Tool[] = [
     aside: STAGES,
     errors: [
       [
-        /^(?:fatal|failed): \[[^\]\n]{1,200}\](?: \([^\n]{1,300}?\))?: (?:(?<type>FAILED|UNREACHABLE)! )?=> ?(?<message>.*)$/,
+        /^(?:fatal|failed): \[[^\]\n]{1,200}\](?: \([^\n]{1,1000}?\))?(?::|(?= => ?(?:\{|changed=|$))) (?:(?<type>FAILED|UNREACHABLE)! )?=> ?(?<message>.*)$/,
         readTaskResult,
       ],
       /^(?:ERROR! |\[ERROR\]: )(?<message>(?!Task failed: Module failed|- ).{3,600})/,

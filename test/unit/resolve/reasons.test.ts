@@ -130,3 +130,24 @@ test('the name of a target in Xcode decides only for a pod, a file, or as the su
   assert.deepEqual(deciding('Shop', 'Store'), ['Shop'])
   assert.deepEqual(deciding('/a/Info.plist', 'Store'), ['/a/Info.plist', 'Shop', 'Store'])
 })
+
+test('the reason is read from a failed item of a loop in Ansible', () => {
+  const [start, msg] = ["failed: [web] (item={'msg': 'a (b) => c'}) =>", 'Destination directory /srv does not exist']
+  for (const result of [` ${JSON.stringify({ item: { msg: 'a (b) => c' }, msg }, null, 4)}`, `\n    msg: ${msg}`]) {
+    const primary = primaryOf(start + result)
+    assert.deepEqual([primary?.tool, primary?.message], ['ansible', msg])
+  }
+})
+
+test('a reason in the standard output of an Ansible task is read, but no progress', () => {
+  const of = (fields: object) => messageOf(`fatal: [web]: FAILED! => ${JSON.stringify(fields, null, 4)}`)
+  const msg = 'non-zero return code'
+  assert.equal(of({ msg, stdout: 'Building shop\nerror: the index is locked\nDone' }), 'the index is locked')
+  assert.equal(of({ msg, stdout: 'Building shop' }), msg)
+  assert.equal(messageOf(`fatal: [web]: FAILED! =>\n  msg: ${msg}\n  stdout: |-\n    Building shop\n    Done`), msg)
+  const traceback = `Traceback (most recent call last):\r\n  File "a.py", line 1\r\nImportError: No module named six`
+  assert.equal(
+    of({ module_stderr: 'Shared connection to web closed.', module_stdout: traceback, msg: 'MODULE FAILURE' }),
+    'No module named six',
+  )
+})
