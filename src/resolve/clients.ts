@@ -58,7 +58,7 @@ const PREFIXES = [
 
 /** Text after the message: codes, the statement, and ids of the request. */
 const SUFFIXES = [
-  // Laravel. If a driver is missing, only this text shows which one.
+  // Laravel. If a driver is missing, only this text shows which one: see DRIVER.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
   // nginx describes the request. The backend stays if it is unreachable, or has a protocol such as FastCGI.
@@ -72,6 +72,9 @@ const SUFFIXES = [
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
   / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,
 ]
+
+/** Laravel's message about a missing driver, up to the connection that names it. */
+const DRIVER = /(find driver \(Connection: \w{1,40}), .*/
 
 /** Wrappings around the message, which is the first group. */
 const ENCLOSING = [
@@ -135,5 +138,5 @@ const SUFFIX = new RegExp(SUFFIXES.map(({ source }) => source).join('|'))
 export function withoutClient(message: string): string {
   const outer = (RESPONSE.test(message) ? withoutBody(message) : message).replace(PREFIX, '')
   const inner = unescaped(ENCLOSING.map((pattern) => pattern.exec(outer)?.[1]).find(Boolean))
-  return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '')
+  return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '').replace(DRIVER, '$1)')
 }

@@ -154,7 +154,7 @@ for (const [message, forms] of Object.entries(WRAPPED))
 test('keeps the wrapping where the message says too little without it', () => {
   for (const message of [
     '404 Client Error: Not Found for url: https://shop.example/a/long/path',
-    'could not find driver (Connection: sqlite, SQL: PRAGMA foreign_keys = ON)',
+    'could not find driver (SQL: PRAGMA foreign_keys = ON)',
     '14 UNAVAILABLE: read ECONNRESET',
     "expected {'message': 'the cart has no items'} to be empty",
   ])
@@ -171,4 +171,16 @@ test('finds a fix from a client that has another code for the message', () => {
 test('keeps the words before a long address', () => {
   const message = 'Failed to fetch dynamically imported module: https://shop.example/assets/cart-4f1a9c.js'
   assert.equal(messageOf(`TypeError: ${message}`), message)
+})
+
+test("keeps only the connection of Laravel's message about a missing driver", () => {
+  for (const rest of ['SQL: select * from `carts`)', 'Host: db, Port: 3306, SQL: select 1) {"exception":"[object] ('])
+    assert.equal(
+      messageOf(`ERROR: could not find driver (Connection: mysql, ${rest}`),
+      'could not find driver (Connection: mysql)',
+    )
+  const error = (connection: string) => `ERROR: could not find driver (Connection: ${connection}, SQL: select 1)`
+  const ask = knowing({ install: fix(error('mysql')) })
+  const isKnown = (connection: string) => ask({ text: error(connection) })[0]?.band === 'known'
+  assert.deepEqual(['mysql', 'pgsql', 'sqlite'].map(isKnown), [true, false, false])
 })
