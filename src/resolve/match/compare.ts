@@ -142,7 +142,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isRenamed }))
       const hasSameReason =
-        haveSameReason(primary?.template ?? '', variant.template) &&
+        haveSameReason(primary?.template ?? '', variant.template, hasNames(params) && hasNames(variant.params)) &&
         !phrasesDiffer(params, variant.params) &&
         !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
       const isSame =

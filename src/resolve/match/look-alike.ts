@@ -74,10 +74,17 @@ const SHARED_REASON_WEIGHT_MIN = 20
 /** Such a reason is longer than this, which allows a quick first test. */
 const SHARED_END_CHARS = 16
 
-/** Returns whether two messages give the same reason: one contains the other, or both end in it. */
-export function haveSameReason(ours: string, theirs: string): boolean {
-  const reason = contained(ours, theirs) ?? contained(theirs, ours) ?? sharedEnd(ours, theirs)
-  return isAboutAnyPlace(reason) && weightOf(templateWords(reason)) >= SHARED_REASON_WEIGHT_MIN
+/**
+ * Returns whether two messages give the same reason: one contains the other, or both end in it. A contained message
+ * may be short if the other begins with it and both have names, which the caller compares.
+ */
+export function haveSameReason(ours: string, theirs: string, areNamed: boolean): boolean {
+  const inner = contained(ours, theirs) ?? contained(theirs, ours)
+  const reason = inner ?? sharedEnd(ours, theirs)
+  const weight = weightOf(templateWords(reason))
+  const isStart = inner?.includes('<q>') && ours.startsWith(inner) && theirs.startsWith(inner)
+  if (areNamed && isStart && !REASON.test(reason) && !VERDICT.test(reason)) return weight >= TOOL_WEIGHT_MIN
+  return isAboutAnyPlace(reason) && weight >= SHARED_REASON_WEIGHT_MIN
 }
 
 /** Punctuation or a place before a message. After a word it would be part of another sentence: `No MESSAGE`. */
@@ -112,7 +119,7 @@ export const leavesCauseOpen = (template: string): boolean => VERDICT.test(templ
 export const isAboutAnyPlace = (template: string): boolean =>
   isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
 
-/** Minimum weight of a message that identifies its problem together with its tool: one rare word. */
+/** Minimum weight of a message that identifies its problem together with its tool or its names: one rare word. */
 const TOOL_WEIGHT_MIN = 5
 
 /**

@@ -128,7 +128,7 @@ export const isDistinctive = (template: string): boolean =>
 
 /** Minimum weight of a reason, and the share of the lighter one below which two reasons count as different. */
 const REASON_MIN = 5
-const REASON_SHARE = 0.4
+const REASON_SHARE = 0.5
 /** Returns whether two messages, given as words in order, begin alike and then give different reasons. */
 export function differInReason(a: readonly number[], b: readonly number[]): boolean {
   const same = a.findIndex((word, at) => word !== b[at])

@@ -886,3 +886,27 @@ test('a file before the reason of the system is not taken for the program, and d
     assert.deepEqual([same, other].map(isKnown), [true, false], shared)
   }
 })
+
+test('two reasons after the same beginning differ although both say "invalid"', () => {
+  const error = (reason: string) =>
+    `ERROR: Failed to set permissions on the temporary files for an unprivileged user (rc: 1, err: ${reason} 'shop')`
+  const title = 'Temporary files for an unprivileged user need permissions'
+  const shared = { title, error: error('chmod: invalid mode:'), action: 'Install acl' }
+  const isKnown = (reason: string): boolean => bandOf(shared, error(reason)) === 'known'
+  assert.deepEqual(['chmod: invalid mode:', 'chown: invalid user:'].map(isKnown), [true, false])
+})
+
+test('a short message is the same with its place after it, if it has the same names', () => {
+  const error = (name: string) => `ImportError: cannot import name '${name}' from 'shop.urls'`
+  const shared = {
+    error: `${error('to_slug')} (/home/a/venv/lib/python3.12/site-packages/shop/urls.py)`,
+    action: 'Upgrade',
+  }
+  const isKnown = (name: string): boolean => bandOf(shared, error(name)) === 'known'
+  assert.deepEqual(['to_slug', 'reverse'].map(isKnown), [true, false])
+})
+
+test('a fix for a short message of one program is a possible match without the name of that program', () => {
+  const shared = { error: "Error: helm: unknown command 'serve'", action: 'Install the plugin' }
+  assert.equal(bandOf(shared, "Error: unknown command 'serve'"), 'similar')
+})
