@@ -1,13 +1,5 @@
-import { ITEM_LIMITS, sha256 } from '../common/index.ts'
-import {
-  type Block,
-  blocksOf,
-  type Section,
-  sectionsOf,
-  textOf,
-  TROUBLESHOOTING,
-  withoutMarkup,
-} from './markdown-page.ts'
+import { type Block, blocksOf, ITEM_LIMITS, sha256, textOf, withoutMarkup } from '../common/index.ts'
+import { type Section, sectionsOf, TROUBLESHOOTING } from './markdown-page.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
@@ -186,7 +178,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   const hasTable = fixesInTables(blocks).length > 0
   let error: string | undefined
   let advice = blocks
-  let before: Block = { text: '' }
+  let before: Block = { text: '', start: 0 }
   for (const block of blocks) {
     if (ADVICE.test(block.text) && !block.code) break
     if (hasTable && block.text.startsWith('|')) continue

@@ -1,5 +1,6 @@
+import { type Block, blocksOf } from '../common/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
-import { headingStarts } from './match/sections.ts'
+import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
 import type { Problem } from './understand.ts'
 
@@ -16,7 +17,7 @@ const SENTENCE = new RegExp(`${RUN}?(?:(?<=[a-z][.?!])(?= [A-Z])|$)|${RUN}`, 'gm
 /** Length of the passage of a known note, which has room for the advice below the error. */
 const KNOWN_CHARS = 1_200
 /** The heading of a remedy. A page about several problems repeats it. */
-const REMEDY = /^#+ \W*(?:the )?(?:fix|solution|resolution|workaround)\W*$/i
+const REMEDY = /^\W*(?:the )?(?:fix|solution|resolution|workaround)\W*$/i
 
 /**
  * Returns the part of a long text with most words of the question. Undefined for a short text, or one without them.
@@ -25,21 +26,27 @@ const REMEDY = /^#+ \W*(?:the )?(?:fix|solution|resolution|workaround)\W*$/i
 export function passageOf(markdown: string, { detail }: Problem, isKnown = false): string | undefined {
   const typed = askedRoots(detail)
   // Even a short page may not fit into the answer, so a typed question gets its section.
-  const needsSection = !isKnown && typed.length > 0 && headingStarts(markdown).length > 1
+  const needsSection = !isKnown && typed.length > 0 && sectionHeadings(blocksOf(markdown)).length > 1
   if (!needsSection && markdown.length <= (isKnown ? KNOWN_CHARS : SHORT_CHARS)) return undefined
   // Hidden comments are removed first, because a passage that begins inside one would show its text.
   const text = safeMarkdown(markdown)
   const asked = new Set(typed.length > 0 ? typed : rootsOf(detail.message.join(' ')))
   // Finding the stems is most of the work, so it is done only for words that begin like one of the question.
   const starts = new Set([...asked].map((word) => word.slice(0, 2)))
-  const headingsAt = new Set(headingStarts(text))
-  const sentences = Array.from(text.matchAll(SENTENCE), ({ 0: sentence, index }) => ({
-    start: index,
-    end: index + sentence.length,
-    isHeading: headingsAt.has(index),
-    remedy: REMEDY.exec(sentence)?.[0],
-    words: rootsOf(sentence, (word) => starts.has(word.slice(0, 2))).filter((word) => asked.has(word)),
-  }))
+  const blocks = blocksOf(text)
+  const headingBlocks = new Set(sectionHeadings(blocks))
+  const sentences = blocks.flatMap((block) => {
+    const isHeading = headingBlocks.has(block)
+    const isWhole = isHeading && block.text.length <= PASSAGE_CHARS
+    const parts = isWhole ? [{ 0: block.text, index: 0 }] : [...block.text.matchAll(SENTENCE)]
+    return parts.map(({ 0: sentence, index }) => ({
+      start: block.start + index,
+      end: block.start + index + sentence.length,
+      isHeading: isHeading && index === 0,
+      remedy: REMEDY.exec(block.heading?.text ?? '')?.[0],
+      words: rootsOf(sentence, (word) => starts.has(word.slice(0, 2))).filter((word) => asked.has(word)),
+    }))
+  })
   const headings = sentences.filter(({ isHeading }) => isHeading)
   const remedies = headings.flatMap(({ remedy }) => remedy ?? [])
   const isOneProblem = remedies.length > 0 && new Set(remedies).size === remedies.length

@@ -1,3 +1,4 @@
+import { type Block, blocksOf } from '../../common/index.ts'
 import { rootsOf } from '../plain.ts'
 import type { Meta } from '../search/meta.ts'
 import { hashesOf, packWords, unpackWords } from './words.ts'
@@ -7,30 +8,24 @@ const SECTIONS_MAX = 120
 const WORDS_MAX = 1_800
 
 const CHANGELOG = /^\W*(?:change ?log|release notes)\W*$/i
-/** The start of a heading, or the mark of a code fence with the rest of its line. */
-const HEADING_OR_FENCE = /^#{2,6} |^[ \t]*(`{3,}|~{3,})([^`\n]*)$/gm
 
-/** Returns the offsets of a page's headings. A line of a code block that begins with `##` is a comment. */
-export function headingStarts(markdown: string): readonly number[] {
-  const starts: number[] = []
-  let openFence: string | undefined
-  for (const { 1: fence, 2: rest = '', index } of markdown.matchAll(HEADING_OR_FENCE)) {
-    if (openFence === undefined && fence === undefined) starts.push(index)
-    else if (openFence === undefined) openFence = fence
-    else if (fence?.startsWith(openFence) && rest.trim() === '') openFence = undefined
-  }
-  return starts
-}
+/** Returns the headings that begin a section, which are all but the page's title. */
+export const sectionHeadings = (blocks: readonly Block[]): readonly Block[] =>
+  blocks.filter(({ heading }) => heading).filter(({ heading }, at) => at > 0 || heading?.level !== 1)
 
 /** Returns the sections of a note. A changelog has none, since it names every subject and explains none. */
 export function packSections(title: string, text: string): Meta['sections'] {
   if (CHANGELOG.test(title)) return undefined
-  const page = `${title}\n${text}`
-  const starts = [0, ...headingStarts(page).filter((start) => start > 0)]
-  const sections = starts.slice(0, SECTIONS_MAX).map((start, at) => page.slice(start, starts[at + 1]))
+  const headings = sectionHeadings(blocksOf(text))
+  const sections = [
+    [title, `${title}\n${text.slice(0, headings[0]?.start)}`] as const,
+    ...headings.map(
+      ({ heading, start }, at) => [heading?.text ?? '', text.slice(start, headings[at + 1]?.start)] as const,
+    ),
+  ].slice(0, SECTIONS_MAX)
   const wordsMax = Math.floor(WORDS_MAX / sections.length)
   const packed = (part: string): string => packWords(hashesOf(rootsOf(part)), wordsMax)
-  return sections.map((section) => [packed(section.replace(/\n.*/s, '')), packed(section)])
+  return sections.map(([heading, section]) => [packed(heading), packed(section)])
 }
 
 /** Credit for a word of the question, by the best place that has it: a section's heading, the title, or its text. */

@@ -148,3 +148,21 @@ test('a typed question gets its section also of a short page', () => {
   const text = '# Handbook\n## Backups\nKeep a week.\n## Tests\nUse `make test`.'
   assert.equal(passageOf(text, understand({ text: 'how do I run the tests' })), '## Tests\nUse `make test`.')
 })
+
+test('each kind of heading starts a section', () => {
+  for (const heading of [
+    'Mailbox\n-------',
+    'Mailbox\r\n-------\r',
+    'Mailbox\n=======',
+    '# Mailbox',
+    '<h2>Mailbox</h2>',
+  ]) {
+    const hosts = {
+      title: 'Hosts',
+      text: `# Hosts\n${OPTIONS.text}\n\n${heading}\nPurge it weekly.\n\n## Disks\nTwo.`,
+    }
+    assert.deepEqual(shownFor('mailbox', [hosts, ...PAGES]), ['Hosts'], heading)
+    const passage = passageOf(hosts.text, understand({ text: 'how do I purge' })) ?? ''
+    assert.match(passage, /Mailbox.*\nPurge it weekly\.$/s, heading)
+  }
+})
