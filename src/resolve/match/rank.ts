@@ -205,7 +205,7 @@ function answers(problem: Problem, candidates: readonly Candidate[], isTrusted: 
 
   const scoreMin = mayBeError ? WORDS_SCORE_MIN : HOW_TO_SCORE_MIN
   const sections = all.map(({ candidate }) => unpackMeta(candidate.meta).sections)
-  const scores = sectionScores(roots, sections)
+  const scores = sectionScores(roots, sections, !mayBeError)
   const notes = all.flatMap((one, at) => {
     const score = scores[at] ?? 0
     return score >= scoreMin ? [{ ...one, confidence: score * SECTION_CONFIDENCE }] : []

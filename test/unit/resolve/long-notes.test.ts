@@ -166,3 +166,11 @@ test('each kind of heading starts a section', () => {
     assert.match(passage, /Mailbox.*\nPurge it weekly\.$/s, heading)
   }
 })
+
+test('a short heading on the subject of a how-to question comes before a long one on a special case', () => {
+  const heading = 'Browser tests hang when you run them inside the dev container on a laptop with little memory'
+  const trouble = page('Troubleshooting', `Ask us.\n## ${heading}\nGive Docker 8 GB.\n`)
+  const handbook = page('Handbook', 'Welcome.\n## Tests\nUse `make test`.\n## Commits\nHooks run first.\n')
+  assert.deepEqual(shownFor('how do I run the tests', [trouble, handbook]), ['Handbook', 'Troubleshooting'])
+  assert.equal(shownFor('browser tests hang', [trouble, handbook])[0], 'Troubleshooting')
+})
