@@ -95,6 +95,8 @@ const WEIGHTS = {
 
 interface GuideScore {
   readonly confidence: number
+  /** The score before a hint is capped, which orders the hints. */
+  readonly logit: number
   readonly missing: readonly Word[]
   /** Words that give the goal another subject than the guide's. */
   readonly foreign: readonly Word[]
@@ -112,7 +114,7 @@ interface GuideScore {
 interface GuideCandidate {
   readonly id: ItemId
   readonly item: Item
-  /** Other names of its goal. */
+  /** Other names of its goal. Only built-in guides have this field. */
   readonly also?: readonly string[]
 }
 
@@ -124,7 +126,10 @@ export function match(goal: ReadGoal, guides: readonly GuideCandidate[], similar
     .filter(({ item }) => item.kind === 'guide')
     .map(({ also, id, item }) => ({ id, judged: judge(goal, item, also), words: guideWords(item, also ?? []) }))
     .filter(({ judged }) => judged.confidence >= similarMin)
-    .sort((a, b) => b.judged.confidence - a.judged.confidence || (a.id < b.id ? -1 : 1))
+    .sort(
+      (a, b) =>
+        b.judged.confidence - a.judged.confidence || b.judged.logit - a.judged.logit || (a.id < b.id ? -1 : 1),
+    )
     .slice(0, MATCHES_MAX)
   const [first] = found
   if (!first) return []
@@ -211,8 +216,8 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
   return words
 }
 
-function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideScore {
-  const guide = guideWords(item, also)
+function judge(goal: ReadGoal, item: Item, also: GuideCandidate['also']): GuideScore {
+  const guide = guideWords(item, also ?? [])
   const { against, body, normalised: exactNames, head, names, sequences, stack, task, title } = guide
   const own = keysOf(goal.words)
   const inHead = new Set(goal.words.filter(({ key }) => hasKey(head, key)))
@@ -253,7 +258,9 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   const hasFramework = !goal.stack.isDisjointFrom(frameworks)
   const lacking =
     hasFramework && conflicting.size === 0 && !needed.some((key) => asked.has(key)) ? needed[0] : undefined
-  const other = isSame || isContrary ? undefined : otherTask(goal.task, task, head)
+  const unknown =
+    also && goal.task.isAboutExisting ? 'it sets this up, and does not know how your project does it' : undefined
+  const other = isSame || isContrary ? undefined : (otherTask(goal.task, task, head) ?? unknown)
   const foreign = foreignWords(goal, guide, total)
   const isHint =
     goal.isComplaint ||
@@ -269,7 +276,7 @@ function judge(goal: ReadGoal, item: Item, also: readonly string[] = []): GuideS
   // One shared common word is not a match.
   const confidence =
     sum(shared) < SHARED_MIN && !isSame ? 0 : Math.min(sigmoid(logit), isHint && !isSame ? HINT_MAX : 1)
-  return { confidence, missing, foreign, shared, rivals, otherStack, lacking, other, isContrary, isSame }
+  return { confidence, logit, missing, foreign, shared, rivals, otherStack, lacking, other, isContrary, isSame }
 }
 
 /**

@@ -12,6 +12,14 @@ const NUMBER = /(?<![\w.]|\bfrom )\d+(?:\.\d+)*(?!\w)/g
 /** Verbs that only say "do". */
 const GENERAL = /^(?:adding|setting|running|getting|making|prepar|bootstrap|execut|perform)/
 
+/** A question for a fact: "where are the logs", "how do I deploy here". One for advice is a goal: "what is the best way to …". */
+const FACT = /^(?:what|where|which|who|when|how (?:does|is|are))\b(?!.*\b(?:i|should|can|best|way|need)\b)| here\W*$/
+/** Running a thing, with no word on where or when: "run the tests", but not "run the tests in CI". */
+const RUNNING =
+  /^(?:how (?:do|can|should) (?:i|we|you) |how to )?(?:(?:re-?)?run|execute|(?:start|launch) (?:the|our|my)) (?!an? |.*\b(?:after|as|at|before|each|every|from|in|on|when|with) (?!(?:this|our|my) ))/
+/** The side of a protocol that a goal is to build: "a GraphQL client", but not "per client" or "client side". */
+const ROLE = /\w(?<!\b(?:an?|each|every|my|one|our|per|the)) (client|server)\W*$/
+
 const NOT_ENGLISH = /\P{ASCII}/u
 const PREPOSITION = /\b(?:as|for|from|in|on|to|with)\b/
 const REASON = '(?:so|because|without) '
@@ -29,9 +37,15 @@ export interface Task {
   readonly excluded: readonly string[]
   readonly numbers: readonly string[]
   readonly keys: ReadonlySet<string>
+  /** It asks about something that the project has, and not how to add it. */
+  readonly isAboutExisting: boolean
+  readonly role: string | undefined
 }
 
 const keysIn = (text: string): readonly string[] => wordsIn(text).map(({ key }) => key)
+
+/** Returns the verb of a goal with its object. */
+const objectOf = (lower: string): string => lower.split(PREPOSITION, 1).join('').trim()
 
 export function taskOf(text: string): Task {
   const lower = text.toLowerCase()
@@ -43,6 +57,8 @@ export function taskOf(text: string): Task {
     excluded: excluded.flatMap((text) => keysIn(text).slice(0, 1)),
     numbers: lower.match(NUMBER) ?? [],
     keys: new Set(keysIn(text)),
+    isAboutExisting: FACT.test(lower) || RUNNING.test(lower),
+    role: ROLE.exec(objectOf(lower))?.[1],
   }
 }
 
@@ -53,7 +69,7 @@ export function taskOf(text: string): Task {
 export function essentialWords(text: string): readonly Word[] {
   const lower = text.toLowerCase()
   // Words between the verb and the last noun only narrow that noun: "send order confirmation mails".
-  const modifiers = lower.split(PREPOSITION, 1).join('').trim().split(/\s+/).slice(1, -1)
+  const modifiers = objectOf(lower).split(/\s+/).slice(1, -1)
   const details = new Set(keysIn([...modifiers, ...(lower.match(DETAIL) ?? [])].join(', ')))
   return wordsIn(text).filter(({ key, tech, written }) =>
     tech ? !isLanguage(key) : !details.has(key) && !GENERAL.test(written) && !NOT_ENGLISH.test(written),
@@ -65,6 +81,9 @@ export function otherTask(goal: Task, title: Task, head: ReadonlySet<string>): s
   const isIn = (keys: ReadonlySet<string>, { verb }: Task): boolean => verb?.keys.some((key) => keys.has(key)) ?? true
   if (goal.verb && !isIn(head, goal)) return `it does not say how to ${goal.verb.written}`
   if (goal.verb && title.verb && !isIn(goal.keys, title)) return `it says how to ${title.verb.written}`
+  const isForServer = title.keys.has('backend') && !title.keys.has('client') && !title.keys.has('call')
+  if (goal.role === 'client' ? isForServer : goal.role && !head.has('backend'))
+    return `it is not about a ${goal.role}`
   if (title.excluded.length === 0 && goal.excluded.some((key) => title.keys.has(key)))
     return 'it includes what the goal leaves out'
   const hasOtherNumber = goal.numbers.length > 0 && title.numbers.some((number) => !goal.numbers.includes(number))

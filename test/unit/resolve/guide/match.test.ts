@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readGoal } from '../../../../src/resolve/guide/index.ts'
+import { itemId } from '../../../../src/common/index.ts'
+import { match, readGoal } from '../../../../src/resolve/guide/index.ts'
 import { guided, guideItem } from '../../../support/guides.ts'
 
 const titled = (title: string, more: object = {}): ReturnType<typeof guideItem> =>
@@ -159,4 +160,32 @@ test('an adverb, or a word of another language, does not change the subject', ()
 test('a reason right after a detail of the project is no subject', () => {
   const { essential } = readGoal({ goal: 'add rate limiting to the API so that bots wait a minute', stack: [] })
   assert.ok(!essential.some(({ written }) => written === 'minute'))
+})
+
+/** Returns the bands of built-in guides with these titles, best first. */
+const builtIn = (goal: string, ...titles: readonly string[]): readonly string[] =>
+  match(
+    readGoal({ goal, stack: [] }),
+    titles.map((title, at) => ({ id: itemId(`k_${at}`), item: titled(title), also: [] })),
+  ).map(({ band, item }) => `${item} ${band}`)
+
+test('a built-in guide is only a hint for running a thing, or for a fact about the project', () => {
+  const title = 'Run load tests in CI'
+  for (const goal of ['how do I run the load tests', 'where are the load tests', 'how do I load test here']) {
+    assert.deepEqual(builtIn(goal, title), ['k_0 similar'], goal)
+    assert.equal(asked(title, goal)[0], 'known', `a guide of the team: ${goal}`)
+  }
+  for (const goal of ['add load tests', 'run the load tests in CI', 'what do I need for load tests'])
+    assert.deepEqual(builtIn(goal, title), ['k_0 known'], goal)
+})
+
+test('hints with the same confidence are ordered by how well they fit', () => {
+  assert.equal(builtIn('where are the load tests', 'Chart load tests', 'Add load tests')[0], 'k_1 similar')
+})
+
+test('a guide for a server is only a hint for a client', () => {
+  assert.deepEqual(asked('Add a GraphQL server', 'GraphQL client'), ['similar', 'it is not about a client'])
+  assert.equal(asked('Rate limit an API', 'rate limit the API per client')[0], 'known')
+  assert.equal(asked('Call a GraphQL server', 'GraphQL client')[0], 'known')
+  assert.equal(asked('Add login to Fastify', 'add login to a fastify server')[0], 'known')
 })
