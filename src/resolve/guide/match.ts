@@ -40,7 +40,7 @@ export interface ReadGoal {
 /** Tokenises a goal and the project's stack. `words` is empty if the goal has only stop words. */
 export function readGoal({ goal, stack }: Goal): ReadGoal {
   const text = goal.slice(0, GOAL_CHARS_MAX)
-  const known = stack.flatMap((one) => wordsIn(one.slice(0, 60))).map(({ key }) => key)
+  const known = stack.flatMap((one) => packageWords(one.slice(0, 60))).map(({ key }) => key)
   return {
     words: wordsIn(text),
     essential: essentialWords(text).filter(({ weight }) => weight >= MISSING_MIN),
@@ -54,6 +54,15 @@ export function readGoal({ goal, stack }: Goal): ReadGoal {
 }
 /** Only this much of a goal is read. UTF-16 units. */
 const GOAL_CHARS_MAX = 4_000
+
+/** Frameworks whose names also begin those of unrelated packages, such as `solid_cache`. */
+const AMBIGUOUS = /^(?:lit|nest|solid)[-_](?!js$)/
+
+/** Returns the words of a package's name. Only its first part names a technology: `postcss-nesting` is not Nest. */
+function packageWords(name: string): readonly Word[] {
+  const first = keysIn(AMBIGUOUS.test(name) ? [] : name.split(/[-_/]/, 1))
+  return wordsIn(name).filter(({ key, tech }) => !tech || first.has(key))
+}
 
 /** Returns the search for guides with these words in all their spellings. */
 export function goalQuery({ words }: ReadGoal): SearchQuery {

@@ -189,3 +189,19 @@ test('a guide for a server is only a hint for a client', () => {
   assert.equal(asked('Call a GraphQL server', 'GraphQL client')[0], 'known')
   assert.equal(asked('Add login to Fastify', 'add login to a fastify server')[0], 'known')
 })
+
+test('a word in the name of a package is not taken for a technology', () => {
+  const has = (name: string, key: string): boolean => readGoal({ goal: '', stack: [name] }).stack.has(key)
+  for (const [name, key] of Object.entries({
+    'postcss-nesting': 'nest',
+    solid_cache: 'solid',
+    '@testing-library/jest-dom': 'jest',
+  }))
+    assert.ok(!has(name, key), name)
+  for (const [name, key] of Object.entries({
+    '@nestjs/core': 'nest',
+    'solid-js': 'solid',
+    'spring-boot-starter': 'spring',
+  }))
+    assert.ok(has(name, key), name)
+})
