@@ -31,6 +31,17 @@ const shorter =
     const end = cut.search(/\s\S*$/)
     return `${end > max * 0.7 ? cut.slice(0, end) : cut}…`
   }
+/** The heading or label of a note's remedy. */
+const REMEDY = /^[#* ]{0,8}(?:the )?(?:fix|solution|resolution|workaround)\**(?::|\s*$)/im
+/** Truncates a note. The text before its remedy gives way first, down to a fifth of the length. */
+const shorterNote =
+  (max: number) =>
+  (text: string): string => {
+    const at = text.search(REMEDY)
+    if (at < 0 || text.length <= max) return shorter(max)(text)
+    const before = shorter(Math.max(max / 5, max - (text.length - at) - 2))(text.slice(0, at).trimEnd())
+    return shorter(max)(`${before}\n${text.slice(at)}`.trimStart())
+  }
 /** Keeps the names of the files, and the added and removed lines of a patch. */
 const onlyChanges = (patch: string): string => patch.match(/^(?!--- a\/)[-+].*/gm)?.join('\n') ?? patch
 const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
@@ -76,7 +87,7 @@ const CUTS: readonly Cut[] = [
   ['counts', 'fixes.*', withoutCounts],
   ...Array.from({ length: 9 }, (): Cut => ['further fixes', '', withoutLastFix]),
   ['text', 'fixes.0', onlyPassage],
-  ...[1_200, 500, 200].map((max): Cut => ['text', 'fixes.0.text', shorter(max)]),
+  ...[1_200, 500, 200].map((max): Cut => ['text', 'fixes.0.text', shorterNote(max)]),
   ['cause', 'fixes.0.solution.cause', remove],
   ['why it matched', 'fixes.0.why', firstOnly],
   ['action', 'fixes.0.solution', shorterAction(400, true)],

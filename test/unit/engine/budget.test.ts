@@ -203,3 +203,13 @@ test('a long note keeps the passage that matched, as text and as JSON', () => {
     assert.doesNotMatch(shown, /Intro/)
   }
 })
+
+test('a long note about one problem loses its explanation before its fix', () => {
+  for (const label of ['## Fix\n', '**Solution:** ']) {
+    const text = `The upload stops.\n${'The clock drifts. '.repeat(200)}\n${label}Run chronyc makestep.`
+    const note = answer(fix(0, { solution: undefined, text }))
+    const shown = withinBudget(note, ANSWER_TOKENS, (one) => tokenBound(answerForAgent(one)))
+    assert.match(shown.fixes[0]?.text ?? '', /^The upload stops\..*…\n.*Run chronyc makestep\.$/s)
+    assert.ok(tokenBound(answerForAgent(shown)) <= ANSWER_TOKENS)
+  }
+})
