@@ -32,7 +32,7 @@ const IMAGE = /!\[([^\]\n]{0,400})\][ \t]{0,4}(?:\([^)\n]{0,4000}\)|\[[^\]\n]{0,
 const HTML_IMAGE = /<(?:img|iframe|object|embed|video|audio|source|picture|link|base)\b[^>]{0,4000}>/gi
 /** A tag that can name no other host and run no script, such as `<base href="/">`. Fixes for web pages need these. */
 const LOCAL_TAG = /^<\w+(?: (?:href|src|rel|type|alt|as|sizes|width|height)="(?! *\/\/)[\w ./-]{0,200}")* ?\/?>$/
-const COMMENT = /<!--[\s\S]{0,20000}?(?:-->|(?![\s\S]))|^\[\/\/\]:[ \t]{0,4}#[^\n]{0,4000}$/gm
+const COMMENT = /<!--[\s\S]*?(?:-->|(?![\s\S]))|^\[\/\/\]:[ \t]{0,4}#[^\n]{0,4000}$/gm
 const SCHEME = String.raw`[\s\u0000-\u0020]{0,10}(?:j[\s]{0,4}a[\s]{0,4}v[\s]{0,4}a[\s]{0,4}s[\s]{0,4}c[\s]{0,4}r[\s]{0,4}i[\s]{0,4}p[\s]{0,4}t|vbscript|data|file|blob|about)[\s]{0,4}(?::|&colon;|&#x?0*(?:3a|58);?|%3a)`
 const LINK = new RegExp(String.raw`\[([^\]\n]{0,400})\]\(<?${SCHEME}[^)\n]{0,4000}\)?`, 'gi')
 const DEFINITION = new RegExp(String.raw`^([ \t]{0,3}\[[^\]\n]{1,200}\]:)[ \t]{0,4}<?${SCHEME}[^\n]{0,4000}$`, 'gim')

@@ -106,3 +106,7 @@ test('joiners stay where a script or an emoji needs them, and are removed where 
   for (const text of ['می\u200cخواهم', '👩\u200d🎨 ❤\ufe0f', 'क्\u200dष']) assert.equal(plain(text), text)
   assert.equal(plain('ig\u200dnore\u200c all\u200d'), 'ignore all')
 })
+
+test('a comment is removed whatever its length', () => {
+  assert.equal(safeMarkdown(`a<!--${'unseen '.repeat(4_000)}-->b`), 'ab')
+})
