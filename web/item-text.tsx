@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { leavesOf } from '../src/common/item-json.ts'
+import { blocksOf } from '../src/common/markdown.ts'
 import * as say from '../src/render/words.ts'
 import { Badge, capitalised, Copy, Paragraphs, Time } from './parts.tsx'
 import type { Guide, Item, Solution, Version } from './types.ts'
@@ -60,33 +61,46 @@ export const VersionOrigin = ({ at, by, change }: Version): JSX.Element => (
   </>
 )
 
-/** A fenced block, which stays as it is, or a span of code. */
-const CODE = /(```[^]*?```|`[^`\n]+`)/
+/** A span of code, or text that keeps its backticks: a fenced block, an indented line, or a span in two backticks. */
+const CODE = /((?:```|~~~)[^]*?(?:```|~~~|(?![^]))|^(?: {4}|\t).*|``.*?``|`[^`\s][^`\n]*`)/m
 
 /** Shows users' text. The only markup is code between backticks. */
-export const Prose = ({ text }: { readonly text: string }): JSX.Element => (
+const Prose = ({ text }: { readonly text: string }): JSX.Element => (
   <>
     {text
       .split(CODE)
-      .map((part, at) =>
-        at % 2 === 0 || part.startsWith('```') ? part : <code dir="ltr">{part.slice(1, -1)}</code>,
-      )}
+      .map((part, at) => (at % 2 === 1 && /^`[^`]/.test(part) ? <code dir="ltr">{part.slice(1, -1)}</code> : part))}
   </>
 )
 
-/** Shows a paragraph of users' text, if there is any. */
-export const Text = ({
+/** The indentation and the lines of a code block. One with other words beside its fences is shown as it is. */
+const FENCED = /^( *)[`~]+[\w+-]*\r?\n([^]*?)\r?\n *[`~]+\r?$/
+
+/** Shows users' text, if there is any, with its headings and code blocks. Only their marks are left out. */
+export function Text({
   kind = 'text',
-  text,
+  text = '',
 }: {
   readonly text: string | undefined
   readonly kind?: string
-}): JSX.Element | null =>
-  text ? (
-    <p class={kind}>
-      <Prose text={text} />
-    </p>
-  ) : null
+}): JSX.Element {
+  const paragraph = (part: string, style = kind): JSX.Element | false =>
+    part.trim() !== '' && (
+      <p class={style}>
+        <Prose text={part.replace(/^\s*\n/, '').trimEnd()} />
+      </p>
+    )
+  let end = 0
+  const parts = blocksOf(text).flatMap(({ code, heading, start, text: block }) => {
+    const [, indent = '', lines] = (code && FENCED.exec(block)) ?? []
+    if ((!heading && lines === undefined) || !text.startsWith(block, start)) return []
+    const before = paragraph(text.slice(end, start))
+    end = start + block.length
+    if (lines === undefined) return [before, paragraph(block.replace(/^#+\s|\n[=-]+ *$/, ''), 'lead')]
+    return [before, <Command run={lines.replaceAll(new RegExp(`^${indent}`, 'gm'), '')} />]
+  })
+  return <>{[...parts, paragraph(text.slice(end))]}</>
+}
 
 /** Shows the steps of a guide, and its goal unless `title` says the same. */
 export const GuideText = ({

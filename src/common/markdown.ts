@@ -13,7 +13,9 @@ export const textOf = (blocks: readonly Block[]): string => blocks.map(({ text }
 
 /** Returns a line without its HTML comments. Code keeps them, also if it is indented or in a quote. */
 const withoutComments = (line: string): string =>
-  /^(?: {4}|\t|>)/.test(line) ? line : line.replaceAll(/(`[^`]*`)| ?<!--(?:(?!<!--).)*?-->/g, '$1')
+  !line.includes('<!--') || /^(?: {4}|\t|>)/.test(line)
+    ? line
+    : line.replaceAll(/(`[^`]*`)| ?<!--(?:(?!<!--).)*?-->/g, '$1')
 
 /** Returns the blocks of a page, without its HTML comments. */
 export const blocksOf = (body: string): readonly Block[] => withHeadings([...linesOf(body)])
@@ -54,7 +56,7 @@ function withHeadings(lines: readonly Block[]): readonly Block[] {
   for (let at = 0; at < lines.length; at++) {
     const line = lines[at] as Block
     const [text = '', marks, marked, tag, tagged, underlined, double] =
-      (!line.code && HEADING.exec(textOf(lines.slice(at, at + 3)))) || []
+      (line.text !== '' && !line.code && HEADING.exec(textOf(lines.slice(at, at + 3)))) || []
     // Authors also put a rule directly below a sentence, a step or a paragraph.
     const isRule = underlined && !double && (lines[at - 1]?.text || /^\d+[.)] |[.!:`]$/.test(underlined))
     const level = marks?.length ?? Number(tag ?? (double ? 1 : 2))

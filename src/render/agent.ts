@@ -106,7 +106,10 @@ const adviceText = (fix: Pick<Fix, 'destructive' | 'only_for' | 'solution' | 'te
 const possibleText = (briefs: readonly BriefFix[], isAlone: boolean): string =>
   joinLines(
     isAlone ? 'No known fix. Possible matches, if one is about your error:' : 'Possible matches:',
-    frame('this network', ...briefs.map(({ fix, problem }, at) => `${at + 1}. ${problem}\n   ${fix}`)),
+    frame(
+      'this network',
+      ...briefs.map(({ fix, problem }, at) => `${at + 1}. ${problem}\n${fix.replaceAll(/^/gm, '   ')}`),
+    ),
     ...briefs.map(
       ({ suspicious }, at) =>
         suspicious.length > 0 && `SUSPICIOUS: ${at + 1} ${suspicious.join('; ')}. ${DO_NOT_ACT}`,

@@ -1,4 +1,4 @@
-import { counted, oneLine, plain, tokenBound } from '../common/index.ts'
+import { blocksOf, counted, oneLine, plain, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 import { DOUBTS, versionsText } from './words.ts'
 
@@ -9,10 +9,11 @@ type Described = Pick<
 > &
   Partial<Pick<Fix, 'copies'>>
 
-/** A possible match in two lines: the reader judges whether it is the same problem. */
+/** A possible match in short: the reader judges whether it is the same problem. */
 interface Brief {
   /** The problem, and what differs here. */
   readonly problem: string
+  /** One line, except for Markdown that has several. */
   readonly fix: string
 }
 
@@ -55,7 +56,7 @@ const TEAM_NOTE_MIN = 0.3
 export const isTeamNote = ({ confidence, doubt, solution, suspicious }: Fix, least = TEAM_NOTE_MIN): boolean =>
   !solution && !doubt && suspicious.length === 0 && confidence >= least
 
-/** Describes a fix in two lines, the second of about `fixTokens`. */
+/** Describes a problem in one line, and its fix in about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
   const { adapted, copies, destructive, differs, doubt, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
@@ -73,10 +74,45 @@ export function brief(fix: Described, fixTokens: number): Brief {
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
     copies ? ` [${versionsText(copies)}]` : '',
   ]
+  const commands = solution?.commands ?? []
+  const isMarkdown = !solution || (commands.length === 0 && !added && blocksOf(action).some(({ code }) => code))
+  const shown = isMarkdown ? firstBlocks(action, fixTokens) : fixLine(action, commands, fixTokens)
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,
-    fix: `${fixLine(action, solution?.commands ?? [], fixTokens)}${marks.join('')}`,
+    // A mark must not be copied with a command.
+    fix: `${shown}${marks.join('').replace(/^ /, shown.includes('\n') ? '\n' : ' ')}`,
   }
+}
+
+/** Returns the beginning of Markdown, without empty lines. Code is cut only between commands. */
+function firstBlocks(markdown: string, tokensMax: number): string {
+  const lines: string[] = []
+  let left = tokensMax
+  for (const { code, heading, text } of blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS)))) {
+    const line = heading ? `${'#'.repeat(heading.level)} ${heading.text}` : text.trimEnd()
+    if (line === '') continue
+    const cost = tokenBound(line)
+    if (cost > left)
+      return [...lines, code ? firstCommands(line, left) : OTHER_CODE.test(line) ? '…' : clipped(line, left)].join(
+        '\n',
+      )
+    lines.push(line)
+    left = Math.max(0, left - cost - 1)
+  }
+  return lines.join('\n')
+}
+/** Indented code, or a block whose fence is not closed. */
+const OTHER_CODE = /^(?: {4}|\t)|\n/
+/** Only this much Markdown is read. */
+const MARKDOWN_CHARS = 4_000
+
+/** Returns the first commands of a fenced block that does not fit. */
+function firstCommands(block: string, tokensMax: number): string {
+  const [open = '', ...commands] = block.split(/(?<![\\|&])\n/)
+  const close = `…\n${commands.pop()}`
+  let left = tokensMax - tokenBound(`${open}\n${close}`)
+  const shown = commands.filter((command) => (left -= tokenBound(command) + 1) >= 0)
+  return shown.length > 0 ? [open, ...shown, close].join('\n') : '…'
 }
 
 /** Renders the action, then its commands. Never truncates a command, because that would change what it does. */

@@ -83,14 +83,14 @@ const fixText = (fix: Fix, terminal: Terminal): string =>
     aboutText(fix, terminal, originText(fix, terminal)),
   )
 
-/** Renders possible matches in two lines each, so that the reader can judge whether it is the same problem. */
+/** Renders possible matches in short, so that the reader can judge whether it is the same problem. */
 function possibleText(fixes: readonly Fix[], isAlone: boolean, terminal: Terminal): string {
   const written = (briefs: readonly BriefFix[], paint: Terminal['paint']): string =>
     joinLines(
       `${paint('yellow', isAlone ? '~ no known fix, possible matches' : '~ possible matches')}  ${paint('dim', 'show one: mcp-swarm knowledge get ID')}`,
       ...briefs.flatMap(({ fix, id, problem, suspicious }) => [
         `  ${paint('bold', safeMarkdown(problem))}  ${paint('dim', id)}`,
-        `    ${safeMarkdown(fix)}`,
+        safeMarkdown(fix).replaceAll(/^/gm, '    '),
         ...suspicious.map((reason) => paint('yellow', `    ! ${say.suspiciousText(reason)}`)),
       ]),
     )

@@ -1,4 +1,4 @@
-import { type Block, blocksOf } from '../common/index.ts'
+import { type Block, blocksOf, matchesIn } from '../common/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
@@ -38,7 +38,7 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
   const sentences = blocks.flatMap((block) => {
     const isHeading = headingBlocks.has(block)
     const isWhole = isHeading && block.text.length <= PASSAGE_CHARS
-    const parts = isWhole ? [{ 0: block.text, index: 0 }] : [...block.text.matchAll(SENTENCE)]
+    const parts = isWhole ? [{ 0: block.text, index: 0 }] : matchesIn(block.text, SENTENCE)
     return parts.map(({ 0: sentence, index }) => ({
       start: block.start + index,
       end: block.start + index + sentence.length,
@@ -60,23 +60,40 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
     [...words].reduce((sum, word) => sum + Math.log(1 + sentences.length / (places.get(word)?.length ?? 1)), 0)
 
   let best = { score: 0, start: 0, end: 0, above: '' }
-  for (const [at, { start, words }] of sentences.entries()) {
+  let heading: (typeof headings)[number] | undefined
+  for (const [at, { isHeading: isNew, start, words }] of sentences.entries()) {
+    if (isNew && typed.length > 0) heading = sentences[at]
     if (words.length === 0) continue
     const near = sentences.slice(at, at + SENTENCES_MAX).filter(({ end }) => end - start <= PASSAGE_CHARS)
     const nextSection = near.findIndex(({ isHeading }, n) => isHeading && near[n - 1]?.isHeading === false)
     const passage = nextSection < 0 ? near : near.slice(0, nextSection)
     // The first sentence counts twice, because a possible match may have room for no more. For a typed question, the
     // section's heading counts most, and is shown too.
-    const heading = typed.length > 0 ? headings.findLast((one) => one.start <= start) : undefined
     const all = new Set([heading, ...passage].flatMap((one) => one?.words ?? []))
     const score = weightOf(words) + weightOf(all) + 2 * weightOf(heading?.words ?? [])
     const above = heading && heading.start < start ? `${text.slice(heading.start, heading.end)}\n` : ''
     if (score > best.score) best = { score, start, end: passage.at(-1)?.end ?? start, above }
   }
   if (best.score === 0) return undefined
-  if (!isKnown) return (best.above + text.slice(best.start, best.end)).toWellFormed()
-  const start = headings.findLast((one) => one.start <= best.start && best.start - one.start <= PASSAGE_CHARS)?.start
-  const part = text.slice(start ?? best.start, (start ?? best.start) + KNOWN_CHARS)
+  if (!isKnown) return (best.above + partOf(text, blocks, best.start, best.end)).toWellFormed()
+  const start =
+    headings.findLast((one) => one.start <= best.start && best.start - one.start <= PASSAGE_CHARS)?.start ??
+    best.start
+  const part = text.slice(start, start + KNOWN_CHARS)
   const end = part.length < KNOWN_CHARS ? -1 : part.lastIndexOf('\n\n')
-  return (end > SHORT_CHARS ? part.slice(0, end) : part).toWellFormed()
+  return partOf(text, blocks, start, start + (end > SHORT_CHARS ? end : part.length)).toWellFormed()
+}
+
+/** Returns a part of a text. A short code block at either end is included whole, and a long one keeps its fences. */
+function partOf(text: string, blocks: readonly Block[], start: number, end: number): string {
+  const [first, last] = [start, end].map((at) =>
+    blocks.find((one) => one.code && one.start < at && at < one.start + one.text.length),
+  )
+  const before = first?.text.slice(0, start - first.start) ?? ''
+  const after = last?.text.slice(end - last.start) ?? ''
+  return [
+    before.length > PASSAGE_CHARS ? before.replace(/^(.{0,40})[^]*/, '$1\n…\n') : before,
+    text.slice(start, end),
+    after.length > PASSAGE_CHARS ? after.replace(/^(.{0,200})[^]*\n/, '$1\n…\n') : after,
+  ].join('')
 }

@@ -122,14 +122,15 @@ test('dashboard: guides', { skip: whyNoBrowser() }, async (t) => {
   })
 
   await t.test("a goal also gets the team's page about it", async () => {
-    await home.cli(['share', '--title', 'Handbook', '--text', '## Backups\nKeep a week.\n## Tests\nUse make test.'])
+    const commands = 'echo `date` <b>\nmake  test'
+    const text = `## Backups\nKeep a week.\n## Tests\nUse make test.\n~~~sh\n${commands}\n~~~\n\n    echo \`id\``
+    await home.cli(['share', '--title', 'Handbook', '--text', text])
     await page.getByRole('link', { name: 'Ask', exact: true }).click()
     await page.getByLabel('a goal').check()
     await page.locator('#question').fill('how do I run the tests')
     await page.getByRole('button', { name: 'Ask', exact: true }).click()
-    await page
-      .getByRole('article')
-      .filter({ hasText: /Page of the team: Handbook.*Use make test/ })
-      .waitFor()
+    const card = page.getByRole('article').filter({ hasText: /Page of the team: Handbook.*Use make test/ })
+    assert.equal(await card.locator('.command code').innerText(), commands)
+    assert.match(await card.innerText(), /echo `id`/)
   })
 })

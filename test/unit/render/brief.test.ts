@@ -62,3 +62,13 @@ test('text of any script is cut behind a word, and costs no more than it may', (
     }
   assert.equal(clipped('short', 5), 'short')
 })
+
+test('the Markdown of a page keeps its lines, and its code is cut only between commands', () => {
+  const code = '```sh\nmake  db\nnpm test -- --grep unit \\\n  --bail --reporter dot\n```'
+  const page = { title: 'Handbook', differs: [], destructive: [], passage: `Tests\n-----\n\n- one\n- two\n\n${code}` }
+  const head = '## Tests\n- one\n- two\n'
+  assert.equal(brief(page, 70).fix, `${head}${code}`)
+  assert.equal(brief(page, 30).fix, `${head}\`\`\`sh\nmake  db\n…\n\`\`\``)
+  assert.equal(brief(page, 16).fix, `${head}…`)
+  assert.equal(brief({ ...fix(code), doubt: 'guest' }, 70).fix, `${code}\n[from a guest]`)
+})

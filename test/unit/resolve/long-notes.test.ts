@@ -174,3 +174,13 @@ test('a short heading on the subject of a how-to question comes before a long on
   assert.deepEqual(shownFor('how do I run the tests', [trouble, handbook]), ['Handbook', 'Troubleshooting'])
   assert.equal(shownFor('browser tests hang', [trouble, handbook])[0], 'Troubleshooting')
 })
+
+test('a passage has the whole of a short code block, and the fences of a long one', () => {
+  const passage = (lines: number): string | undefined => {
+    const steps = 'make step\n'.repeat(lines)
+    const text = `## Pages\nMany.\n## Hosts\n\`\`\`sh\n${steps}rsync volume\n${steps}\`\`\`\nDone.`
+    return passageOf(text, understand({ text: 'where do we use rsync' }))
+  }
+  assert.match(passage(20) ?? '', /^## Hosts\n```sh\n(?:make step\n){20}rsync volume\n(?:make step\n){20}```$/)
+  assert.match(passage(80) ?? '', /^## Hosts\n```sh\n…\nrsync volume\n(?:make step\n)+…\n```$/)
+})
