@@ -28,15 +28,16 @@ export const framed = (source: string, body: string): string =>
 
 const CODE =
   /(^[ \t]{0,3}(`{3,}|~{3,})[^\n]{0,200}\n[\s\S]{0,40000}?(?:^[ \t]{0,3}\2|(?![\s\S]))|`{1,3}[^`\n]{1,4000}`{1,3})/m
-const IMAGE = /!\[([^\]\n]{0,400})\][ \t]{0,4}(?:\([^)\n]{0,4000}\)|\[[^\]\n]{0,200}\])/g
-const HTML_IMAGE = /<(?:img|iframe|object|embed|video|audio|source|picture|link|base)\b[^>]{0,4000}>/gi
+// An image or tag matches also without its end. Otherwise the search for the end would be repeated from each start.
+const IMAGE = /!\[([^\]\n]{0,400})\][ \t]{0,4}(?:\([^)\n]*\)?|\[[^\]\n]{0,200}\])/g
+const HTML_IMAGE = /<(?:img|iframe|object|embed|video|audio|source|picture|link|base)\b[^>]*(>?)/gi
 /** A tag that can name no other host and run no script, such as `<base href="/">`. Fixes for web pages need these. */
 const LOCAL_TAG = /^<\w+(?: (?:href|src|rel|type|alt|as|sizes|width|height)="(?! *\/\/)[\w ./-]{0,200}")* ?\/?>$/
 const COMMENT = /<!--[\s\S]*?(?:-->|(?![\s\S]))|^\[\/\/\]:[ \t]{0,4}#[^\n]{0,4000}$/gm
 const SCHEME = String.raw`[\s\u0000-\u0020]{0,10}(?:j[\s]{0,4}a[\s]{0,4}v[\s]{0,4}a[\s]{0,4}s[\s]{0,4}c[\s]{0,4}r[\s]{0,4}i[\s]{0,4}p[\s]{0,4}t|vbscript|data|file|blob|about)[\s]{0,4}(?::|&colon;|&#x?0*(?:3a|58);?|%3a)`
-const LINK = new RegExp(String.raw`\[([^\]\n]{0,400})\]\(<?${SCHEME}[^)\n]{0,4000}\)?`, 'gi')
+const LINK = new RegExp(String.raw`\[([^[\]\n]{0,400})\]\(<?${SCHEME}[^)\n]{0,4000}\)?`, 'gi')
 const DEFINITION = new RegExp(String.raw`^([ \t]{0,3}\[[^\]\n]{1,200}\]:)[ \t]{0,4}<?${SCHEME}[^\n]{0,4000}$`, 'gim')
-const AUTOLINK = new RegExp(String.raw`<${SCHEME}[^>\n]{0,4000}>`, 'gi')
+const AUTOLINK = new RegExp(String.raw`<${SCHEME}[^<>\n]{0,4000}>`, 'gi')
 
 export function safeMarkdown(text: string): string {
   return text
@@ -53,7 +54,7 @@ function safeProse(prose: string): string {
     text = text
       .replaceAll(COMMENT, '')
       .replaceAll(IMAGE, (_, alt: string) => `[image not shown${alt === '' ? '' : `: ${alt}`}]`)
-      .replaceAll(HTML_IMAGE, (tag) => (LOCAL_TAG.test(tag) ? tag : '[not shown]'))
+      .replaceAll(HTML_IMAGE, (tag, end: string) => (end === '' || LOCAL_TAG.test(tag) ? tag : '[not shown]'))
       .replaceAll(LINK, '$1 [link removed]')
       .replaceAll(DEFINITION, '$1 #')
       .replaceAll(AUTOLINK, '[link removed]')

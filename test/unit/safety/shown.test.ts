@@ -110,3 +110,10 @@ test('joiners stay where a script or an emoji needs them, and are removed where 
 test('a comment is removed whatever its length', () => {
   assert.equal(safeMarkdown(`a<!--${'unseen '.repeat(4_000)}-->b`), 'ab')
 })
+
+test('an image is removed whatever the length of its address, and if it ends on the next line', () => {
+  const url = `https://a.example/${'x'.repeat(5_000)}`
+  assert.equal(safeMarkdown(`![a](${url}) <img src="${url}">`), '[image not shown: a] [not shown]')
+  assert.doesNotMatch(safeMarkdown('![a](https://a.example/b\n)'), /example/)
+  assert.equal(safeMarkdown('cat <source file'), 'cat <source file')
+})
