@@ -2,7 +2,7 @@ import { blocksOf, counted, oneLine, plain, tokenBound } from '../common/index.t
 import type { Fix } from '../engine/index.ts'
 import { DOUBTS, versionsText } from './words.ts'
 
-/** The parts of a fix that two lines can show. */
+/** The parts of a fix that its short form can show. */
 type Described = Pick<
   Fix,
   'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
@@ -89,27 +89,31 @@ function firstBlocks(markdown: string, tokensMax: number): string {
   const lines: string[] = []
   let left = tokensMax
   for (const { code, heading, text } of blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS)))) {
-    const line = heading ? `${'#'.repeat(heading.level)} ${heading.text}` : text.trimEnd()
+    // A fence that the author left open would take in what follows the passage.
+    const fence = FENCE.exec(text)?.[1]
+    const closed = `${text.trimEnd()}${fence && !code ? `\n${fence}` : ''}`
+    const line = heading ? `${'#'.repeat(heading.level)} ${heading.text}` : closed
     if (line === '') continue
     const cost = tokenBound(line)
     if (cost > left)
-      return [...lines, code ? firstCommands(line, left) : OTHER_CODE.test(line) ? '…' : clipped(line, left)].join(
-        '\n',
-      )
+      return [
+        ...lines,
+        fence ? firstCommands(line, left) : /^(?: {4}|\t)/.test(line) ? '…' : clipped(line, left),
+      ].join('\n')
     lines.push(line)
     left = Math.max(0, left - cost - 1)
   }
   return lines.join('\n')
 }
-/** Indented code, or a block whose fence is not closed. */
-const OTHER_CODE = /^(?: {4}|\t)|\n/
+const FENCE = /^(\s*(?:`{3,9}(?!.*`)|~{3,9}))/
 /** Only this much Markdown is read. */
 const MARKDOWN_CHARS = 4_000
 
 /** Returns the first commands of a fenced block that does not fit. */
 function firstCommands(block: string, tokensMax: number): string {
-  const [open = '', ...commands] = block.split(/(?<![\\|&])\n/)
-  const close = `…\n${commands.pop()}`
+  const [open = '', ...lines] = block.split('\n')
+  const close = `…\n${lines.pop()}`
+  const commands = lines.join('\n').split(/(?<![\\|&])\n/)
   let left = tokensMax - tokenBound(`${open}\n${close}`)
   const shown = commands.filter((command) => (left -= tokenBound(command) + 1) >= 0)
   return shown.length > 0 ? [open, ...shown, close].join('\n') : '…'
