@@ -1,4 +1,4 @@
-import type { Fields } from '../common/index.ts'
+import { blocksOf, type Fields } from '../common/index.ts'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './exchange.ts'
 
 /*
@@ -32,15 +32,22 @@ const shorter =
     return `${end > max * 0.7 ? cut.slice(0, end) : cut}…`
   }
 /** The heading or label of a note's remedy. */
-const REMEDY = /^[#* ]{0,8}(?:the )?(?:fix|solution|resolution|workaround)\**(?::|\s*$)/im
+const REMEDY = /^[* ]{0,8}(?:the )?(?:fix|solution|resolution|workaround)\**(?::|\s*$)/i
 /** Truncates a note. The text before its remedy gives way first, down to a fifth of the length. */
 const shorterNote =
   (max: number) =>
   (text: string): string => {
-    const at = text.search(REMEDY)
-    if (at < 0 || text.length <= max) return shorter(max)(text)
-    const before = shorter(Math.max(max / 5, max - (text.length - at) - 2))(text.slice(0, at).trimEnd())
-    return shorter(max)(`${before}\n${text.slice(at)}`.trimStart())
+    if (text.length <= max) return text
+    const blocks = blocksOf(text)
+    const remedy = blocks.find((one) => REMEDY.test(one.heading?.text ?? one.text))
+    const { start: at = 0, heading: { level = Infinity } = {} } = remedy ?? {}
+    const room = Math.max(max / 5, max - (text.length - at) - 2)
+    const lost = blocks.filter(({ start }, n) => start < at && (blocks[n + 1]?.start ?? 0) > room)
+    const [cut] = lost
+    // Without the heading above it, the remedy of another problem would pass for that of the first.
+    if (!cut || lost.some(({ heading }) => heading && heading.level < level)) return shorter(max)(text)
+    const end = cut.code ? '…' : shorter(room - cut.start)(cut.text)
+    return shorter(max)(`${text.slice(0, cut.start)}${end}\n${text.slice(at)}`)
   }
 /** Keeps the names of the files, and the added and removed lines of a patch. */
 const onlyChanges = (patch: string): string => patch.match(/^(?!--- a\/)[-+].*/gm)?.join('\n') ?? patch

@@ -213,3 +213,16 @@ test('a long note about one problem loses its explanation before its fix', () =>
     assert.ok(tokenBound(answerForAgent(shown)) <= ANSWER_TOKENS)
   }
 })
+
+test('a long note is not cut to a comment in its code, or to the fix of another problem', () => {
+  const shown = (text: string): string =>
+    withinBudget(answer(fix(0, { solution: undefined, text })), ANSWER_TOKENS, (one) =>
+      tokenBound(answerForAgent(one)),
+    ).fixes[0]?.text ?? ''
+  const log = 'The clock drifts.\n'.repeat(200)
+  assert.equal(
+    shown(`It stops.\n~~~\n${log}# fix: later\n~~~\n## Fix\nRun chronyc.`),
+    'It stops.\n…\n## Fix\nRun chronyc.',
+  )
+  assert.doesNotMatch(shown(`## Upload stops\n${log}## Disk is full\n**Fix:** Delete the cache.`), /Delete/)
+})
