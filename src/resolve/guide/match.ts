@@ -1,7 +1,7 @@
 import { clausesDiffer, facet, isReversed, type ItemId, terms, withoutBigrams } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
-import { frameworks, isComplaint } from '../concepts/index.ts'
+import { frameworks, isComplaint, isTechnology } from '../concepts/index.ts'
 import { essentialWords, otherTask, type Task, taskOf } from './other-task.ts'
 import { isAgainst, type Rival, rivalsBetween, sequenceOf, spellings, type Word, wordsIn } from './words.ts'
 
@@ -56,12 +56,16 @@ export function readGoal({ goal, stack }: Goal): ReadGoal {
 const GOAL_CHARS_MAX = 4_000
 
 /** Frameworks whose names also begin those of unrelated packages, such as `solid_cache`. */
-const AMBIGUOUS = /^(?:lit|nest|solid)[-_](?!js$)/
+const AMBIGUOUS = /^(?:lit|nest|solid)[-_](?!(?:js|element|html)$)/
 
-/** Returns the words of a package's name. Only its first part names a technology: `postcss-nesting` is not Nest. */
+/**
+ * Returns the words of a package's name. Only its first part names a technology (`postcss-nesting` is not Nest), unless
+ * the package joins two: `pytest-django`, `eslint-plugin-react`.
+ */
 function packageWords(name: string): readonly Word[] {
-  const first = keysIn(AMBIGUOUS.test(name) ? [] : name.split(/[-_/]/, 1))
-  return wordsIn(name).filter(({ key, tech }) => !tech || first.has(key))
+  const first = AMBIGUOUS.test(name) ? [] : name.split(/[-_/]/, 1)
+  const isAdapter = first.some(isTechnology) || /plugin-|-rails$/.test(name)
+  return wordsIn(name).filter(({ key, tech }) => !tech || isAdapter || keysIn(first).has(key))
 }
 
 /** Returns the search for guides with these words in all their spellings. */

@@ -12,11 +12,15 @@ const NUMBER = /(?<![\w.]|\bfrom )\d+(?:\.\d+)*(?!\w)/g
 /** Verbs that only say "do". */
 const GENERAL = /^(?:adding|setting|running|getting|making|prepar|bootstrap|execut|perform)/
 
-/** A question for a fact: "where are the logs", "how do I deploy here". One for advice is a goal: "what is the best way to …". */
-const FACT = /^(?:what|where|which|who|when|how (?:does|is|are))\b(?!.*\b(?:i|should|can|best|way|need)\b)| here\W*$/
-/** Running a thing, with no word on where or when: "run the tests", but not "run the tests in CI". */
+/** A question for a fact: "where are the logs", "how do I deploy here". One for advice is a goal: "where to keep secrets". */
+const FACT =
+  /^(?!\w+ to |.*\badd\b)(?:(?:what|where|which|who|when (?:do|does|is|are)|how (?:does|is|are))\b(?!.*\b(?:i|should|can|best|way|need|library)\b)|.* here\W*$)/
+/** Running a thing that the project has. */
 const RUNNING =
-  /^(?:how (?:do|can|should) (?:i|we|you) |how to )?(?:(?:re-?)?run|execute|(?:start|launch) (?:the|our|my)) (?!an? |.*\b(?:after|as|at|before|each|every|from|in|on|when|with) (?!(?:this|our|my) ))/
+  /^(?:how (?:do|can|should) (?:i|we|you) |how to )?(?:(?:re-?)?run|execute|(?:start|launch) (?:the|our|my)) (?!an? )/
+/** Words on where, when or how a thing is to run, which make that a goal: "run the tests in CI", "run cron jobs". */
+const SETTING =
+  /\b(?:after|as|at|before|behind|each|every|from|in|inside|on|pre|under|using|via|when|with|(?<!the )(?:background|cron|scheduled)|asynchronously|automatically|periodically)\b(?! (?:this|(?:our|my) (?:project|repo|machine|laptop)))/
 /** The side of a protocol that a goal is to build: "a GraphQL client", but not "per client" or "client side". */
 const ROLE = /\w(?<!\b(?:an?|each|every|my|one|our|per|the)) (client|server)\W*$/
 
@@ -57,7 +61,7 @@ export function taskOf(text: string): Task {
     excluded: excluded.flatMap((text) => keysIn(text).slice(0, 1)),
     numbers: lower.match(NUMBER) ?? [],
     keys: new Set(keysIn(text)),
-    isAboutExisting: FACT.test(lower) || RUNNING.test(lower),
+    isAboutExisting: FACT.test(lower) || (RUNNING.test(lower) && !SETTING.test(lower)),
     role: ROLE.exec(objectOf(lower))?.[1],
   }
 }

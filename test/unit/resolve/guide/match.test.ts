@@ -205,3 +205,26 @@ test('a word in the name of a package is not taken for a technology', () => {
   }))
     assert.ok(has(name, key), name)
 })
+
+test('a package that joins two technologies names both', () => {
+  for (const [name, key] of Object.entries({
+    'pytest-django': 'django',
+    'python/django': 'django',
+    '@vitejs/plugin-vue': 'vue',
+    'lit-element': 'lit',
+  }))
+    assert.ok(readGoal({ goal: '', stack: [name] }).stack.has(key), name)
+})
+
+test('a goal that says how a thing is to run, or asks for advice, is not about what the project has', () => {
+  for (const goal of [
+    'run cron jobs',
+    'run tests in our CI',
+    'run tests using GitHub Actions',
+    'where to store secrets',
+    'when a build fails send a mail',
+    'how do I add login here',
+  ])
+    assert.ok(!readGoal({ goal, stack: [] }).task.isAboutExisting, goal)
+  assert.ok(readGoal({ goal: 'run the tests in our project', stack: [] }).task.isAboutExisting)
+})
