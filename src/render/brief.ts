@@ -89,9 +89,9 @@ function firstBlocks(markdown: string, tokensMax: number): string {
   const lines: string[] = []
   let left = tokensMax
   for (const { code, heading, text } of blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS)))) {
-    // A fence that the author left open would take in what follows the passage.
+    // A fence that the author left open would take in what follows, and its code may have been cut.
     const fence = FENCE.exec(text)?.[1]
-    const closed = `${text.trimEnd()}${fence && !code ? `\n${fence}` : ''}`
+    const closed = `${text.trimEnd()}${fence && !code ? `\n…\n${fence}` : ''}`
     const line = heading ? `${'#'.repeat(heading.level)} ${heading.text}` : closed
     if (line === '') continue
     const cost = tokenBound(line)

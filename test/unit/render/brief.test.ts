@@ -75,6 +75,6 @@ test('the Markdown of a page keeps its lines, and its code is cut only between c
 
 test('a code block that a note leaves open is closed, and a cut one ends with its fence alone', () => {
   const note = (text: string): string => brief({ title: 'Build', differs: [], destructive: ['rm'], text }, 30).fix
-  assert.equal(note('Run:\n~~~sh\nrm -rf build'), 'Run:\n~~~sh\nrm -rf build\n~~~\n[destructive: ask first]')
+  assert.equal(note('Run:\n~~~sh\nrm -rf build'), 'Run:\n~~~sh\nrm -rf build\n…\n~~~\n[destructive: ask first]')
   assert.match(note(`~~~\nmake\n${'| a | b |\n'.repeat(30)}~~~`), /^~~~\nmake\n…\n~~~\n/)
 })
