@@ -147,3 +147,13 @@ test('doctor accepts a trusted hook of Codex without a time-out, and with a comm
   trustHooks(dirname(hooks), 600)
   assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
 })
+
+test('doctor knows that Codex trusts a hook with a timeout of 0 as one of a second', async (t) => {
+  const home = new Home(t)
+  const options = { env: { HOME: home.dir } }
+  await home.cli(['connect', 'codex', '--no-test'], options)
+  const hooks = join(home.dir, '.codex/hooks.json')
+  writeFileSync(hooks, readFileSync(hooks, 'utf8').replaceAll('"timeout": 15', '"timeout": 0'))
+  trustHooks(join(home.dir, '.codex'), 1)
+  assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
+})

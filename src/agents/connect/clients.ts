@@ -227,8 +227,9 @@ function isTrustedByCodex(files: readonly string[]): boolean {
     .flatMap((group) => objectsIn(group, 'hooks').map((hook) => ({ hook, matcher: group['matcher'] })))
     .filter(({ hook }) => HOOK.test(String(hook['command'])))
     .some(({ hook, matcher }) => {
-      // Codex fills in its defaults, and leaves out the command for Windows.
-      const hashed = { async: false, timeout: 600, ...hook, commandWindows: undefined }
+      // Codex fills in its defaults, waits at least a second, and leaves out the command for Windows.
+      const timeout = Math.max(1, Number(hook['timeout'] ?? 600))
+      const hashed = { async: false, ...hook, timeout, commandWindows: undefined }
       const sorted = Object.fromEntries(Object.entries(hashed).sort(([a], [b]) => (a < b ? -1 : 1)))
       const hash = sha256(JSON.stringify({ event_name: 'post_tool_use', hooks: [sorted], matcher }))
       return texts.some((text) => text.includes(hash))
