@@ -78,6 +78,8 @@ export interface NodeOptions {
   readonly version: string
   /** Events for the terminal; everything goes to the log as well. */
   readonly onEvent: (event: LoggedEvent) => void
+  /** Called before the API opens, shortly before the start completes. */
+  readonly beforeListening?: () => unknown
 }
 
 export interface RunningNode {
@@ -526,6 +528,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     version,
     log: remark,
   }
+  options.beforeListening?.()
   gateway = await openOnFreePort(
     config,
     (port) => openGateway(gatewayParts, { ...config.api, socket: paths.socket, port, lan }),

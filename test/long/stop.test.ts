@@ -61,3 +61,14 @@ test("a stop does not wait for the memory's server when it hangs", async (t) => 
   assert.equal(node.exitCode, 0)
   assert.ok(performance.now() - began < 3_000)
 })
+
+test('a node stops gracefully on SIGTERM as soon as its socket exists', async (t) => {
+  const home = new Home(t)
+  const socket = join(home.dir, 'nodes/a/api.sock')
+  const node = home.spawn(['start', '--name', 'a', '--no-beacon', '--no-mdns'])
+  // Polls without a pause, because the start completes a few milliseconds later.
+  for (const end = Date.now() + 60_000; !existsSync(socket);) assert.ok(Date.now() < end, 'it opens its socket')
+  node.kill('SIGTERM')
+  assert.deepEqual(await once(node, 'exit'), [0, null])
+  assert.equal(existsSync(socket), false)
+})

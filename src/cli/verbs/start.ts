@@ -97,6 +97,13 @@ export async function start(flags: StartFlags): Promise<number> {
   // PID 1 in a container ignores signals that have no handler, so one is needed during the start too.
   const endAtOnce = (): never => process.exit(0)
   if (process.pid === 1) process.once('SIGTERM', endAtOnce)
+  // A signal ends the slow part of a start at once. A node that may have accepted a request stops gracefully.
+  let signal: Promise<'signal'> | undefined
+  const catchSignals = (): Promise<'signal'> => {
+    signal ??= stopSignal()
+    process.off('SIGTERM', endAtOnce)
+    return signal
+  }
   const { startNode } = await import('../../node/index.ts')
   // The node starts again in this process when it joins another swarm. The warnings of a start are printed once.
   const printed = new Set<string>()
@@ -109,17 +116,15 @@ export async function start(flags: StartFlags): Promise<number> {
       }
       printEvent(event)
     }
-    const options = { config, settings, name, state, version: VERSION, onEvent }
+    const options = { config, settings, name, state, version: VERSION, onEvent, beforeListening: catchSignals }
     return startNode(options).finally(() => (isStarting = false))
   }
   const began = performance.now()
   const node = await run()
-  // Signal handlers are installed before "started" is printed, because a script may send SIGTERM right after that line.
-  const stopped = untilStopped(node, run, {
+  const stopped = untilStopped(node, run, catchSignals(), {
     verbose: flags.verbose ?? false,
     restarts: flags.restartAfterFault ?? false,
   })
-  process.off('SIGTERM', endAtOnce)
   // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
   flushCompileCache()
   saveSettings(local.paths, settings, name === defaultName(state))
@@ -541,18 +546,23 @@ interface Options {
   readonly restarts: boolean
 }
 
+/** Resolves when a signal asks this process to stop. */
+const stopSignal = (): Promise<'signal'> =>
+  new Promise((resolve) => {
+    const stop = (): void => resolve('signal')
+    process
+      .on('SIGINT', stop)
+      .on('SIGTERM', stop)
+      .on('SIGHUP', () => ignoresHangup() || stop())
+  })
+
 /** Runs the node until a signal arrives. Returns the exit code. */
-export async function untilStopped(
+async function untilStopped(
   first: RunningNode,
   run: () => Promise<RunningNode>,
+  signal: Promise<'signal'>,
   { restarts, verbose }: Options,
 ): Promise<number> {
-  const signal = Promise.withResolvers<'signal'>()
-  const stop = (): void => signal.resolve('signal')
-  process
-    .on('SIGINT', stop)
-    .on('SIGTERM', stop)
-    .on('SIGHUP', () => ignoresHangup() || stop())
   let node = first
   for (const event of ['uncaughtException', 'unhandledRejection'] as const)
     process.removeAllListeners(event).on(event, (error: unknown) => node.uncaught(error))
@@ -562,7 +572,7 @@ export async function untilStopped(
   for (;;) {
     const began = performance.now()
     const failed = node.failed.then((error) => ({ error }))
-    const end = await Promise.race([signal.promise, node.entered, failed])
+    const end = await Promise.race([signal, node.entered, failed])
     // The folder was removed and another node started in it: a graceful stop would remove that one's socket.
     if (holderOf(node.paths.lock)) {
       say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
@@ -577,7 +587,7 @@ export async function untilStopped(
       say(`restarts in ${pauseMs / 1000} s`)
       // The lock is kept, so that `mcp-swarm stop` finds this process.
       const release = takeLock(node.paths.lock, 'node')
-      const ended = await Promise.race([signal.promise, sleep(pauseMs)])
+      const ended = await Promise.race([signal, sleep(pauseMs)])
       release()
       if (ended) return 0
       pauseMs = Math.min(pauseMs * 2, RESTART_MS_MAX)
