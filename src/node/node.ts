@@ -19,7 +19,15 @@ import {
 } from '../gateway/index.ts'
 import { type Answer, Beats, Engine, MEMORY_FILE, SHOWN_MAX } from '../engine/index.ts'
 import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
-import { saveSleepTime, loadOrigin, loadSleepTime, prepareFolders, renewOrigin, shownIn } from './state-dir.ts'
+import {
+  saveSleepTime,
+  loadOrigin,
+  loadSleepTime,
+  prepareFolders,
+  renewOrigin,
+  shownIn,
+  watchDeletion,
+} from './state-dir.ts'
 import {
   type Journal,
   newestLines,
@@ -92,6 +100,8 @@ export interface RunningNode {
   readonly entered: Promise<void>
   /** Resolves with an error that may have left a core in an inconsistent state: the node must be stopped. */
   readonly failed: Promise<unknown>
+  /** Resolves when its folder was deleted: no command can reach the node, and it can save nothing. */
+  readonly deleted: Promise<'deleted'>
   /** Handles an uncaught error: the request it belongs to fails, or else the node. */
   uncaught(error: unknown): void
   stop(): Promise<void>
@@ -187,6 +197,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const missing = [paths.identity, state.swarm].filter((file) => !existsSync(file) && !existsSync(`${file}.old`))
   const nodeKey = loadOrCreateIdentity(paths.identity)
   const identity = createIdentity(nodeKey)
+  const deleted = Promise.withResolvers<'deleted'>()
+  onStop(watchDeletion(paths, () => deleted.resolve('deleted')))
   const isSpent = isTokenSpent(config, state)
   if (isSpent) remark('warn', `the token file ${config.tokenFile} does not exist; this node stays in its swarm`)
   const token = isSpent ? null : tokenOf(config)
@@ -588,6 +600,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     entered: entered.promise,
     failed: fault.promise,
+    deleted: deleted.promise,
     uncaught(error) {
       if (answerFault(error)) return
       // Timers in the network code and its libraries list this machine's addresses, which needs a file descriptor. They

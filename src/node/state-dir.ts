@@ -1,5 +1,16 @@
 import { randomBytes } from 'node:crypto'
-import { accessSync, constants, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
 import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
@@ -123,5 +134,25 @@ export function shownIn(line: string): AnswerRecord | undefined {
     ...(Array.isArray(possible) ? { possible: items.filter((item) => possible.includes(item)) } : {}),
     ...(error ? { met: error } : {}),
     ...(typeof question === 'string' ? { question } : {}),
+  }
+}
+
+/** Interval for checking that the node's folder still exists. Milliseconds. */
+const DELETED_CHECK_MS = 3_000
+
+/**
+ * Calls `deleted` when the key and the lock of a running node have been deleted; moved files do not count. Returns the
+ * function that stops watching.
+ */
+export function watchDeletion({ identity, lock }: NodePaths, deleted: () => void): () => void {
+  const files = [identity, lock].map((file) => openSync(file, 'r'))
+  let checks = 0
+  const timer = setInterval(() => {
+    // Waits for a second check, because a stop writes files, which would make a running `rm -r` fail.
+    if (files.every((file) => fstatSync(file).nlink === 0) && ++checks === 2) deleted()
+  }, DELETED_CHECK_MS).unref()
+  return () => {
+    clearInterval(timer)
+    for (const file of files) closeSync(file)
   }
 }

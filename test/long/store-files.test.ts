@@ -168,3 +168,12 @@ test('the write-ahead log of an emptied memory.db is kept, and the warning names
   assert.ok(kept)
   assert.ok(readFileSync(kept).equals(log))
 })
+
+test('a node whose folder is deleted ends, because no command could stop it', async (t) => {
+  const home = new Home(t)
+  const node = home.spawn(['start', '--name', 'alpha', '--no-beacon', '--no-mdns'])
+  await until('it runs', () => node.output().includes('started in'))
+  rmSync(join(home.dir, 'nodes'), { recursive: true, maxRetries: 3 })
+  await until('it has ended', () => node.exitCode !== null && node.output().includes('alpha was deleted'), 30_000)
+  assert.equal(node.exitCode, 1)
+})

@@ -572,7 +572,7 @@ async function untilStopped(
   for (;;) {
     const began = performance.now()
     const failed = node.failed.then((error) => ({ error }))
-    const end = await Promise.race([signal, node.entered, failed])
+    const end = await Promise.race([signal, node.entered, node.deleted, failed])
     // The folder was removed and another node started in it: a graceful stop would remove that one's socket.
     if (holderOf(node.paths.lock)) {
       say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
@@ -580,6 +580,10 @@ async function untilStopped(
     }
     await node.stop()
     if (end === 'signal') return 0
+    if (end === 'deleted') {
+      say(`${node.paths.dir} was deleted, so this node ends. Restore the folder from a backup, or start a new node`)
+      return 1
+    }
     if (end) {
       const code = printError(end.error, verbose) || 1
       if (!restarts) return code
