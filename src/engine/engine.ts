@@ -348,6 +348,11 @@ export class Engine {
     return this.#trust.helped
   }
 
+  /** Counts the items that are hidden because of their authors; too slow for `status`, which the node calls often. */
+  hiddenItems(): number {
+    return this.#trust.hidden
+  }
+
   /** True for a node that was revoked, or removed from the swarm while it was gone and has not joined again. */
   isRemoved(node: NodeId): boolean {
     if (this.#parts.admission?.isRevoked(node)) return true

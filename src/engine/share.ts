@@ -9,7 +9,6 @@ import {
   wordsOf,
 } from '../common/index.ts'
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
-import type { ItemState } from '../knowledge/trust/index.ts'
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { findCandidates } from './candidates.ts'
@@ -19,6 +18,7 @@ import type { ExportMetadata, NewItem, Shared, SimilarItem, WidenInput } from '.
 import { indexLagOf } from './indexer.ts'
 import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
+import { EXCLUDED } from './trust-service.ts'
 import { CANDIDATES } from './resolve.ts'
 import { addedFields, saysOther, withFields, withSolutionId } from './solution-change.ts'
 import { noItem, proposalNote } from './versions.ts'
@@ -32,9 +32,6 @@ const TITLE_WORDS_MAX = 16
 
 /** Kinds that are identified by a name (slug or question) instead of their text. */
 const NAMED: ReadonlySet<Item['kind']> = new Set(['guide', 'qa'])
-
-/** States of items from excluded authors; sharing treats such items as unknown. */
-const EXCLUDED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
 
 /** The caller's input, validated and redacted. */
 type Contribution = Readonly<ReturnType<typeof contributionOf>>

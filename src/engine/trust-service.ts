@@ -44,6 +44,7 @@ import {
   type TriedErrors,
   newestOf,
   type PeopleHelped,
+  type ItemState,
   peopleHelped,
   type Verdict,
 } from '../knowledge/trust/index.ts'
@@ -211,6 +212,9 @@ interface TrustServiceParts {
   readonly trust: TrustParts
 }
 
+/** States of an item whose author does not count here. */
+export const EXCLUDED: ReadonlySet<ItemState> = new Set(['withdrawn', 'blocked', 'quarantined'])
+
 /** Period of `helped`. Milliseconds. */
 const HELPED_MS = 7 * DAY_MS
 /**
@@ -299,6 +303,20 @@ export class TrustService {
       isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.judge.standingClaim(item, this.now))
     const contested = this.ledger.contestedBy((claim) => this.#isDistrusted(this.authors.of(claim)))
     return contested.reduce((sum, item) => sum + gain(item), 0)
+  }
+
+  /** Number of items that are hidden because an author is revoked, blocked or withdrawn. */
+  get hidden(): number {
+    const { authors, judge, ledger, now } = this
+    const shutOut = new Set([...ledger.authors].filter((node) => authors.isShutOut(node, now)))
+    if (shutOut.size === 0) return 0
+    const isBy = (claim: Pick<Claim, 'origin'>): boolean => shutOut.has(authors.of(claim))
+    const isHidden = (item: ItemId): boolean => {
+      const claim = judge.standingClaim(item, now)
+      if (!claim || claim.deleted) return false
+      return isBy(claim) || (claim.derived.length > 0 && EXCLUDED.has(judge.verdict(item, now).state))
+    }
+    return [...ledger.writtenOrDerived(isBy)].filter(isHidden).length
   }
 
   /** Position of the present version, when several nodes wrote the item. */

@@ -33,6 +33,7 @@ export interface StatusFacts extends NodeStatus {
     | undefined
   /** Other people whom this owner's items helped in the last seven days. */
   readonly peopleHelped: () => { readonly people: number; readonly item: string } | undefined
+  readonly hiddenItems: () => number
   /** Status of the module; null when it is disabled. */
   readonly memory: MemoryStatus | null
   readonly memoryBytes: number
@@ -82,6 +83,7 @@ export function statusView(facts: StatusFacts): object {
     // State of this node's copy; peers by name.
     knowledge: {
       items: facts.items,
+      hidden: Math.min(facts.hiddenItems(), facts.items),
       missing: facts.missing,
       indexing: facts.indexLag,
       digest: facts.digest,

@@ -443,6 +443,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     },
     certificateOf: (id) => admission.certificateOf(nodeId(id)),
     peopleHelped: () => engine.peopleHelped(),
+    hiddenItems: () => engine.hiddenItems(),
     memory: memory?.status() ?? null,
     memoryBytes: process.memoryUsage.rss(),
     api: {

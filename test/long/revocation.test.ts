@@ -69,11 +69,13 @@ test('review accept says how to bring back an item of a revoked node', async (t)
   const state = async () => (await anna.ask<{ trust: { state: string } }>(`/v1/items/${id}`)).trust.state
   await until('it is hidden', async () => (await state()) === 'quarantined')
 
+  assert.match((await anna.cli(['status'])).stdout, /knowledge +0 items \(and 1 of revoked/)
   assert.match((await anna.cli(['knowledge', 'list', '--status', 'quarantined'])).stdout, /a good note/)
   const { stderr } = await anna.cli(['knowledge', 'review', 'accept', id])
   assert.match(stderr, new RegExp(`stays hidden.*removed[^]*knowledge get ${id} \\| mcp-swarm share`))
   await anna.json(['share'], { input: (await anna.cli(['knowledge', 'get', id])).stdout })
   await until('it is offered', async () => (await state()) === 'offered')
+  assert.match((await anna.cli(['status'])).stdout, /knowledge +1 item,/)
 })
 
 test('revoking the founder says how to keep it from returning with the key of the swarm', async (t) => {

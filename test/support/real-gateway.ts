@@ -52,6 +52,7 @@ function factsOf(world: World, name: string): StatusFacts {
     },
     certificateOf: () => ({ name, owner: name, issuer: name, roles: ['auto'], admitted: now, expires: now }),
     peopleHelped: () => undefined,
+    hiddenItems: () => 0,
     memory: null,
     memoryBytes: 1,
     backups: { every_ms: null, kept: 0, last: null, next: null, trouble: null },

@@ -42,7 +42,7 @@ import { programOf, unitCommand } from '../units.ts'
 import { configHere, startObstacle } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
-import { apiWarnings, clockText, type Status, vectorsText } from './status.ts'
+import { apiWarnings, clockText, itemsText, type Status, vectorsText } from './status.ts'
 
 /** One line of `mcp-swarm doctor`. */
 interface Check {
@@ -311,7 +311,7 @@ async function storedSecrets(
 
 function describe(status: Status, nodes: Members): readonly Check[] {
   const { discovery, knowledge, listening, node, reason, stage, swarm, vectors } = status
-  const items = `${counted(knowledge.items, 'item')}, ${knowledge.missing} still to be fetched`
+  const items = `${itemsText(knowledge)}, ${knowledge.missing} still to be fetched`
   const aboutVectors =
     vectorsText(vectors) ?? `${counted(vectors.items, 'item')} in ${vectors.space}, without a model`
   const isCutOff = swarm.nodes <= 1 && discovery.some(({ tried = [] }) => tried.length > 0)

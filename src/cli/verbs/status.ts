@@ -47,13 +47,15 @@ function keyText({ state_dir: dir, swarm }: Status): string | false {
   return swarm.has_key && old.length > 0 && paint('yellow', text)
 }
 
-export function knowledgeText({
-  caught_up,
-  items,
-  lag,
-  missing,
-}: Pick<Status['knowledge'], 'caught_up' | 'items' | 'lag' | 'missing'>): string {
-  const held = counted(items, 'item')
+/** Counts the items that `knowledge list` shows, and the hidden ones separately. */
+export const itemsText = ({ hidden = 0, items }: Pick<Status['knowledge'], 'hidden' | 'items'>): string =>
+  `${counted(items - hidden, 'item')}${hidden > 0 ? ` (and ${hidden} of revoked, blocked or purged authors)` : ''}`
+
+export function knowledgeText(
+  knowledge: Pick<Status['knowledge'], 'caught_up' | 'hidden' | 'items' | 'lag' | 'missing'>,
+): string {
+  const { caught_up, lag, missing } = knowledge
+  const held = itemsText(knowledge)
   if (missing > 0) return `${held}, ${paint('yellow', `${counted(missing, 'change')} to fetch`)}`
   if (lag.length === 0) return `${held}, no other node is connected`
   if (!caught_up) return `${held}, comparing with other nodes`

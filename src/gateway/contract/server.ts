@@ -64,6 +64,7 @@ const Status = replyShape({
   coordination: Coordination,
   knowledge: z.object({
     items: count,
+    hidden: count.optional().describe('Those of `items` whose author is revoked, blocked or withdrawn.'),
     missing: count,
     indexing: z.boolean().optional().describe('True while the newest items cannot be found yet.'),
     digest: text,
