@@ -35,6 +35,13 @@ export interface Warning {
   readonly next: string
 }
 
+/** The warning for a machine that replaced the swarm's key, and does not have the new one. */
+export const LOST_KEY: Warning = {
+  name: 'swarm key',
+  why: 'swarm.key is missing or older than the last `nodes rekey`, as after a restore from an earlier backup',
+  next: 'put the newest swarm.key into the state directory and restart the node; if it is lost: mcp-swarm nodes rekey',
+}
+
 /**
  * Certificates are renewed at half of their lifetime: less than a third means that no member was reachable for weeks.
  * Milliseconds.

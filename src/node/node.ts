@@ -429,7 +429,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       founded: admission.founded,
       alone: admission.isAlone,
       has_key: admission.hasKey,
-      key: { held_by_peer: admission.appointing.holder !== undefined, too_old: admission.tooOld },
+      key: {
+        held_by_peer: admission.appointing.holder !== undefined,
+        too_old: admission.tooOld,
+        lost: admission.hasLostKey,
+      },
       certificate: {
         roles: admission.certificate.roles,
         owner: admission.certificate.owner,

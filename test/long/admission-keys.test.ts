@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
@@ -83,4 +83,27 @@ test("only the user can read the swarm's keys, and a readable key file is refuse
   const torn = await home.cli(['start', '-d', '--name', 'anna'])
   assert.deepEqual([torn.code, /membership.json is damaged/.test(torn.stderr)], [1, true])
   assert.ok(existsSync(join(home.dir, 'swarm.key')))
+})
+
+test('a machine restored from before a new swarm key says that it has lost the key', async (t) => {
+  const [anna, bert, backup] = [new Home(t), new Home(t), new Home(t)]
+  const quiet = ['--no-beacon', '--no-mdns']
+  await anna.start('anna', ...quiet)
+  const { token } = await anna.json<{ token: string }>(['token', 'new'])
+  await bert.startWith({ MCP_SWARM_TOKEN: token }, 'bert', ...quiet)
+  await until('two', async () => (await nodes(anna)) === 2)
+  const files = ['swarm.key', 'nodes/anna/membership.json']
+  for (const file of files) cpSync(join(anna.dir, file), join(backup.dir, file))
+  await anna.json(['nodes', 'rekey'])
+  await until('bert knows', async () => /has a new key/.test((await bert.cli(['logs'])).stdout))
+  await anna.cli(['stop'])
+  for (const file of files) cpSync(join(backup.dir, file), join(anna.dir, file))
+  await anna.start('anna', ...quiet)
+
+  const warns = async (home: Home, command: string): Promise<boolean> =>
+    /swarm\.key is missing or older[^]*mcp-swarm nodes rekey/.test((await home.cli([command])).stdout)
+  for (const command of ['status', 'doctor', 'logs']) await until(`${command} warns`, () => warns(anna, command))
+  assert.equal(await warns(bert, 'status'), false)
+  await until('the advice works', async () => (await anna.cli(['nodes', 'rekey'])).code === 0)
+  assert.equal(await warns(anna, 'status'), false)
 })

@@ -14,6 +14,7 @@ import {
 import {
   asSwarmError,
   CLOCK_SKEW_MS_MAX,
+  LOST_KEY,
   membershipWarning,
   messageOf,
   projectName,
@@ -450,8 +451,9 @@ function membership({ swarm: { certificate, waiting } }: Status): Check {
   return ok(name, `valid until ${until}, as ${certificate.roles.join(', ')}`)
 }
 
-/** Warns if some members could not accept a replacement of the swarm key. */
+/** Warns if the swarm key is lost, or some members could not accept a replacement. */
 function swarmKey({ swarm: { key } }: Status): readonly Check[] {
+  if (key?.lost) return [warning(LOST_KEY.name, LOST_KEY.why, LOST_KEY.next)]
   const old = key?.too_old ?? []
   if (old.length === 0 || key?.held_by_peer) return []
   return [

@@ -6,6 +6,7 @@ import {
   apiCertificateWarning,
   CLOCK_SKEW_MS_MAX,
   lanKeyWarning,
+  LOST_KEY,
   membershipWarning,
   type Warning,
 } from '../../common/index.ts'
@@ -40,8 +41,9 @@ function memberText({ certificate }: Status['swarm']): string {
     : `until ${until}, as ${may}`
 }
 
-/** Advises a backup of the swarm key while some members are too old to accept a replacement. */
+/** Warns of a lost swarm key, or advises a backup of it while some members are too old to accept a replacement. */
 function keyText({ state_dir: dir, swarm }: Status): string | false {
+  if (swarm.key?.lost) return paint('yellow', `${LOST_KEY.why}: ${LOST_KEY.next}`)
   const old = swarm.key?.too_old ?? []
   const text = `keep a copy of ${dir}/swarm.key: ${plain(old.join(', '))} cannot accept a new key if it is lost`
   return swarm.has_key && old.length > 0 && paint('yellow', text)

@@ -6,6 +6,7 @@ import {
   type Done,
   failed,
   type Identity,
+  LOST_KEY,
   type NodeId,
   ok,
   type Result,
@@ -67,6 +68,8 @@ import {
 
 /** Interval between checks for expired certificates. Milliseconds. */
 const CHECK_EVERY_MS = 60_000
+/** Time after the news of a key in which its holder connects, if it runs. Milliseconds. */
+const HOLDER_MS = 3_000
 /** Reply to a peer that is a member but showed no certificate. */
 export const SAME_SWARM = 'it is a member of this swarm already'
 /** Reply of a member that may not admit others, such as a worker. */
@@ -154,6 +157,13 @@ export class Admission {
   get hasKey(): boolean {
     return this.#root?.self === this.authority.root
   }
+  /** True when the current key was made on this machine, but neither it nor a connected node has it. */
+  get hasLostKey(): boolean {
+    if (this.hasKey || this.appointing.holder) return false
+    // The first signature of an appointment is that of the node that made the key.
+    const maker = this.authority.trustLists.appointments?.at(-1)?.votes[0]?.by
+    return maker === undefined ? this.#root !== null : maker === this.#parts.identity.self
+  }
   /** Members that may admit others, as far as this node has met them; includes this node and disconnected ones. */
   get electors(): readonly Certificate[] {
     return [this.certificate, ...this.known].filter(
@@ -237,7 +247,7 @@ export class Admission {
       this.#nextCheckAt = now + CHECK_EVERY_MS
       this.#disconnectInvalid()
       this.#renewLegacyMembers()
-      this.#warnOfExpiry(now)
+      this.#warnOfKey(now)
       // A full queue may have dropped an earlier message: this bounds the delay of a revocation.
       for (const peer of this.#up) this.#sendDigest(peer)
     }
@@ -544,14 +554,20 @@ export class Admission {
     else if (next) this.#accept(next)
   }
 
-  /** Warns once a day in the last month of this node's delegation: after it, a lost swarm key cannot be replaced. */
-  #warnOfExpiry(now: number): void {
-    const until = this.admitsUntil
-    if (until === null || until - now >= DELEGATION_GAIN_MS || dayText(now) === this.#warnedOn) return
+  /**
+   * Warns once a day if this machine has lost the swarm key, and in the last month of this node's delegation: after it,
+   * a lost key cannot be replaced.
+   */
+  #warnOfKey(now: number): void {
+    const until = this.admitsUntil ?? Infinity
+    const isEnding = until - now < DELEGATION_GAIN_MS
+    if (!(isEnding || this.hasLostKey) || dayText(now) === this.#warnedOn) return
     this.#warnedOn = dayText(now)
     this.#note(
       'warn',
-      `memberships end on ${dayText(until)} unless the machine with the swarm's key connects; if it is lost, run before then: mcp-swarm nodes rekey`,
+      isEnding
+        ? `memberships end on ${dayText(until)} unless the machine with the swarm's key connects; if it is lost, run before then: mcp-swarm nodes rekey`
+        : `${LOST_KEY.why}: ${LOST_KEY.next}`,
     )
   }
 
@@ -597,6 +613,7 @@ export class Admission {
       this.#note('warn', `the swarm has a new key; the old one is valid until ${dayText(until)}`)
       this.#audit('swarm-key-changed', actor ?? 'swarm', to, `old key valid until ${dayText(until)}`)
       this.#renewal.hurry()
+      this.#nextCheckAt = Math.min(this.#nextCheckAt, this.#parts.clock.now() + HOLDER_MS)
     }
     // Sends before disconnecting, so that the revoked node learns why.
     for (const peer of this.#up) this.#send(peer, { kind: 'rolls', ...fresh })

@@ -42,9 +42,9 @@ const Status = replyShape({
     alone: z.boolean().describe('The swarm belongs to one user on one machine.'),
     has_key: z.boolean().describe("This user has the swarm's own key."),
     key: z
-      .object({ held_by_peer: z.boolean(), too_old: z.array(text) })
+      .object({ held_by_peer: z.boolean(), too_old: z.array(text), lost: z.boolean().optional() })
       .describe(
-        'Whether a connected node has the key of the swarm, and which nodes are too old to accept a replacement.',
+        'Whether a connected node has the key of the swarm, which nodes are too old to accept a replacement, and whether this machine made the key and has lost it.',
       ),
     certificate: z.object({
       roles: z.array(text),

@@ -137,3 +137,20 @@ test('a member that has not answered since it connected is not called an older v
   one.up(silent.certificate.node)
   assert.match(why(members.replace(1)), /has not answered yet/)
 })
+
+test('only the node that made an appointed key has lost it after a restore', () => {
+  const members = new Members(3)
+  members.connect(1, 2)
+  assert.ok(members.replace(1)?.ok)
+  const { trustLists } = (members.all[1] as Admission).authority
+  const restored = members.keys.map((key, at) =>
+    members.swarm.admission(key, {
+      kept: { ...members.swarm.kept(key), ...trustLists },
+      root: at === 0 ? createIdentity(members.swarm.root) : null,
+    }),
+  )
+  assert.deepEqual(
+    restored.map(({ hasLostKey }) => hasLostKey),
+    [false, true, false],
+  )
+})
