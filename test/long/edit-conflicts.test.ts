@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { Answer, Exchange } from '../../src/engine/index.ts'
-import { Home, LAUNCHER } from '../support/cli.ts'
+import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { THERE } from '../support/errors.ts'
 import { atTerminal, edit, get, inSync, office } from '../support/edits.ts'
 
@@ -89,3 +89,23 @@ test('a deletion and an edit at the same time lose nothing, and taking the edit 
   await inSync(home)
   for (const name of ['alpha', 'beta']) assert.equal((await get(home, name, id)).title, 'better', name)
 })
+
+for (const isCollected of [false, true])
+  test(`the history says why a deleted item is back${isCollected ? ', also after its removal for good' : ''}`, async (t) => {
+    const { home, id } = await office(t)
+    const onAlpha = (...args: readonly string[]) => home.cli([...args, '--name', 'alpha'])
+    const history = () => onAlpha('knowledge', 'history', id)
+    assert.doesNotMatch((await history()).stderr, /is back/)
+    const remove = async (): Promise<void> => {
+      await onAlpha('knowledge', 'delete', id, '--yes')
+      if (!isCollected) return
+      await until('beta is removed', async () => (await onAlpha('nodes', 'remove', 'beta')).code === 0, 60_000)
+      await onAlpha('config', 'set', '--swarm', 'deletes.keep', '1')
+      await until('it is removed for good', async () => (await history()).code === 4, 60_000)
+    }
+    await apart(home, remove, () => edit(home, 'beta', id, '--title', 'better'))
+    assert.match(
+      (await history()).stderr,
+      isCollected ? /deleted here .* is back because beta/ : /is back because beta/,
+    )
+  })

@@ -51,8 +51,33 @@ const aboutText = ({ at, by, change: what }: Version): string =>
 
 const STATES = { present: 'current', other: 'conflicting', past: '' } as const
 
-export const knowledgeHistory = async (id: string, flags: Common): Promise<number> =>
-  show(flags, await getHistory(id, flags), ({ present, versions, why }) => {
+/** A history with more versions may have lost its oldest ones without a deletion. */
+const VERSIONS_KEPT = 16
+
+/** Explains why a deleted item is back; undefined for any other item. */
+async function returnText({ id, versions }: History, flags: Common): Promise<string | undefined> {
+  const present = versions.find(({ state }) => state === 'present')
+  if (!present || present.change === 'deleted') return undefined
+  const text = (when: string): string =>
+    `it was deleted ${when}, and is back because ${plain(present.by.name ?? present.by.node)} changed it without knowing that; to delete it again: mcp-swarm knowledge delete ${id}`
+  const deletion = versions.find(
+    ({ by, change: what, state }) => what === 'deleted' && state === 'other' && by.standing !== 'new',
+  )
+  if (deletion) return text(ageText(deletion.at))
+  if (
+    versions.length > VERSIONS_KEPT ||
+    versions.some(({ change: what }) => what === 'created' || what === 'deleted')
+  )
+    return undefined
+  // Only the audit log remembers a deletion that was removed for good.
+  const { entries } = await call(flags, 'GET /v1/audit', { query: { action: 'item-deleted', limit: 1000 } })
+  const entry = entries.findLast(({ subject }) => subject === id)
+  return entry && text(`here ${ageText(entry.at)}`)
+}
+
+export async function knowledgeHistory(id: string, flags: Common): Promise<number> {
+  const history = await getHistory(id, flags)
+  const table = ({ present, versions, why }: History): string => {
     const rows = versions.map(({ agent, by, source, ...one }) => [
       one.version,
       ageText(one.at),
@@ -63,7 +88,9 @@ export const knowledgeHistory = async (id: string, flags: Common): Promise<numbe
       STATES[one.state],
     ])
     return `${columns(['VERSION', 'WHEN', 'ON', 'STANDING', 'WHAT', 'FOLLOWS', ''], rows)}\n${present} is the current version: ${why}`
-  })
+  }
+  return show(flags, history, table, [!flags.json && (await returnText(history, flags))])
+}
 
 export async function knowledgeDiff(
   id: string,
