@@ -213,7 +213,9 @@ export class SwarmEntry {
     this.#memberOf = why === undefined ? swarm : null
     if (why !== undefined) {
       if (admission.isRevoked(key.self) || why === 'it was revoked') {
-        const back = 'To ask to join again: mcp-swarm stop, mcp-swarm nodes new-identity, mcp-swarm start'
+        // With the swarm's key, the new identity would join without asking.
+        const aside = admission.hasKey ? `move ${state.swarmKey} away, ` : ''
+        const back = `To ask to join again: mcp-swarm stop, ${aside}mcp-swarm nodes new-identity, mcp-swarm start`
         this.#setWaiting({
           waits: `this node was revoked and is not a member any more. ${back}`,
           words: null,

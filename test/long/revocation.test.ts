@@ -103,3 +103,16 @@ test('a revocation names the items that the node had deleted, and that are offer
   assert.doesNotMatch(stderr, /rekey/)
   await until('it is listed', async () => /a wrong note/.test((await anna.cli(['knowledge', 'list'])).stdout))
 })
+
+test('members report a revoked founder that returns with its key; its own advice is to ask without the key', async (t) => {
+  const [anna, bert] = await annaWith(t, 'bert')
+  await bert.json(['nodes', 'remove', 'anna', '--revoke'])
+  await until('it knows', async () => /revoked.*move \S+swarm\.key away/.test((await anna.cli(['status'])).stdout))
+  await anna.cli(['stop'])
+  await anna.json(['nodes', 'new-identity'])
+  await anna.start('anna', ...QUIET)
+  for (const command of ['logs', 'audit'])
+    await until(`${command} has it`, async () =>
+      /swarm\.key of the revoked node anna/.test((await bert.cli([command])).stdout),
+    )
+})

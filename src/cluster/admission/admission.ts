@@ -207,6 +207,7 @@ export class Admission {
     this.#mergeTrustLists({ revocations: [], successions, appointments })
     const judged = this.authority.judge(peer, shown.value.certificate)
     if (judged.ok) {
+      if (!this.#known.has(peer)) this.#warnOfReturn(judged.value)
       this.#remember(judged.value)
       // Another member may have admitted it.
       this.joinRequests.entered(peer)
@@ -569,6 +570,22 @@ export class Admission {
         ? `memberships end on ${dayText(until)} unless the machine with the swarm's key connects; if it is lost, run before then: mcp-swarm nodes rekey`
         : `${LOST_KEY.why}: ${LOST_KEY.next}`,
     )
+  }
+
+  /** Reports a node that the founding key admitted after the founder's revocation, which does not end that key. */
+  #warnOfReturn({ admitted, issuer, name, node }: Certificate): void {
+    const { swarm } = this.#parts
+    if (issuer !== swarm || this.#root?.self === swarm) return
+    const founder = this.known.find(
+      (one) => one.owner === swarm && (this.authority.revokedAt(one.node) ?? Infinity) < admitted,
+    )
+    if (!founder) return
+    const how = `with the swarm.key of the revoked node ${founder.name}`
+    this.#note(
+      'warn',
+      `${name} has joined ${how}. If no member approved it: mcp-swarm nodes remove ${node} --revoke, then mcp-swarm nodes rekey --grace 1m`,
+    )
+    this.#audit('member-admitted', `node ${swarm}`, name, `${node}: ${how}`)
   }
 
   /** Renews the delegations of members that run version 0.1.0, which never asks for one. */
