@@ -72,3 +72,22 @@ test('a node stops gracefully on SIGTERM as soon as its socket exists', async (t
   assert.deepEqual(await once(node, 'exit'), [0, null])
   assert.equal(existsSync(socket), false)
 })
+
+/** Makes the opening of the API's socket hang, as on a lost network mount. */
+const HANGING_LISTEN = `const { Server } = require('node:net'), { listen } = Server.prototype
+Server.prototype.listen = function (...args) {
+  if (!String(args[0]?.path ?? args[0]).endsWith('api.sock')) return listen.apply(this, args)
+  console.log('hangs')
+}`
+
+for (const signals of [['SIGTERM'], ['SIGINT', 'SIGTERM']] as const)
+  test(`a start that hangs while it opens the API ends after ${signals.join(' and ')}`, async (t) => {
+    const home = new Home(t)
+    const preload = join(home.dir, 'hang.cjs')
+    writeFileSync(preload, HANGING_LISTEN)
+    const node = home.spawn(['start', '--no-beacon', '--no-mdns'], { NODE_OPTIONS: `--require ${preload}` })
+    await until('it hangs', () => node.output().includes('hangs'))
+    for (const signal of signals) node.kill(signal)
+    // The timeout after a single signal is 5 s.
+    await until('it has ended', () => node.signalCode !== null, signals.length > 1 ? 4_000 : 15_000)
+  })

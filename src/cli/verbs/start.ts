@@ -98,9 +98,10 @@ export async function start(flags: StartFlags): Promise<number> {
   const endAtOnce = (): never => process.exit(0)
   if (process.pid === 1) process.once('SIGTERM', endAtOnce)
   // A signal ends the slow part of a start at once. A node that may have accepted a request stops gracefully.
+  let isStarting = false
   let signal: Promise<'signal'> | undefined
   const catchSignals = (): Promise<'signal'> => {
-    signal ??= stopSignal()
+    signal ??= stopSignal(() => isStarting)
     process.off('SIGTERM', endAtOnce)
     return signal
   }
@@ -108,7 +109,7 @@ export async function start(flags: StartFlags): Promise<number> {
   // The node starts again in this process when it joins another swarm. The warnings of a start are printed once.
   const printed = new Set<string>()
   const run = (): Promise<RunningNode> => {
-    let isStarting = true
+    isStarting = true
     const onEvent: typeof printEvent = (event) => {
       if (isStarting && event.type === 'remark') {
         if (printed.has(event.text)) return
@@ -546,15 +547,31 @@ interface Options {
   readonly restarts: boolean
 }
 
-/** Resolves when a signal asks this process to stop. */
-const stopSignal = (): Promise<'signal'> =>
-  new Promise((resolve) => {
-    const stop = (): void => resolve('signal')
-    process
-      .on('SIGINT', stop)
-      .on('SIGTERM', stop)
-      .on('SIGHUP', () => ignoresHangup() || stop())
-  })
+/** Time that a start has to complete after a signal. Milliseconds. */
+const SIGNALLED_START_MS = 5_000
+
+/** Resolves when a signal asks this process to stop. A start that hangs is ended by a second signal, or a timeout. */
+function stopSignal(isStarting: () => boolean): Promise<'signal'> {
+  const { promise, resolve } = Promise.withResolvers<'signal'>()
+  let isAsked = false
+  const force = (name: NodeJS.Signals): void => {
+    if (!isStarting()) return
+    // Unlike an exit, the signal does not wait for a thread that hangs on the disk. PID 1 ignores it.
+    process.removeAllListeners(name).kill(process.pid, name)
+    process.exit(1)
+  }
+  const stop = (name: NodeJS.Signals): void => {
+    if (isAsked) force(name)
+    isAsked = true
+    setTimeout(force, SIGNALLED_START_MS, name).unref()
+    resolve('signal')
+  }
+  process
+    .on('SIGINT', stop)
+    .on('SIGTERM', stop)
+    .on('SIGHUP', (name) => ignoresHangup() || stop(name))
+  return promise
+}
 
 /** Runs the node until a signal arrives. Returns the exit code. */
 async function untilStopped(
