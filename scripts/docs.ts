@@ -60,7 +60,7 @@ const EXITS: Readonly<Record<number, string>> = {
   7: 'No answer in time.',
   10: '`doctor` found problems.',
   69: 'Overloaded, starting or stopping. Try again in a moment.',
-  78: 'The configuration is not valid, or this Node.js cannot run mcp-swarm.',
+  78: 'The configuration is not valid, this Node.js cannot run mcp-swarm, or the folder of a running node was deleted.',
 }
 
 export const variableOf = (key: string): string =>

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { isRunning, makeDirectory, readText } from '../common/files/index.ts'
 import { discovery, type DiscoverySource, peersText, type Timers } from './transport.ts'
@@ -86,7 +86,8 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
     }
     const text = `${JSON.stringify(entry, undefined, 2)}\n`
     if (text !== written || !existsSync(own)) {
-      makeDirectory(directory)
+      // A state directory that was deleted, moved or unmounted must not be created again.
+      if (written === '' || existsSync(dirname(directory))) makeDirectory(directory)
       // Renamed into place, so that readers never see half an entry.
       const draft = `${own}.${process.pid}.new`
       writeFileSync(draft, text, { mode: 0o600 })
@@ -150,7 +151,8 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
   }
 
   beat()
-  const unwatch = watchQuietly(directory, timers, beat)
+  // Writing a removed entry again at once would make a running `rm -r` fail.
+  const unwatch = watchQuietly(directory, timers, () => existsSync(own) && beat())
   const cancelScan = timers.every(unwatch ? SCAN_MS.reported : SCAN_MS.unreported, beat)
 
   return {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import {
   accessSync,
-  closeSync,
+  close,
   constants,
   fstatSync,
   openSync,
@@ -140,19 +140,26 @@ export function shownIn(line: string): AnswerRecord | undefined {
 /** Interval for checking that the node's folder still exists. Milliseconds. */
 const DELETED_CHECK_MS = 3_000
 
+/** An open file that cannot be examined, as on a lost network mount, does not count as deleted. */
+function isDeleted(file: number): boolean {
+  try {
+    return fstatSync(file).nlink === 0
+  } catch {
+    return false
+  }
+}
+
 /**
  * Calls `deleted` when the key and the lock of a running node have been deleted; moved files do not count. Returns the
  * function that stops watching.
  */
 export function watchDeletion({ identity, lock }: NodePaths, deleted: () => void): () => void {
   const files = [identity, lock].map((file) => openSync(file, 'r'))
-  let checks = 0
-  const timer = setInterval(() => {
-    // Waits for a second check, because a stop writes files, which would make a running `rm -r` fail.
-    if (files.every((file) => fstatSync(file).nlink === 0) && ++checks === 2) deleted()
-  }, DELETED_CHECK_MS).unref()
+  // A file system that counts no links may report 0 for every file.
+  const countsLinks = !files.some(isDeleted)
+  const timer = setInterval(() => countsLinks && files.every(isDeleted) && deleted(), DELETED_CHECK_MS).unref()
   return () => {
     clearInterval(timer)
-    for (const file of files) closeSync(file)
+    for (const file of files) close(file, () => {})
   }
 }

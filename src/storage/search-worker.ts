@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { openSearchFile, type SearchMethods, type SearchOptions } from './search-service.ts'
 import { explain, inodeOf } from './database-file.ts'
 import { type Call, hostWorker, type WireError, wireError } from './worker.ts'
@@ -8,6 +10,8 @@ hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
   /** Why no index is open; the next check of the indexer tries again. */
   let failure: WireError | undefined
   const reopen = (): void => {
+    // A folder that was deleted, moved or unmounted must not be created again.
+    if (!existsSync(dirname(options.file))) return
     try {
       if (!failure) service.close()
       service = openSearchFile(options).service

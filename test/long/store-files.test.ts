@@ -169,11 +169,12 @@ test('the write-ahead log of an emptied memory.db is kept, and the warning names
   assert.ok(readFileSync(kept).equals(log))
 })
 
-test('a node whose folder is deleted ends, because no command could stop it', async (t) => {
+test('a node whose folder is deleted ends, because no command could stop it, and creates nothing there', async (t) => {
   const home = new Home(t)
-  const node = home.spawn(['start', '--name', 'alpha', '--no-beacon', '--no-mdns'])
-  await until('it runs', () => node.output().includes('started in'))
-  rmSync(join(home.dir, 'nodes'), { recursive: true, maxRetries: 3 })
+  const dir = join(home.dir, 'state')
+  const node = home.spawn(['start', '--name', 'alpha', '--state-dir', dir, '--no-beacon', '--no-mdns'])
+  await until('it leads', () => node.output().includes('this node leads'))
+  rmSync(dir, { recursive: true, maxRetries: 3 })
   await until('it has ended', () => node.exitCode !== null && node.output().includes('alpha was deleted'), 30_000)
-  assert.equal(node.exitCode, 1)
+  assert.deepEqual([node.exitCode, existsSync(dir)], [78, false])
 })

@@ -541,6 +541,9 @@ const RESTART_MS_MAX = 60_000
 /** A node that ran for this long has recovered: its next pause is short again. Milliseconds. */
 const STEADY_MS = 10 * 60_000
 
+/** Exit code after which systemd does not restart the node: it would found a new swarm in the empty folder. */
+const EXIT_DELETED = 78
+
 interface Options {
   readonly verbose: boolean
   /** Restarts after a fault, instead of ending so that a supervisor notices. */
@@ -595,12 +598,13 @@ async function untilStopped(
       say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
       process.exit(1)
     }
+    // A graceful stop would write into the folder, which may be a restored copy by now.
+    if (end === 'deleted') {
+      say(`${node.paths.dir} was deleted or replaced, so this node ends. Restore it if needed, and start the node`)
+      process.exit(EXIT_DELETED)
+    }
     await node.stop()
     if (end === 'signal') return 0
-    if (end === 'deleted') {
-      say(`${node.paths.dir} was deleted, so this node ends. Restore the folder from a backup, or start a new node`)
-      return 1
-    }
     if (end) {
       const code = printError(end.error, verbose) || 1
       if (!restarts) return code
