@@ -247,6 +247,7 @@ function Tiles({
     data?.steps.flatMap(({ kinds }) => [kinds['resolve'], kinds['guide']].filter((one) => one !== undefined)) ?? []
   const count = asked.reduce((sum, one) => sum + one.asked, 0)
   const known = asked.reduce((sum, one) => sum + one.known, 0)
+  const items = status.knowledge.items - (status.knowledge.hidden ?? 0)
   // The counts are in memory, so they begin at the node's start.
   const isNew = Date.now() - Date.parse(status.node.since) < DAY_MS
   const healthy = all.filter(({ health }) => health === 'healthy').length
@@ -258,8 +259,8 @@ function Tiles({
         nodes healthy
       </a>
       <a href="#/knowledge">
-        <b>{number(status.knowledge.items)}</b>
-        {status.knowledge.items === 1 ? 'item' : 'items'} known
+        <b>{number(items)}</b>
+        {items === 1 ? 'item' : 'items'} known
       </a>
       <a href="#/metrics">
         <b>{data ? number(count) : '…'}</b>

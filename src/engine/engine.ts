@@ -348,7 +348,7 @@ export class Engine {
     return this.#trust.helped
   }
 
-  /** Counts the items that are hidden because of their authors; too slow for `status`, which the node calls often. */
+  /** Counts the items that are hidden because of their authors. Not part of `status`, which the node calls often. */
   hiddenItems(): number {
     return this.#trust.hidden
   }

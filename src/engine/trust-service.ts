@@ -250,6 +250,8 @@ export class TrustService {
   readonly #self: NodeId
   readonly #card: (() => string) | undefined
   #helped: { readonly at: number; readonly found: PeopleHelped | undefined } | undefined
+  /** The last count of `hidden`, and its inputs. Counting takes up to 50 ms with 100,000 items. */
+  #hidden = { of: '', count: 0 }
   #answers = 0
   #records = 0
   /** The authors at the last call of `shifted`: true for a guest or an excluded one. */
@@ -316,7 +318,10 @@ export class TrustService {
       if (!claim || claim.deleted) return false
       return isBy(claim) || (claim.derived.length > 0 && EXCLUDED.has(judge.verdict(item, now).state))
     }
-    return [...ledger.writtenOrDerived(isBy)].filter(isHidden).length
+    const of = [ledger.version, ...shutOut].join()
+    if (this.#hidden.of !== of)
+      this.#hidden = { of, count: [...ledger.writtenOrDerived(isBy)].filter(isHidden).length }
+    return this.#hidden.count
   }
 
   /** Position of the present version, when several nodes wrote the item. */

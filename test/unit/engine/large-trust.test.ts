@@ -119,3 +119,19 @@ test("the present version stays the member's behind more proposals than the stor
   })
   assert.equal(finish(readHistory(node, item)).present, revision)
 })
+
+test('hidden items are counted again only after a write or a revocation', (t) => {
+  const office = new Office().let('ana', { standing: 'revoked' }).let('bo')
+  itemsBy(office, 'ana', 3)
+  itemsBy(office, 'bo', 2)
+  const trust = trustIn(office)
+  const scan = t.mock.method(trust.ledger, 'writtenOrDerived')
+  assert.deepEqual([trust.hidden, trust.hidden, scan.mock.callCount()], [3, 3, 1])
+  office.item('late', 'ana')
+  trust.learn(office.revisions.slice(-1))
+  assert.equal(trust.hidden, 4)
+  office.let('bo', { standing: 'revoked' })
+  // Passes the time for which facts about authors are cached.
+  t.mock.getter(trust, 'now', () => NOW + HOUR_MS)
+  assert.equal(trust.hidden, 6)
+})
