@@ -38,7 +38,7 @@ export interface Warning {
 /** The warning for a machine that replaced the swarm's key, and does not have the new one. */
 export const LOST_KEY: Warning = {
   name: 'swarm key',
-  why: 'swarm.key is missing or older than the last `nodes rekey`, as after a restore from an earlier backup',
+  why: 'swarm.key is older than the last `nodes rekey`, as after a restore from an earlier backup',
   next: 'put the newest swarm.key into the state directory and restart the node; if it is lost: mcp-swarm nodes rekey',
 }
 

@@ -101,7 +101,7 @@ test('a machine restored from before a new swarm key says that it has lost the k
   await anna.start('anna', ...quiet)
 
   const warns = async (home: Home, command: string): Promise<boolean> =>
-    /swarm\.key is missing or older[^]*mcp-swarm nodes rekey/.test((await home.cli([command])).stdout)
+    /swarm\.key is older[^]*mcp-swarm nodes rekey/.test((await home.cli([command])).stdout)
   for (const command of ['status', 'doctor', 'logs']) await until(`${command} warns`, () => warns(anna, command))
   assert.equal(await warns(bert, 'status'), false)
   await until('the advice works', async () => (await anna.cli(['nodes', 'rekey'])).code === 0)

@@ -157,12 +157,21 @@ export class Admission {
   get hasKey(): boolean {
     return this.#root?.self === this.authority.root
   }
-  /** True when the current key was made on this machine, but neither it nor a connected node has it. */
+  /**
+   * True when this machine has an outdated key, and nothing suggests that another one has the current key. A machine
+   * without a key does not count: its user may keep it offline.
+   */
   get hasLostKey(): boolean {
-    if (this.hasKey || this.appointing.holder) return false
+    const { issuer, node, owner } = this.certificate
+    if (!this.#root || this.hasKey || issuer === this.authority.root || this.#isKeyElsewhere) return false
     // The first signature of an appointment is that of the node that made the key.
     const maker = this.authority.trustLists.appointments?.at(-1)?.votes[0]?.by
-    return maker === undefined ? this.#root !== null : maker === this.#parts.identity.self
+    return maker === undefined ? owner === this.#parts.swarm : maker === node
+  }
+  /** True when a connected member has the key, or a member that is not revoked has a copy of the founder's. */
+  get #isKeyElsewhere(): boolean {
+    const hasCopy = ({ node, owner }: Certificate): boolean => owner === this.#parts.swarm && !this.isRevoked(node)
+    return this.appointing.holder !== undefined || this.known.some(hasCopy)
   }
   /** Members that may admit others, as far as this node has met them; includes this node and disconnected ones. */
   get electors(): readonly Certificate[] {
@@ -572,10 +581,10 @@ export class Admission {
     )
   }
 
-  /** Reports a node that the founding key admitted after the founder's revocation, which does not end that key. */
+  /** Reports a node that the founding key admitted after all its holders were revoked, which does not end that key. */
   #warnOfReturn({ admitted, issuer, name, node }: Certificate): void {
     const { swarm } = this.#parts
-    if (issuer !== swarm || this.#root?.self === swarm) return
+    if (issuer !== swarm || this.#root?.self === swarm || this.#isKeyElsewhere) return
     const founder = this.known.find(
       (one) => one.owner === swarm && (this.authority.revokedAt(one.node) ?? Infinity) < admitted,
     )

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Admission, AdmissionEffect, TrustLists } from '../../../../src/cluster/admission/index.ts'
-import type { Result } from '../../../../src/common/index.ts'
+import type { Identity, Result } from '../../../../src/common/index.ts'
 import { createIdentity, generateNodeKey, type NodeKey } from '../../../../src/network/index.ts'
 import { TestSwarm } from '../../../support/test-swarm.ts'
 
@@ -138,19 +138,46 @@ test('a member that has not answered since it connected is not called an older v
   assert.match(why(members.replace(1)), /has not answered yet/)
 })
 
-test('only the node that made an appointed key has lost it after a restore', () => {
+test('only the node that made an appointed key has lost it, and not if it has no key file', () => {
   const members = new Members(3)
   members.connect(1, 2)
   assert.ok(members.replace(1)?.ok)
   const { trustLists } = (members.all[1] as Admission).authority
-  const restored = members.keys.map((key, at) =>
-    members.swarm.admission(key, {
-      kept: { ...members.swarm.kept(key), ...trustLists },
-      root: at === 0 ? createIdentity(members.swarm.root) : null,
-    }),
-  )
-  assert.deepEqual(
-    restored.map(({ hasLostKey }) => hasLostKey),
-    [false, true, false],
-  )
+  const { keys, swarm } = members
+  const restored = (root: Identity | null): readonly boolean[] =>
+    keys.map((key) => swarm.admission(key, { kept: { ...swarm.kept(key), ...trustLists }, root }).hasLostKey)
+  assert.deepEqual(restored(createIdentity(swarm.root)), [false, true, false])
+  assert.deepEqual(restored(null), [false, false, false])
+})
+
+/** Two nodes that were started with the founder's key, and a member without it. */
+function sharedKey() {
+  let now = 1_800_000_000_000
+  const swarm = new TestSwarm('shared key', { now: () => now++ })
+  const root = createIdentity(swarm.root)
+  const holder = (key = generateNodeKey(), more = {}): Admission =>
+    swarm.admission(key, { root, kept: { ...swarm.kept(key, { owner: root.self }), ...more } })
+  return { swarm, holder, first: holder(), second: holder(), member: swarm.admission(generateNodeKey()) }
+}
+
+test('a node with a copy of the key has not lost it when another holder replaces it', () => {
+  const { first, holder } = sharedKey()
+  first.rekey(createIdentity(generateNodeKey()), 86_400_000, 'owner')
+  const { trustLists } = first.authority
+  assert.equal(holder(undefined, trustLists).hasLostKey, true)
+  assert.equal(holder(undefined, { ...trustLists, known: [first.certificate] }).hasLostKey, false)
+})
+
+test('a new member is reported as a returning founder only when all holders of the key are revoked', () => {
+  const { first, member, second, swarm } = sharedKey()
+  const warnsOf = ({ certificate, shown }: Admission): boolean => {
+    assert.ok(member.judge(certificate.node, shown).ok)
+    return member.tick().some((effect) => effect.do === 'note' && effect.text.includes('of the revoked node'))
+  }
+  assert.deepEqual([first, second].map(warnsOf), [false, false])
+  member.revoke(second.certificate.node, false, 'owner')
+  assert.equal(warnsOf(swarm.admission(generateNodeKey())), false)
+  member.revoke(first.certificate.node, false, 'owner')
+  const back = swarm.admission(generateNodeKey())
+  assert.deepEqual([back, back].map(warnsOf), [true, false])
 })
