@@ -3,6 +3,7 @@ import {
   type FieldDiff,
   fieldDiffs,
   type Fields,
+  HISTORY_KEPT,
   isObject,
   isWhole,
   leavesOf,
@@ -51,9 +52,6 @@ const aboutText = ({ at, by, change: what }: Version): string =>
 
 const STATES = { present: 'current', other: 'conflicting', past: '' } as const
 
-/** A history with more versions may have lost its oldest ones without a deletion. */
-const VERSIONS_KEPT = 16
-
 /** Explains why a deleted item is back; undefined for any other item. */
 async function returnText({ id, versions }: History, flags: Common): Promise<string | undefined> {
   const present = versions.find(({ state }) => state === 'present')
@@ -64,10 +62,8 @@ async function returnText({ id, versions }: History, flags: Common): Promise<str
     ({ by, change: what, state }) => what === 'deleted' && state === 'other' && by.standing !== 'new',
   )
   if (deletion) return text(ageText(deletion.at))
-  if (
-    versions.length > VERSIONS_KEPT ||
-    versions.some(({ change: what }) => what === 'created' || what === 'deleted')
-  )
+  // A long history may have lost its oldest versions without a deletion.
+  if (versions.length > HISTORY_KEPT || versions.some(({ change: what }) => what === 'created' || what === 'deleted'))
     return undefined
   // Only the audit log remembers a deletion that was removed for good.
   const { entries } = await call(flags, 'GET /v1/audit', { query: { action: 'item-deleted', limit: 1000 } })
