@@ -600,6 +600,7 @@ export class Engine {
         stored: this.#storedRow,
         indexed: this.#indexer.isComplete ? this.#storedRow : this.#indexer.row,
         isStuck: this.#indexer.trouble !== null,
+        isUnwritable: this.#storeFailure !== null,
       }),
       nameOf: (node) => this.#nameOf(node),
       members: () => this.#knownMembers,

@@ -66,6 +66,7 @@ export interface ItemPage {
   readonly items: readonly ItemView[]
   readonly next: string | null
   readonly behind?: number | undefined
+  readonly stalled?: boolean | undefined
   readonly unindexed?: number | undefined
 }
 

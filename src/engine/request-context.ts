@@ -231,8 +231,13 @@ export interface RequestContext {
   readonly behind: () => number
   /** False while revisions are missing, or other nodes have yet to say what they hold. */
   readonly isCaughtUp: () => boolean
-  /** The last row in the store, the last one in the search index, and whether indexing has failed. */
-  readonly rows: () => { readonly stored: number; readonly indexed: number; readonly isStuck?: boolean }
+  /** The last row in the store, the last one in the search index, and whether indexing and storing have failed. */
+  readonly rows: () => {
+    readonly stored: number
+    readonly indexed: number
+    readonly isStuck?: boolean
+    readonly isUnwritable?: boolean
+  }
   readonly nameOf: (node: NodeId) => string
   /** The other nodes, as users see them. */
   readonly members: () => readonly Member[]

@@ -327,9 +327,10 @@ export function withLag<Shown extends object>(
   answer: Shown,
   node: RequestContext,
   missing = 0,
-): Shown & Pick<Answer, 'behind' | 'unindexed'> {
+): Shown & Pick<Answer, 'behind' | 'stalled' | 'unindexed'> {
   const behind = Math.max(node.behind(), missing)
-  return { ...answer, ...(behind > 0 ? { behind } : {}), ...indexLagOf(node) }
+  const lag = node.rows().isUnwritable ? { behind, stalled: true } : { behind }
+  return { ...answer, ...(behind > 0 ? lag : {}), ...indexLagOf(node) }
 }
 
 /** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */

@@ -44,11 +44,12 @@ const WORDING: Wording = {
 }
 
 const LATE = '(More is on its way here: ask again soon.)'
+const STALLED = '(Newer items are missing: this node cannot write to its disk, which may be full.)'
 
 /** Renders an answer. Possible matches are shortened to fit `tokensMax`. */
 export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
   const { behind, elsewhere, fixes, lease, more, nodes, omitted, problem, receipt, unindexed } = answer
-  const late = (behind ?? unindexed) !== undefined && LATE
+  const late = answer.stalled ? STALLED : (behind ?? unindexed) !== undefined && LATE
   const recalled = recalledText(answer.recalled)
   const which = fixes.some(({ band }) => band === 'similar') ? 'one' : 'it'
   const hints = [
@@ -142,8 +143,9 @@ export function guideForAgent(answer: GuideAnswer): string {
       `A page of the team may say how it is done here. To read it, call resolve_error with ${page.id}.`,
       frame('this network', page.title, page.passage),
     )
-  const late =
-    behind === undefined
+  const late = answer.stalled
+    ? STALLED
+    : behind === undefined
       ? unindexed !== undefined && LATE
       : `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
   if (!guide)

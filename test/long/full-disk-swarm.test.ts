@@ -165,3 +165,17 @@ test(
     assert.match((await anna.cli(['nodes'])).stdout, /^bert +auto +member/m)
   },
 )
+
+test('an answer on a full disk does not promise that the missing changes arrive in a moment', { skip }, async (t) => {
+  const machines = await twoMachines(t)
+  if (!machines) return
+  const { anna, bert, fill, free } = machines
+  await bert.start('bert')
+  await until('bert is connected', async () => (await anna.status()).swarm.nodes === 2, 20_000)
+  fill()
+  await bert.json(['share'], { input: JSON.stringify({ title: 'a long note', text: 'ledger '.repeat(4_000) }) })
+  const note = async (): Promise<string> => (await anna.cli(['resolve', ERROR])).stderr
+  await until('it names the disk', async () => /lacks \d+ changes? and cannot write/.test(await note()), 20_000)
+  free()
+  await until('the note is gone', async () => !/lacks|way to this node/.test(await note()), 20_000)
+})

@@ -50,7 +50,7 @@ export async function ask(words: readonly string[], flags: Common & { readonly f
         ...memories.map(remembered),
       )
     },
-    searchText({ behind: resolve.behind, unindexed: resolve.unindexed }),
+    searchText({ ...resolve, nodes: undefined }),
   )
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }

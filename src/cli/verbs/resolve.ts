@@ -3,7 +3,7 @@ import type { Answer } from '../../engine/index.ts'
 import { answerForTerminal } from '../../render/index.ts'
 import { answeringNode, call, type Common, environmentHeader } from '../client.ts'
 import { readError } from '../input.ts'
-import { sayMessage, show, terminal } from '../print.ts'
+import { counted, sayMessage, show, terminal } from '../print.ts'
 
 interface ResolveFlags extends Common {
   readonly file?: string
@@ -40,13 +40,16 @@ export async function resolve(words: readonly string[], flags: ResolveFlags): Pr
 export const searchText = ({
   behind,
   nodes,
+  stalled,
   unindexed,
-}: Pick<Answer, 'behind' | 'nodes' | 'unindexed'>): readonly string[] => [
+}: Pick<Answer, 'behind' | 'nodes' | 'stalled' | 'unindexed'>): readonly string[] => [
   ...(nodes ? [`answered with ${nodes.map(({ ms, name }) => `${name} (${ms} ms)`).join(', ')}`] : []),
   ...(behind === undefined
     ? []
     : [
-        `${behind === 1 ? '1 change is still on its way' : `${behind} changes are still on their way`} to this node: try again in a moment`,
+        stalled
+          ? `this node lacks ${counted(behind, 'change')} and cannot write to its disk, which may be full: see \`mcp-swarm status\``
+          : `${behind === 1 ? '1 change is still on its way' : `${behind} changes are still on their way`} to this node: try again in a moment`,
       ]),
   ...(unindexed
     ? [

@@ -254,7 +254,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
     say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}`)
     // Names the last line where no error was recognised, such as "No stash entries found."
     say(answerForTerminal(answer, terminal(process.stderr), text.trim().split('\n').at(-1)))
-    searchText({ behind: answer.behind, unindexed: answer.unindexed }).forEach(say)
+    searchText({ ...answer, nodes: undefined }).forEach(say)
   } catch (error) {
     if (isTimeout(error)) throw error
     note(error)

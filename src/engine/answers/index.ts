@@ -125,6 +125,11 @@ export const behind = count
   .optional()
   .describe('Number of changes on other nodes, or in a backup being restored, that this node lacks.')
 
+export const stalled = z
+  .boolean()
+  .optional()
+  .describe('True if those changes cannot arrive, because this node cannot write, as on a full disk.')
+
 export const unindexed = count
   .optional()
   .describe(
@@ -135,6 +140,7 @@ const limits = {
   receipt: z.string().nullable().describe('Use it to report an outcome; null if nothing was shown.'),
   omitted: texts.optional().describe('Parts left out so that the answer fits `max_tokens`.'),
   behind,
+  stalled,
   unindexed,
   nodes: list({ id: nodeId, name: z.string(), found: count, ms: count })
     .optional()

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { behind, ItemTrust, Reported, unindexed } from '../../engine/answers/index.ts'
+import { behind, ItemTrust, Reported, stalled, unindexed } from '../../engine/answers/index.ts'
 import { NDJSON } from '../http.ts'
 import {
   type Contract,
@@ -102,7 +102,7 @@ export const knowledgeContracts = {
   }),
   'GET /v1/items': returns(
     'List items by filters, or search them.',
-    { items: z.array(Item), next, behind, unindexed },
+    { items: z.array(Item), next, behind, stalled, unindexed },
     { gives: ['Link'], errors: ['SWARM_CURSOR_GONE'] },
   ),
   'GET /v1/items/:id': returns('Get one item.', Item.extend({ schema: z.literal(1), copies: count }), {
