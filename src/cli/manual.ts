@@ -202,12 +202,12 @@ A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.
 A setting is confirmed by the swarm in 4.9 ms.
 ben is 0.6 ms away.`,
-  report: `A repair is a command that failed and succeeded after a known fix was applied or the project's files were changed, under "run" or an agent's hooks. LOST is the time from the first failure to the success, without pauses of more than 15 minutes. KNOWN FIX: a question got a known fix that is still offered.
+  report: `A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the commands of a known fix were run there too, or if a new fix was saved; a known fix that only edits files is not counted. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
 $ mcp-swarm report
 ASKED     BEFORE  LOST    KNOWN FIX  NODES  ERROR
 5 rising  1       12 min  yes        2      node: Cannot find module 'left-pad'
 3 new     0       41 min  -          1      tsc: Type 'string' is not assignable to type 'number'
-repaired with a known fix: 4, mostly within 40 s; without: 3, mostly within 11 min
+repaired with a known fix: 4, usually 40 s; without: 3, usually 11 min
 time saved: 41 min
 without a known fix: 1 error, 41 min lost
 your fixes helped 3 people this week, most of all "Cannot find module 'left-pad'"`,

@@ -122,6 +122,7 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
         same
           .flatMap((one) => Object.entries(one[of]))
           .reduce((total, [day, value]) => total + (isIn(Number(day)) ? value : 0), 0)
+      const current = same.filter(({ days }) => Object.keys(days).some((day) => Number(day) >= since))
       const count = sum('days', (day) => day >= since)
       const before = sum('days', (day) => day < since)
       return {
@@ -132,7 +133,7 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
         rising: count >= RISING_MIN && count > 2 * before,
         known: same.some(({ known }) => known > 0),
         lost_s: Math.round(sum('lost', (day) => day >= since) / 1_000),
-        nodes: [...new Set(same.map(({ name }) => name))],
+        nodes: [...new Set(current.map(({ name }) => name))],
       }
     })
     .filter(({ count }) => count > 0)
@@ -141,15 +142,15 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
 }
 
 /**
- * Returns the time from a command's failure to its success, with and without a known fix. The time saved is how much
- * longer the repairs with a known fix would have taken at the median without one; null until there are enough of both.
+ * Returns the time from a command's failure to its success, with and without a known fix. The time saved is the
+ * difference of the medians for each repair with a known fix; null until there are enough of both. Medians, because a
+ * single repair that waited over lunch would cancel all others.
  */
 export function repairsOf(all: readonly NodeReport<'week'>[]): object {
   const known = all.flatMap(({ reply }) => reply?.repairs.known ?? [])
   const own = all.flatMap(({ reply }) => reply?.repairs.own ?? [])
-  const usual = median(own)
   const isEnough = known.length >= REPAIRS_MIN && own.length >= REPAIRS_MIN
-  const saved = known.reduce((sum, ms) => sum + ((usual ?? 0) - ms), 0)
+  const saved = known.length * ((median(own) ?? 0) - (median(known) ?? 0))
   const part = (all: readonly number[]): object => ({ count: all.length, median_s: seconds(median(all)) })
   return {
     repairs: { with_known_fix: part(known), without: part(own) },

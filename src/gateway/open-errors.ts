@@ -26,7 +26,7 @@ const MESSAGE_CHARS = 200
 const REPEAT_MS = 2_000
 /**
  * Longest pause between two failures that counts as lost time; beyond it, presumably no one was working on the error.
- * Milliseconds.
+ * The time from the last failure to the success was spent on the fix, and counts up to this limit. Milliseconds.
  */
 const PAUSE_MS_MAX = 15 * 60_000
 
@@ -212,7 +212,7 @@ export class ErrorCounts {
       Object.fromEntries(Object.entries(days).filter(([other]) => Number(other) > oldest))
     one.days = recent(one.days)
     one.lost = recent(one.lost)
-    if (one.isOpen) addLostTime(one, at)
+    if (one.isOpen && at - one.last <= PAUSE_MS_MAX) addLostTime(one, at)
     one.isOpen = true
     const isNew = one.since === undefined || at - one.last >= WORKING_MS_MAX
     one.since = known ? undefined : isNew ? at : one.since

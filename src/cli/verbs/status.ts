@@ -329,7 +329,7 @@ export async function report({ days = 7, ...flags }: Common & { readonly days?: 
 }
 
 const timesText = ({ count, median_s: median }: Reply<'GET /v1/report'>['repairs']['without']): string =>
-  median === null ? String(count) : `${count}, mostly within ${duration(median)}`
+  median === null ? String(count) : `${count}, usually ${duration(median)}`
 
 const duration = (seconds: number): string =>
   seconds < 120

@@ -229,7 +229,7 @@ export const serverContracts = {
       rising: z.boolean(),
       known: z.boolean().describe('A known fix was found at least once.'),
       lost_s: count.describe(
-        'Time from the first failure to the success of the command, without pauses of more than 15 minutes.',
+        'Time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success.',
       ),
       nodes: z.array(z.string()),
     }),

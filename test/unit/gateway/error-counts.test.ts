@@ -279,3 +279,23 @@ test('a note is not counted as a known fix', () => {
   errors.count({ ...answer('it broke', 'known'), fixes: [{ id: FIX.id, band: 'known' }] })
   assert.equal(errors.since(0, 1)[0]?.known, 0)
 })
+
+test('an error that comes back once a day has cost no time in between', () => {
+  const clock = new HandClock()
+  const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
+  for (const pause of [0, DAY, DAY, 60_000]) {
+    clock.pass(pause)
+    errors.count(answer('it broke'))
+  }
+  assert.deepEqual(Object.values(errors.since(0, 1)[0]?.lost ?? {}), [60_000])
+})
+
+test('a node that met an error only in the period before is not listed for it', () => {
+  const [error] = errorsOf([report('a', { 100: 1 }), report('b', { 93: 1 })], 100) as { nodes: unknown }[]
+  assert.deepEqual(error?.nodes, ['a'])
+})
+
+test('one repair that waited for hours does not cancel the time that the others saved', () => {
+  const repairs = { known: [60_000, 60_000, 3 * 3_600_000], own: [600_000, 600_000, 600_000] }
+  assert.equal((repairsOf([report('a', {}, repairs)]) as { saved_s: unknown }).saved_s, 3 * 540)
+})
