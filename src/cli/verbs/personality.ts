@@ -109,7 +109,10 @@ export async function personalityUse(
     flags,
     reply,
     () => (name === undefined ? `${whose} has no personality of its own any more` : `${whose} uses ${name}`),
-    [name !== undefined && (speaks ? `  seen ${where}` : MODULE_OFF)],
+    [
+      name !== undefined &&
+        (speaks ? `  seen ${where}, on nodes that were started with --with personality` : MODULE_OFF),
+    ],
   )
 }
 
