@@ -41,7 +41,9 @@ function readError({ error, id, title }: WithError): readonly ReadError[] {
 /** Items with similar errors from the same tool, which may be duplicates. */
 export type SimilarGroup = ReturnType<typeof groupErrors>[number]
 function groupErrors(read: readonly ReadError[]) {
-  return [...Map.groupBy(read, ({ tool }) => tool)].flatMap(([tool, all]) =>
+  // A message that was shared without its stack names no tool; it belongs to the tool that printed the same message.
+  const tools = new Map(read.filter(({ tool }) => tool !== '').map(({ template, tool }) => [template, tool]))
+  return [...Map.groupBy(read, ({ template, tool }) => tool || (tools.get(template) ?? ''))].flatMap(([tool, all]) =>
     clusters(all, ({ template }) => template)
       .filter(({ members }) => members.length > 1)
       .map(({ members, words }) => ({

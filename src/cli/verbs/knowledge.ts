@@ -1,7 +1,7 @@
 import { asSwarmError, SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
-import { copiesText, itemForTerminal, itemMarks } from '../../render/index.ts'
+import { copiesText, firstLine, itemForTerminal, itemMarks } from '../../render/index.ts'
 import { type CallOptions, call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import { readInput } from '../input.ts'
 import { change, getItem } from '../items.ts'
@@ -242,16 +242,29 @@ export async function knowledgeAlike(flags: Common & { readonly tool?: string })
   )
 }
 
-/** Renders a group of similar items. Merging is suggested only for items visible to the whole swarm. */
+/**
+ * Renders a group of similar items. Merging is suggested only for items visible to the whole swarm, and keeps the offered
+ * one that is most likely to work.
+ */
 export function groupText({ items, template, tool }: SimilarGroup, all: ReadonlyMap<string, ItemView>): string {
   const alike = items.flatMap(({ id }) => all.get(id) ?? [])
-  const [first, second] = alike.filter((item) => visibilityOf(item) === 'swarm')
+  const [first, second] = alike
+    .filter((item) => visibilityOf(item) === 'swarm')
+    .toSorted((a, b) => beliefOf(b) - beliefOf(a))
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,
-    ...alike.map((item) => `  ${item.id}  ${titleOf(item)}`),
+    ...alike.map((item) => `  ${item.id}  ${titleOf(item)}\n    ${fixText(item)}`),
     second &&
       paint('dim', `  if one fix helps against both: mcp-swarm knowledge fold ${second.id} --into ${first?.id}`),
   )
+}
+
+const beliefOf = ({ trust }: ItemView): number => (trust.state === 'offered' ? trust.belief : -1)
+
+/** Returns the action and the outcomes of a fix; titles of similar items are often the same. */
+function fixText(item: ItemView): string {
+  const action = 'solution' in item ? firstLine(item.solution?.action ?? '', 100) : ''
+  return `${action}  ${paint('dim', `(${item.trust.evidence.text ?? 'not tried yet'})`)}`
 }
 
 /** Merges two items: adds the error of `id` to the item `--into`, and deletes `id`. */

@@ -82,7 +82,7 @@ test('similar items are marked with their visibility, and only those of the swar
       ...item,
       id: `k_${at}`,
       scope: { visibility },
-      trust: { state: 'offered' },
+      trust: { state: 'offered', belief: 0.7, evidence: { text: null } },
     }))
     return groupText(
       { tool: 'node', template: 'x', items } as never,
@@ -91,4 +91,21 @@ test('similar items are marked with their visibility, and only those of the swar
   }
   assert.match(text('private', 'swarm', 'swarm'), /\(private\)[^]*fold k_2 --into k_1/)
   assert.doesNotMatch(text('project', 'swarm'), /fold/)
+  assert.match(text('swarm'), /not tried yet/)
+})
+
+test('similar items show their actions and outcomes, and the suggested merge keeps the one that works', () => {
+  const items = [
+    { action: 'renew the lease', belief: 0.5, text: 'failed once' },
+    { action: 'log in again', belief: 0.8, text: 'worked once' },
+  ].map(({ action, belief, text }, at) => ({
+    ...item,
+    id: `k_${at}`,
+    solution: { action, commands: [] },
+    scope: undefined,
+    trust: { state: 'offered', belief, evidence: { text } },
+  }))
+  const text = groupText({ template: 'x', items } as never, new Map(items.map((one) => [one.id, one])) as never)
+  assert.match(text, /fold k_0 --into k_1/)
+  assert.match(text, /renew the lease .*failed once[^]*log in again .*worked once/)
 })

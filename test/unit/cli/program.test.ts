@@ -42,6 +42,7 @@ test('a word from another tool gets the command or flag with its meaning, and a 
     'search status': 'knowledge search',
     'knowledge remove k_1': 'knowledge delete',
     'knowledge add --error x': 'share',
+    'knowledge duplicates': 'knowledge alike',
     'keys create --label ci': 'keys new',
     'share --solution x': '--action',
     'knowledge delete k_1 --force': '--yes',
