@@ -202,7 +202,7 @@ A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.
 A setting is confirmed by the swarm in 4.9 ms.
 ben is 0.6 ms away.`,
-  report: `A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the commands of a known fix were run there too, or if a new fix was saved; a known fix that only edits files is not counted. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
+  report: `A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the only change was a known fix (its commands, its patch or the lines that it quotes), or if a new fix was saved. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
 $ mcp-swarm report
 ASKED     BEFORE  LOST    KNOWN FIX  NODES  ERROR
 5 rising  1       12 min  yes        2      node: Cannot find module 'left-pad'

@@ -1,5 +1,6 @@
 import type { ItemId } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
+import type { Cause } from './cause.ts'
 import type { Step } from './steps.ts'
 
 /* Decides whether a known fix was applied, and whether the next run of the command says anything about it. */
@@ -11,6 +12,8 @@ export interface ShownFix {
   readonly commands: readonly string[]
   /** The fix asks for an edit too. */
   readonly hasEdit: boolean
+  readonly action?: string
+  readonly patch?: string | undefined
 }
 
 interface Attempt {
@@ -28,7 +31,7 @@ export const knownIn = ({ fixes, receipt }: Answer): readonly ShownFix[] =>
     if (band !== 'known' || receipt === null || (starter && at > 0)) return []
     const { action = '', commands = [], patch } = solution ?? {}
     const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
-    return [{ receipt, item: id, commands: commands.map(({ run }) => run), hasEdit }]
+    return [{ receipt, item: id, commands: commands.map(({ run }) => run), hasEdit, action, patch }]
   })
 
 /** Removes differences in spelling that do not change what a command does. */
@@ -68,3 +71,29 @@ export const hasWorked = ({ shown, steps }: Attempt, isEdited: boolean): boolean
   isApplied({ shown, steps }) &&
   steps.every((step) => step.isFailedAttempt === true || isOfFix(shown, step)) &&
   (!isEdited || shown.hasEdit)
+
+/** Removes white space, and the comma that a line gets when another follows it. */
+const bare = (line: string): string => line.replaceAll(/\s/g, '').replace(/,$/, '')
+
+/** Returns the lines that a patch adds and removes, without those whose layout alone changes. */
+function linesOf(patch: string): Readonly<Record<'added' | 'removed', ReadonlySet<string>>> {
+  const [added, removed] = [/^\+(?!\+\+ ).*/gm, /^-(?!-- ).*/gm].map(
+    (sign) => new Set((patch.match(sign) ?? []).map((line) => bare(line.slice(1))).filter(Boolean)),
+  ) as [Set<string>, Set<string>]
+  return { added: added.difference(removed), removed: removed.difference(added) }
+}
+
+/** Code in an action, unless it is to go away. */
+const NEW_CODE = /\b(?:instead of|not|replace|remove|delete|from) `[^`]*`|`([^`]*)`/gi
+
+/** Returns whether a cause is only the edit of a fix without commands: its patch, or lines that its action quotes. */
+export function isEditOf({ action = '', commands, patch }: ShownFix, cause: Pick<Cause, 'patch' | 'steps'>): boolean {
+  const { added, removed } = linesOf(cause.patch)
+  if (commands.length > 0 || cause.steps.length > 0 || added.size + removed.size === 0) return false
+  if (patch === undefined) {
+    const quoted = new Set(Array.from(action.matchAll(NEW_CODE), ([, code = '']) => bare(code)))
+    return added.isSubsetOf(quoted) && removed.size <= added.size
+  }
+  const known = linesOf(patch)
+  return added.symmetricDifference(known.added).size + removed.symmetricDifference(known.removed).size === 0
+}

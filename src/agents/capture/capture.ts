@@ -1,7 +1,7 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
 import type { Answer, Exchange, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
-import { appliedOf, hasFailed, hasWorked, isApplied, knownIn, type ShownFix } from './applied.ts'
+import { appliedOf, hasFailed, hasWorked, isApplied, isEditOf, knownIn, type ShownFix } from './applied.ts'
 import {
   type Cause,
   causeInWords,
@@ -237,6 +237,12 @@ export class Capture {
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
     const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
     const isEdited = isEditUnseen || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
+    const edit = cause && failure.known.find((one) => isEditOf(one, cause))
+    if (edit) {
+      failure.shown = edit
+      await this.#report(failure, 'worked', cause)
+      return undefined
+    }
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
@@ -310,7 +316,8 @@ export class Capture {
     }
   }
 
-  async #report(failure: Failure, result: 'failed' | 'worked'): Promise<void> {
+  /** Reports the outcome of the known fix. `edit`: the change that applied a fix without commands. */
+  async #report(failure: Failure, result: 'failed' | 'worked', edit?: Cause): Promise<void> {
     const { shown } = failure
     failure.shown = undefined
     if (shown === undefined) return
@@ -327,7 +334,8 @@ export class Capture {
     })
     if (result === 'worked')
       this.#remember(failure, {
-        fixed: shown.commands.map(quoted).join(', '),
+        fixed: edit ? causeInWords(edit) : shown.commands.map(quoted).join(', '),
+        isPatch: edit?.lines.length === 0,
         item: shown.item,
         took: this.#tookFor(failure),
       })

@@ -18,7 +18,7 @@ export interface PastFailure {
   readonly took?: number
   /** True if the item was captured here, false if it was a known fix that helped. */
   readonly isCaptured?: boolean
-  /** True if it was captured as a private patch. */
+  /** True if the fix was a change of source code. */
   readonly isPatch?: boolean
 }
 

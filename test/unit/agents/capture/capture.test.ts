@@ -885,3 +885,18 @@ test('a known fix gets its outcome if the record of the session cannot be read',
   await capture.passed({ ...ran('make'), transcript })
   assert.equal(calls.length, 1)
 })
+
+test('a known fix without commands gets its outcome, and counts as a repair, if its edit was the only change', async (t) => {
+  const { calls, capture, cwd, ran, write } = bench(t)
+  const solution = { action: 'Add `"type": "module"` in package.json.' }
+  write('package.json', '{\n  "name": "shop"\n}\n')
+  await capture.failed(ran('npm test'), 'Error', answer('it is broken', [{ id: ITEM, band: 'known', solution }]))
+  write('package.json', '{\n  "name": "shop",\n  "type": "module"\n}\n')
+  assert.equal(await capture.passed(ran('npm test')), undefined)
+  assert.deepEqual(
+    calls.map(({ input, kind }) => [kind, input['item'], input['result']]),
+    [['outcome', ITEM, 'worked']],
+  )
+  assert.equal(capture.repairs(0).known.length, 1)
+  assert.match((await capture.briefing(cwd)) ?? '', /fixed by: `"type": "module"` in package.json/)
+})

@@ -3,13 +3,14 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { hasFailed } from '../../../../src/agents/capture/applied.ts'
+import { hasFailed, isEditOf } from '../../../../src/agents/capture/applied.ts'
 import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
 import { isCheck } from '../../../../src/agents/capture/steps.ts'
 import { pastFixes } from '../../../../src/agents/capture/transcripts.ts'
 import { type FileChange, withoutLinks } from '../../../../src/agents/capture/workspace.ts'
+import { itemId } from '../../../../src/common/index.ts'
 
 /* A captured fix is complete and works in another clone, or it is not shared. */
 
@@ -212,4 +213,25 @@ test('a login to a registry of Yarn, Poetry or Cargo is not shared, and its addr
     assert.equal(actionAfter([line]), undefined, line)
   for (const line of ['npm config set @shop:registry https://npm.example.org', 'cargo login --registry shop'])
     assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+})
+
+test('an edit is that of a known fix only if it has the same lines, and nothing else', () => {
+  const diff = (...lines: readonly string[]): string => ['--- a/a', '+++ b/a', '@@ -1 +1 @@', ...lines].join('\n')
+  const fix = { receipt: 'r_a', item: itemId('k_aaaaaaaaaaaaaaaa'), commands: [], hasEdit: true }
+  const setting = { ...fix, action: 'Add `six==1.2` in requirements.txt instead of `six==1.0`.' }
+  const patch = { ...fix, action: 'Change a as in the patch.', patch: diff('-sum(a)', '+sum(a, b)') }
+  for (const [known, lines, isSame] of [
+    [setting, ['-six==1.1', '+six==1.2'], true],
+    [setting, ['-six==1.1', '+six==1.0'], false],
+    [setting, ['+six==1.2', '+pytest'], false],
+    [setting, ['-six==1.1', '-nose', '+six==1.2'], false],
+    [setting, ['-six==1.1'], false],
+    [{ ...setting, commands: ['pip install -r requirements.txt'] }, ['+six==1.2'], false],
+    [patch, ['-  sum(a)\r', '+  sum(a,b)\r'], true],
+    [patch, ['-sum(a)', '+sum(b)'], false],
+    [patch, ['+sum(a, b)'], false],
+    [patch, ['+sum(a)', '-sum(a, b)'], false],
+  ] as const)
+    assert.equal(isEditOf(known, { patch: diff(...lines), steps: [] }), isSame, lines.join(' '))
+  assert.equal(isEditOf(setting, { patch: diff('+six==1.2'), steps: ['make clean'] }), false)
 })
