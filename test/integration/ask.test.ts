@@ -68,11 +68,11 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   await until('the page is indexed', async () => /Operations/.test((await home.cli(['resolve', 'snapshot'])).stdout))
   assert.match(
     (await home.cli(['ask', 'how to back up the database'])).stdout,
-    /^~ [^]*Database backup Run make snapshot[^]*✓ known guide/,
+    /^~ [^]*Database backup\n +Run make snapshot[^]*✓ known guide/,
     "a known built-in guide does not hide the team's page",
   )
   assert.match(
-    (await home.cli(['ask', 'run database migrations'])).stdout,
+    (await home.cli(['ask', 'run database migrations on deploy'])).stdout,
     /^✓ known guide[^]*Database backup/,
     'a page with few words of the goal stands below the guide',
   )
