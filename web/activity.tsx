@@ -195,6 +195,8 @@ function Errors(): JSX.Element {
 
 function Audit(): JSX.Element {
   const { data, error } = useApi<Reply<'GET /v1/audit'>>('/v1/audit?limit=200', 10_000)
+  const all = Object.values(nodes.value) as readonly NodeView[]
+  const actors = new Map(all.map(({ id, name }) => [`node ${id}`, `node ${name} (${id})`]))
   return (
     <>
       <Problem error={error} />
@@ -203,7 +205,7 @@ function Audit(): JSX.Element {
       <ol class="log">
         {data?.entries.toReversed().map(({ action, actor, at, detail, subject }, row) => (
           <li key={row}>
-            <Time at={at} /> {auditSentence(actor, action, subject)}{' '}
+            <Time at={at} /> {auditSentence(actors.get(actor) ?? actor, action, subject)}{' '}
             <small>{[action, detail].filter(Boolean).join(' · ')}</small>
           </li>
         ))}

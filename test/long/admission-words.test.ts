@@ -40,7 +40,7 @@ test('a machine shows the same four words as the member, and joins when it is ap
   for (const auditEvent of [
     /member-asked .* bert /,
     /member-approved +owner +bert /,
-    /member-admitted .* bert .*approved/,
+    /member-admitted +node anna \(12D3Ko…\w{6}\) +bert .*approved/,
   ])
     assert.match(audit, auditEvent)
   assert.deepEqual(await pending(anna), [])

@@ -11,7 +11,7 @@ import {
 import { readAudit } from '../../node/audit/index.ts'
 import { call, type Common, pickNode, START_OR_NAME } from '../client.ts'
 import { timeOf } from '../input.ts'
-import { columns, counted, paint, plain, say, show, wrongUsage } from '../print.ts'
+import { columns, counted, paint, plain, say, shortId, show, wrongUsage } from '../print.ts'
 
 interface AuditFlags extends Common {
   readonly limit?: number
@@ -34,8 +34,11 @@ export async function audit(flags: AuditFlags): Promise<number> {
       ? await call(node, 'GET /v1/audit', { query: { ...filter } })
       : await readAudit(node.paths.audit, filter)
   ) as AuditPage
+  const isTable = !flags.json && !flags.verify
+  const nodes = node.holder && isTable ? (await call(node, 'GET /v1/nodes')).nodes : []
+  const actors = new Map(nodes.map(({ id, name }) => [`node ${id}`, `node ${name} (${shortId(id)})`]))
   show(flags, { schema: 1, entries, chain }, () =>
-    flags.verify ? (chain.ok ? intactText(chain) : '') : tableOf(entries),
+    flags.verify ? (chain.ok ? intactText(chain) : '') : tableOf(entries, actors),
   )
   if (chain.ok) return 0
   say(`${paint('red', '!', process.stderr)} the audit log was changed: ${plain(chain.why)}`)
@@ -56,7 +59,8 @@ function filterOf({ action, limit = LIMIT, since }: AuditFlags): AuditFilter {
   return { limit, action, since: from === undefined ? undefined : iso(from) }
 }
 
-const tableOf = (entries: AuditPage['entries']): string =>
+/** `actors`: readable forms of the actors that are known nodes. */
+const tableOf = (entries: AuditPage['entries'], actors: ReadonlyMap<string, string>): string =>
   entries.length === 0
     ? 'no matching entries'
     : columns(
@@ -64,7 +68,7 @@ const tableOf = (entries: AuditPage['entries']): string =>
         entries.map(({ action, actor, at, detail, subject }) => [
           at.slice(0, 19).replace('T', ' '),
           plain(action),
-          plain(actor),
+          plain(actors.get(actor) ?? actor),
           plain(subject),
           plain(detail ?? ''),
         ]),
