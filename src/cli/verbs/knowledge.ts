@@ -250,7 +250,7 @@ export function groupText({ items, template, tool }: SimilarGroup, all: Readonly
   const alike = items.flatMap(({ id }) => all.get(id) ?? [])
   const [first, second] = alike
     .filter((item) => visibilityOf(item) === 'swarm')
-    .toSorted((a, b) => beliefOf(b) - beliefOf(a))
+    .toSorted((a, b) => rankOf(b) - rankOf(a) || b.trust.belief - a.trust.belief)
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${paint('dim', tool)}` : ''}`,
     ...alike.map((item) => `  ${item.id}  ${titleOf(item)}\n    ${fixText(item)}`),
@@ -259,7 +259,9 @@ export function groupText({ items, template, tool }: SimilarGroup, all: Readonly
   )
 }
 
-const beliefOf = ({ trust }: ItemView): number => (trust.state === 'offered' ? trust.belief : -1)
+/** Returns successes minus other outcomes. Belief would not do: with few outcomes it is the trust in the author. */
+const rankOf = ({ trust: { evidence, state } }: ItemView): number =>
+  state === 'offered' ? 2 * evidence.worked - evidence.tried : Number.MIN_SAFE_INTEGER
 
 /** Returns the action and the outcomes of a fix; titles of similar items are often the same. */
 function fixText(item: ItemView): string {

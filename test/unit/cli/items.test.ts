@@ -82,7 +82,7 @@ test('similar items are marked with their visibility, and only those of the swar
       ...item,
       id: `k_${at}`,
       scope: { visibility },
-      trust: { state: 'offered', belief: 0.7, evidence: { text: null } },
+      trust: { state: 'offered', belief: 0.7, evidence: { text: null, tried: 0, worked: 0 } },
     }))
     return groupText(
       { tool: 'node', template: 'x', items } as never,
@@ -96,14 +96,14 @@ test('similar items are marked with their visibility, and only those of the swar
 
 test('similar items show their actions and outcomes, and the suggested merge keeps the one that works', () => {
   const items = [
-    { action: 'renew the lease', belief: 0.5, text: 'failed once' },
-    { action: 'log in again', belief: 0.8, text: 'worked once' },
-  ].map(({ action, belief, text }, at) => ({
+    { action: 'renew the lease', belief: 1, evidence: { text: 'failed once', tried: 1, worked: 0 } },
+    { action: 'log in again', belief: 0.8, evidence: { text: 'worked once', tried: 1, worked: 1 } },
+  ].map(({ action, belief, evidence }, at) => ({
     ...item,
     id: `k_${at}`,
     solution: { action, commands: [] },
     scope: undefined,
-    trust: { state: 'offered', belief, evidence: { text } },
+    trust: { state: 'offered', belief, evidence },
   }))
   const text = groupText({ template: 'x', items } as never, new Map(items.map((one) => [one.id, one])) as never)
   assert.match(text, /fold k_0 --into k_1/)
