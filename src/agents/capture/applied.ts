@@ -1,3 +1,4 @@
+import { basename } from 'node:path/posix'
 import type { ItemId } from '../../common/index.ts'
 import type { Answer } from '../../engine/index.ts'
 import type { Cause } from './cause.ts'
@@ -26,12 +27,16 @@ const EDITS = /\b(?:add|set|edit|change|remove|replace)\b/i
 const FOR_SHELL = /^(?:export|source|cd|\.) /
 
 /** Returns the known fixes of an answer. A built-in one counts only in first place, since it gets no outcomes. */
-export const knownIn = ({ fixes, receipt }: Answer): readonly ShownFix[] =>
+export const knownIn = ({ fixes, omitted, receipt }: Answer): readonly ShownFix[] =>
   fixes.flatMap(({ band, id, solution, starter }, at) => {
     if (band !== 'known' || receipt === null || (starter && at > 0)) return []
     const { action = '', commands = [], patch } = solution ?? {}
     const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
-    return [{ receipt, item: id, commands: commands.map(({ run }) => run), hasEdit, action, patch }]
+    // The rest of a shortened fix may ask for more edits.
+    const isCut = at === 0 && omitted?.some((part) => part === 'action' || part === 'patch')
+    return [
+      { receipt, item: id, commands: commands.map(({ run }) => run), hasEdit, action: isCut ? '' : action, patch },
+    ]
   })
 
 /** Removes differences in spelling that do not change what a command does. */
@@ -75,25 +80,53 @@ export const hasWorked = ({ shown, steps }: Attempt, isEdited: boolean): boolean
 /** Removes white space, and the comma that a line gets when another follows it. */
 const bare = (line: string): string => line.replaceAll(/\s/g, '').replace(/,$/, '')
 
-/** Returns the lines that a patch adds and removes, without those whose layout alone changes. */
-function linesOf(patch: string): Readonly<Record<'added' | 'removed', ReadonlySet<string>>> {
-  const [added, removed] = [/^\+(?!\+\+ ).*/gm, /^-(?!-- ).*/gm].map(
-    (sign) => new Set((patch.match(sign) ?? []).map((line) => bare(line.slice(1))).filter(Boolean)),
-  ) as [Set<string>, Set<string>]
-  return { added: added.difference(removed), removed: removed.difference(added) }
+const isSame = (some: readonly string[], others: readonly string[]): boolean =>
+  some.toSorted().join('\n') === others.toSorted().join('\n')
+
+/** Returns the lines that a patch adds and removes, without one that only gets a comma or a line break. */
+function linesOf(patch: string): Readonly<Record<'added' | 'removed', readonly string[]>> {
+  const changes = patch.replaceAll(/\r|^\\.*\n/gm, '').replaceAll(/^-(.*)\n\+\1,?$/gm, '')
+  const after = (sign: RegExp): readonly string[] => (changes.match(sign) ?? []).map(bare).filter(Boolean)
+  return { added: after(/(?<=^\+(?!\+\+ )).*/gm), removed: after(/(?<=^-(?!-- )).*/gm) }
 }
 
-/** Code in an action, unless it is to go away. */
-const NEW_CODE = /\b(?:instead of|not|replace|remove|delete|from) `[^`]*`|`([^`]*)`/gi
+const quotesIn = (text: string): readonly string[] =>
+  text
+    .split('`')
+    .filter((_, at) => at % 2 === 1)
+    .map(bare)
+/** Returns the key of a setting or the name of a dependency; undefined for a version alone. */
+const keyOf = (line: string): string | undefined => /^\W*[a-z][\w@/.-]*/i.exec(line)?.[0]
 
-/** Returns whether a cause is only the edit of a fix without commands: its patch, or lines that its action quotes. */
-export function isEditOf({ action = '', commands, patch }: ShownFix, cause: Pick<Cause, 'patch' | 'steps'>): boolean {
-  const { added, removed } = linesOf(cause.patch)
-  if (commands.length > 0 || cause.steps.length > 0 || added.size + removed.size === 0) return false
-  if (patch === undefined) {
-    const quoted = new Set(Array.from(action.matchAll(NEW_CODE), ([, code = '']) => bare(code)))
-    return added.isSubsetOf(quoted) && removed.size <= added.size
-  }
-  const known = linesOf(patch)
-  return added.symmetricDifference(known.added).size + removed.symmetricDifference(known.removed).size === 0
+/**
+ * Returns whether an edit does exactly what an action says. Only "Add `new` in FILE instead of `old`" and "Change `old`
+ * to `new`" are understood, with their synonyms: in other wordings, quoted code may be the fault.
+ */
+function isEditIn(action: string, names: readonly string[], { added, removed }: ReturnType<typeof linesOf>): boolean {
+  const wanted = action
+    .replace(/^(?:change|replace) `[^`]*` (?:to|with) /i, 'Add ')
+    .replaceAll(/ instead of `[^`]*`/g, '')
+  if (!/^(?:add|put|set|use|write) `/i.test(wanted)) return false
+  const words = wanted.split(/[\s`/,;:()]|\.(?!\S)/)
+  // A captured import names no file.
+  const isInPlace = /^\w+ `[^`]*`(?: and `[^`]*`)*\.?$/.test(wanted) || names.every((name) => words.includes(name))
+  const lines = quotesIn(wanted).filter((code) => !names.includes(basename(code)))
+  const isReplaced = (line: string): boolean =>
+    quotesIn(action).includes(line) || added.some((one) => keyOf(one) === keyOf(line))
+  return isInPlace && isSame(added, lines) && removed.length <= added.length && removed.every(isReplaced)
+}
+
+/** Returns whether a cause is only the edit of a fix without commands: its patch, or the lines that its action quotes. */
+export function isEditOf(
+  { action = '', commands, patch }: ShownFix,
+  cause: Pick<Cause, 'files' | 'patch' | 'steps'>,
+): boolean {
+  const edit = linesOf(cause.patch)
+  // A change of order or layout alone cannot be told from another one.
+  if (commands.length > 0 || cause.steps.length > 0 || isSame(edit.added, edit.removed)) return false
+  const names = cause.files.map((file) => basename(file))
+  if (patch === undefined) return isEditIn(action, names, edit)
+  const { added, removed } = linesOf(patch)
+  const patched = patch.match(/(?<=^(?:\+\+\+|---) )\S+/gm)?.map((file) => basename(file)) ?? names
+  return names.every((name) => patched.includes(name)) && isSame(edit.added, added) && isSame(edit.removed, removed)
 }

@@ -59,6 +59,8 @@ interface Failure extends OpenFailure {
   readonly ran: CommandRun
   /** Time of the first failure, milliseconds since 1970. */
   readonly since: number
+  /** Time at which the same error last came again, milliseconds since 1970. */
+  againAt?: number
   readonly output: string
   /** Snapshot of the project at the failure. Without one, no new fix is kept. */
   tree: string | undefined
@@ -110,6 +112,7 @@ export class Capture {
     const [shown] = known
     if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
     if (before && this.#failures.again(ran, problem.message)) {
+      before.againAt = this.#parts.clock.now()
       const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
       before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
@@ -237,7 +240,10 @@ export class Capture {
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
     const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
     const isEdited = isEditUnseen || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
-    const edit = cause && failure.known.find((one) => isEditOf(one, cause))
+    // If the error came again after the edit, something else made the command succeed.
+    const { againAt = -1 } = failure
+    const isUntried = (changes || []).some(({ at, file }) => at > againAt && cause?.files.includes(file))
+    const edit = cause && isUntried && failure.known.find((one) => isEditOf(one, cause))
     if (edit) {
       failure.shown = edit
       await this.#report(failure, 'worked', cause)

@@ -900,3 +900,13 @@ test('a known fix without commands gets its outcome, and counts as a repair, if 
   assert.equal(capture.repairs(0).known.length, 1)
   assert.match((await capture.briefing(cwd)) ?? '', /fixed by: `"type": "module"` in package.json/)
 })
+
+longTest('the edit of a known fix gets no outcome if the same error came after it', async (t) => {
+  const { calls, capture, ran, write } = bench(t)
+  const known = answer('it is broken', [{ id: ITEM, band: 'known', solution: { action: 'Add `20` in .nvmrc.' } }])
+  await capture.failed(ran('npm test'), 'Error', known)
+  write('.nvmrc', '20\n')
+  await capture.failed(ran('npm test'), 'Error', known)
+  await capture.passed(ran('npm test'))
+  assert.deepEqual(calls, [])
+})

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { hasFailed, isEditOf } from '../../../../src/agents/capture/applied.ts'
+import { hasFailed, isEditOf, knownIn } from '../../../../src/agents/capture/applied.ts'
 import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
@@ -232,6 +232,42 @@ test('an edit is that of a known fix only if it has the same lines, and nothing 
     [patch, ['+sum(a, b)'], false],
     [patch, ['+sum(a)', '-sum(a, b)'], false],
   ] as const)
-    assert.equal(isEditOf(known, { patch: diff(...lines), steps: [] }), isSame, lines.join(' '))
-  assert.equal(isEditOf(setting, { patch: diff('+six==1.2'), steps: ['make clean'] }), false)
+    assert.equal(
+      isEditOf(known, { files: [known === patch ? 'a' : 'requirements.txt'], patch: diff(...lines), steps: [] }),
+      isSame,
+      lines.join(' '),
+    )
+  assert.equal(
+    isEditOf(setting, { files: ['requirements.txt'], patch: diff('+six==1.2'), steps: ['make clean'] }),
+    false,
+  )
+})
+
+test('an edit is not that of a known fix if it adds the fault, is a part of the fix, or is in another file', () => {
+  const isEdit = (solution: object, file: string, lines: string, omitted: readonly string[] = []): boolean =>
+    knownIn({ fixes: [{ band: 'known', solution }], omitted, receipt: 'r_a' } as never).some((fix) =>
+      isEditOf(fix, { files: [file], patch: lines, steps: [] }),
+    )
+  for (const [action, lines, isSame] of [
+    ['Change `a=0` to `a=2` in `app/tox.ini`.', '-a=0\n+a=2', true],
+    ['Change `a=0` to `a=2` in tox.ini.', '-a=2\n+a=0', false],
+    ['Use `a=2`, never `a=0`.', '-a=1\n+a=0', false],
+    ['`a=0` is wrong: write `a=2`.', '-a=1\n+a=0', false],
+    ['Do not use `a=0` in tox.ini.', '+a=0', false],
+    ['Add `a=2` in tox.ini and `b=2` in tox.ini.', '+b=2\n+a=2', true],
+    ['Add `a=2` in tox.ini and `b=2` in tox.ini.', '+a=2', false],
+    ['Add `a=2` in setup.cfg.', '+a=2', false],
+    ['Add `a=2` in tox.ini.', '-b=1\n\\ No newline at end of file\n+b=1\n+a=2', true],
+    ['Add `20` in tox.ini instead of `16`.', '-18\n+20', true],
+    ['Add `import os`.', '+import os', true],
+    ['Add `import os`.', '-assert broken()\n+import os', false],
+  ] as const)
+    assert.equal(isEdit({ action }, 'app/tox.ini', lines), isSame, `${action} ${lines}`)
+  assert.equal(isEdit({ action: 'Add `import os`.' }, 'a.py', '+import os', ['patch']), false)
+  const change = '-x = 1\n+x = 2\n'
+  const solution = { patch: `+++ b/a.py\n${change}` }
+  assert.equal(isEdit(solution, 'a.py', change), true)
+  assert.equal(isEdit(solution, 'b.py', change), false)
+  assert.equal(isEdit(solution, 'a.py', `${change} if y:\n-  stop()\n+stop()`), false)
+  assert.equal(isEdit(solution, 'a.py', `${change}-stop()\n start()\n+stop()`), false)
 })
