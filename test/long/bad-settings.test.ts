@@ -70,7 +70,7 @@ test('an invalid variable is named, and a misspelt one gets a suggestion', async
   for (const [env, says] of wrong) assertRefused(await home.cli(['start'], { env }), 'SWARM_BAD_CONFIG', says)
   const env = { MCP_SWARM_API_PROT: '7700' }
   const { code, stderr } = await home.cli(['start', '--detach', '--name', 'alpha'], { env })
-  assert.equal(code, 0)
+  assert.equal(code, 0, stderr)
   assert.match(stderr, /there is no setting MCP_SWARM_API_PROT; did you mean MCP_SWARM_API_PORT\?/)
   assert.match(
     (await home.cli(['doctor'], { env })).stdout,
