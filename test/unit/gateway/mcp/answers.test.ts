@@ -319,7 +319,7 @@ test("the answer to a goal names the team's page, unless that is suspicious or a
   const found = await asked()
   assert.match(
     found?.content[0].text ?? '',
-    new RegExp(`resolve_error with ${id}.\n⟦data.*\nOnboarding\n.*make check`),
+    new RegExp(`resolve_error with ${id}.\n⟦data.*\nOnboarding\n## Running the tests\nUse make check`),
   )
   assert.match(JSON.stringify(found?.structuredContent), /"page":.*make check/)
   const answer = (await bench.send('POST', '/v1/guide', { goal })).json<Parameters<typeof guideForTerminal>[0]>()
