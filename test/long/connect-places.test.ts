@@ -138,22 +138,16 @@ test('a hook works where curl is missing, and doctor warns of an earlier one tha
   assert.match(await doctor(), /need curl, which is not installed/)
 })
 
-test('doctor accepts a trusted hook of Codex without a time-out, and with a command for Windows', async (t) => {
-  const home = new Home(t)
-  const options = { env: { HOME: home.dir } }
-  await home.cli(['connect', 'codex', '--no-test'], options)
-  const hooks = join(home.dir, '.codex/hooks.json')
-  writeFileSync(hooks, readFileSync(hooks, 'utf8').replaceAll('"timeout": 15', '"commandWindows": "rem"'))
-  trustHooks(dirname(hooks), 600)
-  assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
-})
-
-test('doctor knows that Codex trusts a hook with a timeout of 0 as one of a second', async (t) => {
-  const home = new Home(t)
-  const options = { env: { HOME: home.dir } }
-  await home.cli(['connect', 'codex', '--no-test'], options)
-  const hooks = join(home.dir, '.codex/hooks.json')
-  writeFileSync(hooks, readFileSync(hooks, 'utf8').replaceAll('"timeout": 15', '"timeout": 0'))
-  trustHooks(join(home.dir, '.codex'), 1)
-  assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
-})
+for (const [hook, field, seconds] of [
+  ['without a timeout, and with a command for Windows', '"commandWindows": "rem"', 600],
+  ['with a timeout of 0, which Codex takes as one second', '"timeout": 0', 1],
+] as const)
+  test(`doctor accepts a trusted hook of Codex ${hook}`, async (t) => {
+    const home = new Home(t)
+    const options = { env: { HOME: home.dir } }
+    await home.cli(['connect', 'codex', '--no-test'], options)
+    const hooks = join(home.dir, '.codex/hooks.json')
+    writeFileSync(hooks, readFileSync(hooks, 'utf8').replaceAll('"timeout": 15', field))
+    trustHooks(dirname(hooks), seconds)
+    assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
+  })

@@ -122,7 +122,7 @@ export function isEditOf(
   cause: Pick<Cause, 'files' | 'patch' | 'steps'>,
 ): boolean {
   const edit = linesOf(cause.patch)
-  // A change of order or layout alone cannot be told from another one.
+  // Lines are compared without their order and white space, so an edit that changes only those would match any such patch.
   if (commands.length > 0 || cause.steps.length > 0 || isSame(edit.added, edit.removed)) return false
   const names = cause.files.map((file) => basename(file))
   if (patch === undefined) return isEditIn(action, names, edit)

@@ -68,7 +68,7 @@ import {
 
 /** Interval between checks for expired certificates. Milliseconds. */
 const CHECK_EVERY_MS = 60_000
-/** Time after the news of a key in which its holder connects, if it runs. Milliseconds. */
+/** Time that the holder of a new swarm key gets to connect, before the key is reported as lost. Milliseconds. */
 const HOLDER_MS = 3_000
 /** Reply to a peer that is a member but showed no certificate. */
 export const SAME_SWARM = 'it is a member of this swarm already'

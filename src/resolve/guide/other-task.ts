@@ -41,8 +41,9 @@ export interface Task {
   readonly excluded: readonly string[]
   readonly numbers: readonly string[]
   readonly keys: ReadonlySet<string>
-  /** It asks about something that the project has, and not how to add it. */
+  /** True if the goal asks about something that the project has, and not how to add it. */
   readonly isAboutExisting: boolean
+  /** "client" or "server", if the goal is to build one. */
   readonly role: string | undefined
 }
 
