@@ -264,6 +264,7 @@ const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
 const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
+const BOX = /^\s*┌─ /
 const CARET = /^\s*[~^]+$/
 /** The label with which rustc says which types are mismatched. */
 const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
@@ -288,7 +289,10 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   const notes: string[] = []
   // A heading has its reason in the next sentence, unless an indented list follows: the sentence after that is advice.
   const isHeading = primary.message.endsWith(':') && indent(lines[primary.start + 1] ?? '') <= depth
-  const below = isHeading ? lines.slice(primary.start + 1, primary.start + HEADING_LINES) : []
+  // A compiler's short title, such as "Type mismatch", has its reason below the source excerpt.
+  const isTitle =
+    BOX.test(lines[primary.start + 1] ?? '') && primary.params.length === 0 && !isDistinctive(primary.template)
+  const below = isHeading || isTitle ? lines.slice(primary.start + 1, primary.start + HEADING_LINES) : []
   const reason = below.find((line) => SENTENCE.test(line) && !FRAME_OR_SOURCE.test(line))
   if (reason !== undefined) {
     // The same sentence about another name shares no word.

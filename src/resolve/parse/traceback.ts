@@ -4,8 +4,8 @@ import type { Draft } from '../occurrence.ts'
 import { endOf, findBelow, shortType } from './tool.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
-/** Last line of a traceback: `package.SomeError: message`, or the type alone. */
-const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?::\s(.*)|:?$)/
+/** Last line of a traceback: `package.SomeError: message`, the type alone, or Starlark's `Error in fail: message`. */
+const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?:(?<=^Error) in \w+)?(?::\s(.*)|:?$)/
 /** The line between two chained exceptions. */
 export const LINK = /^(?:The above exception was the direct cause|During handling of the above exception)/
 const CHAIN = new RegExp(`${LINK.source}|^$`)

@@ -10,7 +10,7 @@ export const containers: readonly Tool[] = [
     names: 'docker-compose compose',
     family: 'docker',
     errors: [
-      /^(?:ERROR: |validating \S{1,300}: |error: )?(?<message>(?:service "?[\w.-]{1,80}"? (?:depends on|refers to|has neither)|(?:\S{1,200} )?(?:services|volumes|networks|secrets)\.\w\S{0,200} |(?:\(root\) )?[Aa]dditional propert|no configuration file provided|required variable \S{1,80} is missing|dependency failed to start|no such service|Unsupported config option|Version in "|The Compose file).{0,400})/,
+      /^(?:ERROR: |validating \S{1,300}: |error: )?(?<message>(?:service "?[\w.-]{1,80}"? (?:depends on|refers to|has neither)|(?:(?!\S{1,200}\.proto:)\S{1,200} )?(?:services|volumes|networks|secrets)\.\w\S{0,200} |(?:\(root\) )?[Aa]dditional propert|no configuration file provided|required variable \S{1,80} is missing|dependency failed to start|no such service|Unsupported config option|Version in "|The Compose file).{0,400})/,
     ],
   },
   {

@@ -68,6 +68,20 @@ export const native: readonly Tool[] = [
       /^g?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated|Killed|Segmentation fault.*)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
     ],
   },
+  {
+    names: 'bazel bazelisk',
+    isCompiler: true,
+    wrappers: [
+      /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} failed:? (?:\(|not all outputs).*|Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{1,600} contains errors)$/,
+      /^(?<message>Target \/\/\S+ failed to build|FAILED: Build did NOT complete.*)$/,
+    ],
+    errors: [
+      /^ERROR: (?<file>\S{0,300}(?:BUILD|WORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: (?<message>.{3,})$/,
+    ],
+    // The user's own target or action, in which the error was found.
+    aside:
+      /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w]{0,80}\/\/\S{1,300}: |^.{1,300}? failed: | and referenced by '\S{1,300}'$/g,
+  },
   { names: 'scons platformio pio', wrappers: [/^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/] },
   { names: 'pod', errors: [[/(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /, readPodReason]] },
   {

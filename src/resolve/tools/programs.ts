@@ -48,8 +48,7 @@ export const programs: readonly Tool[] = [
   {
     names: 'ci',
     wrappers: [
-      /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} failed: .*|Build did NOT complete.*|Analysis of target .* failed; build aborted.*|.{1,200} failed; build aborted.*|command succeeded, but .*)$/,
-      /^(?<message>Target \/\/\S+ failed to build|FAILED: Build did NOT complete.*|\s*(?:> )?(?:NX|Lerna \(powered by Nx\))\s+(?:Running|Ran) target.* failed.*|Failed tasks:)$/,
+      /^(?<message>\s*(?:> )?(?:NX|Lerna \(powered by Nx\))\s+(?:Running|Ran) target.* failed.*|Failed tasks:)$/,
       /^(?:##\[error\]|Error: )?(?<message>Process completed with exit code \d+)\.?$/,
       /^(?:##\[error\])?(?<message>(?:The process '.{1,200}' failed with|Bash exited with|Cmd\.exe exited with|PowerShell exited with|Exited with code|CircleCI received exit).*)$/,
       /^(?:ERROR: )?(?<message>(?:Job failed|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,

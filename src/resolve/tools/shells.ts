@@ -109,6 +109,8 @@ export const shells: readonly Tool[] = [
         /^Command '(?<name>[^\s']{1,200})' not found(?:, did you mean:|, but can be installed with:)?$/,
         "command not found: '$<name>'",
       ],
+      // A plugin that protoc cannot start.
+      [/^(?<name>[\w./-]{1,200}): program not found or is not executable$/, "command not found: '$<name>'"],
       [NOT_STARTED, "command not found: '$<name>'"],
       [
         /^(?<file>[^\s:]{1,200}):(?: line (?<line>\d+):| \d+:|\d+:)? (?<name>\w{1,80}): (?:parameter not set|unbound variable)$/,

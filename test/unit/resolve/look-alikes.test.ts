@@ -45,6 +45,28 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'install @mui/material',
   ],
   [
+    'the sentence below the source excerpt of a short title',
+    (name) =>
+      `error: Unknown module\n  ┌─ src/shop.gleam:1:1\n  │\n1 │ import ${name}\n  │ ^^^^^^\n\nNo module has been found with the name \`${name}\`.`,
+    'gleam/json',
+    'lustre',
+    'add the package',
+  ],
+  [
+    'the text around a message that only counts errors',
+    (text) => `${text}\nERROR error building site: logged 1 error(s)`,
+    'The gallery wants a newer theme, whose partials moved',
+    'Two pages have one permalink in the German menu',
+    'update the submodule',
+  ],
+  [
+    'the plugin that protoc lacks',
+    (name) => `${name}: program not found or is not executable`,
+    'protoc-gen-go',
+    'protoc-gen-grpc-web',
+    'run make tools',
+  ],
+  [
     'the unmet peer',
     (name) => ` ERR_PNPM_PEER_DEP_ISSUES  Unmet peer dependencies\n  └── ✕ unmet peer ${name}@^3.3.0: found 2.7.0`,
     'vue',
