@@ -89,3 +89,13 @@ test('a call goes on while a limiter such as cpulimit stops and continues the no
   const home = await homeWith(t, listener, limited.pid)
   assert.equal((await home.cli(['mcp', ...NODE], { input: CALL })).stdout, `${answer}\n`)
 })
+
+test('`run` reports a failure to a node that is slow with its first answer', QUICK, async (t) => {
+  const paths: unknown[] = []
+  const home = await homeWith(t, ({ url }, reply) => {
+    paths.push(url)
+    setTimeout(() => reply.writeHead(404).end('{}'), paths.length === 1 ? 6_000 : 0)
+  })
+  assert.equal((await home.cli(['run', ...NODE, ...FAILS])).code, 3)
+  assert.deepEqual(paths, ['/v1/resolve', '/v1/hooks'])
+})

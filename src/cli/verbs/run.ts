@@ -24,6 +24,8 @@ interface RunFlags extends Common {
 const HEAD_BYTES = 256 * 1024
 const TAIL_BYTES = 1024 * 1024
 const ASK_MS_MAX = 5_000
+/** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
+const FIX_MS_MAX = 10_000
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
@@ -241,7 +243,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: R
   if (text.trim() === '') return
   try {
     const answer = await call(await answeringNode(flags), 'POST /v1/resolve', {
-      timeoutMs: ASK_MS_MAX,
+      timeoutMs: FIX_MS_MAX,
       headers: environmentHeader(),
       body: {
         error: text,
