@@ -25,9 +25,12 @@ export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<{
 }
 
 /** Adds to SWARM_NOT_FOUND that the item or author may still arrive. Other errors are returned unchanged. */
-export function withLagHint(error: unknown, behind: number): unknown {
+export function withLagHint(error: unknown, node: RequestContext): unknown {
+  const behind = node.behind()
   if (behind === 0 || !(error instanceof SwarmError) || error.code !== 'SWARM_NOT_FOUND') return error
-  const hint = `This node still lacks ${counted(behind, 'change')}: try again in a moment.`
+  const hint = node.rows().isUnwritable
+    ? `This node lacks ${counted(behind, 'change')} and cannot write to its disk, which may be full: see \`mcp-swarm status\`.`
+    : `This node still lacks ${counted(behind, 'change')}: try again in a moment.`
   return new SwarmError(error.code, error.why, error.next === undefined ? hint : `${hint} ${error.next}`)
 }
 

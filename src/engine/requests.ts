@@ -129,6 +129,6 @@ export function* answer(node: RequestContext, kind: keyof Handlers, input: unkno
     const reply: object = handlers[kind](node, input as never)
     return Symbol.iterator in reply ? yield* reply as Steps<unknown> : reply
   } catch (error) {
-    throw withLagHint(error, node.behind())
+    throw withLagHint(error, node)
   }
 }

@@ -176,6 +176,10 @@ test('an answer on a full disk does not promise that the missing changes arrive 
   await bert.json(['share'], { input: JSON.stringify({ title: 'a long note', text: 'ledger '.repeat(4_000) }) })
   const note = async (): Promise<string> => (await anna.cli(['resolve', ERROR])).stderr
   await until('it names the disk', async () => /lacks \d+ changes? and cannot write/.test(await note()), 20_000)
+  assert.match(
+    (await anna.cli(['knowledge', 'get', 'k_aaaaaaaaaaaaaaaa'])).stderr,
+    /lacks \d+ changes? and cannot write/,
+  )
   free()
   await until('the note is gone', async () => !/lacks|way to this node/.test(await note()), 20_000)
 })
