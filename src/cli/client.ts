@@ -187,13 +187,11 @@ export async function runningNode(common: Common): Promise<LocalNode & { readonl
       'Run the command there, or give this machine its own --state-dir.',
     )
   if (await runsHidden(node)) throw hiddenError(node)
-  const { root } = stateOf(common)
-  if (isForbidden(root))
-    throw new SwarmError(
-      'SWARM_NO_NODE',
-      `you have no access to ${root}`,
-      'Run the command as its owner, or with sudo.',
-    )
+  const state = stateOf(common)
+  const { root } = state
+  // A node with an unreadable folder is not picked without its name.
+  const candidates = common.name !== undefined || existsSync(node.paths.dir) ? [node] : knownNodes(state)
+  for (const folder of [root, state.nodes, ...candidates.map(({ paths }) => paths.dir)]) refuseUnreadable(folder)
   const system = unitAt('system', common.name)
   const service = serviceOf(node)
   const orSystem =
@@ -209,13 +207,25 @@ export async function runningNode(common: Common): Promise<LocalNode & { readonl
   )
 }
 
-function isForbidden(folder: string): boolean {
+/** Throws SWARM_NO_NODE if a folder exists but cannot be entered: a node may run in it. */
+function refuseUnreadable(folder: string): void {
   try {
     // With the slash, a file in the folder's place gives another error.
     accessSync(`${folder}/`, constants.X_OK)
-    return false
   } catch (error) {
-    return codeOf(error) === 'EACCES'
+    const code = codeOf(error)
+    if (code === 'EACCES')
+      throw new SwarmError(
+        'SWARM_NO_NODE',
+        `you have no access to ${folder}`,
+        'Run the command as its owner, or with sudo.',
+      )
+    if (['EIO', 'ENOTCONN', 'ESTALE'].includes(code))
+      throw new SwarmError(
+        'SWARM_NO_NODE',
+        `${folder} cannot be read (${code})`,
+        'Check its disk, or mount it again.',
+      )
   }
 }
 

@@ -20,6 +20,7 @@ import {
   otherMachineOf,
   readText,
   statePaths,
+  tryRemove,
 } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
 
@@ -91,7 +92,7 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: FileWr
   const mark = join(folder, USERS, String(process.pid))
   makeDirectory(dirname(mark))
   writeFileSync(mark, '')
-  process.once('exit', () => rmSync(mark, { force: true }))
+  process.once('exit', () => tryRemove(mark))
   return folder
 }
 

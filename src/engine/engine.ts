@@ -890,7 +890,8 @@ export class Engine {
 
   get #reason(): string | null {
     const { trouble } = this.#indexer
-    if (this.#storeFailure !== null) return this.#storeFailure
+    const failure = this.#parts.unreadable?.() ?? this.#storeFailure
+    if (failure !== null) return failure
     if (this.#unsaved) return this.#unsaved.error.message
     if (trouble !== null) return `the search index is incomplete: ${trouble}`
     const { blocked } = this.#coordinator

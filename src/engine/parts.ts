@@ -60,6 +60,8 @@ export interface EngineParts {
   readonly sharing?: SharingSettings
   /** Returns why this node refuses its own writes; undefined if it does not. Revisions from peers are still stored. */
   readonly overloaded?: () => SwarmError | undefined
+  /** Returns why the node's folder cannot be read; undefined if it can. */
+  readonly unreadable?: () => string | undefined
   /**
    * `redacted` (default): questions that this node cannot answer go to other nodes without secrets. `local`: they do
    * not.

@@ -129,18 +129,20 @@ function mountAll(app: FastifyInstance, parts: ListenerParts): void {
 
 /** MCP takes 20 MiB and 80 ms to load, so it is loaded with the first MCP request. */
 function mountMcpLazily(app: FastifyInstance, parts: ListenerParts): () => Promise<void> {
-  let mounted: Promise<{ handle(request: FastifyRequest): Promise<Response>; close(): Promise<void> }> | undefined
+  let mounted: { handle(request: FastifyRequest): Promise<Response>; close(): Promise<void> } | undefined
   void app.register((scope, _options, done) => {
     // The handler parses the body itself, so that its errors are JSON-RPC, as clients expect.
     scope.removeAllContentTypeParsers()
     scope.addContentTypeParser('*', (_request, _payload, parsed) => parsed(null))
     scope.all('/mcp', async (request, reply) => {
-      mounted ??= import('./mcp.ts').then(({ createMcp }) => createMcp(parts))
-      return reply.send(await (await mounted).handle(request))
+      // A failed import is tried again: the program's folder may be unreadable for a while.
+      const { createMcp } = await import('./mcp.ts')
+      mounted ??= createMcp(parts)
+      return reply.send(await mounted.handle(request))
     })
     done()
   })
-  return async () => (await mounted)?.close()
+  return async () => mounted?.close()
 }
 
 /** One line per refusal, without the request's content, which may be private. */

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
@@ -6,7 +6,7 @@ import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
-import { makeDirectory, type NodePaths } from '../common/files/index.ts'
+import { makeDirectory, namesIn, type NodePaths } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
@@ -110,7 +110,7 @@ export function createBackups(parts: BackupsParts): Backups {
   }
 
   const restoreStaged = async (): Promise<void> => {
-    if (!statSync(paths.restore, { throwIfNoEntry: false })) return engine.expectRestored(0)
+    if (!existsSync(paths.restore)) return engine.expectRestored(0)
     try {
       const withPrivate = existsSync(paths.restorePrivate)
       const restored = await restore({ file: paths.restore, anySwarm: true, withPrivate })
@@ -270,14 +270,6 @@ function dropDrafts(directory: string): void {
 
 const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
 const revisionsIn = (file: string): number => Math.ceil(sizeOf(file) / REVISION_BYTES)
-
-function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory)
-  } catch {
-    return []
-  }
-}
 
 const viewOf = ({ bytes, file, manifest }: MadeBackup): BackupView => ({
   file,

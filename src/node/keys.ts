@@ -2,8 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { idOf, type KeptSessions, Keyring, mintId, mintKey, Sessions } from '../gateway/access/index.ts'
 import { type Clock, SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
-import { createSecret, type NodePaths, readSecret, replaceSecret, restore } from '../common/files/index.ts'
-import { tryRemove } from './state-dir.ts'
+import { createSecret, type NodePaths, readSecret, replaceSecret, restore, tryRemove } from '../common/files/index.ts'
 
 /** 200 keys have some 80 KiB. */
 const KEYS_BYTES_MAX = 1024 * 1024

@@ -20,13 +20,14 @@ import {
 import { type Answer, Beats, Engine, MEMORY_FILE, SHOWN_MAX } from '../engine/index.ts'
 import { type AuditLog, openAuditLog, repeatedIn } from './audit/index.ts'
 import {
+  type FolderLoss,
   saveSleepTime,
   loadOrigin,
   loadSleepTime,
   prepareFolders,
   renewOrigin,
   shownIn,
-  watchDeletion,
+  watchFolder,
 } from './state-dir.ts'
 import {
   type Journal,
@@ -100,8 +101,8 @@ export interface RunningNode {
   readonly entered: Promise<void>
   /** Resolves with an error that may have left a core in an inconsistent state: the node must be stopped. */
   readonly failed: Promise<unknown>
-  /** Resolves when its folder was deleted: no command can reach the node, and it can save nothing. */
-  readonly deleted: Promise<'deleted'>
+  /** Resolves when its folder is lost: no command can reach the node, and it can save nothing. */
+  readonly lost: Promise<FolderLoss>
   /** Handles an uncaught error: the request it belongs to fails, or else the node. */
   uncaught(error: unknown): void
   stop(): Promise<void>
@@ -197,8 +198,15 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const missing = [paths.identity, state.swarm].filter((file) => !existsSync(file) && !existsSync(`${file}.old`))
   const nodeKey = loadOrCreateIdentity(paths.identity)
   const identity = createIdentity(nodeKey)
-  const deleted = Promise.withResolvers<'deleted'>()
-  onStop(watchDeletion(paths, () => deleted.resolve('deleted')))
+  const lost = Promise.withResolvers<FolderLoss>()
+  onStop(
+    watchFolder(paths, (how) => {
+      // The open log belongs to the old mount, as does the output of a node in the background.
+      if (how === 'remounted')
+        trying(() => openOwnLog(options, paths, () => {}).write('error', 'ends because its folder was mounted again'))
+      lost.resolve(how)
+    }),
+  )
   const isSpent = isTokenSpent(config, state)
   if (isSpent) remark('warn', `the token file ${config.tokenFile} does not exist; this node stays in its swarm`)
   const token = isSpent ? null : tokenOf(config)
@@ -354,6 +362,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       uptime: () => uptime() * 1000,
       keepSlept: (at) => trying(() => saveSleepTime(paths.slept, at)),
       overloaded: () => logs.overloaded,
+      unreadable: () => logs.unreadable,
       reconcile: { shared: encodeGroupKey(group), secret: (bytes) => randomBytes(bytes) },
       sharing,
       serve: (asked) => (asked.module === 'memory' ? memoryServed(asked) : reportServed(asked)),
@@ -605,7 +614,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     entered: entered.promise,
     failed: fault.promise,
-    deleted: deleted.promise,
+    lost: lost.promise,
     uncaught(error) {
       if (answerFault(error)) return
       // Timers in the network code and its libraries list this machine's addresses, which needs a file descriptor. They

@@ -3,17 +3,17 @@ import {
   accessSync,
   close,
   constants,
+  existsSync,
   fstatSync,
   openSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
-import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
+import { makeDirectory, type NodePaths, stateError, type StatePaths, tryRemove } from '../common/files/index.ts'
 import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts'
 
 /**
@@ -87,16 +87,6 @@ export function renewOrigin(file: string, node: NodeId, store: string): OriginId
   return originId(node, epoch)
 }
 
-/** Removes a file, which needs no space. Returns false if it may still exist. */
-export function tryRemove(file: string): boolean {
-  try {
-    rmSync(file, { force: true })
-    return true
-  } catch {
-    return false
-  }
-}
-
 /** Returns when the machine last woke up from a long sleep, milliseconds since 1970. */
 export function loadSleepTime(file: string): number | undefined {
   try {
@@ -140,24 +130,31 @@ export function shownIn(line: string): AnswerRecord | undefined {
 /** Interval for checking that the node's folder still exists. Milliseconds. */
 const DELETED_CHECK_MS = 3_000
 
-/** An open file that cannot be examined, as on a lost network mount, does not count as deleted. */
-function isDeleted(file: number): boolean {
+/** Returns the number of names of an open file; undefined if it cannot be examined, as on a lost network mount. */
+function linksOf(file: number): number | undefined {
   try {
-    return fstatSync(file).nlink === 0
+    return fstatSync(file).nlink
   } catch {
-    return false
+    return undefined
   }
 }
 
+/** `remounted`: a lost mount is back, but the open files belong to the old one. */
+export type FolderLoss = 'deleted' | 'remounted'
+
 /**
- * Calls `deleted` when the key and the lock of a running node have been deleted; moved files do not count. Returns the
- * function that stops watching.
+ * Calls `lost` when the key and the lock of a running node have been deleted, or their folder was mounted again; moved
+ * files do not count. Returns the function that stops watching.
  */
-export function watchDeletion({ identity, lock }: NodePaths, deleted: () => void): () => void {
+export function watchFolder({ identity, lock }: NodePaths, lost: (how: FolderLoss) => void): () => void {
   const files = [identity, lock].map((file) => openSync(file, 'r'))
   // A file system that counts no links may report 0 for every file.
-  const countsLinks = !files.some(isDeleted)
-  const timer = setInterval(() => countsLinks && files.every(isDeleted) && deleted(), DELETED_CHECK_MS).unref()
+  const countsLinks = files.every((file) => linksOf(file) !== 0)
+  const check = (): void => {
+    if (countsLinks && files.every((file) => linksOf(file) === 0)) lost('deleted')
+    else if (existsSync(identity) && files.every((file) => linksOf(file) === undefined)) lost('remounted')
+  }
+  const timer = setInterval(check, DELETED_CHECK_MS).unref()
   return () => {
     clearInterval(timer)
     for (const file of files) close(file, () => {})

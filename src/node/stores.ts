@@ -1,6 +1,6 @@
 import { SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
-import type { NodePaths } from '../common/files/index.ts'
+import { type NodePaths, readReason } from '../common/files/index.ts'
 import { type CopySource, openKnowledgeStore, openRequestStore, openSearchIndex } from '../storage/index.ts'
 import { identityIfThere } from './state-dir.ts'
 import { statSync } from 'node:fs'
@@ -54,14 +54,33 @@ interface StoreLogs {
   readonly sizes: { readonly knowledge: number; readonly search: number }
   /** Why writes are refused while a log is too large. */
   readonly overloaded: SwarmError | undefined
+  /** Why their folder cannot be read, as on a lost mount. */
+  readonly unreadable: string | undefined
   start(): () => void
 }
 
-/** Watches the write-ahead logs of both databases: one keeps growing when another program reads it without a pause. */
+/**
+ * Watches the write-ahead logs of both databases: one keeps growing when another program reads it without a pause.
+ * This also shows whether their folder can be read.
+ */
 export function watchLogs({ config, paths, remark }: NodeContext): StoreLogs {
   const mibMax = config.storage.logMibMax
   let overloaded: SwarmError | undefined
-  const sizesNow = (): StoreLogs['sizes'] => ({ knowledge: logSize(paths.knowledge), search: logSize(paths.search) })
+  let unreadable: string | undefined
+  let sizes = { knowledge: 0, search: 0 }
+  const sizesNow = (): StoreLogs['sizes'] => {
+    const before = unreadable
+    try {
+      sizes = { knowledge: logSize(paths.knowledge), search: logSize(paths.search) }
+      unreadable = undefined
+    } catch (error) {
+      unreadable = `${paths.dir} cannot be read: ${readReason(error)}`
+    }
+    if (unreadable && !before)
+      remark('warn', `${unreadable}. The node refuses writes until its permissions or its mount are restored.`)
+    if (!unreadable && before) remark('info', `${paths.dir} can be read again`)
+    return sizes
+  }
   const check = (): void => {
     const { knowledge, search } = sizesNow()
     const before = overloaded
@@ -75,6 +94,9 @@ export function watchLogs({ config, paths, remark }: NodeContext): StoreLogs {
     },
     get overloaded() {
       return overloaded
+    },
+    get unreadable() {
+      return unreadable
     },
     start() {
       const timer = setInterval(check, CHECK_MS).unref()

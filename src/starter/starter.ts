@@ -466,15 +466,18 @@ const OTHERS_MAX = 4
 /** Loads the pack with the first question, so that a start does not wait for it. */
 export function starterOf(log: (text: string) => void): Load {
   let loaded: { readonly starter: Starter | undefined } | undefined
-  const load = (): Starter | undefined => {
+  let hasFailed = false
+  const load = (): typeof loaded => {
     try {
       const pack = loadPack(import.meta.dirname)
-      return pack && new Starter(pack)
+      return { starter: pack && new Starter(pack) }
     } catch (error) {
       // Answers from the swarm do not depend on it.
-      log(`the built-in fixes cannot be read: ${asSwarmError(error).message}`)
-      return undefined
+      if (!hasFailed) log(`the built-in fixes cannot be read: ${asSwarmError(error).message}`)
+      hasFailed = true
+      // An error of the file system may pass, so the next question tries again.
+      return (error as NodeJS.ErrnoException).syscall ? undefined : { starter: undefined }
     }
   }
-  return () => (loaded ??= { starter: load() }).starter
+  return () => (loaded ??= load())?.starter
 }

@@ -113,10 +113,11 @@ export class IdleCheckpoint {
   #empty(): void {
     try {
       if (!this.#db.inTransaction) execAtOnce(this.#db, 'PRAGMA wal_checkpoint(TRUNCATE)')
+      if (!sizeOf(this.#log)) return
     } catch {
       // The next write reports the error.
     }
-    // Retries if another reader blocked the checkpoint.
-    if ((sizeOf(this.#log) ?? 0) > 0) this.#timer?.refresh()
+    // Retries after an error, or if another reader blocked the checkpoint.
+    this.#timer?.refresh()
   }
 }

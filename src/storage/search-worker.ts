@@ -9,6 +9,14 @@ hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
   let inode = inodeOf(options.file)
   /** Why no index is open; the next check of the indexer tries again. */
   let failure: WireError | undefined
+  const isReplaced = (): boolean => {
+    try {
+      return inodeOf(options.file) !== inode
+    } catch {
+      // The folder cannot be read at the moment; the open file may still work.
+      return false
+    }
+  }
   const reopen = (): void => {
     // A folder that was deleted, moved or unmounted must not be created again.
     if (!existsSync(dirname(options.file))) return
@@ -26,8 +34,7 @@ hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
     service: {
       answer: (calls) => {
         // Creates a new index when the file was removed or replaced: later writes to it would be lost.
-        if (calls.some(({ method }) => method === 'standing') && (failure || inodeOf(options.file) !== inode))
-          reopen()
+        if (calls.some(({ method }) => method === 'standing') && (failure || isReplaced())) reopen()
         const error = failure
         return error ? calls.map(() => ({ ok: false, error })) : service.answer(calls)
       },

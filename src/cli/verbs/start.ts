@@ -592,7 +592,7 @@ async function untilStopped(
   for (;;) {
     const began = performance.now()
     const failed = node.failed.then((error) => ({ error }))
-    const end = await Promise.race([signal, node.entered, node.deleted, failed])
+    const end = await Promise.race([signal, node.entered, node.lost, failed])
     // The folder was removed and another node started in it: a graceful stop would remove that one's socket.
     if (holderOf(node.paths.lock)) {
       say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
@@ -602,6 +602,11 @@ async function untilStopped(
     if (end === 'deleted') {
       say(`${node.paths.dir} was deleted or replaced, so this node ends. Restore it if needed, and start the node`)
       process.exit(EXIT_DELETED)
+    }
+    // This process cannot start the node again: its copy of the SQLite module is mapped from the old mount.
+    if (end === 'remounted') {
+      say(`${node.paths.dir} was mounted again, so this node ends. Confirmed writes are on disk; start the node`)
+      process.exit(1)
     }
     await node.stop()
     if (end === 'signal') return 0

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { shortHash } from '../index.ts'
 import { makeDirectory } from './make-directory.ts'
 import { statePaths } from './paths.ts'
+import { tryRemove } from './try-remove.ts'
 
 /*
  * Records state directories that were set by a variable or a flag. Agents start their MCP servers without the user's
@@ -25,7 +26,7 @@ export function noteStateDir(root: string): () => void {
     // Services often have a home that cannot be written to; no agent starts there.
     return () => {}
   }
-  return () => rmSync(note, { force: true })
+  return () => tryRemove(note)
 }
 
 /** State directories in which this user's nodes run, or ran until they were killed. */
