@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { existsSync, rmdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -115,7 +115,11 @@ export async function uninstall(
     }
     files = ownFiles(root)
     for (const file of files) rmSync(file, { recursive: true, force: true })
-    if (existsSync(root) && readdirSync(root).length === 0) rmdirSync(root)
+    try {
+      rmdirSync(root)
+    } catch {
+      // The folder has files of the user, or is a link or a mount point.
+    }
   }
   show(flags, { schema: 1, done: flags.yes ?? false, nodes, files }, ({ done }) =>
     (done

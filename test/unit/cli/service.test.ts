@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import {
@@ -140,6 +140,16 @@ test('`mcp-swarm uninstall` leaves files whose names only resemble ours', async 
     [...mine, 'swarm.key.next'].filter((name) => existsSync(join(home.dir, name))),
     mine,
   )
+})
+
+longTest('`mcp-swarm uninstall` empties a state directory that is a link', async (t) => {
+  const { dir } = new Home(t)
+  const home = new Home(t)
+  writeFileSync(join(dir, 'swarm.key'), '')
+  symlinkSync(dir, join(home.dir, 'link'))
+  const env = { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir }
+  const { code, stderr } = await home.cli(['uninstall', '--yes', '--state-dir', 'link'], { env })
+  assert.deepEqual([code, existsSync(join(dir, 'swarm.key'))], [0, false], stderr)
 })
 
 test('install does not replace a unit of another origin', async (t) => {
