@@ -47,5 +47,7 @@ export async function updates(asked: LocalNode, node: RunningVersion): Promise<r
   // In the single-executable build, the executable is the main file.
   const main = process.argv[1] ?? ''
   const isBundle = basename(main) === 'main.js' || main === process.execPath
-  return updatesFor(node, nodes, { version: VERSION, builtAt: isBundle ? statSync(main).mtimeMs : undefined })
+  // The file is missing while an update or a build replaces it.
+  const builtAt = isBundle ? statSync(main, { throwIfNoEntry: false })?.mtimeMs : undefined
+  return updatesFor(node, nodes, { version: VERSION, builtAt })
 }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { updatesFor } from '../../../src/cli/updates.ts'
+import { pickNode } from '../../../src/cli/client.ts'
+import { updates, updatesFor } from '../../../src/cli/updates.ts'
+import { VERSION } from '../../../src/cli/version.ts'
 
 const since = '2026-11-22T16:00:00.000Z'
 const node = { version: '0.9.0', since }
@@ -20,6 +22,11 @@ test('another installed version, older or newer, needs a restart', () => {
 
 test('a new build of the same version needs a restart', () => {
   assert.match(updatesFor(node, [], { ...installed, builtAt: Date.parse(since) + 1 })[0] ?? '', /mcp-swarm restart$/)
+})
+
+test('a program file that an update has just removed fails no command', async (t) => {
+  t.mock.property(process, 'argv', ['node', '/nowhere/main.js'])
+  assert.deepEqual(await updates(pickNode({ stateDir: '/nowhere', name: 'alpha' }), { version: VERSION, since }), [])
 })
 
 test('the newest member is named, unless its version is installed here', () => {
