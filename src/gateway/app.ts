@@ -136,8 +136,10 @@ function mountMcpLazily(app: FastifyInstance, parts: ListenerParts): () => Promi
     scope.addContentTypeParser('*', (_request, _payload, parsed) => parsed(null))
     scope.all('/mcp', async (request, reply) => {
       // A failed import is tried again: the program's folder may be unreadable for a while.
-      const { createMcp } = await import('./mcp.ts')
-      mounted ??= createMcp(parts)
+      if (!mounted) {
+        const { createMcp } = await import('./mcp.ts')
+        mounted ??= createMcp(parts)
+      }
       return reply.send(await mounted.handle(request))
     })
     done()
