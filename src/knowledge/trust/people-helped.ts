@@ -133,6 +133,6 @@ export function peopleHelped(judge: Judge, since: number, now: number): PeopleHe
 function ownersHelped(authors: Authors, item: ItemId, since: number, now: number): readonly string[] {
   const last = new Map<string, Vote>()
   for (const vote of votesOn(authors, item, now))
-    if (vote.at >= since && !authors.isOwn(vote.node, now)) keepLast(last, vote)
+    if (vote.at >= since && !vote.folded && !authors.isOwn(vote.node, now)) keepLast(last, vote)
   return [...last.values()].flatMap(({ helped, owner }) => (helped ? [owner] : []))
 }

@@ -35,7 +35,7 @@ export interface Count {
 }
 
 export interface Tally {
-  /** Reports of this node's owner and of members, without the author's own. */
+  /** Reports of this node's owner and of members, without the author's successes. */
   readonly known: Weight
   /** The same, with the reports of guests. */
   readonly all: Weight
@@ -72,6 +72,8 @@ type VoterClass = 'own' | 'member' | 'guest'
 
 interface Principal {
   readonly voter: VoterClass
+  /** True for another owner who wrote the item's present version. */
+  readonly isAuthor: boolean
   readonly reports: Report[]
 }
 
@@ -86,11 +88,19 @@ export function tally(
   now: number,
   { os, solution }: Counting = {},
 ): Tally {
-  const all = authors.reportsOn(item, now).filter((report) => report.solution === solution)
+  // A fold is no try: it must neither count as a success nor replace a failure of the same day.
+  const all = authors.reportsOn(item, now).filter((report) => report.solution === solution && !report.folded)
   if (all.length === 0) return UNTRIED
   const weigh = (tries: readonly Report[]): Weight => sum(tries.map((one) => weightOf(one, now, os)))
-  const principals = principalsOf(authors, all, author, now).map(({ reports, voter }) => {
-    const effective = effectiveOf(reports)
+  const principals = principalsOf(authors, all, author, now).map(({ isAuthor, reports, voter }) => {
+    const counted = effectiveOf(reports)
+    // Authors cannot confirm their own items, but their last try counts if it failed.
+    const effective = isAuthor
+      ? counted
+          .filter(isTry)
+          .slice(-1)
+          .filter(({ result }) => result === 'failed')
+      : counted
     return { voter, effective, last: effective.at(-1), tries: effective.filter(isTry) }
   })
   const members = principals.filter(({ voter }) => voter !== 'guest')
@@ -122,11 +132,10 @@ function principalsOf(
   for (const report of reports) {
     const { anonymous, node } = report
     const { owner } = authors.fact(node, now)
-    // Authors cannot confirm their own items.
-    if (!anonymous && owner === writer && owner !== self) continue
+    const isAuthor = !anonymous && owner === writer && owner !== self
     const voter = anonymous ? 'guest' : voterOf(authors, node, now)
     const name = anonymous ? 'anonymous' : `${voter} ${owner}`
-    const principal = principals.get(name) ?? { voter, reports: [] }
+    const principal = principals.get(name) ?? { voter, isAuthor, reports: [] }
     principals.set(name, principal)
     principal.reports.push(report)
   }

@@ -104,6 +104,15 @@ test('authors cannot confirm their own items, on any node', () => {
   assert.deepEqual([confirmed, tally.count.tried, tally.guests.tried], [false, 0, 0])
 })
 
+test('the last try of an author counts if it failed', () => {
+  const office = new Office().let('ana', { owner: 'ana' })
+  const item = office.item('own', 'ana', { at: NOW - 15 * DAY_MS })
+  office.report('ana', { item, result: 'failed', at: NOW - 2 * DAY_MS })
+  assert.match(evidenceText(office.verdict(item)) ?? '', /tried once and failed/)
+  office.report('ana', { item, at: NOW - DAY_MS })
+  assert.equal(office.verdict(item).tally.count.tried, 0)
+})
+
 test('one member alone neither confirms nor removes an item', () => {
   for (const result of ['worked', 'failed'] as const) {
     const office = new Office().guest('new')
