@@ -14,6 +14,7 @@ import {
   type OutcomeResult,
   readRecord,
   type Revision,
+  revisionId,
   type SwarmRecord,
 } from '../knowledge/index.ts'
 import type { Author, Reported } from './answers/index.ts'
@@ -25,7 +26,7 @@ import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { type ItemView, judgedView, readItem, visibilityOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
-import { deletedItem, noItem } from './versions.ts'
+import { missingItem } from './versions.ts'
 
 /* Records about items and authors: outcomes, decisions about guests and their items, and purges. */
 
@@ -62,8 +63,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   // A possible match is a fix for another error, and may still be right for that one.
   const isForOther = isPossible && result === 'failed'
   const claim = trust.judge.standingClaim(item, trust.now)
-  if (!claim) throw noItem()
-  if (claim.deleted) throw deletedItem(item)
+  if (!claim || claim.deleted) throw yield* missingItem(node, item)
   const id = yield* writeRecord(node, {
     v: 1,
     kind: 'outcome',
@@ -79,9 +79,15 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     ...(env === undefined ? {} : { env }),
     ...(error ? { met: error } : {}),
     ...(isPossible && question ? { question } : {}),
-    ...(error && input.folded && !anonymous ? { folded: [...trust.tried(input.folded).helped] } : {}),
+    ...(error && input.folded && !anonymous ? yield* foldFields(node, input.folded) : {}),
   })
   return { id, item, result, trust: trustOf(trust.verdict(item)), ...(isForOther && { note: ONLY_POSSIBLE }) }
+}
+
+function* foldFields(node: RequestContext, item: ItemId): Steps<Pick<Outcome, 'folded' | 'folded_version'>> {
+  const [head] = yield* node.heads([item])
+  const version = head && !isPrivateOrigin(head.revision.origin) && { folded_version: revisionId(head.revision) }
+  return { folded: [...node.trust.tried(item).helped], ...version }
 }
 
 const ONLY_POSSIBLE = 'it was only a possible match, so the failure does not count against it for its own problem'

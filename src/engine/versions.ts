@@ -3,6 +3,7 @@ import {
   isObject,
   isPrivateOrigin,
   type ItemId,
+  nodeOf,
   type OriginId,
   readJson,
   type Steps,
@@ -119,7 +120,7 @@ export function* getItem(node: RequestContext, id: ItemId): Steps<ItemView & { r
   const [head] = yield* node.heads([id])
   const item = head && judgedView(head, node.trust)
   if (item) return { ...item, copies: (yield* countCopies(node, [id])).get(id) ?? 0 }
-  throw head?.revision.deleted ? deletedItem(id) : noItem()
+  throw yield* missingItem(node, id)
 }
 
 /** Lists the versions of an item, newest first. */
@@ -211,12 +212,28 @@ export function proposalNote({ trust }: RequestContext, id: ItemId, written: Rev
 export const noItem = (): SwarmError =>
   new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
 
-export const deletedItem = (id: ItemId): SwarmError =>
-  new SwarmError(
+/** Returns the error for an item that is unknown, deleted or folded into another. */
+export function* missingItem(node: RequestContext, id: ItemId): Steps<SwarmError> {
+  const [head] = yield* node.heads([id])
+  if (!head?.revision.deleted) return noItem()
+  const into = foldedInto(head.revision, node.trust)
+  return new SwarmError(
     'SWARM_NOT_FOUND',
-    'the item was deleted',
+    `the item was deleted${into ? `: it was folded into ${into}` : ''}`,
     `See who deleted it, and restore it: mcp-swarm knowledge history ${id}`,
   )
+}
+
+/** Returns the item that took over the errors of a deleted one; undefined if the deletion was not part of a fold. */
+function foldedInto(
+  { deleted, follows: [replaced] = [], origin }: Revision,
+  { ledger }: TrustService,
+): ItemId | undefined {
+  if (!deleted || replaced === undefined) return undefined
+  return ledger.outcomes.itemsWith(
+    ({ foldedVersion, node }) => foldedVersion === replaced && node === nodeOf(origin),
+  )[0]
+}
 
 export const noVersion = (id: ItemId, version: string): SwarmError =>
   new SwarmError(
@@ -251,6 +268,7 @@ function headsOf(history: History, trust: TrustService, revisions = history.revi
       agent,
       title,
       change: changeOf(revision, history),
+      folded_into: foldedInto(revision, trust),
       follows: parentsOf(revision, history),
       state: revision === present ? 'present' : others.includes(revision) ? 'other' : 'past',
       private: isPrivateOrigin(revision.origin),

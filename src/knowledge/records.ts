@@ -76,6 +76,8 @@ const OutcomeRecord = z.looseObject({
   question: line(16).optional(),
   /** Set if `met` is the error of an item that was folded into this one: the other errors that that item solved. */
   folded: z.array(MetRecord).max(MET_MAX).optional(),
+  /** The version of that item which the fold deletes. */
+  folded_version: line(16).optional(),
 })
 
 /** The writing node's certificate, so that its author can be judged while the node is away. */

@@ -46,9 +46,12 @@ function versionCalled({ id, versions }: History, name: string): string {
 const standingText = (standing: Version['by']['standing']): string =>
   standing === 'local' ? 'this node' : standing === 'new' ? 'guest' : standing
 
+const changeText = ({ change: what, folded_into: into }: Pick<Version, 'change' | 'folded_into'>): string =>
+  into === undefined ? what : `folded into ${into}`
+
 /** Returns a text such as `edited by alpha (member), 2 min ago`. */
-const aboutText = ({ at, by, change: what }: Version): string =>
-  `${what} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${ageText(at)}`
+const aboutText = ({ at, by, ...what }: Version): string =>
+  `${changeText(what)} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${ageText(at)}`
 
 const STATES = { present: 'current', other: 'conflicting', past: '' } as const
 
@@ -79,7 +82,7 @@ export async function knowledgeHistory(id: string, flags: Common): Promise<numbe
       ageText(one.at),
       plain(by.name ?? by.node).slice(0, 30),
       standingText(by.standing),
-      `${one.change}${source === null ? '' : ` by ${plain(agent ?? source).slice(0, 20)}`}${one.private ? ' (private)' : ''}`,
+      `${changeText(one)}${source === null ? '' : ` by ${plain(agent ?? source).slice(0, 20)}`}${one.private ? ' (private)' : ''}`,
       one.follows.map((version) => version.slice(0, 8)).join(' ') || '-',
       STATES[one.state],
     ])

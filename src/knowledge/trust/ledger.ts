@@ -33,6 +33,7 @@ export interface Report {
   readonly anonymous: boolean
   readonly met?: Outcome['met']
   readonly folded?: Outcome['folded']
+  readonly foldedVersion?: string
   readonly question?: string
   /** The system on which it was tried. */
   readonly os?: string
@@ -256,7 +257,19 @@ export class Ledger {
     id: RecordId,
     node: NodeId,
     hlc: number,
-    { env, folded, item, met, note, principal, question, result, solution, verified }: Outcome,
+    {
+      env,
+      folded,
+      folded_version: foldedVersion,
+      item,
+      met,
+      note,
+      principal,
+      question,
+      result,
+      solution,
+      verified,
+    }: Outcome,
   ): void {
     const anonymous = principal === 'anonymous'
     const os = env?.['os']
@@ -270,6 +283,7 @@ export class Ledger {
       anonymous,
       ...(met ? { met } : {}),
       ...(folded ? { folded } : {}),
+      ...(foldedVersion ? { foldedVersion } : {}),
       ...(question ? { question } : {}),
       ...(os ? { os } : {}),
       ...(note ? { note } : {}),

@@ -48,6 +48,8 @@ function folding(names: readonly string[]) {
   const ids = new Map(names.map((name) => [name, share(name)]))
   const idOf = (name: string) => ids.get(name) ?? assert.fail(name)
   return {
+    world,
+    idOf,
     fold(name: string, into: string, anonymous = false): void {
       const report = { of: idOf(into), result: 'worked', verified: false, anonymous } as const
       world.wait('a', 'outcome', { ...report, error: errorOf(name), folded: idOf(name) })
@@ -65,6 +67,28 @@ test('an item that is folded takes along the errors that were folded into it', (
   fold('zork', 'plugh')
   fold('plugh', 'xyzzy')
   assert.deepEqual([knownFor('zork'), knownFor('plugh')], ['xyzzy', 'xyzzy'])
+})
+
+test('a fold is no success, and does not replace a failure', () => {
+  const { fold, idOf, world } = folding(['zork', 'plugh'])
+  world.wait('a', 'outcome', { of: idOf('plugh'), result: 'failed', verified: false })
+  fold('zork', 'plugh')
+  const { tried, worked } = world.wait('a', 'get', idOf('plugh')).trust.evidence
+  assert.deepEqual([tried, worked], [1, 0])
+})
+
+test('a folded item names the one that stays, and a later deletion does not', () => {
+  const { fold, idOf, world } = folding(['zork', 'plugh'])
+  const id = idOf('zork')
+  const { version } = world.wait('a', 'get', id)
+  fold('zork', 'plugh')
+  assert.throws(() => world.wait('a', 'get', id), new RegExp(`folded into ${idOf('plugh')}`))
+  world.wait('a', 'restore-version', { id, version, source: 'cli' })
+  world.wait('a', 'delete', { id, source: 'cli' })
+  assert.deepEqual(
+    world.wait('a', 'versions', id).versions.map((one) => one.folded_into),
+    [undefined, undefined, idOf('plugh'), undefined],
+  )
 })
 
 test('more items can be folded in an hour than outcomes count', () => {
