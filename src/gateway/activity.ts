@@ -116,7 +116,12 @@ export function nodesOf(
 /** `since`: the first day of the period. Earlier days form the comparison period. */
 export function errorsOf(all: readonly NodeReport<'week'>[], since: number): readonly object[] {
   const found = all.flatMap(({ name, reply }) => (reply?.errors ?? []).map((one) => ({ ...one, name })))
-  return [...Map.groupBy(found, ({ message, tool }) => `${tool}\n${message}`).values()]
+  return [...Map.groupBy(found, ({ message }) => message).values()]
+    .flatMap((same) => {
+      // A message that was typed alone names no tool; it belongs to the tool that printed it, if only one did.
+      const byTool = Map.groupBy(same, ({ tool }) => tool)
+      return byTool.size === 2 && byTool.has('') ? [same] : [...byTool.values()]
+    })
     .map((same) => {
       const sum = (of: 'days' | 'lost', isIn: (day: number) => boolean): number =>
         same
@@ -126,7 +131,7 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
       const count = sum('days', (day) => day >= since)
       const before = sum('days', (day) => day < since)
       return {
-        tool: same[0]?.tool === '' ? null : (same[0]?.tool ?? null),
+        tool: same.find(({ tool }) => tool !== '')?.tool ?? null,
         message: same[0]?.message ?? '',
         count,
         before,

@@ -155,12 +155,12 @@ test('a node with many unknown errors asks the others at a steady rate, and repe
   }
 })
 
-const report = (name: string, days: object, repairs: object = { known: [], own: [] }) =>
+const report = (name: string, days: object, repairs: object = { known: [], own: [] }, tool = '') =>
   ({
     node: name,
     name,
     reply: {
-      errors: [{ tool: '', message: 'it broke', days, known: 0, lost: { 93: 60_000, 100: 30_000 } }],
+      errors: [{ tool, message: 'it broke', days, known: 0, lost: { 93: 60_000, 100: 30_000 } }],
       repairs,
     },
   }) as never
@@ -180,6 +180,17 @@ test('errors of all nodes are added up, and rising ones marked', () => {
     },
   ])
   assert.deepEqual(errorsOf([report('a', { 93: 1 })], 100), [], 'only the week before')
+})
+
+test('a message without a tool is counted with the only tool that printed it', () => {
+  const rows = (...tools: string[]) => {
+    const all = tools.map((tool) => report('a', { 100: 1 }, undefined, tool))
+    return (errorsOf(all, 100) as { tool: string | null; count: number }[]).map(
+      ({ count, tool }) => `${tool} ${count}`,
+    )
+  }
+  assert.deepEqual(rows('', 'node'), ['node 2'])
+  assert.deepEqual(rows('', 'node', 'ruby'), ['null 1', 'node 1', 'ruby 1'])
 })
 
 test('the time saved is the difference between usual repairs and those with a known fix', () => {
