@@ -75,17 +75,23 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
     return { id, source, agent, ...(wanted === undefined ? {} : { expected: versionOf(wanted) }) }
   }
   const changed = (id: string, detail: string) => ({ action: 'item-changed', subject: id, detail }) as const
+  /** The audit log must not name someone as the author of a change that had no effect. */
+  const effectOf =
+    (detail?: string) =>
+    (reply: { readonly changed: boolean }): string | undefined =>
+      reply.changed ? detail : 'nothing changed'
   mount('PATCH /v1/items/:id', async (call) => {
     const input = { ...(await writing(call)), patch: call.body }
-    return call.audited(changed(input.id, 'edited'), () => ask('edit', input))
+    return call.audited(changed(input.id, 'edited'), () => ask('edit', input), effectOf('edited'))
   })
   mount('DELETE /v1/items/:id', async (call) => {
     const input = await writing(call)
-    return call.audited({ action: 'item-deleted', subject: input.id }, () => ask('delete', input))
+    return call.audited({ action: 'item-deleted', subject: input.id }, () => ask('delete', input), effectOf())
   })
   mount('POST /v1/items/:id/restore', async (call) => {
     const input = { ...(await writing(call)), ...call.body }
-    return call.audited(changed(input.id, `version ${input.version} restored`), () => ask('restore-version', input))
+    const detail = `version ${input.version} restored`
+    return call.audited(changed(input.id, detail), () => ask('restore-version', input), effectOf(detail))
   })
   mount('POST /v1/items/:id/merge', async (call) => {
     const input = { ...(await writing(call)), ...call.body }

@@ -84,6 +84,7 @@ test('edits, deletions and imports of items and memories are logged', async (t) 
   await send('PATCH', `/v1/items/${id}`, { solution: { action: 'do it well' } })
   await send('POST', `/v1/items/${id}/publish`, {})
   await send('DELETE', `/v1/items/${id}`)
+  await send('DELETE', `/v1/items/${id}`)
   await send('POST', '/store_response', { question_id: 'disk', question: 'What about disk?', response: 'prune' })
   await send('DELETE', '/v1/memories/disk')
   const headers = { host: 'localhost', 'x-api-key': local, 'content-type': 'application/x-ndjson' }
@@ -96,6 +97,7 @@ test('edits, deletions and imports of items and memories are logged', async (t) 
       `item-changed ${id} edited`,
       `item-published ${id} for all members`,
       `item-deleted ${id}`,
+      `item-deleted ${id} nothing changed`,
       'memory-forgotten disk',
       'memories-imported the memory 1 new of 1 lines',
     ],
