@@ -223,21 +223,27 @@ const MANY_FIXES = 5_000
 
 /** Lists items with similar errors: each pair may be one problem. */
 export async function knowledgeAlike(flags: Common & { readonly tool?: string }): Promise<number> {
+  const { tool } = flags
+  const wanted =
+    tool === undefined ? undefined : new Set((await allItems(flags, { kind: 'fix', tool })).map(({ id }) => id))
+  const isWanted = ({ id }: { readonly id: ItemView['id'] }): boolean => wanted?.has(id) ?? true
   const items: ItemView[] = []
   const shown = progress((count) => `${counted(count, 'fix', 'fixes')} read`)
   try {
-    for await (const page of pagesOf(flags, { kind: 'fix', tool: flags.tool })) {
-      items.push(...page.items)
+    for await (const page of pagesOf(flags, { kind: 'fix' })) {
+      // A message that was typed alone names no tool, but may be one of this tool.
+      items.push(...page.items.filter((item) => isWanted(item) || !('error' in item && item.error?.tool)))
       shown.add(page.items.length)
     }
   } finally {
     shown.end()
   }
   if (items.length >= MANY_FIXES && process.stderr.isTTY)
-    say(`comparing ${items.length} errors${flags.tool ? '' : '; to compare fewer, add --tool NAME'} …`)
+    say(`comparing ${items.length} errors${tool ? '' : '; to compare fewer, add --tool NAME'} …`)
   const { similarGroups } = await import('../../engine/index.ts')
   const byId = new Map(items.map((item) => [item.id, item]))
-  return show(flags, { schema: 1, groups: similarGroups(items) }, ({ groups }) =>
+  const groups = similarGroups(items).filter((group) => group.items.some(isWanted))
+  return show(flags, { schema: 1, groups }, () =>
     groups.length === 0 ? 'no similar errors' : groups.map((group) => groupText(group, byId)).join('\n\n'),
   )
 }
