@@ -91,7 +91,8 @@ const NOTHING = {
 
 /** The real gateway without a node behind it: every question gets an empty answer. */
 export function gatewayBench({
-  facts = () => Promise.resolve({ stage: 'serving' } as never),
+  facts = () =>
+    Promise.resolve({ stage: 'serving', node: { id: 'a', name: 'alpha' }, members: [], roster: [] } as never),
   bodyMs,
   fails = () => undefined,
   hosts = [],
