@@ -71,9 +71,11 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
     ),
   )
 
-  mount('GET /v1/audit', ({ query: { since, ...filter } }) => {
+  mount('GET /v1/audit', async ({ query: { since, ...filter } }) => {
     const from = momentOf(since, clock.now())
-    return audit.read({ ...filter, since: from === undefined ? undefined : iso(from) })
+    const page = await audit.read({ ...filter, since: from === undefined ? undefined : iso(from) })
+    const { members, node, roster } = await facts()
+    return { ...page, names: Object.fromEntries([...roster, ...members, node].map(({ id, name }) => [id, name])) }
   })
   // For clients that poll; `/v1/live` sends events as they happen.
   mount('GET /v1/events', (call) => {

@@ -29,14 +29,16 @@ export async function audit(flags: AuditFlags): Promise<number> {
   const node = pickNode(flags)
   if (!node.holder && !existsSync(node.paths.audit))
     throw new SwarmError('SWARM_NOT_FOUND', `"${node.name}" has no audit log (${node.paths.audit})`, START_OR_NAME)
-  const { chain, entries } = (
+  const {
+    chain,
+    entries,
+    names = {},
+  } = (
     node.holder
       ? await call(node, 'GET /v1/audit', { query: { ...filter } })
       : await readAudit(node.paths.audit, filter)
-  ) as AuditPage
-  const isTable = !flags.json && !flags.verify
-  const nodes = node.holder && isTable ? (await call(node, 'GET /v1/nodes')).nodes : []
-  const actors = new Map(nodes.map(({ id, name }) => [`node ${id}`, `node ${name} (${shortId(id)})`]))
+  ) as AuditPage & { readonly names?: Readonly<Record<string, string>> }
+  const actors = new Map(Object.entries(names).map(([id, name]) => [`node ${id}`, `node ${name} (${shortId(id)})`]))
   show(flags, { schema: 1, entries, chain }, () =>
     flags.verify ? (chain.ok ? intactText(chain) : '') : tableOf(entries, actors),
   )

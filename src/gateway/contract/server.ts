@@ -177,6 +177,7 @@ export const serverContracts = {
   'GET /v1/status': returns('Show this node.', Status),
   'GET /v1/audit': returns('Show the audit log of this node.', {
     entries: list({ at: time, action: text, actor: text, subject: text, detail: text.optional() }),
+    names: z.record(text, text).describe('Names of the nodes by id, for actors of the form `node ID`.'),
     chain: z.object({
       ok: z.boolean(),
       why: text.optional().describe('If the log was changed: where its hash chain breaks.'),

@@ -330,6 +330,41 @@ test('an item of the swarm is not folded into a private one', async (t) => {
   assert.deepEqual([code, [...methods]], [2, ['GET']])
 })
 
+longTest('knowledge alike --tool includes a fix whose message was typed without the tool', async (t) => {
+  const fix = (id: string, sample: string, tool?: string) => ({ id, title: id, error: { sample, tool } })
+  const message = 'Error: spool directory of the ledger exporter is absent'
+  const captured = fix(
+    'captured',
+    `${message}\n    at Object.<anonymous> (/srv/a.js:1:45)\n\nNode.js v24.0.0`,
+    'node',
+  )
+  const all = [captured, fix('typed', message), ...['a', 'b'].map((id) => fix(id, 'Error: payroll was refused'))]
+  const home = await homeWith(t, ({ url }, reply) =>
+    reply.end(JSON.stringify({ items: url?.includes('tool=node') ? [captured] : all })),
+  )
+  const { groups } = await home.json<{ groups: { items: { id: string }[] }[] }>([
+    'knowledge',
+    'alike',
+    '--tool',
+    'node',
+    ...NODE,
+  ])
+  assert.deepEqual(
+    groups.map(({ items }) => items.map(({ id }) => id).toSorted()),
+    [['captured', 'typed']],
+  )
+})
+
+longTest('audit names nodes without a request that waits for them', async (t) => {
+  const entries = [{ at: '2026-01-01T00:00:00Z', action: 'member-admitted', actor: 'node abc', subject: 'ben' }]
+  const home = await homeWith(t, ({ url }, reply) =>
+    reply.end(
+      JSON.stringify(url?.startsWith('/v1/audit') ? { entries, chain: { ok: true }, names: { abc: 'ana' } } : {}),
+    ),
+  )
+  assert.match((await home.cli(['audit', ...NODE])).stdout, /node ana \(/)
+})
+
 longTest('an item is not folded into one that is not offered, and the fold of a guest is a proposal', async (t) => {
   const item = { title: 'Zork', error: { sample: 'zork' }, trust: { state: 'withdrawn', why: 'purged' } }
   const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
