@@ -247,7 +247,10 @@ function* write(
   // An unreadable item has no known scope, so its origin decides whether the deletion is private.
   const isPrivate = visibility === 'private' || (deleted && isPrivateOrigin(present.origin))
   const draft: Draft = { item: id, body: deleted ? '' : text.body, deleted, isPrivate, follows, above }
-  const wasOfGuest = node.trust.verdict(id).standing === 'new'
+  const { authors, now } = node.trust
+  // The verdict on a deleted item says nothing about its author.
+  const last = present.deleted && history.revisions.find((one) => !one.deleted)
+  const wasOfGuest = (last ? authors.standing(authors.of(last), now) : node.trust.verdict(id).standing) === 'new'
   const { revision, row } = yield* node.record(draft)
   const written = revisionId(revision)
   const proposal = proposalNote(node, id, revision)

@@ -83,7 +83,7 @@ test('a folded item names the one that stays, and a later deletion does not', ()
   const { version } = world.wait('a', 'get', id)
   fold('zork', 'plugh')
   assert.throws(() => world.wait('a', 'get', id), new RegExp(`folded into ${idOf('plugh')}`))
-  world.wait('a', 'restore-version', { id, version, source: 'cli' })
+  assert.equal(world.wait('a', 'restore-version', { id, version, source: 'cli' }).note, null)
   world.wait('a', 'delete', { id, source: 'cli' })
   assert.deepEqual(
     world.wait('a', 'versions', id).versions.map((one) => one.folded_into),
