@@ -62,6 +62,7 @@ export function renderMemory(memory: Memory, charsMax = Infinity): string {
     memory.visibility !== 'swarm' && memory.visibility,
     memory.by_guest && 'by a guest, unconfirmed',
     pinned && 'pinned',
+    memory.forgotten && 'forgotten',
     model,
     agent,
     memory.tags.map((tag) => `#${tag}`).join(' '),
