@@ -251,8 +251,8 @@ export async function knowledgeMerge(
 ): Promise<number> {
   const { from, take } = flags
   if (take !== undefined && from !== undefined) throw cannotCombine('--take', '--from')
-  const merge = async (body: Fields): Promise<number> =>
-    showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body }), flags)
+  const merge = async (body: Fields, expected?: string): Promise<number> =>
+    showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body, expected }), flags)
   if (take !== undefined) return merge({ take: versionCalled(await getHistory(id, flags), take) })
   const versions = await liveVersions(id, flags)
   if (versions.length < 2)
@@ -264,7 +264,11 @@ export async function knowledgeMerge(
   const send = (json: Fields): Promise<number> => {
     const { [OTHERS_KEY]: _aside, ...edited } = authored(json)
     const patch = isWhole(json) ? patchBetween(before, edited) : edited
-    return merge({ take: base.version, patch, versions: settled })
+    // A merge replaces the current version, so it must fail if that is newer than what the user has seen.
+    const { version } = json
+    const isOutdated =
+      isWhole(json) && typeof version === 'string' && !versions.some((one) => one.version === version)
+    return merge({ take: base.version, patch, versions: settled }, isOutdated ? version : versions[0]?.version)
   }
   if (from !== undefined) return send(await readObject(from, EXAMPLE))
   requireTerminal(

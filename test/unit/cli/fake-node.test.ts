@@ -355,6 +355,25 @@ longTest('knowledge alike --tool includes a fix whose message was typed without 
   )
 })
 
+longTest('a merge replaces no version that is newer than its text', async (t) => {
+  const [current, other, past] = ['a', 'b', 'c'].map((digit) => digit.repeat(16))
+  const item = { kind: 'note', v: 1, title: 'Zork', text: 'zork' }
+  const versions = [
+    { version: current, state: 'present' },
+    { version: other, state: 'other' },
+  ]
+  const expected: unknown[] = []
+  const home = await homeWith(t, ({ headers, method, url = '' }, reply) => {
+    if (method === 'POST') expected.push(headers['if-match'])
+    reply.end(JSON.stringify({ versions, item, version: url.slice(-16), note: null, others: [], redacted: [] }))
+  })
+  for (const version of [other, past]) {
+    writeFileSync(join(home.dir, 'merged.json'), JSON.stringify({ ...item, version }))
+    await home.cli(['knowledge', 'merge', 'k_aaaaaaaaaaaaaaaa', '--from', 'merged.json', ...NODE])
+  }
+  assert.deepEqual(expected, [`"${current}"`, `"${past}"`])
+})
+
 longTest('audit names nodes without a request that waits for them', async (t) => {
   const entries = [{ at: '2026-01-01T00:00:00Z', action: 'member-admitted', actor: 'node abc', subject: 'ben' }]
   const home = await homeWith(t, ({ url }, reply) =>
