@@ -18,6 +18,9 @@ export type PageItem =
       readonly text?: string
     }
 
+/** The name of a page that quotes errors of earlier releases, without advice. */
+const CHANGELOG = /change.?log|release.?notes/i
+
 /** Returns the items of a page; none for one without text. `name` is its title if it has none. */
 export function itemsOfPage(name: string, page: string): readonly PageItem[] {
   const [, front = '', body = ''] = /^(--- *\n.*?\n--- *\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
@@ -28,8 +31,8 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     ITEM_LIMITS.titleMax,
   )
   const sections = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`)))
-    .flatMap(splitCollapsed)
-    .map((section) => ({ ...section, item: fixOf(section) ?? guideOf(section) }))
+    .flatMap(splitProblems)
+    .map((section) => ({ ...section, item: (CHANGELOG.test(name) ? undefined : fixOf(section)) ?? guideOf(section) }))
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
   return [...notes, ...sections.flatMap(({ blocks, item }) => [item ?? [], fixesInTables(blocks)].flat())]
@@ -51,18 +54,29 @@ function piecesOf(text: string, max: number): readonly string[] {
 /** Words of a summary that only invites a click: "Show the full error". */
 const INVITATION = /\b(?:click|expand|show|full|example|output|details)\b/i
 
-/** Makes a heading of the summary of a collapsed section, if that names a failure. */
-function withSummary(line: Block): Block {
-  const text = withoutMarkup(/^\s*(?:<details>\s*)?<summary>(.+)<\/summary>\s*$/.exec(line.text)?.[1] ?? '')
-  const isFailure = (isMessage(text) || / fails\b/.test(text)) && !INVITATION.test(text)
-  return isFailure ? { ...line, heading: { level: 6, text } } : line
+/** A bold line that begins a problem: "**Issue: slow start**", "**Permission denied:**", but not "**Error output:**". */
+const isBoldProblem = (text: string): boolean =>
+  /^\W*(?:error|issue|problem|q)(?: #?\d+)?: \S/i.test(text) ||
+  (!ADVICE.test(text) && FAILURE.test(text.replaceAll(/\b(?:error|exception)s?\b/gi, ''))) ||
+  /^["`].+ error:?$/.test(text)
+
+/** Makes a heading of a bold line or the summary of a collapsed section, if that names a failure. */
+function asHeading(line: Block): Block {
+  const [, summary, bold] =
+    /^\s*(?:<details>\s*)?<summary>(.+)<\/summary>\s*$|^\*\*((?:(?!\*\*).)+)\*\*:?\s*$/.exec(line.text) ?? []
+  const text = withoutMarkup(summary ?? bold ?? '')
+  const isFailure = bold ? isBoldProblem(text) : (isMessage(text) || / fails\b/.test(text)) && !INVITATION.test(text)
+  return isFailure ? { ...line, heading: { level: 6, text: text.replace(/:$/, '') } } : line
 }
 
-/** Splits a section that has several collapsed problems. Any other collapsed part belongs to its section. */
-function splitCollapsed(section: Section): readonly Section[] {
+/** Splits a section that has several collapsed or bold problems. A single one belongs to its section. */
+function splitProblems(section: Section): readonly Section[] {
   const blocks = section.blocks.filter(({ text }) => !/^\s*<\/?details(?: open)?>\s*$/.test(text))
-  const parts = sectionsOf(blocks.map(withSummary), section.isTroubleshooting)
-  return parts.filter(fixOf).length > 1 ? parts : [section]
+  const parts = sectionsOf(blocks.map(asHeading), section.isTroubleshooting).filter((one) => one.blocks.length > 0)
+  const [first, ...others] = parts
+  // Under a heading that only groups problems, the error of one must not get the advice for the others.
+  const isGroup = first && others.length > 1 && !problemOf(first).error && fixOf(section)
+  return isGroup || parts.filter(fixOf).length > 1 ? parts : [section]
 }
 
 const levelOf = ({ blocks }: Section): number => blocks[0]?.heading?.level ?? Infinity
@@ -94,7 +108,7 @@ function withSubsections(sections: readonly Section[]): readonly Section[] {
 
 /** A label after which code and quotes are advice, not the error. */
 const ADVICE =
-  /^\W{0,12}(?:(?:root|possible|common|quick|likely) )?(?:cause|reason|diagnos|solution|fix|resolution|workaround|check|step|to fix)/i
+  /^\W{0,12}(?:(?:root|possible|common|quick|likely) )?(?:cause|reason|diagnos|solution|fix|resolution|mitigation|workaround|check|step|to fix)/i
 /** A label of the error itself. */
 const LABEL = /^\W{0,12}(?:error(?: message)?s?|symptoms?)\W*$/i
 /** The end of a sentence that announces a message: "… fails with the following error:". */
@@ -120,8 +134,8 @@ const OUTPUT = new Set([
   'powershell',
 ])
 const WORDS_MIN = 3
-/** Options of commands may have such words: --ignore-missing, ON_ERROR_STOP=1. */
-const OPTION = /(?<!\S)(?:--[\w=-]+|[A-Z_]+=)/g
+/** Options of commands and names of files may have such words: --ignore-missing, ON_ERROR_STOP=1, failed.log. */
+const OPTION = /(?<!\S)(?:--[\w=-]+|[A-Z_]+=|[\w/*-]+\.[a-z]{2,4}(?!\S))/g
 const isMessage = (text: string): boolean =>
   FAILURE.test(text.replaceAll(OPTION, '')) && text.split(/\s+/).length >= WORDS_MIN
 /** A prefix or a quoted name. Without one, a quote in a sentence is too general for one fix: "Cannot find module". */
@@ -137,7 +151,7 @@ function quotedIn(line: string): string | undefined {
   const quotes =
     /^>(.+)/.exec(line)?.slice(1) ?? line.match(/`[^`]+`|"[^"]+"|“[^“”]+”/g)?.map((one) => one.slice(1, -1))
   // A command may have such words in its script: python -c "…".
-  return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text) && !/ -[ce] "/.test(text))?.trim()
+  return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text) && !/(?: -[ce]|echo) "/.test(text))?.trim()
 }
 
 /** Returns the message in a block. `before` is the line above it. */
@@ -158,7 +172,8 @@ function errorIn({ code, text }: Block, before: string): string | undefined {
 const TROUBLE =
   /\b(?:errors?|fail|issue|problem|bug|symptom|warning|troublesh|crash|broken|missing|conflict|fix|not\b|cannot)|n['’]t\b/i
 /** The label of a remedy or its cause. "Step 1" and "Check" begin lines of any page. */
-const REMEDY = /^\W{0,12}(?:\w+ )?(?:causes?|solutions?|fix(?:es)?|resolution|workaround)(?: \d)?\**(?::|\s*$)/im
+const REMEDY =
+  /^\W{0,12}(?:\w+ )?(?:causes?|solutions?|fix(?:es)?|resolution|mitigation|workaround)(?: \d)?\**(?::|\s*$)/im
 /** A line that only a program prints: "TypeError: …", "fatal: …", "npm ERR! …", "ssh: Could not …". */
 const ERROR_LINE =
   /^[^\w\n]{0,4}(?:\S+ )?(?:[\w.]*(?:Error|Exception)|error|ERROR|ERR!|fatal|FATAL|panic)(?:\[\w+\])?(?:[:\]]|(?<=!)) |^(?:[\w./-]+: )?(?:[Cc]annot|[Cc]ould not|[Ff]ailed to|[Uu]nable to) /m
@@ -166,22 +181,25 @@ const ERROR_LINE =
 const SYSTEM_LINE =
   /^[\w./@-][^\n"'#|]{0,120}: (?:Got )?(?:permission denied|command not found|no such file or directory|address already in use|connection refused|operation not permitted|error while loading|error(?: [A-Z]+\d+)?: )|^Exception in thread "/im
 
-/** Returns whether a section is about a problem. In others, commands and examples have words such as "error" too. */
-const isAboutProblem = ({ blocks, heading, isTroubleshooting }: Section): boolean =>
-  isTroubleshooting || TROUBLE.test(heading) || blocks.some(({ code, text }) => !code && REMEDY.test(text))
+/** In a section on another subject, an error after this much text is an aside, as is one in a list or a table. */
+const LEAD_CHARS_MAX = 400
+const ENTRY = /^(?:[-*+] |\d+[.)] |\|)/
 
 /** Returns the error that a section quotes before its advice, and the blocks of the advice. */
 function problemOf(section: Section): { readonly error: string | undefined; readonly advice: readonly Block[] } {
   const { heading } = section
   const blocks = section.blocks.slice(1)
-  const isProblem = isAboutProblem(section)
+  const isNamed = TROUBLE.test(heading) || section.blocks.some(({ code, text }) => !code && REMEDY.test(text))
+  // In other sections, commands and examples have words such as "error" too.
+  const isProblem = isNamed || section.isTroubleshooting
   const hasTable = fixesInTables(blocks).length > 0
   let error: string | undefined
   let advice = blocks
   let before: Block = { text: '', start: 0 }
   for (const block of blocks) {
     if (ADVICE.test(block.text) && !block.code) break
-    if (hasTable && block.text.startsWith('|')) continue
+    const isAside = ENTRY.test(block.text) || block.start - (blocks[0]?.start ?? 0) > LEAD_CHARS_MAX
+    if ((isAside && !isNamed && !FAILURE.test(heading)) || (hasTable && block.text.startsWith('|'))) continue
     error = errorIn(block, before.text)
     const lead = block.code ? before.text : `${before.text}\n${block.text.replace(error ?? '', '')}`
     if (error && !isProblem && !ERROR_LINE.test(error) && !SYSTEM_LINE.test(error) && !TROUBLE.test(lead))
@@ -196,12 +214,16 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   return { error, advice }
 }
 
+/** The heading of a page's introduction. The advice for its error is in the other sections. */
+const INTRODUCTION = /^(?:overview|summary|description|introduction|background)$/i
+
 /** Returns a section as a fix. Undefined if it quotes no error, or is too long. */
 function fixOf(section: Section): PageItem | undefined {
   const { advice, error } = problemOf(section)
   const { heading } = section
   const action = withoutRule(textOf(advice))
-  if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
+  if (!error || !action || !heading || INTRODUCTION.test(heading) || action.length > ITEM_LIMITS.actionMax)
+    return undefined
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
 }
 

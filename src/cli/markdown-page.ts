@@ -14,7 +14,7 @@ export const TROUBLESHOOTING = /trouble.?shoot|\bfaq|\b(?:errors|issues|problems
 
 /** Headings of the parts of one problem. "Problem 2" begins another problem. */
 const PART =
-  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:solution|fix|workaround)(?:e?s| \d)?|resolution|prevention)(?: [a-z]+)?\W*$/i
+  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:solution|fix|workaround)(?:e?s| \d)?|resolution|prevention|meaning|impact|mitigation|checks|applies to)(?: [a-z]+)?\W*$/i
 
 /** Returns one section for each heading that is not a part of the one before. */
 export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean): readonly Section[] {

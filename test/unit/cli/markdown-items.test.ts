@@ -308,3 +308,38 @@ test('a section that mentions an error leaves its other subsections in the note'
     text: '## Hosts\nThe primary is db1.',
   })
 })
+
+test('bold lines that name problems divide a section, so that no error gets the advice for another', () => {
+  const page = [
+    '## Troubleshooting',
+    '**Error: `zork: command not found`**\nInstall it.',
+    '**Issue: slow start**\nWait.',
+    `**Permission denied:**\n${fenced('Error: the key is not readable')}\nRun chmod.`,
+  ]
+  assert.deepEqual(fixesOf('help', ...page), [
+    ['zork: command not found', 'Install it.'],
+    ['Error: the key is not readable', 'Run chmod.'],
+  ])
+  const advice = '**Problem: the key is old**\n**If the renewal failed:**\nAsk us.'
+  assert.deepEqual(fixesOf('help', '## Key', fenced('Error: the key is invalid'), advice), [
+    ['Error: the key is invalid', advice],
+  ])
+})
+
+test('the checks and the mitigation of a runbook belong to its fix', () => {
+  const advice = '## Impact\nNo uploads.\n## Possible checks\nRun df.\n## Mitigation\nFree some space.'
+  const error = 'Error: the disk is full'
+  assert.deepEqual(fixesOf('disk', '# Full disk', fenced(error), advice), [[error, advice]])
+})
+
+test('an error in an introduction, a procedure, a reference or a changelog is no fix', () => {
+  const error = 'Error: the key is invalid'
+  for (const [name, text] of [
+    ['key', `## Overview\n${fenced(error)}\nIt happens often.\n## Detailed steps\nRenew it.`],
+    ['setup', `## Replicas\n${'Copy the data. '.repeat(30)}\n${fenced(error)}\nThen start it.`],
+    ['api', `## \`login\`\nReturns a token, or:\n- \`${error}\``],
+    ['CHANGELOG', `## 1.2.0\nNo more \`${error}\`.`],
+    ['troubleshooting', `## Logs\n${fenced('tail -f failed.log', 'sh')}\nRead them.`],
+  ] as const)
+    assert.deepEqual(fixesOf(name, text), [], text)
+})
