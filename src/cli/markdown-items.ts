@@ -60,8 +60,13 @@ const isBoldProblem = (text: string): boolean =>
   (!ADVICE.test(text) && FAILURE.test(text.replaceAll(/\b(?:error|exception)s?\b/gi, ''))) ||
   /^["`].+ error:?$/.test(text)
 
-/** Makes a heading of a bold line or the summary of a collapsed section, if that names a failure. */
-function asHeading(line: Block): Block {
+/** A label that begins a line on a problem: "**Error**: `zork: not found`". One problem may have several different ones. */
+const problemLabel = ({ text }: Block): string | undefined =>
+  /^\*\*(?:Error|Issue|Problem|Symptom)(?:\*\*:|:\*\*)(?= \S)/.exec(text)?.[0]
+
+/** Makes a heading of a bold line or the summary of a collapsed section that names a failure, and of a line with `label`. */
+function asHeading(line: Block, label: string | undefined): Block {
+  if (label && problemLabel(line) === label) return { ...line, heading: { level: 6, text: withoutMarkup(line.text) } }
   const [, summary, bold] =
     /^\s*(?:<details>\s*)?<summary>(.+)<\/summary>\s*$|^\*\*((?:(?!\*\*).)+)\*\*:?\s*$/.exec(line.text) ?? []
   const text = withoutMarkup(summary ?? bold ?? '')
@@ -72,7 +77,10 @@ function asHeading(line: Block): Block {
 /** Splits a section that has several collapsed or bold problems. A single one belongs to its section. */
 function splitProblems(section: Section): readonly Section[] {
   const blocks = section.blocks.filter(({ text }) => !/^\s*<\/?details(?: open)?>\s*$/.test(text))
-  const parts = sectionsOf(blocks.map(asHeading), section.isTroubleshooting).filter((one) => one.blocks.length > 0)
+  const [label, ...labels] = blocks.flatMap((one) => problemLabel(one) ?? [])
+  const repeated = labels.find((other) => other === label)
+  const lines = blocks.map((one) => asHeading(one, repeated))
+  const parts = sectionsOf(lines, section.isTroubleshooting).filter((one) => one.blocks.length > 0)
   const [first, ...others] = parts
   // Under a heading that only groups problems, the error of one must not get the advice for the others.
   const isGroup = first && others.length > 1 && !problemOf(first).error && fixOf(section)
@@ -135,7 +143,7 @@ const OUTPUT = new Set([
 ])
 const WORDS_MIN = 3
 /** Options of commands and names of files may have such words: --ignore-missing, ON_ERROR_STOP=1, failed.log. */
-const OPTION = /(?<!\S)(?:--[\w=-]+|[A-Z_]+=|[\w/*-]+\.[a-z]{2,4}(?!\S))/g
+const OPTION = /(?<!\S)(?:--?\w[\w=-]*|[A-Z_]+=|[\w/*-]+\.[a-z]{2,4}(?!\S))/g
 const isMessage = (text: string): boolean =>
   FAILURE.test(text.replaceAll(OPTION, '')) && text.split(/\s+/).length >= WORDS_MIN
 /** A prefix or a quoted name. Without one, a quote in a sentence is too general for one fix: "Cannot find module". */

@@ -79,3 +79,26 @@ const LINK = new RegExp(String.raw`(\x60[^\x60]*\x60)|(?<!\w)\[([^[\]]*)\]${TARG
 /** Returns a heading without badges, anchors, emphasis and the targets of links. Code stays as it is. */
 export const withoutMarkup = (heading: string): string =>
   heading.replaceAll(IMAGE, '$1').replaceAll(LINK, '$1$2').trim()
+
+/** A heading or a label of a part of a problem. The second group is a remedy. */
+const PART =
+  /^[-* ]{0,8}(?:the |root )?(?:(symptom|error|problem|issue|cause|diagnosis)|(fix|solution|resolution|workaround|mitigation))s?\**(?::|\s*$)/i
+const partIn = ({ heading, text }: Block): readonly (string | undefined)[] => PART.exec(heading?.text ?? text) ?? []
+
+/** Returns whether a block is the heading or label of a remedy: "## Fix", "**Solution:** restart it". */
+export const isRemedy = (block: Block): boolean => partIn(block)[2] !== undefined
+
+/** Returns the offset of the remedy in a text about one problem. Undefined for a page with several subjects. */
+export function remedyStart(blocks: readonly Block[]): number | undefined {
+  const at = blocks.findIndex(isRemedy)
+  const remedy = blocks[at]
+  if (!remedy) return undefined
+  const parts = blocks.flatMap((block) => partIn(block).slice(1).join('').toLowerCase() || [])
+  const above = blocks.slice(0, at).filter((one, n) => one.heading && (n > 0 || partIn(one)[1]))
+  const isOneProblem =
+    new Set(parts).size === parts.length && (above.length === 0 || above.some((one) => partIn(one)[1]))
+  const isNested = above.some(
+    (one) => !partIn(one)[1] && Number(one.heading?.level) < (remedy.heading?.level ?? Infinity),
+  )
+  return isOneProblem && !isNested ? remedy.start : undefined
+}

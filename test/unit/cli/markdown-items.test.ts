@@ -320,6 +320,11 @@ test('bold lines that name problems divide a section, so that no error gets the 
     ['zork: command not found', 'Install it.'],
     ['Error: the key is not readable', 'Run chmod.'],
   ])
+  const labelled = ['a', 'b'].map((name) => `**Error**: \`${name}: command not found\`\n**Fix**: get ${name}`)
+  assert.deepEqual(fixesOf('help', '## Tools', ...labelled), [
+    ['a: command not found', '**Fix**: get a'],
+    ['b: command not found', '**Fix**: get b'],
+  ])
   const advice = '**Problem: the key is old**\n**If the renewal failed:**\nAsk us.'
   assert.deepEqual(fixesOf('help', '## Key', fenced('Error: the key is invalid'), advice), [
     ['Error: the key is invalid', advice],
@@ -330,6 +335,8 @@ test('the checks and the mitigation of a runbook belong to its fix', () => {
   const advice = '## Impact\nNo uploads.\n## Possible checks\nRun df.\n## Mitigation\nFree some space.'
   const error = 'Error: the disk is full'
   assert.deepEqual(fixesOf('disk', '# Full disk', fenced(error), advice), [[error, advice]])
+  const rest = '## Source\nA ticket.\n## Fix option 1: clean up\nFree some space.'
+  assert.deepEqual(fixesOf('disk', '# Full disk\n## Error', fenced(error), rest), [[error, rest]])
 })
 
 test('an error in an introduction, a procedure, a reference or a changelog is no fix', () => {
