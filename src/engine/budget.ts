@@ -1,4 +1,4 @@
-import { blocksOf, type Fields } from '../common/index.ts'
+import { blocksOf, type Fields, isRemedy } from '../common/index.ts'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './exchange.ts'
 
 /*
@@ -22,24 +22,26 @@ const remove = (): undefined => undefined
 const none = (all: readonly unknown[]): readonly unknown[] => (all.length > 0 ? [] : all)
 const firstOnly = (all: readonly unknown[]): readonly unknown[] => (all.length > 1 ? all.slice(0, 1) : all)
 const withoutLast = (all: readonly unknown[]): readonly unknown[] => (all.length > 1 ? all.slice(0, -1) : all)
-/** Truncates a text, at a word boundary if one is near. */
+/** Truncates a text, at a word boundary if one is near. A code block is cut between commands, and keeps its fences. */
 const shorter =
   (max: number) =>
   (text: string): string => {
     if (text.length <= max) return text
-    const cut = text.slice(0, max)
-    const end = cut.search(/\s\S*$/)
-    return `${end > max * 0.7 ? cut.slice(0, end) : cut}…`
+    const blank = text.slice(0, max).search(/\s\S*$/)
+    const cut = text.slice(0, blank > max * 0.7 ? blank : max)
+    const block = blocksOf(text).findLast(({ start }) => start < cut.length)
+    if (!block?.code) return `${cut}…`
+    if (block.start + block.text.length <= cut.length) return `${cut}\n…`
+    const commands = /^.*\n[^]*(?<![\\|&])\n/.exec(text.slice(block.start, cut.length + 1))?.[0]
+    return `${text.slice(0, block.start)}${commands ? `${commands}…\n${block.text.split('\n').at(-1)}` : '…'}`
   }
-/** The heading or label of a note's remedy. */
-const REMEDY = /^[* ]{0,8}(?:the )?(?:fix|solution|resolution|workaround)\**(?::|\s*$)/i
 /** Truncates a note. The text before its remedy gives way first, down to a fifth of the length. */
 const shorterNote =
   (max: number) =>
   (text: string): string => {
     if (text.length <= max) return text
     const blocks = blocksOf(text)
-    const remedy = blocks.find((one) => REMEDY.test(one.heading?.text ?? one.text))
+    const remedy = blocks.find(isRemedy)
     const { start: at = 0, heading: { level = Infinity } = {} } = remedy ?? {}
     const room = Math.max(max / 5, max - (text.length - at) - 2)
     const lost = blocks.filter(({ start }, n) => start < at && (blocks[n + 1]?.start ?? 0) > room)

@@ -226,3 +226,12 @@ test('a long note is not cut to a comment in its code, or to the fix of another 
   )
   assert.doesNotMatch(shown(`## Upload stops\n${log}## Disk is full\n**Fix:** Delete the cache.`), /Delete/)
 })
+
+test('a code block is cut between commands, and keeps its fences', () => {
+  const command = 'rsync --archive \\\n  /srv/data /mnt/backup\n'
+  for (let padding = 0; padding < command.length; padding++) {
+    const text = `Copy it.${'.'.repeat(padding)}\n\`\`\`sh\n${command.repeat(40)}\`\`\`\nDone.`
+    const cut = withinBudget(answer(fix(0, { text })), 600, ({ fixes }) => fixes[0]?.text?.length ?? 0)
+    assert.match(cut.fixes[0]?.text?.replaceAll(command, '+') ?? '', /^Copy it\.+\n```sh\n\++…\n```$/)
+  }
+})
