@@ -1,4 +1,4 @@
-import { blocksOf, counted, oneLine, plain, tokenBound } from '../common/index.ts'
+import { blocksOf, counted, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 import { DOUBTS, versionsText } from './words.ts'
 
@@ -67,7 +67,10 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const different =
     difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
-  const action = `${solution?.action ?? passage ?? text}${added ? ` It adds: ${added.join(' ')}` : ''}`
+  const whole = solution?.action ?? passage ?? text
+  // The title names the problem, and the little room is for its remedy.
+  const start = passage === undefined && whole.length <= MARKDOWN_CHARS ? remedyStart(blocksOf(whole)) : 0
+  const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
@@ -88,12 +91,14 @@ export function brief(fix: Described, fixTokens: number): Brief {
 function firstBlocks(markdown: string, tokensMax: number): string {
   const lines: string[] = []
   let left = tokensMax
-  for (const { code, heading, text } of blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS)))) {
+  const blocks = blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS))).filter(({ text }) => text.trim() !== '')
+  for (const [at, { code, heading, text }] of blocks.entries()) {
+    // Several headings in a row would leave no room for their text.
+    if (heading && blocks[at + 1]?.heading) continue
     // A fence that the author left open would take in what follows, and its code may have been cut.
     const fence = FENCE.exec(text)?.[1]
     const closed = `${text.trimEnd()}${fence && !code ? `\n…\n${fence}` : ''}`
     const line = heading ? `${'#'.repeat(heading.level)} ${heading.text}` : closed
-    if (line === '') continue
     const cost = tokenBound(line)
     if (cost > left)
       return [

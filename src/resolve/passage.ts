@@ -1,4 +1,4 @@
-import { type Block, blocksOf, matchesIn } from '../common/index.ts'
+import { type Block, blocksOf, matchesIn, remedyStart } from '../common/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
@@ -59,12 +59,16 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
   const weightOf = (words: Iterable<string>): number =>
     [...words].reduce((sum, word) => sum + Math.log(1 + sentences.length / (places.get(word)?.length ?? 1)), 0)
 
-  let best = { score: 0, start: 0, end: 0, above: '' }
+  let best = { score: 0, start: 0, end: 0, above: '', isNamed: false }
   let heading: (typeof headings)[number] | undefined
   for (const [at, { isHeading: isNew, start, words }] of sentences.entries()) {
     if (isNew && typed.length > 0) heading = sentences[at]
     if (words.length === 0) continue
-    const near = sentences.slice(at, at + SENTENCES_MAX).filter(({ end }) => end - start <= PASSAGE_CHARS)
+    const next = sentences.slice(at, at + SENTENCES_MAX)
+    const first = next.find(({ isHeading }) => !isHeading)
+    // Headings alone say nothing.
+    if (!first) continue
+    const near = next.filter((one) => one.start <= first.start || one.end - start <= PASSAGE_CHARS)
     const nextSection = near.findIndex(({ isHeading }, n) => isHeading && near[n - 1]?.isHeading === false)
     const passage = nextSection < 0 ? near : near.slice(0, nextSection)
     // The first sentence counts twice, because a possible match may have room for no more. For a typed question, the
@@ -72,9 +76,14 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
     const all = new Set([heading, ...passage].flatMap((one) => one?.words ?? []))
     const score = weightOf(words) + weightOf(all) + 2 * weightOf(heading?.words ?? [])
     const above = heading && heading.start < start ? `${text.slice(heading.start, heading.end)}\n` : ''
-    if (score > best.score) best = { score, start, end: passage.at(-1)?.end ?? start, above }
+    if (score > best.score)
+      best = { score, start, end: passage.at(-1)?.end ?? start, above, isNamed: !!heading?.words.length }
   }
   if (best.score === 0) return undefined
+  // Above the remedy, a passage would only repeat the symptom, unless the question names its heading.
+  const remedy = isKnown || best.isNamed ? 0 : (remedyStart(blocks) ?? 0)
+  const last = sentences.findLast(({ end }) => end - remedy <= SHORT_CHARS)
+  if (best.start < remedy) return partOf(text, blocks, remedy, last?.end ?? remedy).toWellFormed()
   if (!isKnown) return (best.above + partOf(text, blocks, best.start, best.end)).toWellFormed()
   const start =
     headings.findLast((one) => one.start <= best.start && best.start - one.start <= PASSAGE_CHARS)?.start ??

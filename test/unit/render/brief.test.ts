@@ -78,3 +78,17 @@ test('a code block that a note leaves open is closed, and a cut one ends with it
   assert.equal(note('Run:\n~~~sh\nrm -rf build'), 'Run:\n~~~sh\nrm -rf build\n…\n~~~\n[destructive: ask first]')
   assert.match(note(`~~~\nmake\n${'| a | b |\n'.repeat(30)}~~~`), /^~~~\nmake\n…\n~~~\n/)
 })
+
+const noteLines = (text: string): string => brief({ title: 'Upload', text, differs: [], destructive: [] }, 60).fix
+
+test('a note or an imported fix about one problem is shown from its remedy', () => {
+  const note = '# Upload\n## Symptom\nIt stops.\n## Cause\nAn old token.\n## Fix\nRenew it.'
+  assert.equal(noteLines(note), '## Fix\nRenew it.')
+  assert.equal(brief(fix('**Error**: it stops\n**Fix**: renew it'), 60).fix, '**Fix**: renew it')
+  for (const page of [`${note}\n## Symptom\nIt is slow.`, '# Upload\nHello.\n## Hosts\nTwo.\n## Disks\nFix: none'])
+    assert.doesNotMatch(noteLines(page), /^\W*Fix/)
+})
+
+test('of several headings in a row, only the last is shown', () => {
+  assert.equal(noteLines('# Upload\n\n## Hosts\n\n### Primary\nIt is db1.'), '### Primary\nIt is db1.')
+})

@@ -184,3 +184,15 @@ test('a passage has the whole of a short code block, and the fences of a long on
   assert.match(passage(20) ?? '', /^## Hosts\n```sh\n(?:make step\n){20}rsync volume\n(?:make step\n){20}```$/)
   assert.match(passage(80) ?? '', /^## Hosts\n```sh\n…\nrsync volume\n(?:make step\n)+…\n```$/)
 })
+
+test('the passage of a possible match about one problem is its remedy', () => {
+  const note = `## Symptom\nError: the token is too old\n## Cause\n${'The clock drifts.\n\n'.repeat(80)}## Fix\nRenew it.\n`
+  assert.equal(passageOf(note, understand({ text: 'Error: the token is too old' })), '## Fix\nRenew it.')
+  assert.match(passageOf(note, understand({ text: 'what is the cause of the drift' })) ?? '', /^## Cause/)
+})
+
+test('a passage has text below its heading, also if the first sentence is long', () => {
+  const section = `## Mailbox\n${'and purge it '.repeat(23).trim()}`
+  const text = `## Disks\nTwo.\n${section}`
+  assert.equal(passageOf(text, understand({ text: 'where is the mailbox' })), section)
+})
