@@ -5,6 +5,7 @@
 
 const SAME = `
 auth: authentication, authenticate, authorization, login, log in, sign in, signin, sign on, sso, logon
+oidc: openid, openid connect
 2fa: mfa, totp, second factor, two factor, two factor authentication, multi factor authentication
 account: user account, signup, sign up, registration, register
 dark theme: dark mode, night mode, light mode, colour scheme, color scheme, light and dark, dark and light, theme switch

@@ -289,3 +289,7 @@ test('writing an MCP server and connecting one each have a known guide', () => {
     assert.deepEqual([guide?.title.split(' ')[0], guide?.band], [verb, 'known'], goal)
   }
 })
+
+test('OpenID is one word, not "open" and "id"', () => {
+  assert.match(starter.guide({ goal: 'write an OpenID Connect server' }).guide?.title ?? '', /OpenID/)
+})
