@@ -80,25 +80,44 @@ const LINK = new RegExp(String.raw`(\x60[^\x60]*\x60)|(?<!\w)\[([^[\]]*)\]${TARG
 export const withoutMarkup = (heading: string): string =>
   heading.replaceAll(IMAGE, '$1').replaceAll(LINK, '$1$2').trim()
 
-/** A heading or a label of a part of a problem. The second group is a remedy. */
-const PART =
-  /^[-* ]{0,8}(?:the |root )?(?:(symptom|error|problem|issue|cause|diagnosis)|(fix|solution|resolution|workaround|mitigation))s?\**(?::|\s*$)/i
-const partIn = ({ heading, text }: Block): readonly (string | undefined)[] => PART.exec(heading?.text ?? text) ?? []
+/** The names of a remedy, as alternatives for a regular expression. */
+export const REMEDY_NAMES = 'fix|solution|resolution|workaround|mitigation'
+/** A heading or a label of a part of a problem: "Symptom", "**Fix:** restart it". */
+const PART = new RegExp(
+  String.raw`^[-* ]{0,8}(?:the |root )?(?<name>symptom|error|problem|issue|cause|diagnosis|(?<remedy>${REMEDY_NAMES}))s?\**(?::|\s*$)`,
+  'i',
+)
+const partIn = ({ heading, text }: Block): Partial<Record<'name' | 'remedy', string>> =>
+  PART.exec(heading?.text ?? text)?.groups ?? {}
 
 /** Returns whether a block is the heading or label of a remedy: "## Fix", "**Solution:** restart it". */
-export const isRemedy = (block: Block): boolean => partIn(block)[2] !== undefined
+export const isRemedy = (block: Block): boolean => partIn(block).remedy !== undefined
 
-/** Returns the offset of the remedy in a text about one problem. Undefined for a page with several subjects. */
+/** A warning or a restriction: "Do not run this on the primary", "This applies only to staging". */
+export const CAUTION =
+  /^\W{0,12}(?:Warning|Caution|Danger|Important|WARNING|CAUTION|IMPORTANT)\**[:!\]]|\b(?:Do not|Don['’]t|Never|DO NOT|NEVER|Only (?:if|on|for|when)|only applies|applies only|does not apply)\b|⚠/
+
+/**
+ * Returns the offset of the remedy in a text about one problem, or of the first warning or condition above it.
+ * Undefined for a page with several subjects.
+ */
 export function remedyStart(blocks: readonly Block[]): number | undefined {
   const at = blocks.findIndex(isRemedy)
   const remedy = blocks[at]
   if (!remedy) return undefined
-  const parts = blocks.flatMap((block) => partIn(block).slice(1).join('').toLowerCase() || [])
-  const above = blocks.slice(0, at).filter((one, n) => one.heading && (n > 0 || partIn(one)[1]))
+  const parts = blocks.flatMap((block) => partIn(block).name?.toLowerCase() ?? [])
+  const above = blocks.slice(0, at).filter(({ code, text }) => !code && text.trim() !== '')
+  const headings = above.filter((one) => one.heading && (one !== blocks[0] || partIn(one).name))
   const isOneProblem =
-    new Set(parts).size === parts.length && (above.length === 0 || above.some((one) => partIn(one)[1]))
+    new Set(parts).size === parts.length && (headings.length === 0 || headings.some((one) => partIn(one).name))
+  // A remedy below a heading such as "Windows" applies only there. The title of the page is no such heading.
   const isNested = above.some(
-    (one) => !partIn(one)[1] && Number(one.heading?.level) < (remedy.heading?.level ?? Infinity),
+    (one) =>
+      !partIn(one).name &&
+      Number(one.heading?.level) < (remedy.heading?.level ?? Infinity) &&
+      (one !== blocks[0] || one.heading?.level !== 1),
   )
-  return isOneProblem && !isNested ? remedy.start : undefined
+  if (!isOneProblem || isNested) return undefined
+  const isCondition = (one: Block): boolean => one === above.at(-1) && /^\W{0,12}If .*:\**$/.test(one.text)
+  return (above.find((one) => CAUTION.test(one.text) || isCondition(one)) ?? remedy).start
 }

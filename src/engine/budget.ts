@@ -32,6 +32,7 @@ const shorter =
     const block = blocksOf(text).findLast(({ start }) => start < cut.length)
     if (!block?.code) return `${cut}…`
     if (block.start + block.text.length <= cut.length) return `${cut}\n…`
+    // The opening fence and the whole commands: a line that ends with \, | or & is continued.
     const commands = /^.*\n[^]*(?<![\\|&])\n/.exec(text.slice(block.start, cut.length + 1))?.[0]
     return `${text.slice(0, block.start)}${commands ? `${commands}…\n${block.text.split('\n').at(-1)}` : '…'}`
   }

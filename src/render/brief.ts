@@ -1,4 +1,4 @@
-import { blocksOf, counted, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
+import { blocksOf, CAUTION, counted, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 import { DOUBTS, versionsText } from './words.ts'
 
@@ -68,7 +68,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
     difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
   const whole = solution?.action ?? passage ?? text
-  // The title names the problem, and the little room is for its remedy.
+  // The title already names the problem, so the text begins at the remedy.
   const start = passage === undefined && whole.length <= MARKDOWN_CHARS ? remedyStart(blocksOf(whole)) : 0
   const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
@@ -93,8 +93,8 @@ function firstBlocks(markdown: string, tokensMax: number): string {
   let left = tokensMax
   const blocks = blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS))).filter(({ text }) => text.trim() !== '')
   for (const [at, { code, heading, text }] of blocks.entries()) {
-    // Several headings in a row would leave no room for their text.
-    if (heading && blocks[at + 1]?.heading) continue
+    // Several headings in a row would leave no room for their text. One that warns is kept.
+    if (heading && blocks[at + 1]?.heading && !CAUTION.test(heading.text)) continue
     // A fence that the author left open would take in what follows, and its code may have been cut.
     const fence = FENCE.exec(text)?.[1]
     const closed = `${text.trimEnd()}${fence && !code ? `\n…\n${fence}` : ''}`

@@ -66,7 +66,7 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
     if (words.length === 0) continue
     const next = sentences.slice(at, at + SENTENCES_MAX)
     const first = next.find(({ isHeading }) => !isHeading)
-    // Headings alone say nothing.
+    // A passage needs text below its headings.
     if (!first) continue
     const near = next.filter((one) => one.start <= first.start || one.end - start <= PASSAGE_CHARS)
     const nextSection = near.findIndex(({ isHeading }, n) => isHeading && near[n - 1]?.isHeading === false)
@@ -80,7 +80,7 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
       best = { score, start, end: passage.at(-1)?.end ?? start, above, isNamed: !!heading?.words.length }
   }
   if (best.score === 0) return undefined
-  // Above the remedy, a passage would only repeat the symptom, unless the question names its heading.
+  // A passage above the remedy would only repeat the symptom. It stays if the question has a word of its heading.
   const remedy = isKnown || best.isNamed ? 0 : (remedyStart(blocks) ?? 0)
   const last = sentences.findLast(({ end }) => end - remedy <= SHORT_CHARS)
   if (best.start < remedy) return partOf(text, blocks, remedy, last?.end ?? remedy).toWellFormed()

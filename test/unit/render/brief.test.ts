@@ -92,3 +92,10 @@ test('a note or an imported fix about one problem is shown from its remedy', () 
 test('of several headings in a row, only the last is shown', () => {
   assert.equal(noteLines('# Upload\n\n## Hosts\n\n### Primary\nIt is db1.'), '### Primary\nIt is db1.')
 })
+
+test('a short form keeps a warning or a condition above the remedy', () => {
+  for (const line of ['**Never do this on the primary.**', 'This applies only to staging.', 'If the queue is empty:'])
+    assert.equal(noteLines(`Symptom: it stops\n${line}\nFix: reset it`), `${line}\nFix: reset it`)
+  for (const note of ['### Windows\nFix: reset it', '## Only on staging\n### Reset\nDrop the tables.'])
+    assert.equal(noteLines(note), note)
+})
