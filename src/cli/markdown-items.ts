@@ -1,5 +1,14 @@
-import { type Block, blocksOf, ITEM_LIMITS, sha256, textOf, withoutMarkup } from '../common/index.ts'
-import { type Section, sectionsOf, TROUBLESHOOTING } from './markdown-page.ts'
+import {
+  type Block,
+  blocksOf,
+  CAUTION,
+  ITEM_LIMITS,
+  REMEDY_NAMES,
+  sha256,
+  textOf,
+  withoutMarkup,
+} from '../common/index.ts'
+import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING } from './markdown-page.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
@@ -21,6 +30,13 @@ export type PageItem =
 /** The name of a page that quotes errors of earlier releases, without advice. */
 const CHANGELOG = /change.?log|release.?notes/i
 
+/** Returns whether a section only introduces an error, and leaves the advice to the sections after it. */
+const isIntroduction = (section: Section, next: Section | undefined): boolean =>
+  /^(?:overview|summary|description|introduction|background)$/i.test(section.heading) &&
+  next !== undefined &&
+  levelOf(next) >= levelOf(section) &&
+  !hasRemedy(section)
+
 /** Returns the items of a page; none for one without text. `name` is its title if it has none. */
 export function itemsOfPage(name: string, page: string): readonly PageItem[] {
   const [, front = '', body = ''] = /^(--- *\n.*?\n--- *\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
@@ -32,7 +48,10 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
   )
   const sections = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`)))
     .flatMap(splitProblems)
-    .map((section) => ({ ...section, item: (CHANGELOG.test(name) ? undefined : fixOf(section)) ?? guideOf(section) }))
+    .map((section, at, { [at + 1]: next }) => {
+      const fix = CHANGELOG.test(name) || isIntroduction(section, next) ? undefined : fixOf(section)
+      return { ...section, item: fix ?? guideOf(section) }
+    })
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
   return [...notes, ...sections.flatMap(({ blocks, item }) => [item ?? [], fixesInTables(blocks)].flat())]
@@ -54,17 +73,26 @@ function piecesOf(text: string, max: number): readonly string[] {
 /** Words of a summary that only invites a click: "Show the full error". */
 const INVITATION = /\b(?:click|expand|show|full|example|output|details)\b/i
 
-/** A bold line that begins a problem: "**Issue: slow start**", "**Permission denied:**", but not "**Error output:**". */
+/** The beginning of a condition or a remark in advice. */
+const REMARK = /^\W{0,12}(?:if|unless|only|before|note|make sure|stop|you)\b/i
+
+/**
+ * Returns whether a bold line begins a problem: "Issue: slow start", "Permission denied:". A label such as
+ * "Error output:" does not, nor does a warning such as "Do not run this if the backup failed".
+ */
 const isBoldProblem = (text: string): boolean =>
   /^\W*(?:error|issue|problem|q)(?: #?\d+)?: \S/i.test(text) ||
-  (!ADVICE.test(text) && FAILURE.test(text.replaceAll(/\b(?:error|exception)s?\b/gi, ''))) ||
+  (!ADVICE.test(text) &&
+    !CAUTION.test(text) &&
+    !REMARK.test(text) &&
+    FAILURE.test(text.replaceAll(/\b(?:error|exception)s?\b/gi, ''))) ||
   /^["`].+ error:?$/.test(text)
 
-/** A label that begins a line on a problem: "**Error**: `zork: not found`". One problem may have several different ones. */
+/** Returns the label of a line such as "**Error**: `zork: not found`". */
 const problemLabel = ({ text }: Block): string | undefined =>
   /^\*\*(?:Error|Issue|Problem|Symptom)(?:\*\*:|:\*\*)(?= \S)/.exec(text)?.[0]
 
-/** Makes a heading of a bold line or the summary of a collapsed section that names a failure, and of a line with `label`. */
+/** Returns a line as a heading if it begins a problem: a bold line, a collapsed section's summary, or a line with `label`. */
 function asHeading(line: Block, label: string | undefined): Block {
   if (label && problemLabel(line) === label) return { ...line, heading: { level: 6, text: withoutMarkup(line.text) } }
   const [, summary, bold] =
@@ -78,11 +106,19 @@ function asHeading(line: Block, label: string | undefined): Block {
 function splitProblems(section: Section): readonly Section[] {
   const blocks = section.blocks.filter(({ text }) => !/^\s*<\/?details(?: open)?>\s*$/.test(text))
   const [label, ...labels] = blocks.flatMap((one) => problemLabel(one) ?? [])
+  // One problem may have both "Symptom" and "Error", so only a repeated label begins another.
   const repeated = labels.find((other) => other === label)
-  const lines = blocks.map((one) => asHeading(one, repeated))
+  let isAfterProblem = false
+  const lines = blocks.map((one) => {
+    const line = asHeading(one, repeated)
+    // Errors in a row share the advice below them.
+    const shown = isAfterProblem ? one : line
+    if (!/^(?:or)?:?$/i.test(one.text.trim())) isAfterProblem = line !== one
+    return shown
+  })
   const parts = sectionsOf(lines, section.isTroubleshooting).filter((one) => one.blocks.length > 0)
   const [first, ...others] = parts
-  // Under a heading that only groups problems, the error of one must not get the advice for the others.
+  // A list of problems is split even if only one quotes an error, which would otherwise get the advice for all.
   const isGroup = first && others.length > 1 && !problemOf(first).error && fixOf(section)
   return isGroup || parts.filter(fixOf).length > 1 ? parts : [section]
 }
@@ -115,8 +151,10 @@ function withSubsections(sections: readonly Section[]): readonly Section[] {
 }
 
 /** A label after which code and quotes are advice, not the error. */
-const ADVICE =
-  /^\W{0,12}(?:(?:root|possible|common|quick|likely) )?(?:cause|reason|diagnos|solution|fix|resolution|mitigation|workaround|check|step|to fix)/i
+const ADVICE = new RegExp(
+  String.raw`^\W{0,12}(?:(?:${QUALIFIERS}) )?(?:cause|reason|diagnos|${REMEDY_NAMES}|check|step|to fix)`,
+  'i',
+)
 /** A label of the error itself. */
 const LABEL = /^\W{0,12}(?:error(?: message)?s?|symptoms?)\W*$/i
 /** The end of a sentence that announces a message: "… fails with the following error:". */
@@ -180,8 +218,8 @@ function errorIn({ code, text }: Block, before: string): string | undefined {
 const TROUBLE =
   /\b(?:errors?|fail|issue|problem|bug|symptom|warning|troublesh|crash|broken|missing|conflict|fix|not\b|cannot)|n['’]t\b/i
 /** The label of a remedy or its cause. "Step 1" and "Check" begin lines of any page. */
-const REMEDY =
-  /^\W{0,12}(?:\w+ )?(?:causes?|solutions?|fix(?:es)?|resolution|mitigation|workaround)(?: \d)?\**(?::|\s*$)/im
+const REMEDY = new RegExp(String.raw`^\W{0,12}(?:\w+ )?(?:cause|${REMEDY_NAMES})(?:e?s)?(?: \d)?\**(?::|\s*$)`, 'im')
+const hasRemedy = ({ blocks }: Section): boolean => blocks.some(({ code, text }) => !code && REMEDY.test(text))
 /** A line that only a program prints: "TypeError: …", "fatal: …", "npm ERR! …", "ssh: Could not …". */
 const ERROR_LINE =
   /^[^\w\n]{0,4}(?:\S+ )?(?:[\w.]*(?:Error|Exception)|error|ERROR|ERR!|fatal|FATAL|panic)(?:\[\w+\])?(?:[:\]]|(?<=!)) |^(?:[\w./-]+: )?(?:[Cc]annot|[Cc]ould not|[Ff]ailed to|[Uu]nable to) /m
@@ -189,17 +227,17 @@ const ERROR_LINE =
 const SYSTEM_LINE =
   /^[\w./@-][^\n"'#|]{0,120}: (?:Got )?(?:permission denied|command not found|no such file or directory|address already in use|connection refused|operation not permitted|error while loading|error(?: [A-Z]+\d+)?: )|^Exception in thread "/im
 
-/** In a section on another subject, an error after this much text is an aside, as is one in a list or a table. */
+/** In a section that is not about a problem, an error after this much text is only mentioned in passing. */
 const LEAD_CHARS_MAX = 400
+/** An entry of a list or a row of a table. */
 const ENTRY = /^(?:[-*+] |\d+[.)] |\|)/
 
 /** Returns the error that a section quotes before its advice, and the blocks of the advice. */
 function problemOf(section: Section): { readonly error: string | undefined; readonly advice: readonly Block[] } {
   const { heading } = section
   const blocks = section.blocks.slice(1)
-  const isNamed = TROUBLE.test(heading) || section.blocks.some(({ code, text }) => !code && REMEDY.test(text))
   // In other sections, commands and examples have words such as "error" too.
-  const isProblem = isNamed || section.isTroubleshooting
+  const isProblem = section.isTroubleshooting || TROUBLE.test(heading) || hasRemedy(section)
   const hasTable = fixesInTables(blocks).length > 0
   let error: string | undefined
   let advice = blocks
@@ -207,7 +245,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   for (const block of blocks) {
     if (ADVICE.test(block.text) && !block.code) break
     const isAside = ENTRY.test(block.text) || block.start - (blocks[0]?.start ?? 0) > LEAD_CHARS_MAX
-    if ((isAside && !isNamed && !FAILURE.test(heading)) || (hasTable && block.text.startsWith('|'))) continue
+    if ((isAside && !isProblem && !FAILURE.test(heading)) || (hasTable && block.text.startsWith('|'))) continue
     error = errorIn(block, before.text)
     const lead = block.code ? before.text : `${before.text}\n${block.text.replace(error ?? '', '')}`
     if (error && !isProblem && !ERROR_LINE.test(error) && !SYSTEM_LINE.test(error) && !TROUBLE.test(lead))
@@ -222,16 +260,12 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   return { error, advice }
 }
 
-/** The heading of a page's introduction. The advice for its error is in the other sections. */
-const INTRODUCTION = /^(?:overview|summary|description|introduction|background)$/i
-
 /** Returns a section as a fix. Undefined if it quotes no error, or is too long. */
 function fixOf(section: Section): PageItem | undefined {
   const { advice, error } = problemOf(section)
   const { heading } = section
   const action = withoutRule(textOf(advice))
-  if (!error || !action || !heading || INTRODUCTION.test(heading) || action.length > ITEM_LIMITS.actionMax)
-    return undefined
+  if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
 }
 

@@ -1,4 +1,4 @@
-import { type Block, isRemedy } from '../common/index.ts'
+import { type Block, isRemedy, REMEDY_NAMES } from '../common/index.ts'
 
 /* Divides a Markdown page into one section for each subject or problem. */
 
@@ -12,35 +12,44 @@ export interface Section {
 
 export const TROUBLESHOOTING = /trouble.?shoot|\bfaq|\b(?:errors|issues|problems|pitfalls|gotchas)\b/i
 
-/** Headings of the parts of one problem. "Problem 2" begins another problem. */
-const PART =
-  /^(?:(?:the|root|possible|common|quick|likely) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:solution|fix|workaround)(?:e?s| \d)?|resolution|prevention|meaning|impact|mitigation|checks|applies to)(?: [a-z]+| \(.*\))?\W*$/i
+/** Words before the name of a part: "Root cause", "Quick fix". */
+export const QUALIFIERS = 'root|possible|common|quick|likely'
 
-/** The beginning of a heading of advice: "Fix option 1: restart it". */
-const ADVICE = /^(?:root )?(?:cause|solution|fix|resolution|workaround|mitigation)(?:e?s)?\b/i
+/** Headings of the parts of one problem. "Problem 2", "Error (401)" and "Checks fail" begin another problem. */
+const PART = new RegExp(
+  String.raw`^(?:(?:the|${QUALIFIERS}) )?(?:error(?: messages?)?|symptoms?|problem|issue|causes?|reasons?|why|diagnosis|(?:${REMEDY_NAMES})(?:e?s| \d)?|prevention|meaning|impact|checks(?! fail)|applies to)(?: [a-z]+|(?<!error|problem|issue) \([^()]*\))?\W*$`,
+  'i',
+)
+
+/** The beginning of a heading of advice: "Fix option 1: restart it". "Fix the mirror" has a subject of its own. */
+const ADVICE_HEADING = new RegExp(String.raw`^(?:root )?(?:cause|${REMEDY_NAMES})(?:e?s)?\b(?! (?:the|an?) )`, 'i')
 
 /** Returns one section for each heading that is not a part of the one before. */
 export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean): readonly Section[] {
   const sections: Section[] = [{ heading: '', blocks: [], isTroubleshooting }]
   let partLevel = Infinity
+  let hasAdvice = false
   let troubleLevel = isTroubleshooting ? 0 : Infinity
   const headings = blocks.filter(({ heading }) => heading)
-  const beforeAdvice = new Set(headings.filter((_, at) => ADVICE.test(headings[at + 1]?.heading?.text ?? '')))
+  const beforeAdvice = new Set(headings.filter((_, at) => ADVICE_HEADING.test(headings[at + 1]?.heading?.text ?? '')))
   for (const block of blocks) {
     const { level = 0, text } = block.heading ?? {}
     // Without the list number or emoji in front.
     const heading = text?.replace(/^[^\p{L}\p{N}"`“]*(?:\d+[.)] )?/u, '').trim()
-    const own = sections.at(-1)?.blocks ?? []
-    // Beside the parts of a problem, any advice is a part too, and so is a heading such as "Source" before the advice.
+    const isAdvice = ADVICE_HEADING.test(heading ?? '')
+    // On the level of a problem's parts, two more headings are parts: any heading of advice, and the one directly
+    // before the first advice, such as "Source".
     const isPart =
       level === partLevel &&
-      Number(own[0]?.heading?.level) < level &&
-      (ADVICE.test(heading ?? '') || (beforeAdvice.has(block) && !own.some(isRemedy)))
+      Number(sections.at(-1)?.blocks[0]?.heading?.level) < level &&
+      (isAdvice || (beforeAdvice.has(block) && !hasAdvice))
     if (heading !== undefined && level <= partLevel && !isPart) partLevel = PART.test(heading) ? level : Infinity
     if (heading !== undefined && partLevel === Infinity) {
       if (level <= troubleLevel) troubleLevel = TROUBLESHOOTING.test(heading) ? level : Infinity
       sections.push({ heading, blocks: [], isTroubleshooting: troubleLevel < Infinity })
+      hasAdvice = false
     }
+    hasAdvice ||= isAdvice || isRemedy(block)
     sections.at(-1)?.blocks.push(block)
   }
   return sections

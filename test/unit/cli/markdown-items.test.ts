@@ -350,3 +350,41 @@ test('an error in an introduction, a procedure, a reference or a changelog is no
   ] as const)
     assert.deepEqual(fixesOf(name, text), [], text)
 })
+
+const KEY = 'Error: the key is invalid'
+const MIRROR = 'fatal: could not read from the mirror'
+const errorsOf = (...page: string[]): unknown => fixesOf('help', ...page).map(([error]) => error)
+
+test('a description or summary with advice is a fix', () => {
+  const key = `## Key\n### Description\n${fenced(KEY)}\nRenew it.`
+  const mirror = `## Mirror\n### Summary\n${fenced(MIRROR)}\n### Fix\nJoin the VPN.\n### Links\nNone.`
+  assert.deepEqual(errorsOf(key, mirror), [KEY, MIRROR])
+})
+
+test('on a troubleshooting page, an error in a list or after a long text is a fix', () => {
+  const list = `## Deploy\n- If you see \`${KEY}\`, renew it.`
+  const long = `## Clone\n${'Copy the data. '.repeat(30)}\n${fenced(MIRROR)}\nJoin the VPN.`
+  assert.deepEqual(errorsOf('# Troubleshooting', list, long), [KEY, MIRROR])
+})
+
+test('a bold warning or condition stays in the advice', () => {
+  for (const line of ['Do not run this if the backup failed', 'If the check failed:', 'Note: you cannot undo it']) {
+    const advice = `Check it.\n**${line}**\nReset it.`
+    assert.deepEqual(fixesOf('help', '## Errors', `**\`${KEY}\`**`, advice, `**Error: \`${MIRROR}\`**\nWait.`), [
+      [KEY, advice],
+      [MIRROR, 'Wait.'],
+    ])
+  }
+})
+
+test('errors in a row share the advice below them', () => {
+  for (const errors of [`**Error**: \`${KEY}\`\n**Error**: \`${MIRROR}\``, `**\`${KEY}\`**\nor\n**\`${MIRROR}\`**`])
+    assert.deepEqual(fixesOf('help', `## Key errors\n${errors}\nRenew it.`), [[KEY, `${errors}\nRenew it.`]])
+})
+
+test('the heading of another problem is no part of the one before', () => {
+  for (const heading of ['Mirror', 'Fix the mirror', 'Checks fail', 'Error (mirror)']) {
+    const page = `# Errors\n## Symptom\n${fenced(KEY)}\n## Cause\nIt is old.\n## ${heading}\n${fenced(MIRROR)}\n## Fix\nWait.`
+    assert.deepEqual(errorsOf(page), [KEY, MIRROR], heading)
+  }
+})
