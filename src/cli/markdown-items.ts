@@ -181,7 +181,7 @@ const OUTPUT = new Set([
 ])
 const WORDS_MIN = 3
 /** Options of commands and names of files may have such words: --ignore-missing, ON_ERROR_STOP=1, failed.log. */
-const OPTION = /(?<!\S)(?:--?\w[\w=-]*|[A-Z_]+=|[\w/*-]+\.[a-z]{2,4}(?!\S))/g
+const OPTION = /(?<!\S)(?:-[-a-z][\w=-]*|[A-Z_]+=|[\w/*-]+\.[a-z]{2,4}(?!\S))/g
 const isMessage = (text: string): boolean =>
   FAILURE.test(text.replaceAll(OPTION, '')) && text.split(/\s+/).length >= WORDS_MIN
 /** A prefix or a quoted name. Without one, a quote in a sentence is too general for one fix: "Cannot find module". */

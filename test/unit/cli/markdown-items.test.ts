@@ -367,6 +367,11 @@ test('on a troubleshooting page, an error in a list or after a long text is a fi
   assert.deepEqual(errorsOf('# Troubleshooting', list, long), [KEY, MIRROR])
 })
 
+test('a word in capitals after a dash is part of a message, not an option', () => {
+  const error = '-DENIED Redis is running in protected mode'
+  assert.deepEqual(errorsOf('# Troubleshooting', `## Cache\n${fenced(error)}\nSet a password.`), [error])
+})
+
 test('a bold warning or condition stays in the advice', () => {
   for (const line of ['Do not run this if the backup failed', 'If the check failed:', 'Note: you cannot undo it']) {
     const advice = `Check it.\n**${line}**\nReset it.`
