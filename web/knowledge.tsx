@@ -145,9 +145,11 @@ function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Ele
   const { data, error, reload } = useApi<Reply<'GET /v1/conflicts'>>(
     `/v1/conflicts?${new URLSearchParams(cursor === null ? {} : { cursor })}`,
   )
-  // Names the versions on the page, so that one that arrived later is not discarded unseen.
+  // Names the versions on the page, the current one first, so that one that arrived later is not discarded unseen.
   const keep = (id: string, take: string, shown: readonly Version[]) => async (): Promise<void> => {
-    await api('POST', `/v1/items/${id}/merge`, { body: { take, versions: shown.map(({ version }) => version) } })
+    const versions = shown.map(({ version }) => version)
+    const headers = { 'if-match': `"${versions[0]}"` }
+    await api('POST', `/v1/items/${id}/merge`, { body: { take, versions }, headers })
     reload()
     onResolved()
   }

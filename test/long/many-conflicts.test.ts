@@ -57,4 +57,18 @@ test('a node with many conflicts', async (t) => {
     await home.cli(['knowledge', 'merge', first.id, '--take', first.present.version])
     assert.match((await home.cli(['status'])).stdout, /conflicts +100 items with versions/)
   })
+
+  await t.test('the dashboard replaces no version that it has not shown', { skip: whyNoBrowser() }, async () => {
+    const page = await (await openBrowser(t)).newPage()
+    await page.goto((await home.cli(['dashboard', '--print'])).stdout.trim())
+    await page.locator('.connection.live').waitFor()
+    await page.goto(`${new URL(page.url()).origin}/#/knowledge/conflicts`)
+    await page.route('**/merge', async (route) => {
+      await home.cli(['knowledge', 'edit', /k_\w+/.exec(route.request().url())?.[0] ?? '', '--text', 'unseen'])
+      await route.continue()
+    })
+    const reply = page.waitForResponse('**/merge')
+    await page.getByRole('button', { name: 'Keep this version' }).first().click()
+    assert.match(await (await reply).text(), /changed meanwhile/)
+  })
 })
