@@ -190,7 +190,8 @@ export async function runningNode(common: Common): Promise<LocalNode & { readonl
   const state = stateOf(common)
   const { root } = state
   // A node with an unreadable folder is not picked without its name.
-  const candidates = common.name !== undefined || existsSync(node.paths.dir) ? [node] : knownNodes(state)
+  const isNamed = Boolean(common.name ?? process.env['MCP_SWARM_NAME'])
+  const candidates = isNamed || existsSync(node.paths.dir) ? [node] : knownNodes(state)
   for (const folder of [root, state.nodes, ...candidates.map(({ paths }) => paths.dir)]) refuseUnreadable(folder)
   const system = unitAt('system', common.name)
   const service = serviceOf(node)

@@ -49,6 +49,7 @@ test('a node outlasts an unreadable state directory, and says so', { skip: whyNo
 
   chmodSync(paths.dir, 0)
   assert.match((await home.cli(['status'])).stderr, /you have no access to \S+alpha/)
+  assert.match((await home.cli(['status'], { env: { MCP_SWARM_NAME: 'beta' } })).stderr, /"beta" is not running/)
   chmodSync(home.dir, 0)
   node.kill('SIGTERM')
   await until('it has ended', () => node.exitCode !== null)
