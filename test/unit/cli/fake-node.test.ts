@@ -374,6 +374,23 @@ longTest('a merge replaces no version that is newer than its text', async (t) =>
   assert.deepEqual(expected, [`"${current}"`, `"${past}"`])
 })
 
+longTest('the history of a memory marks the versions that are forgotten', async (t) => {
+  const memory = {
+    question_id: 'disk',
+    question: '',
+    response: '',
+    tags: [],
+    visibility: 'swarm',
+    destructive: [],
+    suspicious: [],
+    updated: '2026-01-01T00:00:00Z',
+  }
+  const history = [2, 1].map((rev) => ({ ...memory, rev, forgotten: rev === 1 }))
+  const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify({ history })))
+  const { stdout } = await home.cli(['memory', 'show', 'disk', '--history', ...NODE])
+  assert.deepEqual(stdout.match(/version \d|forgotten/g), ['version 2', 'version 1', 'forgotten'])
+})
+
 longTest('audit names nodes without a request that waits for them', async (t) => {
   const entries = [{ at: '2026-01-01T00:00:00Z', action: 'member-admitted', actor: 'node abc', subject: 'ben' }]
   const home = await homeWith(t, ({ url }, reply) =>
