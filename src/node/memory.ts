@@ -405,7 +405,8 @@ async function usable(
 
 /** trustedMemories filters and marks a port's memories by this node's trust, wherever they are stored. */
 export function trustedMemories(port: MemoryPort, trust: Trust): MemoryPort {
-  const hasTag = (tag: string | undefined) => (one: MemoryView) => tag === undefined || one.tags.includes(tag)
+  const hasTag = (tag: string | undefined) => (one: MemoryView) =>
+    tag === undefined || one.tags.some((own) => own.toLowerCase() === tag.toLowerCase())
   /** The store knows nothing of trust, so the search is widened if hidden or guests' memories took places. */
   const search = async (op: Extract<MemoryOp, { op: 'search' }>): Promise<readonly Recalled[]> => {
     const found = (await port.ask(op)).hits

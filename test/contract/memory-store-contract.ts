@@ -245,6 +245,13 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       await assert.rejects(store.list({ ...asks(), limit: 5, after: 'nonsense' }), { code: 'SWARM_BAD_INPUT' })
     })
 
+    it('ignores the case of a tag', async (store) => {
+      const long = 'ABCDEFGHIJKLMNOPQRSTUVWXYZАБВГДЕЖЗИКЛМНО'
+      await store.put(draft({ question: 'q', tags: ['Ops', 'Übung', 'İzmir', long] }))
+      for (const tag of ['ops', 'OPS', 'übung', 'İzmir', long.toLowerCase()])
+        assert.equal((await store.list({ ...asks(), tag, limit: 10 })).memories.length, 1, tag)
+    })
+
     it("lists for an export the caller's newest version of each audience, oldest first", async (store) => {
       const versions = [
         { response: 'hidden from all', visibility: 'private' },

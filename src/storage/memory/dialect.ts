@@ -143,7 +143,12 @@ export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean
   if (filter.tag !== undefined) {
     // With a comma for its `[`, every tag in the JSON list starts with `,"`; the text between two tags does not.
     const find = sql.raw(backend === 'sqlite' ? 'instr' : 'strpos')
-    parts.push(sql`${find}(',' || substr(v.tags, 2), ${`,${JSON.stringify(filter.tag)}`}) > 0`)
+    // Case does not matter. SQL's lower() knows only ASCII in SQLite, and depends on the locale in PostgreSQL.
+    const capitals = new Set(`${filter.tag}${filter.tag.toUpperCase()}`.match(/\p{Lu}/gu))
+    const lower = (text: RawBuilder<unknown>): RawBuilder<unknown> =>
+      [...capitals].reduce((inner, one) => sql`replace(${inner}, ${one}, ${one.toLowerCase()})`, text)
+    const wanted = sql`${`,${JSON.stringify(filter.tag)}`}`
+    parts.push(sql`${find}(${lower(sql`',' || substr(v.tags, 2)`)}, ${lower(wanted)}) > 0`)
   }
   return sql<boolean>`(${sql.join(parts, sql` AND `)})`
 }

@@ -69,6 +69,13 @@ test('memories of withdrawn and blocked authors are not shown', async (t) => {
   }
 })
 
+test('a tag is found in upper and lower case', async (t) => {
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: () => false }
+  const { send } = realGateway({ behind: { memory: trustedMemories(await realMemory(t), trust) } })
+  await send('POST', '/store_response', { question: 'What about disk?', response: 'prune', tags: ['Ops'] })
+  assert.match((await send('GET', '/v1/memories?q=disk&tag=ops')).body, /prune/)
+})
+
 test('similar questions are named, except those of such authors', async (t) => {
   const similarWhen = async (isShutOut: (node: string) => boolean): Promise<string> => {
     const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut }
