@@ -72,7 +72,7 @@ export const native: readonly Tool[] = [
     names: 'bazel bazelisk',
     isCompiler: true,
     wrappers: [
-      /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} failed:? (?:\(|not all outputs).*|Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{1,600} contains errors)$/,
+      /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300})|Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{1,600} contains errors)$/,
       /^(?<message>Target \/\/\S+ failed to build|FAILED: Build did NOT complete.*)$/,
     ],
     errors: [
@@ -80,7 +80,7 @@ export const native: readonly Tool[] = [
     ],
     // The user's own target or action, in which the error was found.
     aside:
-      /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w]{0,80}\/\/\S{1,300}: |^.{1,300}? failed: | and referenced by '\S{1,300}'$/g,
+      /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: | and referenced by '\S{1,300}'$/g,
   },
   { names: 'scons platformio pio', wrappers: [/^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/] },
   { names: 'pod', errors: [[/(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /, readPodReason]] },
