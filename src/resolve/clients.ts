@@ -131,12 +131,21 @@ export const withoutBody = (text: string): string => unescaped(BODY.exec(text)?.
 
 const unescaped = (quoted: string | undefined): string | undefined => quoted?.replaceAll(/\\+(?=["'])/g, '')
 
+/** Zod's list of issues in JSON, whose first lines are the same for every field. */
+const ISSUES = /^\[\s*\{(?=[^]{0,900}?"path": \[([^\]]{0,300})\])[^]{0,900}?"message": "(.{1,400})"/
+
+/** Returns the field and the message of the first issue in such a list. */
+export function firstIssue(text: string): string | undefined {
+  const [, path = '', message] = ISSUES.exec(text) ?? []
+  return message && `Invalid '${path.match(/[\w-]+/g)?.join('.') ?? ''}': ${unescaped(message)}`
+}
+
 const PREFIX = new RegExp(`^(?:${PREFIXES.map(({ source }) => source).join('|')}){1,4}(?=\\S)`)
 const SUFFIX = new RegExp(SUFFIXES.map(({ source }) => source).join('|'))
 
 /** Returns the message of the server without the text that a client has put around it. */
 export function withoutClient(message: string): string {
-  const outer = (RESPONSE.test(message) ? withoutBody(message) : message).replace(PREFIX, '')
+  const outer = (RESPONSE.test(message) ? withoutBody(message) : (firstIssue(message) ?? message)).replace(PREFIX, '')
   const inner = unescaped(ENCLOSING.map((pattern) => pattern.exec(outer)?.[1]).find(Boolean))
   return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '').replace(DRIVER, '$1)')
 }

@@ -6,7 +6,7 @@ import { environmentOf, LineReaders, type Runtime } from './parse/all.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
-import { isHeading, isRoutine, KEYWORD, lastLinesOf, ROUTINE_WEIGHT, whole } from './parse/generic.ts'
+import { isHeading, isRoutine, KEYWORD, lastLinesOf, ROUTINE_WEIGHT, whole, withReason } from './parse/generic.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -82,7 +82,9 @@ export function parse(text: string, exitCode?: number): Parsed {
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   return {
     cleaned,
-    occurrences: chosen.map(({ draft, role }) => occurrenceOf(located(draft, cleaned.lines), role)),
+    occurrences: chosen.map(({ draft, role }) =>
+      occurrenceOf(located(withReason(draft, cleaned.lines), cleaned.lines), role),
+    ),
     outer: chosen[0]?.outer,
     hasCause: chosen[0]?.draft.cause !== undefined,
     count,
@@ -232,7 +234,7 @@ const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '
 
 /** Output that lacks its line break: progress dots, `Compiling... `, or a prompt. Two words or more follow it. */
 const UNFINISHED =
-  /^(?:\.[.FEsx]{1,200}\.| {0,4}[A-Z][\w ,./'-]{2,100}?(?:\.{3,200}|…|\?? ?[[(][Yy](?:es)?\/[Nn]o?[\])][?:]?)|(?:Enter|Password)\b[\w ]{0,60}:) ?(?= *\S+ +\S)/
+  /^(?:\.[.FEsx]{1,200}\.| {0,4}[A-Z][\w ,./'-]{2,100}?(?:\.{3,200}(?!\.)|…|\?? ?[[(][Yy](?:es)?\/[Nn]o?[\])][?:]?)|(?:Enter|Password)\b[\w ]{0,60}:) ?(?= *\S{1,300} +\S)/
 
 /** Reads a clear error that follows such output. The line stays whole: it says what the program was doing. */
 function afterUnfinished(lines: string[], at: number): Draft | undefined {

@@ -206,7 +206,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
-      ((isVerdict || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
+      ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && needsContext && (!hasContext || around < AROUND_MIN)) ||
       hasOtherLocation(shown))
 

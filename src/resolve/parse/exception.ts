@@ -1,3 +1,4 @@
+import { firstIssue } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
 import { endOf, shortType, typeAndCode } from './tool.ts'
@@ -115,7 +116,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
         ? ['dotnet', 'csharp']
         : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)
-  const isCause = /Caused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
+  const isCause = /Caused by|--->|\[cause\]/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
     by: 'tool',
@@ -189,6 +190,8 @@ const MESSAGE_END =
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */
 function firstParagraph(messageLines: readonly string[]): string {
+  const issue = firstIssue(messageLines.join('\n'))
+  if (issue !== undefined) return issue
   // Prisma names the call, shows the source, and then says why.
   const call = messageLines.findIndex((line) => /^Invalid `\S{1,200}` invocation/.test(line))
   const reason = call < 0 ? undefined : messageLines.slice(call + 1).find((line) => PRISMA_REASON.test(line))

@@ -97,7 +97,7 @@ export const generic: Reader = {
   read(lines, at) {
     // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
     const line = (lines[at] ?? '').slice(0, LONG_LINE_CHARS)
-    if (isNoise(line) || FRAME.test(line)) return undefined
+    if (isNoise(line) || FRAME.test(line) || OS_ERROR.test(CAUSED_BY.exec(line)?.[1] ?? '')) return undefined
     const draft = (message: string, weight: number, more: Partial<Draft> = {}): Draft => ({
       by: 'generic',
       tool: '',
@@ -205,6 +205,32 @@ function stripBoilerplate(message: string): string {
 /** Returns whether a message only introduces the lines below: it ends in a colon and has no full sentence before. */
 export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(message)
 
+/** A link in a chain of causes, on one line. */
+const CAUSED_BY = /^\s+Caused by: (\S.*)/i
+/** A reason of the system as Rust prints it. Only the link before it says what failed. */
+export const OS_ERROR = /^[^:]{1,100} \(os error \d{1,6}\)$/
+/** The place of an error in a TOML file, as Rust programs print it above an excerpt and the reason. */
+const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
+/** A heading that announces errors: `Validation failed with the following errors:`. */
+const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
+const CAUSES_MAX = 12
+
+/** Appends the reason below a message that is the same for many faults: its last cause, or the first entry of its list. */
+export function withReason(draft: Draft, lines: readonly string[]): Draft {
+  const { by, message, start } = draft
+  const isGeneric = by === 'generic' && draft.end === start + 1
+  let end = isGeneric ? endOf(lines, start + 1, CAUSED_BY, CAUSES_MAX) : start + 1
+  const last = lines[end - 1] ?? ''
+  let reason = end > start + 1 ? CAUSED_BY.exec(last)?.[1] : undefined
+  if (TOML_PLACE.test(last) && EXCERPT.test(lines[end] ?? '')) {
+    end = excerptEnd(lines, end) + 1
+    reason = lines[end - 1]
+  } else if (isGeneric && reason === undefined && ANNOUNCES.test(message))
+    reason = /^\s*(?:[-*•] )?(\S+ \S+ \S.*)/.exec(lines[end++] ?? '')?.[1]
+  if (!reason?.trim() || message.includes(reason.trim())) return draft
+  return { ...draft, message: `${message.replace(/:$/, '')}: ${reason.trim()}`, end: Math.max(end, draft.end) }
+}
+
 const programName = (prefix: string): string =>
   /^[a-z][\w-]{1,20}$/.test(prefix) &&
   !/^(?:message|msg|name|code|reason|detail|cause|info|status|result|output)$/.test(prefix)
@@ -245,7 +271,9 @@ export function whole(lines: readonly string[], wrappers: readonly Draft[], hasF
   const wrapped = new Set(
     wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
   )
-  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && !isNoise(line))
+  // The entries of a list look like progress.
+  const isSaid = (line: string, at: number): boolean => !isNoise(line) || ANNOUNCES.test(lines[at - 1] ?? '')
+  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && isSaid(line, at))
   if (content.length === 0 || content.length > 6) return undefined
   const text = content.join('\n').slice(0, WHOLE_CHARS_MAX)
   const plain = PLAIN.exec(text)?.groups

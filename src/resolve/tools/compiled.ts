@@ -1,4 +1,5 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
+import { OS_ERROR } from '../parse/generic.ts'
 import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 import type { Draft } from '../occurrence.ts'
 import { EXITED } from '../primary.ts'
@@ -46,7 +47,9 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
   let end = at + 1
   let [message, start]: [string | undefined, number] = [undefined, at]
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
-    const isReason = /^\s*Caused by:$/.test(lines[next] ?? '') || /^\s*thread '.*panicked at /.test(lines[next] ?? '')
+    // anyhow numbers the links below one heading. The frames of a backtrace have three spaces before their numbers.
+    const isNumbered = start > at && /^ {4}[1-9]: /.test(lines[next + 1] ?? '')
+    const isReason = isNumbered || /^\s*(?:Caused by:$|thread '.*panicked at )/.test(lines[next] ?? '')
     // Long panic messages begin with an empty line.
     const firstLine = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
     const reason = isReason ? (firstLine ?? '').trim().replace(/^\d{1,3}: /, '') : ''
@@ -57,7 +60,7 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
       end = endOf(lines, next + 2, /^\s*note: /, 1)
       return { ...draft, wrapper: true, weight: 15, end, output: { from, to: next, indent: '  ' } }
     }
-    message = reason
+    message = OS_ERROR.test(reason) ? `${message ?? draft.message}: ${reason}` : reason
     start = next + 1
     end = next + 2
   }
@@ -203,6 +206,9 @@ export const compiled: readonly Tool[] = [
         /^(?:error|Error): (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).+)$/,
         readCauseChain,
       ],
+    ],
+    wording: [
+      [/^could not execute process `([^\s`]{1,300}).* \(never executed\): No such file.*/, "command not found: '$1'"],
     ],
   },
   {

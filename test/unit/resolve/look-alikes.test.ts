@@ -60,6 +60,37 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'update the submodule',
   ],
   [
+    'the text around the exit status of a script of rpmbuild',
+    (text) => `${text}\nerror: Bad exit status from /var/tmp/rpm-tmp.Rypqg6 (%check)`,
+    'The schema lags behind the migrations',
+    'Coverage is below the target',
+    'run make schema',
+  ],
+  [
+    'the program that cargo cannot start',
+    (name) =>
+      `error: could not execute process \`${name} target/debug/shop\` (never executed)\n\nCaused by:\n  No such file or directory (os error 2)`,
+    'sccache',
+    'cachepot',
+    'run make tools',
+  ],
+  [
+    'the file that a Rust program cannot read',
+    (file) =>
+      `Error: the server did not start\n\nCaused by:\n    0: failed to read ${file}\n    1: No such file or directory (os error 2)`,
+    '/srv/shop/port.txt',
+    '/srv/shop/Cargo.toml',
+    'run make setup',
+  ],
+  [
+    'the field that Zod misses',
+    (name) =>
+      `ZodError: ${JSON.stringify([{ code: 'invalid_type', expected: 'string', path: [name], message: 'Required' }], null, 2)}\n    at file:///srv/shop/env.js:2:9`,
+    'DATABASE_URL',
+    'STRIPE_KEY',
+    'run make env',
+  ],
+  [
     'the plugin that protoc lacks',
     (name) => `${name}: program not found or is not executable`,
     'protoc-gen-go',
@@ -931,4 +962,13 @@ test('a short message is the same with its place after it, if it has the same na
 test('a fix for a short message of one program is a possible match without the name of that program', () => {
   const shared = { error: "Error: helm: unknown command 'serve'", action: 'Install the plugin' }
   assert.equal(bandOf(shared, "Error: unknown command 'serve'"), 'similar')
+})
+
+test('a fix for an exit code is not known for a text that shows another cause above it', () => {
+  const error = (text: string) =>
+    `[WebServer] ${text}\n\nError: Process from config.webServer was not able to start. Exit code: 1`
+  const shared = { error: error('seed the database first'), action: 'Run make seed' }
+  const isKnown = (text: string): boolean => bandOf(shared, error(text)) === 'known'
+  const texts = ['seed the database first', 'the license key has lapsed', 'DATABASE_URL must be set']
+  assert.deepEqual(texts.map(isKnown), [true, false, false])
 })
