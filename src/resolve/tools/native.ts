@@ -17,6 +17,9 @@ const readPodReason: ContextReader = (draft, lines, at) => {
   return hit?.[1] ? { ...draft, message: hit[1], end: lines.indexOf(hit.input, at) + 1 } : undefined
 }
 
+/** A place in a file of Bazel. In a log with timestamps, the label before it has been removed as a log level. */
+const BAZEL_PLACE = String.raw`^(?:ERROR: )?(?<file>\S{0,300}(?:BUILD|WORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: `
+
 /** Build tools, linkers and loaders. */
 export const native: readonly Tool[] = [
   {
@@ -72,12 +75,12 @@ export const native: readonly Tool[] = [
     names: 'bazel bazelisk',
     isCompiler: true,
     wrappers: [
-      /^ERROR: (?<message>\S{1,300}:\d{1,7}:\d{1,7}: .{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300})|Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{1,600} contains errors)$/,
-      /^(?<message>Target \/\/\S+ failed to build|FAILED: Build did NOT complete.*)$/,
+      new RegExp(
+        String.raw`${BAZEL_PLACE}(?<message>.{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300}))$`,
+      ),
+      /^(?:ERROR: |FAILED: )?(?<message>Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{0,600}Package '\S{0,300}' contains errors|Target \/\/\S+ failed to build)$/,
     ],
-    errors: [
-      /^ERROR: (?<file>\S{0,300}(?:BUILD|WORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: (?<message>.{3,})$/,
-    ],
+    errors: [new RegExp(String.raw`${BAZEL_PLACE}(?<message>(?!in \S+$).{3,})$`)],
     // The user's own target or action, in which the error was found.
     aside:
       /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: | and referenced by '\S{1,300}'$/g,
