@@ -219,12 +219,15 @@ function rejoin(text: NumberedLines): NumberedLines {
   // A repeated line is no evidence: agents often get the same output twice.
   const { size } = new Set(lines.filter((_, at) => isWrapped(at)))
   if (size === 0 || (size === 1 && !COMMON_WIDTHS.has(width))) return text
+  // Since other rows were wrapped, `fail` above `ed: reason` is one word, and no message of a program "ed".
+  const splitsWord = (at: number): boolean =>
+    lines[at]?.length === width && /[a-z]$/.test(lines[at]) && /^[a-z]{1,20}: /.test(lines[at + 1] ?? '')
   const out: string[] = []
   const outOrigins: number[] = []
   for (let at = 0; at < lines.length; at++) {
     let row = lines[at] ?? ''
     outOrigins.push(origins[at] ?? 0)
-    while (isWrapped(at)) row += lines[++at] ?? ''
+    while (isWrapped(at) || splitsWord(at)) row += lines[++at] ?? ''
     out.push(row)
   }
   return { lines: out, origins: outOrigins }

@@ -205,3 +205,13 @@ test('the limit of lines also holds if they end in carriage returns', () => {
   const { cut, lines } = clean(`first${'\r'.repeat(130_000)}last`)
   assert.deepEqual([cut, lines[0], lines.at(-1)], [true, 'first', 'last'])
 })
+
+test('joins a word that the terminal split before its colon, if it wrapped other rows too', () => {
+  const [progress, error] = [
+    `${'copied a b '.repeat(8)}done`,
+    `${'the upload of a file '.repeat(3)}to storage 1 failed: no quota`,
+  ]
+  const rows = (line: string): string => `${line.slice(0, 80)}\n${line.slice(80)}`
+  assert.deepEqual(clean(`${rows(progress)}\n${rows(error)}`).lines, [progress, error])
+  assert.deepEqual(clean(rows(error)).lines, [error.slice(0, 80), 'ed: no quota'])
+})
