@@ -196,6 +196,10 @@ const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 const OWN_LINE =
   /^(?:\s{2}|\t|$| ❯ | --> |!{5}|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
 
+/** The possible end of a word before a colon: up to four letters, but no label or common program. */
+const WORD_END =
+  /^(?!(?:note|help|hint|make|bash|z?sh|curl|psql|git|ssh|sudo|env|tar|cat|go|ld|cp|mv|rm|ls):)[a-z]{1,4}: /
+
 /** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
 function rejoin(text: NumberedLines): NumberedLines {
   const { lines, origins } = text
@@ -219,9 +223,9 @@ function rejoin(text: NumberedLines): NumberedLines {
   // A repeated line is no evidence: agents often get the same output twice.
   const { size } = new Set(lines.filter((_, at) => isWrapped(at)))
   if (size === 0 || (size === 1 && !COMMON_WIDTHS.has(width))) return text
-  // Since other rows were wrapped, `fail` above `ed: reason` is one word, and no message of a program "ed".
+  // Other rows were wrapped, so `fail` above `ed: reason` is one word rather than a message of the program "ed".
   const splitsWord = (at: number): boolean =>
-    lines[at]?.length === width && /[a-z]$/.test(lines[at]) && /^[a-z]{1,20}: /.test(lines[at + 1] ?? '')
+    lines[at]?.length === width && /[a-z]$/.test(lines[at]) && WORD_END.test(lines[at + 1] ?? '')
   const out: string[] = []
   const outOrigins: number[] = []
   for (let at = 0; at < lines.length; at++) {

@@ -214,4 +214,6 @@ test('joins a word that the terminal split before its colon, if it wrapped other
   const rows = (line: string): string => `${line.slice(0, 80)}\n${line.slice(80)}`
   assert.deepEqual(clean(`${rows(progress)}\n${rows(error)}`).lines, [progress, error])
   assert.deepEqual(clean(rows(error)).lines, [error.slice(0, 80), 'ed: no quota'])
+  for (const own of ['bash: mkdocs: command not found', 'docker: invalid reference format'])
+    assert.equal(clean(`${rows(progress)}\n${error.slice(0, 80)}\n${own}`).lines.at(-1), own)
 })
