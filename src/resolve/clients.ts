@@ -131,13 +131,13 @@ export const withoutBody = (text: string): string => unescaped(BODY.exec(text)?.
 
 const unescaped = (quoted: string | undefined): string | undefined => quoted?.replaceAll(/\\+(?=["'])/g, '')
 
-/** Zod's list of issues in JSON, whose first lines are the same for every field. */
-const ISSUES = /^\[\s*\{(?=[^]{0,900}?"path": \[([^\]]{0,300})\])[^]{0,900}?"message": "(.{1,400})"/
+/** Zod's message: a list of issues as indented JSON. Its first lines are the same for every field. */
+const ISSUES = /^\[\n\s*\{\n(?=[^]{0,900}?"path": \[([^\]]{0,300})\])[^]{0,900}?"message": "(.{1,400})"/
 
-/** Returns the field and the message of the first issue in such a list. */
+/** Returns the field, without array indexes, and the message of the first issue in Zod's list. */
 export function firstIssue(text: string): string | undefined {
   const [, path = '', message] = ISSUES.exec(text) ?? []
-  return message && `Invalid '${path.match(/[\w-]+/g)?.join('.') ?? ''}': ${unescaped(message)}`
+  return message && `Invalid '${path.match(/[a-z_][\w-]*/gi)?.join('.') ?? ''}': ${unescaped(message)}`
 }
 
 const PREFIX = new RegExp(`^(?:${PREFIXES.map(({ source }) => source).join('|')}){1,4}(?=\\S)`)

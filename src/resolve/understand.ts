@@ -264,6 +264,7 @@ const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
 const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
+/** The first line of a boxed source excerpt, as Gleam prints it. */
 const BOX = /^\s*┌─ /
 const CARET = /^\s*[~^]+$/
 /** The label with which rustc says which types are mismatched. */

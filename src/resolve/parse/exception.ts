@@ -116,7 +116,9 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
         ? ['dotnet', 'csharp']
         : [cause?.tool ?? 'node', cause?.language ?? 'javascript'])
   const named = typeAndCode(type, label)
-  const isCause = /Caused by|--->|\[cause\]/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
+  // Node.js prints an error without a stack in brackets, followed by its properties.
+  const isStackless = lead.includes('[cause]') && message.endsWith('] {')
+  const isCause = isStackless || /Caused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
     by: 'tool',

@@ -59,7 +59,7 @@ const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
 /** Words and phrases that indicate a failure. */
 export const KEYWORD =
-  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|not recogni[sz]ed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|deny(?=\(\d))\b/i
+  /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|not recogni[sz]ed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|found issues|deny(?=\(\d))\b/i
 /** "Error" as the first word of a sentence rather than a label: `Error syncing pod`. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
 /** A compiler message after a location: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title`. */
@@ -97,7 +97,7 @@ export const generic: Reader = {
   read(lines, at) {
     // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
     const line = (lines[at] ?? '').slice(0, LONG_LINE_CHARS)
-    if (isNoise(line) || FRAME.test(line) || OS_ERROR.test(CAUSED_BY.exec(line)?.[1] ?? '')) return undefined
+    if (isNoise(line) || FRAME.test(line)) return undefined
     const draft = (message: string, weight: number, more: Partial<Draft> = {}): Draft => ({
       by: 'generic',
       tool: '',
@@ -107,6 +107,8 @@ export const generic: Reader = {
       end: excerptEnd(lines, at + 1),
       ...more,
     })
+    // This reason weighs less than the line above, which says what failed and gets it appended (`withReason`).
+    if (OS_ERROR.test(CAUSED_BY.exec(line)?.[1] ?? '')) return draft(line.trim(), KEYWORD_WEIGHT - 7)
     if (FIELD.test(line)) {
       const isField = (nth: number): boolean =>
         Math.abs(nth - at) < EMBEDDED_LINES_MAX && FIELD.test(lines[nth] ?? '')
@@ -205,17 +207,29 @@ function stripBoilerplate(message: string): string {
 /** Returns whether a message only introduces the lines below: it ends in a colon and has no full sentence before. */
 export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(message)
 
-/** A link in a chain of causes, on one line. */
+/** A cause that is printed on the same line as its label. */
 const CAUSED_BY = /^\s+Caused by: (\S.*)/i
-/** A reason of the system as Rust prints it. Only the link before it says what failed. */
-export const OS_ERROR = /^[^:]{1,100} \(os error \d{1,6}\)$/
+/** A file that cannot be opened, as Rust reports it. Only the message before it names the file. */
+export const OS_ERROR =
+  /^(?:No such file|(?:Is|Not) a directory|The system cannot find|Permission denied|Access is denied|Operation not permitted)[^:]{0,40} \(os error \d{1,2}\)$/
 /** The place of an error in a TOML file, as Rust programs print it above an excerpt and the reason. */
 const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
 /** A heading that announces errors: `Validation failed with the following errors:`. */
 const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
+/** A line of three words or more that is no stack frame. The first group is its bullet or indentation. */
+const ENTRY = /^(\s*[-*•] |\s*)(?!at )(\S+ \S+ \S.*)/
 const CAUSES_MAX = 12
 
-/** Appends the reason below a message that is the same for many faults: its last cause, or the first entry of its list. */
+/** Returns the text of a line below a heading, if it is indented, has a bullet, or has a word such as "failed". */
+function entryOf(line = ''): string | undefined {
+  const [, indentation, text] = ENTRY.exec(line) ?? []
+  return indentation || (KEYWORD.test(line) && !isNoise(line)) ? text : undefined
+}
+
+/**
+ * Appends to a message the reason that is printed below it: the last cause, the line below a TOML excerpt, or the first
+ * entry below a heading.
+ */
 export function withReason(draft: Draft, lines: readonly string[]): Draft {
   const { by, message, start } = draft
   const isGeneric = by === 'generic' && draft.end === start + 1
@@ -224,11 +238,11 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
   let reason = end > start + 1 ? CAUSED_BY.exec(last)?.[1] : undefined
   if (TOML_PLACE.test(last) && EXCERPT.test(lines[end] ?? '')) {
     end = excerptEnd(lines, end) + 1
-    reason = lines[end - 1]
-  } else if (isGeneric && reason === undefined && ANNOUNCES.test(message))
-    reason = /^\s*(?:[-*•] )?(\S+ \S+ \S.*)/.exec(lines[end++] ?? '')?.[1]
-  if (!reason?.trim() || message.includes(reason.trim())) return draft
-  return { ...draft, message: `${message.replace(/:$/, '')}: ${reason.trim()}`, end: Math.max(end, draft.end) }
+    reason = /^\s*[a-z]+(?: |$)/.test(lines[end - 1] ?? '') ? lines[end - 1] : undefined
+  } else if (isGeneric && reason === undefined && ANNOUNCES.test(message)) reason = entryOf(lines[end++])
+  reason = reason?.trim()
+  if (!reason || message.includes(reason) || ADVICE.test(reason) || FRAME.test(reason)) return draft
+  return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(end, draft.end) }
 }
 
 const programName = (prefix: string): string =>
@@ -271,9 +285,7 @@ export function whole(lines: readonly string[], wrappers: readonly Draft[], hasF
   const wrapped = new Set(
     wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
   )
-  // The entries of a list look like progress.
-  const isSaid = (line: string, at: number): boolean => !isNoise(line) || ANNOUNCES.test(lines[at - 1] ?? '')
-  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && isSaid(line, at))
+  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && !isNoise(line))
   if (content.length === 0 || content.length > 6) return undefined
   const text = content.join('\n').slice(0, WHOLE_CHARS_MAX)
   const plain = PLAIN.exec(text)?.groups

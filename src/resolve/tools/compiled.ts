@@ -47,7 +47,7 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
   let end = at + 1
   let [message, start]: [string | undefined, number] = [undefined, at]
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
-    // anyhow numbers the links below one heading. The frames of a backtrace have three spaces before their numbers.
+    // The anyhow crate numbers several causes, indented by four spaces. The frames of a backtrace have only three.
     const isNumbered = start > at && /^ {4}[1-9]: /.test(lines[next + 1] ?? '')
     const isReason = isNumbered || /^\s*(?:Caused by:$|thread '.*panicked at )/.test(lines[next] ?? '')
     // Long panic messages begin with an empty line.

@@ -17,8 +17,8 @@ const readPodReason: ContextReader = (draft, lines, at) => {
   return hit?.[1] ? { ...draft, message: hit[1], end: lines.indexOf(hit.input, at) + 1 } : undefined
 }
 
-/** A place in a file of Bazel. In a log with timestamps, the label before it has been removed as a log level. */
-const BAZEL_PLACE = String.raw`^(?:ERROR: )?(?<file>\S{0,300}(?:BUILD|WORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: `
+/** A location in a Bazel file. `ERROR: ` is optional: after a timestamp, it is removed as a log level. */
+const BAZEL_PLACE = String.raw`^(?:ERROR: )?(?<file>\S{0,300}(?:\bBUILD|\bWORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: `
 
 /** Build tools, linkers and loaders. */
 export const native: readonly Tool[] = [
@@ -78,12 +78,12 @@ export const native: readonly Tool[] = [
       new RegExp(
         String.raw`${BAZEL_PLACE}(?<message>.{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300}))$`,
       ),
-      /^(?:ERROR: |FAILED: )?(?<message>Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{0,600}Package '\S{0,300}' contains errors|Target \/\/\S+ failed to build)$/,
+      /^(?:ERROR: |FAILED: )?(?<message>Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{0,600}': Package '\S{0,300}' contains errors|Target \/\/\S+ failed to build)$/,
     ],
     errors: [new RegExp(String.raw`${BAZEL_PLACE}(?<message>(?!in \S+$).{3,})$`)],
-    // The user's own target or action, in which the error was found.
+    // Removes the name of the user's target or action, if the rest of the message says what is wrong.
     aside:
-      /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: | and referenced by '\S{1,300}'$/g,
+      /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: (?=missing input|undeclared inclusion)| and referenced by '\S{1,300}'$/g,
   },
   { names: 'scons platformio pio', wrappers: [/^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/] },
   { names: 'pod', errors: [[/(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /, readPodReason]] },

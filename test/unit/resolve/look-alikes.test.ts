@@ -91,6 +91,13 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'run make env',
   ],
   [
+    'the target whose action failed in Bazel',
+    (name) => `ERROR: /srv/shop/BUILD:3:10: Executing genrule //${name}:${name} failed: not all outputs were created`,
+    'docs',
+    'protos',
+    'run make tools',
+  ],
+  [
     'the plugin that protoc lacks',
     (name) => `${name}: program not found or is not executable`,
     'protoc-gen-go',
@@ -376,6 +383,45 @@ for (const [what, errorWith, own, other, action] of CASES)
     assert.equal(bandOf(shared, errorWith(own)), 'known')
     assert.equal(bandOf(shared, errorWith(other)), 'similar')
   })
+
+/** What differs between two reports of one problem, and the error with a place for it. */
+const REPEATS: readonly (readonly [string, (value: string) => string])[] = [
+  ['a prompt below a heading', (name) => `Error: the license check failed:\n${name}@laptop:~/src$ git status -s`],
+  ['advice below a heading', (name) => `Error: the license check failed:\n  Please ask the ${name} team`],
+  [
+    'a frame below a heading',
+    (name) => `ERROR: loading the plugin registry failed:\n  File "/srv/a.py", line 3, in ${name}`,
+  ],
+  [
+    'the step of a Rust program that finds a port in use',
+    (name) => `Error: could not start ${name}\n\nCaused by:\n    Address already in use (os error 98)`,
+  ],
+  [
+    'the index of an element that Zod rejects',
+    (name) =>
+      `ZodError: ${JSON.stringify([{ path: ['items', name.length, 'price'], message: 'Required' }], null, 2)}\n    at file:///srv/shop/env.js:2:9`,
+  ],
+]
+for (const [what, errorWith] of REPEATS)
+  test(`${what} does not decide whether a fix is known`, () => {
+    assert.equal(bandOf({ error: errorWith('shop'), action: 'run make setup' }, errorWith('billing')), 'known')
+  })
+
+test('a cause is read if the line above it shows no error', () => {
+  const text = `${'copying the assets\n'.repeat(7)}writing the index\n\tCaused by: Permission denied (os error 13)`
+  assert.equal(understand({ text }).primary?.message, 'Permission denied (os error 13)')
+})
+
+test('a cause of several lines without a stack does not replace its error in Node.js', () => {
+  const cause = "[Error: wrong version number:\n  ] {\n    code: 'ERR_SSL_WRONG_VERSION_NUMBER'\n  }"
+  const text = `TypeError: fetch failed\n    at main (/srv/shop/a.js:1:1) {\n  [cause]: ${cause}\n}`
+  assert.equal(understand({ text }).primary?.message, 'fetch failed')
+})
+
+test('errors of other tools are not attributed to pytest, OpenSSL or Bazel', () => {
+  const texts = ['ERROR: Error reading "config.js"', "Error: Package 'utils' contains errors"]
+  for (const text of texts) assert.equal(understand({ text }).primary?.tool, '', text)
+})
 
 test('a fix for any conflict of packages is known for others too', () => {
   const shared = { error: conflict('react', 'react-dates@21.8.0'), action: 'npm install --legacy-peer-deps' }
