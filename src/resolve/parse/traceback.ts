@@ -6,6 +6,8 @@ import { endOf, findBelow, shortType } from './tool.ts'
 const HEAD = /Traceback \(most recent call last\)/
 /** Last line of a traceback: `package.SomeError: message`, the type alone, or Starlark's `Error in fail: message`. */
 const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?:(?<=^Error) in \w+)?(?::\s(.*)|:?$)/
+/** A frame of Bazel's language Starlark; those of Python have no column. */
+const STARLARK_FRAME = /", line \d+, column \d+, in /
 /** The line between two chained exceptions. */
 export const LINK = /^(?:The above exception was the direct cause|During handling of the above exception)/
 const CHAIN = new RegExp(`${LINK.source}|^$`)
@@ -44,6 +46,7 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
       language: 'python',
       type: shortType(type),
       ...(aws && { tool: 'aws', ...aws }),
+      ...(STARLARK_FRAME.test(lines[at + 1] ?? '') && { tool: 'bazel', language: undefined }),
       message: isGroup ? firstLine : (reasonBelow(lines, next, `${type}: ${message}`) ?? message),
       weight: isLostWorker(lines, at, next) ? 93 : 95,
       start: at,
