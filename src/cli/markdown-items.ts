@@ -189,6 +189,8 @@ const SPECIFIC = /\w: +\S|\s(['"]).+\1/
 /** A heading that is a message itself: "ValueError: unknown locale". "Error: the build fails" only describes one. */
 const HEADING_MESSAGE =
   /^(?:(?:Issue|Problem): )?((?:[A-Z]\w+(?:Error|Exception)|fatal|panic): .+|[^:]+: (?:unable to|cannot|could not|failed to) .+)/
+/** A message with a prefix that the author labels as an error, so it needs no word such as "failed". */
+const LABELLED_CODE = /^Error: `([\w.-]+: [^\s`]+(?: [^\s`]+){2,})`$/
 /** A quote of seven words in a heading is specific enough. */
 const LONG_QUOTE = /["“]((?:[^\s"“”]+ ){6,}[^\s"“”]+)["”]/
 
@@ -255,7 +257,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
     if (error) break
     if (block.text.trim() !== '') before = block
   }
-  error ??= quotedIn(heading) ?? HEADING_MESSAGE.exec(heading)?.[1]
+  error ??= quotedIn(heading) ?? (HEADING_MESSAGE.exec(heading) ?? LABELLED_CODE.exec(heading))?.[1]
   if (FAILURE.test(heading)) error ??= LONG_QUOTE.exec(heading)?.[1]
   return { error, advice }
 }

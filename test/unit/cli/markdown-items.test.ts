@@ -372,6 +372,11 @@ test('a word in capitals after a dash is part of a message, not an option', () =
   assert.deepEqual(errorsOf('# Troubleshooting', `## Cache\n${fenced(error)}\nSet a password.`), [error])
 })
 
+test('a message that is labelled as an error needs no word for a failure', () => {
+  const error = 'vault: token cache is locked'
+  assert.deepEqual(errorsOf(`## Error: \`${error}\`\nWait.`, '## Error: `make clean`\nWait.'), [error])
+})
+
 test('a bold warning or condition stays in the advice', () => {
   for (const line of ['Do not run this if the backup failed', 'If the check failed:', 'Note: you cannot undo it']) {
     const advice = `Check it.\n**${line}**\nReset it.`
