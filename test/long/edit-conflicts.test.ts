@@ -101,7 +101,8 @@ for (const isCollected of [false, true])
       if (!isCollected) return
       await until('beta is removed', async () => (await onAlpha('nodes', 'remove', 'beta')).code === 0, 60_000)
       await onAlpha('config', 'set', '--swarm', 'deletes.keep', '1')
-      await until('it is removed for good', async () => (await history()).code === 4, 60_000)
+      // The job that removes deleted items runs once a minute.
+      await until('it is removed for good', async () => (await history()).code === 4, 120_000)
     }
     await apart(home, remove, () => edit(home, 'beta', id, '--title', 'better'))
     assert.match(
