@@ -37,8 +37,8 @@ export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean)
     // Without the list number or emoji in front.
     const heading = text?.replace(/^[^\p{L}\p{N}"`“]*(?:\d+[.)] )?/u, '').trim()
     const isAdvice = ADVICE_HEADING.test(heading ?? '')
-    // On the level of a problem's parts, two more headings are parts: any heading of advice, and the one directly
-    // before the first advice, such as "Source".
+    // A heading on the same level as a problem's parts also belongs to that problem if it introduces advice, or if it
+    // comes directly before the first advice, as "Source" may.
     const isPart =
       level === partLevel &&
       Number(sections.at(-1)?.blocks[0]?.heading?.level) < level &&
