@@ -187,7 +187,7 @@ export const generic: Reader = {
 
 /** Decoration before a message: source locations, progress bars, symbols and labels. */
 const DECORATION =
-  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|::error(?: [^:]{1,200})?::|[>⨯×▸✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )(?:[\w ]{1,20}|[a-z]\w{0,40}(?:\.\w{1,40}){1,6})\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|WARNING:|[Ee]rror:|Caused by:|Unhandled [Ee]xception:|Uncaught(?: \(in promise\))?(?= Error: )|\(Xcode\):) {1,2}(?=\S))+/
+  /^(?:(?:VM\d{1,6}|\(index\)|[\w.-]{1,80}\.m?js)(?::\d{1,7}){1,2} (?=[A-Z])|[^\s:]{1,300}\.[a-z]\w{0,7}:\d{1,7}:\d{1,7}: ?(?=\S)|[^|\n]{0,60}\d{1,3}%\|[^|\n]{0,80}\| [^\]\n]{1,80}\]|- (?=error )|│ (?=Error: )|::error(?: [^:]{1,200})?::|[>⨯×▸✖✗❌•|*-]\ufe0f? {1,3}|\[(?!Errno |WinError )(?:[\w ]{1,20}|[a-z]\w{0,40}(?:\.\w{1,40}){1,6})\] (?=\S)|\(\w{1,20}\) {1,2}(?=ERROR |Error: )|\([A-Z][a-zA-Z]{4,40}\) (?=[A-Z])|(?:ERROR|WARNING:|[Ee]rror:|Caused by:|Unhandled [Ee]xception:|Uncaught(?: \(in promise\))?(?= Error: )|\(Xcode\):) {1,2}(?=\S))+/
 /** A program's preamble to an error that it passes on: `Error running query: `, `SQLSTATE[HY000] [2002] `. */
 const PREAMBLE =
   /^(?:(?:.{0,80}?[ :])?SQLSTATE\[\w{5}\](?:: [^:]{3,60}:| \[\d{1,5}\])(?: \d{1,4} )?(?: ?(?:FATAL|ERROR):)?|(?:(?:An? )?(?:(?:unexpected|internal|unknown|fatal|unhandled|uncaught) )?(?:error|exception)(?: (?:has occurred|occurred|message|running|executing|while|during|in|from|when|processing|was)\b[^:]{0,60})?|.{0,60}\braised exception|.{0,60}\bfailed(?: with(?: error)?)?|(?:failed|unable|could not|cannot) (?:to )?(?:establish|connect|run|execute|initiali[sz]e|start|create|open|load|process|perform|complete|get|fetch)\b[^:[]{0,60}|invalid \S{1,80} invocation|.{0,600}?, api error \w{3,60}):(?![/\w])) *(?=\S)/i
@@ -218,6 +218,8 @@ const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
 const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
 /** A line of three words or more that is no stack frame. The first group is its bullet or indentation. */
 const ENTRY = /^(\s*[-*•] |\s*)(?!at )(\S+ \S+ \S.*)/
+/** An entry of a list with three words or more. */
+const BULLETED = /^\s*[-*•] (\S+ \S+ \S.*)/
 const CAUSES_MAX = 12
 
 /** Returns the text of a line below a heading, if it is indented, has a bullet, or has a word such as "failed". */
@@ -228,7 +230,7 @@ function entryOf(line = ''): string | undefined {
 
 /**
  * Appends to a message the reason that is printed below it: the last cause, the line below a TOML excerpt, or the first
- * entry below a heading.
+ * entry below a heading that announces errors or names no failure.
  */
 export function withReason(draft: Draft, lines: readonly string[]): Draft {
   const { by, message, start } = draft
@@ -240,6 +242,10 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
     end = excerptEnd(lines, end) + 1
     reason = /^\s*[a-z]+(?: |$)/.test(lines[end - 1] ?? '') ? lines[end - 1] : undefined
   } else if (isGeneric && reason === undefined && ANNOUNCES.test(message)) reason = entryOf(lines[end++])
+  else if (reason === undefined && isHeading(message) && !KEYWORD.test(message) && !ADVICE.test(message)) {
+    if (lines[end] === '') end += 1
+    reason = BULLETED.exec(lines[end++] ?? '')?.[1]
+  }
   reason = reason?.trim()
   if (!reason || message.includes(reason) || ADVICE.test(reason) || FRAME.test(reason)) return draft
   return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(end, draft.end) }

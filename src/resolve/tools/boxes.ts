@@ -33,7 +33,9 @@ const readArrowChain: ContextReader = (draft, lines, at) => {
     ? 'oxlint'
     : code?.startsWith('ERR_PNPM_')
       ? 'pnpm'
-      : /requirement|resolving|[^`]build|distribution|wheel|`pyproject|Python|registry/.test(links.join(' '))
+      : /requirement|resolving|(?<!`|Module )build|distribution|wheel|`pyproject|Python|registry/.test(
+            links.join(' '),
+          )
         ? 'uv'
         : place && !place[1]?.endsWith('.json')
           ? 'swc'

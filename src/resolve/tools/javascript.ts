@@ -64,6 +64,9 @@ const readThrownValue: ContextReader = (draft, lines, at) => {
 }
 /** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
 const readJestFailure: ContextReader = (draft, lines, at) => {
+  // Other programs, such as Nuxt, list their steps with this bullet, directly below each other.
+  if (lines[at]?.startsWith('●') && /^● .*\n● /m.test(lines.slice(Math.max(0, at - 20), at + 20).join('\n')))
+    return undefined
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
   // A sentence may go on in the next lines.
   const goesOn = /^ +(?!at )[a-z]+ [a-z]+ [a-z]/.test(lines[next + 1] ?? '')
@@ -136,6 +139,11 @@ export const javascript: readonly Tool[] = [
   },
   {
     ...compiler,
+    names: 'commitlint',
+    errors: [/^✖ {3}(?!found \d)(?<message>\S.{3,400}?)(?: \[(?<code>[a-z]+(?:-[a-z]+)+)\])?$/],
+  },
+  {
+    ...compiler,
     names: 'biome',
     errors: [
       [
@@ -189,7 +197,7 @@ export const javascript: readonly Tool[] = [
     names: 'vite rollup rolldown',
     aside: /^(?:Error: |Internal server error: |Pre-transform error: )/g,
     errors: [
-      /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
+      /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|UNLOADABLE|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
       /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|nexpected|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
       /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>"[^"]{1,200}" is not exported by .{3,600})/,
     ],

@@ -1,0 +1,40 @@
+import type { LinesWithLevels } from './log-level.ts'
+
+/** The top of a frame, unlike that of a table (`┌──`), or an error in it. */
+const FRAME = /^(?:┌$|[┌■] {2}\S)/
+/** The left edge of a frame, or the symbol that starts a message there. */
+const EDGE = /^([┌│└◇◆●▲■])(?: {1,2}|$)/
+const LABELS: Readonly<Record<string, string>> = { '■': 'error: ', '▲': 'warning: ' }
+/** Narrowest width at which a program is assumed to wrap its messages, in columns. */
+const WIDTH_MIN = 60
+/** A stack frame, an entry of a list, or an exception. */
+const OWN_LINE = /^(?:\s|at |- |\w{0,60}Error\b)/
+
+/**
+ * Removes the frame that programs such as Storybook and Tailwind draw at the left of their output, and joins the
+ * messages that they wrapped between words.
+ */
+export function withoutFrame(text: LinesWithLevels): LinesWithLevels {
+  if (!text.lines.some((line) => FRAME.test(line))) return text
+  const rows = text.lines.map((line) => {
+    const [edge = '', symbol] = EDGE.exec(line) ?? []
+    return { symbol, content: line.slice(edge.length).trimEnd() }
+  })
+  // A single word, such as a path, may be longer than the width.
+  let width = 0
+  for (const { symbol, content } of rows) if (symbol && content.includes(' ')) width = Math.max(width, content.length)
+  const lines: string[] = []
+  const kept: number[] = []
+  for (const [at, { symbol = '', content }] of rows.entries()) {
+    const above = rows[at - 1]
+    const word = content.split(' ', 1)[0] ?? ''
+    const didNotFit = above?.symbol && above.content !== '' && above.content.length + 1 + word.length > width
+    if (symbol === '│' && width >= WIDTH_MIN && didNotFit && word !== '' && !OWN_LINE.test(content))
+      lines[lines.length - 1] += ` ${content}`
+    else {
+      lines.push(`${LABELS[symbol] ?? ''}${content}`)
+      kept.push(at)
+    }
+  }
+  return { lines, levels: kept.map((at) => text.levels[at] ?? ''), origins: kept.map((at) => text.origins[at] ?? 0) }
+}
