@@ -72,7 +72,8 @@ const readJestFailure: ContextReader = (draft, lines, at) => {
   const goesOn = /^ +(?!at )[a-z]+ [a-z]+ [a-z]/.test(lines[next + 1] ?? '')
   const rows = lines.slice(next, goesOn ? endOf(lines, next, /\S/, 4) : next + 1).map((row) => row.trim())
   const message = rows.join('\n').replace(/ \/\/ [\w. ]{1,60}$/, '')
-  if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d/.test(message)) return undefined
+  if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d|^The error below /.test(message))
+    return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
   // This message is only Jest's advice; the actual error follows it, with a stack.
   const weight = message.startsWith('Jest encountered an unexpected')
