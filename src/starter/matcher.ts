@@ -68,6 +68,7 @@ export class Matcher {
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
   readonly #forAnyNames: ReadonlySet<ItemId>
   readonly #special: Pack['special']
+  readonly #phrases: ReadonlyMap<ItemId, string>
   readonly #rarities: ReadonlyMap<ItemId, number>
   readonly verified: ReadonlySet<ItemId>
 
@@ -77,6 +78,7 @@ export class Matcher {
     this.#general = new Map(pack.general)
     this.#forAnyNames = new Set(pack.general.flatMap(([, ids]) => ids))
     this.#special = pack.special
+    this.#phrases = new Map(pack.phrases)
     this.#rarities = new Map(pack.items.map(([id], at) => [id, pack.rarities[at] ?? 0]))
     this.verified = new Set(pack.verified)
   }
@@ -108,12 +110,19 @@ export class Matcher {
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
+    // Only the closest fix counts by its phrase: one for a special cause may have the same words.
+    const phrased = [...best.keys()].slice(0, 1).filter((id) => {
+      const phrase = this.#phrases.get(id)
+      return phrase !== undefined && !others.includes(id) && problem.detail.primary?.message.includes(phrase)
+    })
     const same =
-      [special, exact.filter((id) => !others.includes(id))].find((ids) => ids.length > 0) ??
-      this.#forAnyName(problem, own, hasCase)
+      [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase)].find(
+        (ids) => ids.length > 0,
+      ) ?? phrased
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
-      const floor = same.length > 1 ? SAME_MIN : this.verified.has(id) || named.length > 0 ? KNOWN_MIN : POSSIBLE_MAX
+      const isCertain = this.verified.has(id) || named.length > 0 || phrased.includes(id)
+      const floor = same.length > 1 ? SAME_MIN : isCertain ? KNOWN_MIN : POSSIBLE_MAX
       const confidence = Math.max(found.confidence, floor)
       const differs = named.includes(id) ? [] : found.differs
       best.set(id, { ...found, differs, level: 'near', confidence, band: 'known', why: ['same message'] })

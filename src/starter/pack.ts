@@ -20,7 +20,7 @@ export const Entry = z.strictObject({
   errors: z.array(z.string().min(4).max(4_000)).min(1).max(8),
   /**
    * Limits the fix to these names in the message: `["vite", "jest"]`. `"@/*"` and `"*.map"` match a prefix and a
-   * suffix.
+   * suffix; with `"*"`, `near` alone decides.
    */
   names: z.array(z.string().min(1)).min(1).optional(),
   /** The fix applies to any name or path, also if its text mentions the one in its error. */
@@ -30,6 +30,8 @@ export const Entry = z.strictObject({
    * `"ollama|11434"`.
    */
   near: z.string().min(2).optional(),
+  /** The words that identify a message with names that are not quoted: `"Nest can't resolve dependencies"`. */
+  phrase: z.string().min(16).optional(),
   cause: z.string().min(8).max(600).optional(),
   /** The fix in a sentence or two. */
   fix: z.string().min(8).max(1_200),
@@ -68,6 +70,7 @@ export interface Pack {
    */
   readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
   readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
+  readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
 }
 
 const SOURCE = 'mcp-swarm'
@@ -138,6 +141,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),
     general: generalFixes(fixes.filter((fix) => !isSpecial(fix))),
     special: fixes.filter(isSpecial).map((fix) => [fix.id, specialCaseOf(fix)]),
+    phrases: fixes.flatMap(({ id, phrase }) => (phrase ? [[id, phrase]] : [])),
   }
 }
 

@@ -136,7 +136,7 @@ test('a command for one of several errors is shown for that one alone', () => {
 
 longTest('a fix with names is first for each of them, and is not offered for another name', () => {
   for (const { errors, names = [], title } of entries) {
-    if (names.length === 0) continue
+    if (names.length === 0 || names.includes('*')) continue
     const parts = names.map((name) => name.replace('*', ''))
     const [own, sample] = errors.flatMap((text) => {
       const value = understand({ text }).detail.primary?.params[0]?.value ?? ''
@@ -154,8 +154,27 @@ test('a fix for one cause of a common message is known only near its words', () 
   const torch = "ModuleNotFoundError: No module named 'torch'"
   assert.match(firstOf(torch)?.title ?? '', /a module is not installed/)
   assert.match(firstOf(`Collecting flash-attn\n${torch}`)?.title ?? '', /flash-attn/)
+  const early = "ReferenceError: Cannot access 'fake' before initialization"
+  assert.doesNotMatch(firstOf(early)?.title ?? '', /vi\.mock/)
+  assert.match(
+    firstOf(`Error: [vitest] Check the "vi.mock" factory\nCaused by: ${early}\n ❯ a.test.js:4:3`)?.title ?? '',
+    /vi\.mock factory/,
+  )
   assert.doesNotMatch(firstOf('httpx.ConnectError: [Errno 111] Connection refused')?.title ?? '', /Ollama/)
   for (const { near } of entries) assert.equal(near, near?.toLowerCase())
+})
+
+test('a fix is known by its phrase if the names are not quoted, unless a special cause is closer', () => {
+  const known = (text: string): string => (firstOf(text)?.band === 'known' ? (firstOf(text)?.title ?? '') : '')
+  assert.match(known('[Vue warn]: Failed to resolve component: SensorList'), /^Vue: the component/)
+  assert.match(known('uninitialized constant Sensor (NameError)'), /^Ruby: uninitialized constant/)
+  assert.match(known('uninitialized constant ActiveSupport::LoggerThreadSafeLevel::Logger (NameError)'), /^Rails/)
+  for (const { errors, id, phrase } of entries)
+    if (phrase)
+      assert.ok(
+        errors.some((text) => understand({ text }).primary?.message.includes(phrase)),
+        id,
+      )
 })
 
 test('beside a good match, fixes that only share a word are left out', () => {
