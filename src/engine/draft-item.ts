@@ -9,7 +9,7 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import { plainDeep, redactDeep } from '../safety/index.ts'
+import { plain, plainDeep, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './exchange.ts'
@@ -65,17 +65,19 @@ export function draftItem(
       section_key: by.sectionKey,
     },
   }
-  const kept = read?.error.sample?.length ?? 0
-  const of = clean.error?.trim().length ?? 0
+  const [kept, whole] = [read?.error.sample ?? '', clean.error?.trim() ?? '']
+  const isShortened = visibleLength(kept) < visibleLength(whole)
   return {
     /** Not validated yet. */
     item,
     /** The exact fingerprint of the error, if one was recognised. */
     problem: read?.problem,
     redacted: found,
-    shortened: kept < of ? [{ field: 'error' as const, kept, of }] : [],
+    shortened: isShortened ? [{ field: 'error' as const, kept: kept.length, of: whole.length }] : [],
   }
 }
+
+const visibleLength = (text: string): number => plain(text).replaceAll(/\s/g, '').length
 
 type DraftInput = Omit<NewItem, 'installed' | 'source' | 'visibility' | 'project'>
 

@@ -173,3 +173,8 @@ test('a secret that a terminal wrapped is redacted whole', () => {
   const rows = `${'Error: the key of the shop was refused by the server'.padEnd(80, 'x')}\nsk-ant-api03-${token.slice(4)}aB3dE5gH7jK9aB3dE5gH7jK9`
   assert.doesNotMatch(JSON.stringify(drafted({ action: 'Renew it.', error: rows }).item), /gH7jK9/)
 })
+
+test('an error that loses only white space is not reported as shortened', () => {
+  const error = 'npm ERR! code E401  \r\nnpm ERR! Unable to authenticate\r\n\r\n\r\nnpm ERR! log\n'
+  assert.deepEqual(drafted({ action: 'x', error }).shortened, [])
+})
