@@ -136,7 +136,7 @@ export class Judge {
   verdict(item: ItemId, now: number): Verdict {
     const claim = this.standingClaim(item, now)
     const author = claim && this.authors.of(claim)
-    const counted = tally(this.authors, item, author, now, { os: this.#os, solution: claim?.solution })
+    const counted = this.#tally(item, claim, now)
     const none = { belief: 0, confirmed: false, author: author ?? null, tally: counted }
     if (!claim || claim.deleted)
       return { ...none, state: 'gone', why: 'it was deleted, or is not on this node', standing: 'new' }
@@ -160,6 +160,18 @@ export class Judge {
     if (members.length > 0) return newestOf(members)
     const [first] = allowed.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
     return newestOf(first ? allowed.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
+  }
+
+  /** The member who first wrote the solution counts as its author, so that an edit that keeps it keeps its evidence. */
+  #tally(item: ItemId, claim: AuthorClaim | undefined, now: number): Tally {
+    const { authors } = this
+    const isMember = (node: NodeId): boolean => !authors.isGuest(node, now) && !authors.isShutOut(node, now)
+    const [first = claim] = this.ledger
+      .claims(item)
+      .filter((one) => claim && one.first < claim.first && one.solution === claim.solution)
+      .filter((one) => !one.deleted && isMember(authors.of(one)))
+      .sort((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
+    return tally(authors, item, first && authors.of(first), now, { os: this.#os, solution: claim?.solution })
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */
@@ -219,7 +231,7 @@ export class Judge {
     if (confirmed) return lineage('review', `a guest gives another answer than the confirmed item ${confirmed}`)
     if (isWriteBurst(this.ledger, claim)) return lineage('review', 'a guest wrote more than 60 items in one hour')
     // A burst of reports does not hide an item that is confirmed without them.
-    const { known, own } = tally(this.authors, claim.item, node, now, { os: this.#os, solution: claim.solution })
+    const { known, own } = this.#tally(claim.item, claim, now)
     if (believed(TRUST.new, { known, all: known, own }) >= CONFIRMED_MIN) return { standing, held: undefined }
     if (isReportBurst(this.ledger, this.authors, claim.item, now))
       return lineage('review', 'guests report on it much more often than members')

@@ -72,7 +72,7 @@ type VoterClass = 'own' | 'member' | 'guest'
 
 interface Principal {
   readonly voter: VoterClass
-  /** True for another owner who wrote the item's present version. */
+  /** True for another owner who wrote the item's present solution. */
   readonly isAuthor: boolean
   readonly reports: Report[]
 }

@@ -113,6 +113,15 @@ test('the last try of an author counts if it failed', () => {
   assert.equal(office.verdict(item).tally.count.tried, 0)
 })
 
+test('an edit that keeps the solution keeps the evidence', () => {
+  const office = new Office().let('ana', { owner: 'ana' }).let('ben', { owner: 'ben' })
+  const item = office.item('own', 'ana', { at: NOW - 15 * DAY_MS })
+  office.report('ana', { item, at: NOW - 4 * DAY_MS })
+  for (const day of [3, 2]) office.report('ben', { item, at: NOW - day * DAY_MS })
+  office.item('own', 'ben', { at: NOW - DAY_MS })
+  assert.equal(evidenceText(office.verdict(item)), 'worked 2 of 2 times for one person')
+})
+
 test('one member alone neither confirms nor removes an item', () => {
   for (const result of ['worked', 'failed'] as const) {
     const office = new Office().guest('new')
