@@ -15,6 +15,8 @@ export interface ShownFix {
   readonly hasEdit: boolean
   readonly action?: string
   readonly patch?: string | undefined
+  /** The fix is unconfirmed because it has failed. */
+  readonly isDoubted?: boolean
 }
 
 interface Attempt {
@@ -28,15 +30,15 @@ const FOR_SHELL = /^(?:export|source|cd|\.) /
 
 /** Returns the known fixes of an answer. A built-in one counts only in first place, since it gets no outcomes. */
 export const knownIn = ({ fixes, omitted, receipt }: Answer): readonly ShownFix[] =>
-  fixes.flatMap(({ band, id, solution, starter }, at) => {
-    if (band !== 'known' || receipt === null || (starter && at > 0)) return []
+  fixes.flatMap(({ band, doubt, id, solution, starter, trust }, at) => {
+    const isDoubted = band === 'unconfirmed' && doubt === 'failed' && trust !== 'new'
+    if ((band !== 'known' && !isDoubted) || receipt === null || (starter && at > 0)) return []
     const { action = '', commands = [], patch } = solution ?? {}
     const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
     // The rest of a shortened fix may ask for more edits.
     const isCut = at === 0 && omitted?.some((part) => part === 'action' || part === 'patch')
-    return [
-      { receipt, item: id, commands: commands.map(({ run }) => run), hasEdit, action: isCut ? '' : action, patch },
-    ]
+    const runs = commands.map(({ run }) => run)
+    return [{ receipt, item: id, commands: runs, hasEdit, action: isCut ? '' : action, patch, isDoubted }]
   })
 
 /** Removes differences in spelling that do not change what a command does. */

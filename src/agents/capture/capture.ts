@@ -44,7 +44,7 @@ export interface Captured {
 export type CaptureMode = 'off' | 'ask' | 'on'
 
 interface Parts {
-  readonly ask: <Kind extends 'delete' | 'get' | 'outcome' | 'share'>(
+  readonly ask: <Kind extends 'delete' | 'get' | 'outcome' | 'resolve' | 'share'>(
     kind: Kind,
     input: Exchange[Kind]['input'],
   ) => Promise<Exchange[Kind]['reply']>
@@ -187,6 +187,7 @@ export class Capture {
     this.#failures.close(failure.ran)
     if (hasLeftSandbox(failure, ran)) return undefined
     if (hasUserStep(ran.transcript, (failure.earlier[0] ?? failure).since)) return undefined
+    if (failure.known.length === 0) failure.known = await this.#doubtedFor(failure)
     const cause = await this.#causeOf(failure, success)
     if (!cause && failure.earlier.length === 0) return undefined
     const subfolders = await subfoldersOf(failure.root)
@@ -205,6 +206,15 @@ export class Capture {
         kept.push(await this.#keep(one, before))
     }
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
+  }
+
+  /** Returns the fixes that are unconfirmed because they failed. Hooks ask only for known ones, but a user may apply these. */
+  async #doubtedFor({ output: text, ran: { agent, project } }: Failure): Promise<readonly ShownFix[]> {
+    const fixes = await this.#parts
+      .ask('resolve', { text, exitCode: 1, isLocal: true, agent, project })
+      .then(knownIn)
+      .catch(() => [])
+    return fixes.filter(({ isDoubted }) => isDoubted)
   }
 
   /** Returns the failure that `ran` fixed by invoking the same command differently, if no file was edited since. */
@@ -250,7 +260,8 @@ export class Capture {
       return undefined
     }
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
-    return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
+    const same = shown ?? failure.known.find((one) => one.isDoubted && isApplied({ shown: one, steps }))
+    return cause && (!same || isOtherFix(cause, same.commands)) ? cause : undefined
   }
 
   /** Keeps a fix that a person confirmed. */
@@ -330,7 +341,7 @@ export class Capture {
     failure.known = failure.known.filter(({ item }) => item !== shown.item)
     // The user may have reported since that it failed, and the success may be due to a later step.
     const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
-    if (item && !item.trust.confirmed) return
+    if (item && !item.trust.confirmed && !shown.isDoubted) return
     await this.#parts.ask('outcome', {
       of: shown.receipt,
       item: shown.item,

@@ -31,6 +31,7 @@ function bench(
   t: TestContext,
   mode: CaptureMode = 'on',
   items: Readonly<Record<string, object>> = { [ITEM]: OFFERED },
+  unconfirmed: readonly object[] = [],
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'capture-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
@@ -45,6 +46,7 @@ function bench(
     new Capture({
       ask: (async (kind: string, input: Call['input']) => {
         if (kind === 'get') return items[input as never] ?? assert.fail('no such item')
+        if (kind === 'resolve') return answer('it is broken', unconfirmed)
         calls.push({ kind, input })
         return { id: ITEM, duplicate: false }
       }) as never,
@@ -671,6 +673,24 @@ test('a success does not replace the report of the user that the known fix faile
   await capture.failed(ran('make'), 'Error', KNOWN)
   for (const command of ['make schema', 'make client', 'make']) await capture.passed(ran(command))
   assert.ok(!calls.some(({ input }) => input['of'] === 'r_a'))
+})
+
+test('a fix that failed here gets an outcome when it is applied to a later failure', async (t) => {
+  const after = async (step: string, trust = 'local', failsAgain = false): Promise<string> => {
+    const fix = { ...KNOWN.fixes[0], band: 'unconfirmed', doubt: 'failed', trust }
+    const { calls, capture, ran } = bench(t, 'on', { [ITEM]: { trust: { state: 'offered', confirmed: false } } }, [
+      fix,
+    ])
+    await capture.failed(ran('make'), 'Error', answer())
+    await capture.passed(ran(step))
+    if (failsAgain) await capture.failed(ran('make'), 'Error', answer())
+    await capture.passed(ran('make'))
+    return calls.map(({ input, kind }) => (input['of'] === 'r_a' ? input['result'] : kind)).join()
+  }
+  assert.equal(await after('make schema'), 'worked')
+  assert.equal(await after('make client'), 'share,outcome')
+  assert.equal(await after('make schema', 'local', true), '')
+  assert.equal(await after('make schema', 'new'), 'share,outcome')
 })
 
 test('a known fix gets no outcome if something else may explain the result', async (t) => {
