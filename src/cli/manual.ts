@@ -127,7 +127,7 @@ B  5f3c2a9be0d41187  edited by alpha (this node), 2 min ago
 solution.action
   A  apt-get install -y ripgrep
   B  brew install ripgrep`,
-  'knowledge merge': `In the editor the other versions are under "_other_versions", which is not saved. Exit code 6: there is no conflict, or a later edit has replaced the version that you opened in the editor or saved with "knowledge get".
+  'knowledge merge': `In the editor the other versions are under "_other_versions", which is not saved. A file replaces all conflicting versions; those that it was not saved from are named, and stay in "knowledge history". To be safe from an edit that arrives while you merge, give the current version that "knowledge conflicts" showed as --expected. Exit code 6: there is no conflict, or a later edit has replaced the version that you expected, opened in the editor or saved with "knowledge get".
 $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge dismiss': `$ mcp-swarm knowledge dismiss k_hgiypcu65rixvxuc 5f3c`,
   'knowledge review': `Items of guests wait here if they contradict a confirmed item, if their author wrote more than 60 items in an hour, or if guests report on them unusually often. They are not offered until accepted.`,

@@ -47,7 +47,10 @@ test('edits on two separated nodes are a conflict on both, and one merge resolve
   const looked = { VISUAL: '', EDITOR: 'true', TMPDIR: home.dir }
   const untouched = await atTerminal(home, `${LAUNCHER} knowledge merge ${id} --name alpha`, looked)
   assert.match(untouched, /nothing was merged/, 'who only looked has not decided')
-  const merged = await home.cli(['knowledge', 'merge', id, '--name', 'alpha', '--from', file])
+  const merge = ['knowledge', 'merge', id, '--name', 'alpha', '--from', file]
+  assert.equal((await home.cli([...merge, '--expected', '0'.repeat(16)])).code, 6)
+  const merged = await home.cli(merge)
+  assert.match(merged.stderr, /^ {2}replaces the version edited by alpha .*knowledge diff k_\w+ \w{16}\n$/)
   assert.match(merged.stdout, /^merged k_\w+, version [0-9a-f]{16}$/m, merged.stderr)
   await inSync(home)
   for (const name of ['alpha', 'beta']) {

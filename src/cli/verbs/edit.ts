@@ -42,7 +42,7 @@ export async function knowledgeEdit(id: string, flags: EditFlags): Promise<numbe
   return editText({
     name: `${id}.json`,
     text: `${JSON.stringify(before, null, 2)}\n`,
-    again: (file) => `mcp-swarm knowledge edit ${id} --from ${file}`,
+    again: (file) => `mcp-swarm knowledge edit ${id} --from ${file} --expected ${item.version}`,
     send: async (text) => {
       const patch = patchBetween(before, authored(objectIn(text, EXAMPLE)))
       if (Object.keys(patch).length > 0) return send(patch, item.version)

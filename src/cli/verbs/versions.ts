@@ -13,7 +13,7 @@ import { call, type Common, type Reply } from '../client.ts'
 import { change, objectIn, patchBetween, readObject, showChanged } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
-import { ageText, cannotCombine, columns, out, paint, plain, show, wrongUsage } from '../print.ts'
+import { ageText, cannotCombine, columns, out, paint, plain, say, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 type History = Reply<'GET /v1/items/:id/versions'>
@@ -247,12 +247,14 @@ const EXAMPLE = 'Use the format that `mcp-swarm knowledge get` prints.'
 /** Replaces several versions by one: one of them, a file, or the user's edit. */
 export async function knowledgeMerge(
   id: string,
-  flags: Common & { readonly take?: string; readonly from?: string },
+  flags: Common & { readonly take?: string; readonly from?: string; readonly expected?: string },
 ): Promise<number> {
   const { from, take } = flags
   if (take !== undefined && from !== undefined) throw cannotCombine('--take', '--from')
-  const merge = async (body: Fields, expected?: string): Promise<number> =>
-    showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body, expected }), flags)
+  const merge = async (body: Fields, seen?: string): Promise<number> => {
+    const expected = flags.expected ?? seen
+    return showChanged('merged', await change(flags, 'POST /v1/items/:id/merge', id, { body, expected }), flags)
+  }
   if (take !== undefined) return merge({ take: versionCalled(await getHistory(id, flags), take) })
   const versions = await liveVersions(id, flags)
   if (versions.length < 2)
@@ -270,7 +272,14 @@ export async function knowledgeMerge(
       isWhole(json) && typeof version === 'string' && !versions.some((one) => one.version === version)
     return merge({ take: base.version, patch, versions: settled }, isOutdated ? version : versions[0]?.version)
   }
-  if (from !== undefined) return send(await readObject(from, EXAMPLE))
+  if (from !== undefined) {
+    const json = await readObject(from, EXAMPLE)
+    const code = await send(json)
+    // A file does not tell which of the other versions its author has seen.
+    for (const one of versions.slice(0, SETTLED_MAX).filter(({ version }) => version !== json['version']))
+      say(`  replaces the version ${aboutText(one)}; compare: mcp-swarm knowledge diff ${id} ${one.version}`)
+    return code
+  }
   requireTerminal(
     'the merged text is missing, and ',
     'Choose a version with --take <version>, or give the text with --from <file>.',
@@ -284,7 +293,7 @@ export async function knowledgeMerge(
   return editText({
     name: `${id}.json`,
     text,
-    again: (file) => `mcp-swarm knowledge merge ${id} --from ${file}`,
+    again: (file) => `mcp-swarm knowledge merge ${id} --from ${file} --expected ${settled[0]}`,
     send: async (edited) => {
       if (edited !== text) return send(objectIn(edited, EXAMPLE))
       // The user changed nothing, so nothing is decided.
