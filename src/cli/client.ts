@@ -209,7 +209,7 @@ export async function runningNode(common: Common): Promise<LocalNode & { readonl
 }
 
 /** Throws SWARM_NO_NODE if a folder exists but cannot be entered: a node may run in it. */
-function refuseUnreadable(folder: string): void {
+export function refuseUnreadable(folder: string): void {
   try {
     // With the slash, a file in the folder's place gives another error.
     accessSync(`${folder}/`, constants.X_OK)

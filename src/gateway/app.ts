@@ -75,7 +75,10 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
     },
   )
   app.setErrorHandler((error, request, reply) => {
-    const coded = error instanceof SwarmError ? error : fromFastify(error as Parameters<typeof fromFastify>[0])
+    const thrown = error instanceof SwarmError ? error : fromFastify(error as Parameters<typeof fromFastify>[0])
+    // Parts of the program are loaded from the state directory too, so almost anything can fail without it.
+    const cause = thrown.http === 500 && parts.unreadable?.()
+    const coded = cause ? new SwarmError('SWARM_STATE_DIR', cause, RESTORE_FOLDER) : thrown
     if (coded.code === 'SWARM_INTERNAL') logFault(parts, request, coded.cause ?? coded.why)
     else parts.log('debug', refusalText(request, coded))
     return sendProblem(request, reply, coded)
@@ -107,6 +110,8 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
   const closeMcp = mountMcpLazily(app, parts)
   return { app, routes: () => [...new Set(routes.map(({ name }) => name))], closeMcp }
 }
+
+const RESTORE_FOLDER = 'Restore its permissions or its mount; the node then continues without a restart.'
 
 /** Mounts the REST interface, version 1. `docs/api.md` describes paths and bodies. */
 function mountAll(app: FastifyInstance, parts: ListenerParts): void {

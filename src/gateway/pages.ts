@@ -106,7 +106,7 @@ export function mountPages(app: FastifyInstance, { version }: { readonly version
 
 function webFile(file: string): string {
   const path = WEB && /^[\w.-]+$/.test(file) && extname(file) in TYPES ? join(WEB, file) : ''
-  if (existsSync(path)) return path
+  if (path && statSync(path, { throwIfNoEntry: false })) return path
   throw new SwarmError('SWARM_NOT_FOUND', 'the dashboard has no such file', 'Run npm run build, and reload the page.')
 }
 
@@ -130,7 +130,7 @@ async function documentOf(version: string): Promise<NonNullable<typeof made>> {
 /** Beside the bundle; when running from source, in the package. */
 function swaggerFile(file: string): string {
   const built = join(import.meta.dirname, 'docs', file)
-  if (existsSync(built)) return built
+  if (statSync(built, { throwIfNoEntry: false })) return built
   try {
     return createRequire(import.meta.url).resolve(`@fastify/swagger-ui/static/${file}`)
   } catch {

@@ -113,6 +113,8 @@ export interface GatewayParts {
   readonly capture: Pick<Capture, 'briefing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'stepped' | 'warning'>
   /** Returns why the fixes of commands in a folder are not captured. */
   readonly whyCaptureOff: (folder: string) => Promise<string | undefined>
+  /** Returns why the node's folder cannot be read; undefined if it can. */
+  readonly unreadable?: () => string | undefined
   /** Every setting of this node with its origin. */
   readonly settings: ReplyOf<'GET /v1/config'>['settings']
   readonly settingsFile: SettingsFilePort

@@ -525,6 +525,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const gatewayParts = {
     folders,
     capture,
+    unreadable: () => logs.unreadable,
     whyCaptureOff: async (folder: string) => (await whyOff(folder))?.why,
     comparison: new Comparison({
       clock,

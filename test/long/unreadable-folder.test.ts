@@ -34,7 +34,11 @@ test('a node outlasts an unreadable state directory, and says so', { skip: whyNo
   assert.match((await status()).reason ?? '', /alpha cannot be read: you have no read access/)
   assert.match(await share('meanwhile'), /SWARM_STATE_DIR/)
   // Both load a part of the program from the state directory.
-  await Promise.all([post('/mcp', TOOLS), post('/v1/resolve', FIX)])
+  const [mcp] = await Promise.all([post('/mcp', TOOLS), post('/v1/resolve', FIX)])
+  const get = async (path: string): Promise<string> => (await fetch(url + path, { headers })).text()
+  const durable = await post('/v1/requests', { kind: 'resolve', input: FIX })
+  for (const answer of [mcp, durable, ...(await Promise.all(['/', '/v1/logs', '/v1/audit'].map(get)))])
+    assert.match(answer, /SWARM_STATE_DIR.*alpha cannot be read: you have no read access/)
   // The threads of the stores look at their files 5 s after the last write.
   const until7s = performance.now() + 7_000
   await until('the stores were idle', () => performance.now() > until7s)
@@ -49,6 +53,7 @@ test('a node outlasts an unreadable state directory, and says so', { skip: whyNo
 
   chmodSync(paths.dir, 0)
   assert.match((await home.cli(['status'])).stderr, /you have no access to \S+alpha/)
+  assert.match((await home.cli(['audit', '--name', 'alpha'])).stderr, /you have no access to \S+alpha/)
   assert.match((await home.cli(['status'], { env: { MCP_SWARM_NAME: 'beta' } })).stderr, /"beta" is not running/)
   chmodSync(home.dir, 0)
   node.kill('SIGTERM')

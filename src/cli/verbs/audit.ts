@@ -9,7 +9,7 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import { readAudit } from '../../node/audit/index.ts'
-import { call, type Common, pickNode, START_OR_NAME } from '../client.ts'
+import { call, type Common, pickNode, refuseUnreadable, START_OR_NAME } from '../client.ts'
 import { timeOf } from '../input.ts'
 import { columns, counted, paint, plain, say, shortId, show, wrongUsage } from '../print.ts'
 
@@ -27,6 +27,7 @@ const LIMIT = 50
 export async function audit(flags: AuditFlags): Promise<number> {
   const filter = filterOf(flags)
   const node = pickNode(flags)
+  if (!node.holder) refuseUnreadable(node.paths.dir)
   if (!node.holder && !existsSync(node.paths.audit))
     throw new SwarmError('SWARM_NOT_FOUND', `"${node.name}" has no audit log (${node.paths.audit})`, START_OR_NAME)
   const {
