@@ -135,7 +135,10 @@ const FILTER_FLAGS: Parts = {
   '--node <node>': 'name or id of a node',
   '--since <time>': 'written since this date or age: 2026-11-22, 2026-11-22T16:00:00Z, 7d',
   '--until <time>': 'written before this date or age',
-  '--status <states>': ['status on this node, comma separated: offered, failing, review …', read(states)],
+  '--status <states>': [
+    'status on this node, comma separated: offered, failing, review …; or gone for deleted items',
+    read(states),
+  ],
   '--package <name>': ['package that the item applies to: typescript or typescript@5.7; repeatable', repeatable],
   '--runtime <name>': ['runtime that the item applies to: node or node@24; repeatable', repeatable],
   '--os <system>': 'operating system that the item applies to',
@@ -444,7 +447,7 @@ export const COMMANDS: readonly CommandRow[] = [
     '[b]': 'another version (default: the current one)',
   }),
   sub('knowledge restore <id>', 'restore an earlier version, or a deleted item', versions('knowledgeRestore'), {
-    '<version>': 'a version, or its first characters',
+    '[version]': 'a version, or its first characters (default for a deleted item: its last text)',
   }),
   sub(
     'knowledge conflicts [id]',

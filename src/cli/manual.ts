@@ -94,7 +94,10 @@ $ mcp-swarm share --question "Which port does the API use?" --response "Any free
 $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/common" --done-when "the tests pass"`,
   knowledge: `Without a subcommand it lists items.`,
   'knowledge list': `All filters must match. A filter value that no item has is an error, which lists the existing values. Items of blocked or removed authors are only shown with --status.
-$ mcp-swarm knowledge list --tool npm --since 7d`,
+
+--status gone, without another status, lists the deleted items that "knowledge restore" can bring back, the latest deletion first. --author, --node, --since and --until then refer to the deletion.
+$ mcp-swarm knowledge list --tool npm --since 7d
+$ mcp-swarm knowledge list --status gone --since 1h`,
   'knowledge search': `Items must contain all words. For the output of a failed command use "resolve". A node keeps the cursors of its last 32 searches. Exit code 4: the cursor has expired.
 $ mcp-swarm knowledge search left-pad --kind fix`,
   'knowledge get': `Prints text on a terminal, and JSON to a pipe or file. Exit code 4: no such item.
@@ -118,7 +121,7 @@ $ mcp-swarm knowledge alike --tool npm`,
   'knowledge history': `The newest 16 versions and all conflicting ones are kept.
 $ mcp-swarm knowledge history k_hgiypcu65rixvxuc`,
   'knowledge diff': `$ mcp-swarm knowledge diff k_hgiypcu65rixvxuc 93a2`,
-  'knowledge restore': `Exit code 6: that version was private, but the item has been shared since.
+  'knowledge restore': `"knowledge list --status gone" lists the deleted items. Exit code 6: that version was private, but the item has been shared since.
 $ mcp-swarm knowledge restore k_hgiypcu65rixvxuc 37bc`,
   'knowledge conflicts': `The newer version is shown everywhere until you choose. Changes that guests propose are listed too.
 $ mcp-swarm knowledge conflicts k_hgiypcu65rixvxuc

@@ -30,6 +30,7 @@ const GUESSES: Readonly<Record<string, readonly string[]>> = {
   resolve: ['fix'],
   share: ['add', 'save', 'knowledge add', 'knowledge new', 'knowledge create'],
   'knowledge edit': ['edit'],
+  'knowledge restore': ['knowledge undelete', 'knowledge undo'],
   'knowledge alike': ['knowledge duplicates'],
   nodes: ['peers', 'members', 'ps', 'nodes list', 'nodes ls'],
   'nodes approve': ['approve', 'nodes add'],

@@ -313,7 +313,7 @@ function liveItem(revision: Revision): Item {
     throw new SwarmError(
       'SWARM_NOT_FOUND',
       'the item was deleted',
-      `Restore it: mcp-swarm knowledge restore ${revision.item} <version>; \`knowledge history\` lists them.`,
+      `Restore it: mcp-swarm knowledge restore ${revision.item}`,
     )
   const read = readBody(revision.body)
   if (read.is === 'item') return read.item

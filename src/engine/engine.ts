@@ -610,6 +610,7 @@ export class Engine {
         return stored.map(({ revision }) => revision)
       },
       conflicts: (after, limit) => waitFor((done) => store.conflicts(after, limit, done)),
+      tombstones: (hlc, row, limit) => waitFor((done) => store.tombstones(hlc, row, limit, done)),
       find: (query, text) =>
         waitFor((done) =>
           embedder === undefined

@@ -3,8 +3,10 @@ import {
   facet,
   facetName,
   facetValue,
+  isItemId,
   isNodeId,
   nearest,
+  nodeOf,
   type NodeId,
   shortHash,
   type Steps,
@@ -13,11 +15,11 @@ import {
   withBigrams,
   wordsOf,
 } from '../common/index.ts'
-import type { Item } from '../knowledge/index.ts'
-import { type BrowseQuery, isInRange, isVersion, timeFacets } from '../resolve/index.ts'
+import { type Item, millisOf, type Revision, revisionId } from '../knowledge/index.ts'
+import { type BrowsePage, type BrowseQuery, isInRange, isVersion, timeFacets, toDocument } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
 import { catchUp, LAG_TICKS_MAX } from './catch-up.ts'
-import { byItem, type ItemView, judgedView } from './item-view.ts'
+import { byItem, type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { withLag } from './resolve.ts'
 import type { TrustService } from './trust-service.ts'
@@ -39,7 +41,7 @@ export interface ListInput {
   /** Time of the present version, milliseconds since 1970. */
   readonly since?: number | undefined
   readonly until?: number | undefined
-  /** Any of these states. Default: all except `HIDDEN`. */
+  /** Any of these states. Default: all except `HIDDEN`. `gone` alone lists deleted items. */
   readonly status?: readonly ItemState[] | undefined
   /** `name` or `name@version`; the item must apply to all of them. */
   readonly package?: readonly string[] | undefined
@@ -120,7 +122,9 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   })
   let after = readCursor(input, nodeTag)
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const found = yield* node.browse({ ...query, ...(after === undefined ? {} : { after }) })
+    const found = yield* isDeleted(input)
+      ? browseDeleted(node, after, input.since)
+      : node.browse({ ...query, ...(after === undefined ? {} : { after }) })
     const wrong = found.lost
       ? SEARCH_EXPIRED
       : unknownValue((found.unknown ?? []).filter(({ facets }) => isFreeText(facets[0])))
@@ -135,7 +139,9 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
       const heads = byItem(yield* node.heads(reading.map(({ item }) => item)))
       for (const [index, { item, place }] of reading.entries()) {
         const head = heads.get(item)
-        const view = head && judgedView(head, trust)
+        const view = isDeleted(input)
+          ? head && (yield* deletedView(node, head.revision, query))
+          : head && judgedView(head, trust)
         if (!view || !isInPeriod(view, input) || !appliesTo(view, packages, runtimes)) continue
         items.push(view)
         if (items.length < input.limit) continue
@@ -147,6 +153,41 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
     if (after === undefined) break
   }
   return page(after)
+}
+
+const isDeleted = ({ status }: Pick<ListInput, 'status'>): boolean => status?.join() === 'gone'
+
+/** Lists deletions from the store, newest first: the index keeps nothing of a deleted item. */
+function* browseDeleted(node: RequestContext, after: string | undefined, since = 0): Steps<BrowsePage> {
+  const [hlc = Number.MAX_SAFE_INTEGER, row = 0] = after?.split('-').map(Number) ?? []
+  const all = (yield* node.tombstones(hlc, row, HITS)).filter(({ revision }) => millisOf(revision.hlc) >= since)
+  const found = all.map((one) => ({ ...one.revision, place: `${one.revision.hlc}-${one.row}` }))
+  const hits = found.flatMap(({ item, origin, place, seq }) => {
+    if (!isItemId(item)) return []
+    // An item may have been deleted several times.
+    const claim = node.trust.judge.standingClaim(item, node.trust.now)
+    return claim?.origin === origin && claim.seq === seq ? [{ item, place }] : []
+  })
+  return { hits, next: found[HITS - 1]?.place ?? null }
+}
+
+/** Returns the last text of a deleted item, with the author and time of the deletion; undefined unless it matches. */
+function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQuery): Steps<ItemView | undefined> {
+  const { follows = [], hlc, item: id, origin } = deletion
+  if (!isItemId(id)) return undefined
+  const { authors, now } = node.trust
+  const texts = (yield* node.versions(id)).filter(({ deleted }) => !deleted)
+  const last = texts.find((one) => revisionId(one) === follows[0]) ?? texts[0]
+  const item = last && readItem(last.body)
+  const view = item && judgedView({ row: 0, revision: last }, node.trust)
+  if (!view || view.newer) return undefined
+  const provenance = { ...view.provenance, node: authors.nameOf(nodeOf(origin), now) ?? '', at: millisOf(hlc) }
+  const { facets = [], terms } = toDocument({ ...item, provenance }, id, 0, nodeOf(origin))
+  const words = Object.values(terms).join(' ').split(' ')
+  const isMatch =
+    query.facets.every((group) => group.some((one) => facets.includes(one))) &&
+    query.words.every((word) => words.includes(word))
+  return isMatch ? { ...view, provenance } : undefined
 }
 
 function* untilIndexed({ pause, rows }: RequestContext, ticksMax: number): Steps<void> {
@@ -285,7 +326,8 @@ const signatureOf = (input: ListInput): string => {
 function readCursor(input: ListInput, nodeTag: string): string | undefined {
   if (input.cursor === undefined) return undefined
   const [, from, signature, place] = CURSOR.exec(input.cursor) ?? []
-  if (place === undefined || signature !== signatureOf(input) || (input.q === undefined) !== /^\d{1,15}$/.test(place))
+  const form = isDeleted(input) ? /^\d{1,16}-\d{1,15}$/ : input.q === undefined ? /^\d{1,15}$/ : /\D/
+  if (place === undefined || signature !== signatureOf(input) || !form.test(place))
     throw bad('the cursor belongs to another search', 'Use the same filters as for the previous page.')
   if (from !== nodeTag) throw FOREIGN_CURSOR
   return place

@@ -248,6 +248,8 @@ export interface RequestContext {
   readonly versions: (item: ItemId) => Steps<readonly Revision[]>
   /** Items with conflicting versions, ordered by id. */
   readonly conflicts: (after: string, limit: number) => Steps<readonly ItemId[]>
+  /** Deletions before this stamp and row, newest first. */
+  readonly tombstones: (hlc: number, row: number, limit: number) => Steps<readonly StoredRevision[]>
   /** Searches this node's index. With an embedder, `text` is also used for vector search. */
   readonly find: (query: SearchQuery, text?: string) => Steps<readonly Candidate[]>
   readonly browse: (query: BrowseQuery) => Steps<BrowsePage>

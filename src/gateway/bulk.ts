@@ -14,7 +14,7 @@ import { covers } from './access/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
 import { readBody, WrongFields } from './http.ts'
-import { withMoments } from './items.ts'
+import { checkStatus, withMoments } from './items.ts'
 import type { Mount } from './routes.ts'
 import { exportedOf, type ImportQuery, ShareBody } from './schema.ts'
 
@@ -31,6 +31,7 @@ const NEXT =
 /** Mounts export and import: all items of a node as lines of JSON, for other swarms and programs. */
 export function mountBulk(mount: Mount, parts: GatewayParts): void {
   mount('GET /v1/knowledge', ({ query: { private: withPrivate, ...query }, reply, request }) => {
+    checkStatus(query, request)
     if (withPrivate && !covers(request.caller.scopes, 'admin'))
       throw new SwarmError(
         'SWARM_FORBIDDEN',

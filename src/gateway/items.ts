@@ -10,8 +10,10 @@ import {
   isRecordId,
   momentOf,
   type RecordId,
+  SwarmError,
 } from '../common/index.ts'
-import type { NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
+import type { ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
+import { covers } from './access/index.ts'
 import {
   badInput,
   type Caller,
@@ -43,6 +45,7 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
     return speech.beside(shared, body, 'done')
   })
   mount('GET /v1/items', async (call) => {
+    checkStatus(call.query, call.request)
     const { cursor, ...query } = withMoments(call.query, clock)
     const page = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
     return { ...page, next: nextOf(call, ITEMS, page.next) }
@@ -133,6 +136,12 @@ export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalit
     }))
     return { conflicts: shown, next: nextOf(call, CONFLICTS, next) }
   })
+}
+
+/** Refuses to list deleted items without the scope admin: an item may have been deleted because it has a secret. */
+export function checkStatus({ status }: Pick<ListInput, 'status'>, { caller }: FastifyRequest): void {
+  if (status?.join() === 'gone' && !covers(caller.scopes, 'admin'))
+    throw new SwarmError('SWARM_FORBIDDEN', 'deleted items need the scope admin', 'Use another key.')
 }
 
 /** Converts the times of a query, such as `7d`, to milliseconds since 1970. */

@@ -125,6 +125,8 @@ export interface KnowledgeStore {
   versions(items: readonly SubjectId[], done: Done<readonly StoredRevision[]>): void
   /** Returns items with concurrent versions (`versionsOf`), by id, after `after`; at most `limit`. */
   conflicts(after: string, limit: number, done: Done<readonly ItemId[]>): void
+  /** Returns tombstones before this stamp and row, newest first; at most `limit`. */
+  tombstones(hlc: number, row: number, limit: number, done: Done<readonly StoredRevision[]>): void
   /**
    * Removes what is no longer needed up to the stamp `horizon`: items deleted by the only node that ever wrote them,
    * with all versions (other deletions stay as tombstones, because each node judges for itself whether they count),

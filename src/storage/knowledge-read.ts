@@ -37,6 +37,9 @@ export function knowledgeReads(db: Database) {
   const inConflict = db
     .prepare<[string, number], ItemId>('SELECT item FROM heads WHERE copies > 0 AND item > ? ORDER BY item LIMIT ?')
     .pluck()
+  const tombstones = db.prepare<[number, number, number], RevisionRow>(
+    'SELECT * FROM revisions WHERE deleted = 1 AND (hlc, row) < (?, ?) ORDER BY hlc DESC, row DESC LIMIT ?',
+  )
   const hashesUntil = db
     .prepare<[Buffer, Buffer, number], Buffer>(
       'SELECT v.hash FROM versions v JOIN revisions r ON r.row = v.row WHERE v.hash BETWEEN ? AND ? AND r.hlc <= ?',
@@ -79,6 +82,8 @@ export function knowledgeReads(db: Database) {
     versions: (items: readonly string[]): readonly StoredRevision[] =>
       [...new Set(items)].flatMap((item) => ofItem.all(item).map(storedRevision)),
     conflicts: (after: string, limit: number): readonly ItemId[] => inConflict.all(after, limit),
+    tombstones: (hlc: number, row: number, limit: number): readonly StoredRevision[] =>
+      tombstones.all(hlc, row, limit).map(storedRevision),
 
     /** Sums the content addresses whose first byte is in this range. */
     sum(until: number, first: number, last: number): string {

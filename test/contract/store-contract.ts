@@ -315,6 +315,20 @@ function versions(place: StorePlace, opened: Opened): void {
     }
   })
 
+  test('tombstones are read newest first, also those with equal stamps', async (t) => {
+    const store = await opened(t)
+    const gone = [7, 9, 7].map((hlc, at) => revision({ seq: at + 1, item, hlc, deleted: true, body: '' }))
+    await commit(store, [...gone, revision({ seq: 4, item, hlc: 8 })])
+    const before = (hlc: number, row: number): Promise<readonly StoredRevision[]> =>
+      value((done) => store.tombstones(hlc, row, 2, done))
+    const page = await before(Number.MAX_SAFE_INTEGER, 0)
+    const rest = await before(7, page[1]?.row ?? 0)
+    assert.deepEqual(
+      [...page, ...rest].map((one) => one.revision.seq),
+      [2, 3, 1],
+    )
+  })
+
   test('equal versions are no conflict; a deletion and a correction are one', async (t) => {
     const store = await opened(t)
     const said = (node: string): string => JSON.stringify({ v: 1, kind: 'note', title: 'x', provenance: { node } })

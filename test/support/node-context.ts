@@ -60,6 +60,7 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   heads: unused,
   versions: unused,
   conflicts: unused,
+  tombstones: unused,
   find: unused,
   browse: unused,
   lookUp: unused,

@@ -23,12 +23,13 @@ import {
 } from '../print.ts'
 import { searchText } from './resolve.ts'
 
-/** Flags that are not listed here are filters, passed to the API under the same name. */
+/** `status` and the flags that are not listed here are filters, passed to the API under the same name. */
 interface KnowledgeFlags extends Common {
   readonly project?: boolean
   readonly limit?: number
   readonly cursor?: string
   readonly all?: boolean
+  readonly status?: string
 }
 
 type Page = Reply<'GET /v1/items'>
@@ -68,6 +69,8 @@ async function list(flags: KnowledgeFlags, words: { readonly q?: string }): Prom
     else if (words.q !== undefined && !('starter' in filters))
       say('built-in fixes and guides are searched with --starter')
   }
+  if (rows.length > 0 && flags.status === 'gone')
+    say('FROM and AGE are those of the deletion; to undo one: mcp-swarm knowledge restore <id>')
   if (last?.next) say(`next page: --cursor ${last.next}, or --all`)
   return 0
 }

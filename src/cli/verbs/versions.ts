@@ -154,10 +154,19 @@ function withContext(lines: readonly DiffLine[]): readonly string[] {
 }
 
 /** Writes the text of an earlier version again, replacing all current ones. It also undoes a deletion. */
-export async function knowledgeRestore(id: string, name: string, flags: Common): Promise<number> {
-  const version = versionCalled(await getHistory(id, flags), name)
+export async function knowledgeRestore(id: string, name: string | undefined, flags: Common): Promise<number> {
+  const history = await getHistory(id, flags)
+  const version = name === undefined ? deletedVersion(history) : versionCalled(history, name)
   const reply = await change(flags, 'POST /v1/items/:id/restore', id, { body: { version } })
   return showChanged(`restored ${version.slice(0, 8)} of`, reply, flags)
+}
+
+function deletedVersion({ id, versions }: History): string {
+  const present = versions.find(({ state }) => state === 'present')
+  const texts = versions.filter((one) => one.change !== 'deleted')
+  const last = texts.find(({ version }) => version === present?.follows[0]) ?? texts[0]
+  if (last && present?.change === 'deleted') return last.version
+  throw wrongUsage('the item is not deleted, so a version is needed', `List them: mcp-swarm knowledge history ${id}`)
 }
 
 /** Keeps the current text, and removes the other version from the conflict. */

@@ -139,7 +139,12 @@ export class Judge {
     const counted = this.#tally(item, claim, now)
     const none = { belief: 0, confirmed: false, author: author ?? null, tally: counted }
     if (!claim || claim.deleted)
-      return { ...none, state: 'gone', why: 'it was deleted, or is not on this node', standing: 'new' }
+      return {
+        ...none,
+        state: 'gone',
+        why: 'it was deleted, or is not on this node',
+        standing: author ? this.authors.standing(author, now) : 'new',
+      }
     const { held, standing } = this.#lineage(claim, now)
     if (held) return { ...none, ...held, standing }
     const belief = believed(TRUST[standing], counted)

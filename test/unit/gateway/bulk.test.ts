@@ -171,6 +171,7 @@ test('private items are exported only to admins, and stay private', async () => 
   assert.equal(await count('?private=1'), 4)
   assert.equal(await count('', bench.key('read')), 3)
   assert.equal(await count('?private=1', bench.key('contribute')), 403)
+  assert.equal(await count('?status=gone', bench.key('contribute')), 403)
   const other = realGateway()
   const secret = (await bench.send('GET', '/v1/knowledge?private=1&visibility=private')).body
   assert.equal((await post(other, secret)).json<Taken>().added, 1)

@@ -40,6 +40,30 @@ test('the changes of a version, compared with the one it replaced or any other',
   assert.equal((await send('GET', '/v1/items/k_aaaaaaaaaaaaaaaa/diff')).statusCode, 404)
 })
 
+test('deleted items are listed, the latest first, with the version that restores them', async () => {
+  const { send } = realGateway()
+  const ids: Record<string, string> = {}
+  for (const title of ['kept', 'apple', 'pear', 'plum'])
+    ids[title] = (await send('POST', '/v1/items', { title, text: `${title} tree`, tags: [title] })).json().id
+  const page = async (query: string) =>
+    (await send('GET', `/v1/items?status=gone&${query}`)).json<{
+      items: { title: string; version: string }[]
+      next: string | null
+    }>()
+  const titles = async (query = ''): Promise<string> => (await page(query)).items.map(({ title }) => title).join()
+  for (const title of ['pear', 'apple', 'plum']) await send('DELETE', `/v1/items/${ids[title]}`)
+  assert.equal(await titles(), 'plum,apple,pear')
+  assert.equal(await titles(`cursor=${(await page('limit=1')).next}`), 'apple,pear')
+  assert.deepEqual(await Promise.all(['q=pear+tree', 'tag=apple', 'kind=fix'].map(titles)), ['pear', 'apple', ''])
+
+  const [pear] = (await page('q=pear')).items
+  assert.doesNotMatch(JSON.stringify(pear), /guest/)
+  await send('POST', `/v1/items/${ids['pear']}/restore`, { version: pear?.version })
+  assert.equal(await titles(), 'plum,apple')
+  await send('DELETE', `/v1/items/${ids['pear']}`)
+  assert.equal(await titles(), 'pear,plum,apple')
+})
+
 interface Events {
   readonly epoch: string
   readonly events: readonly {
