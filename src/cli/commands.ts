@@ -498,6 +498,7 @@ export const COMMANDS: readonly CommandRow[] = [
       '--visibility <who>': ['who can see them', VISIBILITY],
       '--project': 'offer them only in clones of this project; private items stay private',
       '--restore': 'replace newer and deleted items too',
+      '--prune': 'delete the items of Markdown sections and pages that were removed',
     },
   ),
   knowledgeCommand('outcome', 'report whether a fix worked', trust('outcome'), {

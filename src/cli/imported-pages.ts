@@ -14,6 +14,7 @@ import type { PageItem } from './markdown-items.ts'
 
 /** A section at an import. Only hashes are stored, because the page may contain secrets. */
 interface Section {
+  /** Empty once `--prune` has deleted its item, so that the section counts as changed if it returns. */
   readonly text: string
   /** Kind and heading. */
   readonly name: string
@@ -27,6 +28,8 @@ interface Section {
   readonly earlier?: readonly string[] | undefined
   /** The `timeOf` its page when it got this text. */
   readonly since?: number | undefined
+  /** The `sourceOf` the last import that had it. */
+  readonly source?: string | undefined
 }
 
 /** Earlier texts that are remembered for a section. */
@@ -45,6 +48,11 @@ const redacted = <Part>(part: Part): Part => redactDeep(plainDeep(part)).value
 function sectionsIn(file: string): readonly Section[] {
   const stored = readJson(readText(file))
   return Array.isArray(stored) ? stored : []
+}
+
+function saveSections(file: string, sections: readonly Section[]): void {
+  const text = JSON.stringify(sections)
+  if (text !== readText(file)) replaceSecret(file, Buffer.from(text), 'the list of imported sections')
 }
 
 /** Returns a function that names the pages at `path` alike in all clones. Undefined outside a clone with a remote. */
@@ -79,6 +87,36 @@ const contentOf = (page: readonly Section[]): string => page.map(({ body, name }
 export function importedPages(folder: string): ReadonlyMap<string, readonly Section[]> {
   const pages = namesIn(folder).map((name) => sectionsIn(join(folder, name)).filter(({ isGone }) => !isGone))
   return new Map(pages.map((page) => [contentOf(page), page]))
+}
+
+/** Returns the key of an imported file or folder. With an `address`, it is equal in all clones. */
+export const sourceOf = (path: string, scope: readonly unknown[], address?: string): string =>
+  hashOf(address ?? realpathSync(path), scope)
+
+/** Returns the items of sections and pages that a source had, and that no page has any more. Call it after `save`. */
+export function leftItems(folder: string, source: string, pages: readonly PageImport[]): ReadonlySet<string> {
+  const present = new Set(pages.map(({ file }) => file))
+  const left = new Set<string>()
+  const used = new Set<string>()
+  for (const file of namesIn(folder).map((name) => join(folder, name)))
+    for (const { id, isGone, source: from, text } of sectionsIn(file)) {
+      if (id === undefined || text === '') continue
+      if (present.has(file) ? isGone : from === source) left.add(id)
+      else if (!isGone) used.add(id)
+    }
+  return left.difference(used)
+}
+
+/** Records that `--prune` has deleted these items. */
+export function markPruned(folder: string, ids: ReadonlySet<unknown>): void {
+  for (const file of namesIn(folder).map((name) => join(folder, name))) {
+    const sections = sectionsIn(file)
+    if (sections.some(({ id }) => ids.has(id)))
+      saveSections(
+        file,
+        sections.map((one) => (ids.has(one.id) ? { ...one, text: '', isGone: true } : one)),
+      )
+  }
 }
 
 /**
@@ -121,7 +159,7 @@ export class PageImport {
   readonly gone: readonly Section[]
   /** True if the page was never imported on this node with this visibility. */
   readonly isNew: boolean
-  readonly #file: string
+  readonly file: string
   readonly #unmatched: readonly Section[]
 
   /** `folder` has a file for each page. `scope`: visibility and project; each has items of its own. */
@@ -135,8 +173,8 @@ export class PageImport {
     restore = false,
   ) {
     const key = hashOf(realpathSync(page), scope)
-    this.#file = join(folder, `${key}.json`)
-    const before = sectionsIn(this.#file)
+    this.file = join(folder, `${key}.json`)
+    const before = sectionsIn(this.file)
     const sections = items.map((item) => {
       const now = { text: hashOf(key, item), name: nameOf(item), body: bodyOf(scope, item) }
       return { item, now, old: before.find(({ text }) => text === now.text) }
@@ -153,7 +191,7 @@ export class PageImport {
     const copy = elsewhere.get(contentOf(sections.map(({ now }) => now)))
     // Earlier releases kept HTML comments. Reading an unchanged page without them must not undo an edit or a deletion.
     const isOnlyReread =
-      before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.#file).mtimeMs
+      before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.file).mtimeMs
     const byName = Map.groupBy(sections, ({ now }) => now.name)
     const time = sections.some(({ now, old }) => old && old.text !== now.text) ? timeOf(realpathSync(page)) : 0
     // An old checkout and a revert both bring back an earlier text, but the commit of a revert is newer.
@@ -179,13 +217,12 @@ export class PageImport {
   }
 
   /** Saves the ids that the node reported. A section that it refused keeps its earlier entry. */
-  save(ids: Readonly<Record<string, string>>): void {
-    const text = JSON.stringify([
+  save(ids: Readonly<Record<string, string>>, source?: string): void {
+    saveSections(this.file, [
       ...this.sections.flatMap(({ now, old, saved }) =>
-        ids[now.text] ? { ...saved, id: ids[now.text] } : (old ?? []),
+        ids[now.text] ? { ...saved, id: ids[now.text], source } : (old ?? []),
       ),
-      ...this.#unmatched.map((one) => ({ ...one, isGone: true })),
+      ...this.#unmatched.map((one) => ({ ...one, isGone: true as const })),
     ])
-    if (text !== readText(this.#file)) replaceSecret(this.#file, Buffer.from(text), 'the list of imported sections')
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
@@ -118,4 +118,39 @@ test('an old checkout changes nothing, and a revert updates the item', async (t)
   assert.equal(await actionAfterImport(), 'second', 'typed again, not committed')
   git('checkout', '.')
   assert.equal(await actionAfterImport('--restore'), 'first')
+})
+
+test('--prune deletes the items of removed sections and pages, unless they were edited or have worked', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  mkdirSync(join(home.dir, 'docs'))
+  const write = (name: string, ...ports: string[]): void =>
+    writeFileSync(join(home.dir, name), ports.map((port) => fix(port, port).replace('Port', port)).join(''))
+  const ids = async (): Promise<Record<string, string>> => {
+    const { items } = await home.ask<{ items: readonly Listed[] }>('/v1/items')
+    return Object.fromEntries(items.map((one) => [one.solution?.action, one.id]))
+  }
+  const pruned = async (): Promise<string> => {
+    const { code, stderr } = await home.cli(['import', 'docs', '--prune'])
+    assert.equal(code, 0, stderr)
+    return Object.keys(await ids())
+      .toSorted()
+      .join()
+  }
+  write('docs/a.md', 'dns', 'ftp', 'http', 'imap', 'ldap', 'ssh')
+  write('docs/b.md', 'smtp')
+  write('other.md', 'ldap', 'ntp')
+  await home.cli(['import', 'other.md'])
+  await pruned()
+  const { ftp = '', http = '' } = await ids()
+  await home.cli(['knowledge', 'edit', ftp, '--cause', 'edited'])
+  await home.cli(['outcome', http, 'worked'])
+
+  write('docs/a.md', 'dns')
+  write('docs/c.md', 'imap')
+  rmSync(join(home.dir, 'docs/b.md'))
+  assert.equal(await pruned(), 'dns,ftp,http,imap,ldap,ntp')
+  write('docs/a.md', 'dns', 'ssh')
+  write('docs/b.md', 'smtp')
+  assert.equal(await pruned(), 'dns,ftp,http,imap,ldap,ntp,smtp,ssh')
 })

@@ -17,7 +17,16 @@ import {
   stateOf,
 } from '../client.ts'
 import { readBy, writtenBy } from '../handover.ts'
-import { importedPages, linesOf, pageAddresses, PageImport } from '../imported-pages.ts'
+import {
+  importedPages,
+  leftItems,
+  linesOf,
+  markPruned,
+  pageAddresses,
+  PageImport,
+  sourceOf,
+} from '../imported-pages.ts'
+import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import {
   countLines,
@@ -30,7 +39,7 @@ import {
   whileWaiting,
   writeLines,
 } from '../line-files.ts'
-import { counted, outJson, plain, say, show } from '../print.ts'
+import { counted, outJson, plain, say, show, wrongUsage } from '../print.ts'
 import { allConflicts } from './versions.ts'
 
 type ImportResult = Reply<'POST /v1/knowledge'>
@@ -57,18 +66,24 @@ export async function exportItems(named: string | undefined, flags: ExportFlags)
   return show(flags, { schema: 1, file, items }, () => `wrote ${counted(items, 'item')} to ${plain(file)}`)
 }
 
+interface ImportFlags extends Common {
+  readonly visibility?: string
+  readonly project?: boolean
+  readonly restore?: boolean
+  readonly prune?: boolean
+}
+
 /**
  * Imports what `export` wrote, here or elsewhere. Exit code 2 when some lines could not be imported; the others were.
  */
-export async function importItems(
-  file: string | undefined,
-  flags: Common & { readonly visibility?: string; readonly project?: boolean; readonly restore?: boolean },
-): Promise<number> {
+export async function importItems(file: string | undefined, flags: ImportFlags): Promise<number> {
   const { visibility = flags.project ? 'project' : undefined } = flags
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
   const { imports } = pickNode(flags).paths
   const files = file === undefined ? undefined : markdownFiles(file)
+  if (flags.prune && !files)
+    throw wrongUsage('--prune needs Markdown pages', 'Name a page, or a folder of pages, that exists.')
   const elsewhere = files ? importedPages(imports) : new Map()
   const addressOf = file !== undefined && files ? await pageAddresses(file) : undefined
   const pages = files?.map(
@@ -92,18 +107,21 @@ export async function importItems(
   const lines = pages ? Readable.from([Buffer.from(linesOf(pages).join('\n'))]) : itemsIn(file)
   const { sections = {}, ...taken } = await sendLines('POST /v1/knowledge', query, lines, flags)
   await sayLag(flags)
-  const code = showImported(taken, flags, (count) => counted(count, 'new item'), 'import')
-  const used = new Set<unknown>(Object.values(sections))
-  for (const { id } of pages?.flatMap(({ gone }) => gone) ?? [])
-    if (!used.has(id))
-      say(`  the item of a removed or renamed section stays; to delete it: mcp-swarm knowledge delete ${id}`)
-  if (taken.added > 0 && taken.known > 0 && !flags.json && !addressOf && pages?.every(({ isNew }) => isNew))
-    say('  if a section has changed, its earlier text is still offered: see `mcp-swarm knowledge search`')
+  const source = file && pages && sourceOf(file, [visibility, project], addressOf?.(file))
   try {
-    for (const page of pages ?? []) page.save(sections)
+    for (const page of pages ?? []) page.save(sections, source)
   } catch (error) {
+    if (flags.prune) throw error
     say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
   }
+  const pruned = flags.prune && source && pages && { pruned: await prune(imports, source, pages, flags) }
+  const code = showImported({ ...taken, ...pruned }, flags, (count) => counted(count, 'new item'), 'import')
+  const used = new Set<unknown>(Object.values(sections))
+  for (const { id } of pages?.flatMap(({ gone }) => gone) ?? [])
+    if (!used.has(id) && !pruned)
+      say(`  the item of a removed or renamed section stays; use --prune, or: mcp-swarm knowledge delete ${id}`)
+  if (taken.added > 0 && taken.known > 0 && !flags.json && !addressOf && pages?.every(({ isNew }) => isNew))
+    say('  if a section has changed, its earlier text is still offered: see `mcp-swarm knowledge search`')
   if (pages && taken.updated)
     for (const { id, title } of await allConflicts(flags))
       if (used.has(id))
@@ -111,6 +129,32 @@ export async function importItems(
           `  "${plain(title ?? id)}" has another version, which may be newer than this page; compare them: mcp-swarm knowledge conflicts ${id}`,
         )
   return code
+}
+
+/** Deletes the items of removed sections and pages, unless someone has edited or confirmed them. Returns their ids. */
+async function prune(folder: string, source: string, pages: readonly PageImport[], flags: Common): Promise<string[]> {
+  const deleted: string[] = []
+  try {
+    for (const id of leftItems(folder, source, pages)) {
+      const item = await getItem(id, flags).catch((error: unknown) => {
+        if (asSwarmError(error).code !== 'SWARM_NOT_FOUND') throw error
+      })
+      if (!item) continue
+      const title = `"${plain(item.title).slice(0, 100)}"`
+      const isEdited = item.newer || item.provenance.source !== 'import' || item.copies > 0
+      if (isEdited || item.trust.evidence.worked > 0) {
+        const why = isEdited ? 'it was edited' : 'it has worked'
+        say(`  ${title} has left the pages, but stays because ${why}; to delete it: mcp-swarm knowledge delete ${id}`)
+        continue
+      }
+      const { counts } = await change(flags, 'DELETE /v1/items/:id', id, { expected: item.version })
+      deleted.push(id)
+      say(`  ${counts ? 'deleted' : 'proposed to delete'} ${title}; undo: mcp-swarm knowledge restore ${id}`)
+    }
+  } finally {
+    markPruned(folder, new Set(deleted))
+  }
+  return deleted
 }
 
 const memories = (count: number): string => counted(count, 'memory', 'memories')
