@@ -144,6 +144,10 @@ const FILTER_FLAGS: Parts = {
   '--os <system>': 'operating system that the item applies to',
   '--visibility <who>': ['who can see it', VISIBILITY],
   '--project': 'only items of the project in this folder',
+}
+
+const LIST_FLAGS: Parts = {
+  ...FILTER_FLAGS,
   '--starter': 'built-in fixes and guides; combine with --kind, --tool and --tag',
   '--limit <count>': ['items per page, 1 to 100 (default: 20)', read(between(1, 100))],
   '--cursor <cursor>': 'continue where the last page ended',
@@ -398,12 +402,12 @@ export const COMMANDS: readonly CommandRow[] = [
     '--visibility <who>': ['who can see it', VISIBILITY],
   }),
   knowledgeCommand('knowledge', 'list, edit and search the shared knowledge'),
-  sub('knowledge list', 'list items, newest first; filter them by flags', knowledge('knowledgeList'), FILTER_FLAGS),
+  sub('knowledge list', 'list items, newest first; filter them by flags', knowledge('knowledgeList'), LIST_FLAGS),
   sub(
     'knowledge search <words...>',
     'search items that contain all words, best match first',
     knowledge('knowledgeSearch'),
-    FILTER_FLAGS,
+    LIST_FLAGS,
   ),
   sub(
     'knowledge publish <id>',
@@ -482,10 +486,9 @@ export const COMMANDS: readonly CommandRow[] = [
     '--from-another-swarm': 'accept a backup of another swarm',
     '--private': 'restore the private items of another node, or of this machine before it was reinstalled',
   }),
-  knowledgeCommand('export', 'export all items as JSON lines', bulk('exportItems'), {
+  knowledgeCommand('export', 'export items as JSON lines; filter them by flags', bulk('exportItems'), {
     '[file]': 'file to write (default: standard output)',
-    '--kind <kind>': ['', KIND],
-    '--since <time>': 'written since this date or age: 2026-11-22, 7d',
+    ...FILTER_FLAGS,
     '--private': 'include private items of this node',
     '--force': 'replace an existing file',
   }),

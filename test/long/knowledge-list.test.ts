@@ -158,6 +158,8 @@ test('items are listed and searched by filters, page by page while others write'
   const { items: written } = await home.json<{ items: number }>(['export', file])
   assert.equal(written, items.length)
   assert.equal((await home.cli(['export', file])).code, 6)
+  const none = await home.cli(['export', '--until', '2020-01-01', '--visibility', 'swarm'])
+  assert.deepEqual([none.code, none.stdout], [0, ''])
   assert.equal((await home.cli(['export'])).stdout, readFileSync(file, 'utf8'))
   const again = await home.json<{ added: number; known: number; failed: number }>(['import', file])
   assert.deepEqual([again.added, again.known, again.failed], [0, written, 0])

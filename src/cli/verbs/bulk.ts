@@ -47,19 +47,22 @@ type ImportResult = Reply<'POST /v1/knowledge'>
 /** Most invalid lines that are printed. */
 const ERRORS_SHOWN_MAX = 20
 
+/** Other flags are filters, passed to the API under the same name. */
 interface ExportFlags extends Common {
-  readonly kind?: string
-  readonly since?: string
+  readonly project?: boolean
+  readonly visibility?: string
   readonly private?: boolean
   readonly force?: boolean
 }
 
-/**
- * Exports everything that the node holds as JSON lines: to a file, which is replaced atomically, or to
- * standard output.
- */
+/** Exports items as JSON lines: to a file, which is replaced atomically, or to standard output. */
 export async function exportItems(named: string | undefined, flags: ExportFlags): Promise<number> {
-  const query = { kind: flags.kind, since: flags.since, private: flags.private }
+  const { force: _force, json: _json, name: _name, project, stateDir: _dir, verbose: _verbose, ...filters } = flags
+  const query = {
+    ...filters,
+    private: flags.private || flags.visibility === 'private' || undefined,
+    project: project ? await requireProject() : undefined,
+  }
   const { file, lines: items } = await writeLines('GET /v1/knowledge', query, named, flags)
   await sayLag(flags)
   if (file === undefined) return 0

@@ -43,6 +43,7 @@ test('a word from another tool gets the command or flag with its meaning, and a 
     'knowledge remove k_1': 'knowledge delete',
     'knowledge add --error x': 'share',
     'knowledge duplicates': 'knowledge alike',
+    'knowledge undelete k_1': 'knowledge restore',
     'keys create --label ci': 'keys new',
     'share --solution x': '--action',
     'knowledge delete k_1 --force': '--yes',
