@@ -69,6 +69,7 @@ export class Home {
       CLINE_DATA_DIR: '',
       CLINE_MCP_SETTINGS_PATH: '',
       OPENCODE_CONFIG_DIR: '',
+      XDG_DATA_HOME: '',
       NO_COLOR: '1',
       MCP_SWARM_STARTER: 'false',
       MCP_SWARM_STATE_DIR: this.dir,

@@ -247,7 +247,7 @@ const clineSettings = (place: Place): string =>
 
 /**
  * Returns VS Code's user folders that exist, or else the default one. The desktop application, VS Code Server (on a remote
- * machine or in WSL) and their Insiders builds each have their own.
+ * machine or in WSL), their Insiders builds and code-server each have their own.
  */
 function codeHomes({ env, home, platform }: Place): readonly [string, ...string[]] {
   const settings =
@@ -262,6 +262,7 @@ function codeHomes({ env, home, platform }: Place): readonly [string, ...string[
     join(home, '.vscode-server', 'data', 'User'),
     join(settings, 'Code - Insiders', 'User'),
     join(home, '.vscode-server-insiders', 'data', 'User'),
+    join(env['XDG_DATA_HOME'] || join(home, '.local', 'share'), 'code-server', 'User'),
   ].filter((folder) => existsSync(folder))
   return [first, ...others]
 }

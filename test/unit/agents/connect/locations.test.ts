@@ -18,6 +18,7 @@ test('VS Code is connected in each of its builds and profiles, and disconnected 
   const folders = [
     '.config/Code - Insiders/User',
     '.config/Code - Insiders/User/profiles/-5b3c',
+    '.local/share/code-server/User',
     '.vscode-server/data/User',
   ]
   for (const folder of [...folders, '.vscode-server/data/User/profiles/builtin'])
