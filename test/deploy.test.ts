@@ -193,6 +193,11 @@ test('the image is readable by its user, whatever the modes in the clone', () =>
   assert.match(readFileSync('deploy/Dockerfile', 'utf8'), /^RUN chmod -R a\+rX bin dist$/m)
 })
 
+test('images with an owner name their registry, because Podman has no default one', () => {
+  for (const { key, value } of documents.flatMap(({ all }) => leaves(all)))
+    if (key === 'image') assert.doesNotMatch(String(value), /^[\w-]+\//)
+})
+
 test('Compose leaves a node on the host alone: it takes no port, and its open swarm is not announced', () => {
   const settings = documents.filter(({ file }) => file.includes('compose')).flatMap(({ all }) => leaves(all))
   const valuesOf = (name: string): unknown[] => [

@@ -3,7 +3,7 @@ name: mcp-swarm-memory
 
 services:
   postgres:
-    image: pgvector/pgvector:0.8.1-pg17
+    image: docker.io/pgvector/pgvector:0.8.1-pg17
     restart: unless-stopped
     # Initialised with checksums, so that a bad disk is noticed.
     environment:
@@ -38,6 +38,8 @@ services:
     environment:
       MCP_SWARM_NAME: memory
       MCP_SWARM_STATE_DIR: /state
+      # HOST:PORT of a member, if the container cannot reach the addresses in the token.
+      MCP_SWARM_DISCOVERY_BOOTSTRAP: ${JOIN:-}
       MCP_SWARM_MEMORY_URL_FILE: /run/secrets/memory-url
     secrets: [memory-url, swarm-token]
     volumes:
