@@ -288,8 +288,12 @@ export const scripts: readonly Tool[] = [
       ],
       [/^ {1,4}\d{1,6}\) (?:Failure|Error):$/, readMessageBelow],
       [
-        /^(?<type>(?:[A-Z]\w*::)*[A-Z]\w*(?:Error|Exception|NotFound|Invalid|Missing|NotUnique|NotSaved|Mismatch|Timeout)|(?:[A-Z]\w*::){1,6}[A-Z]\w*) \((?<message>.*)\):?$/,
-        (draft) => ({ ...draft, type: shortType(draft.type ?? '') }),
+        /^(?<type>(?:[A-Z]\w*::)*[A-Z]\w*(?:Error|Exception|NotFound|Invalid|Missing|NotUnique|NotSaved|Mismatch|Timeout)|(?:[A-Z]\w*::){1,6}[A-Z]\w*) \((?<message>.*?)(?:\):?)?$/,
+        // The parenthesis may close below a suggestion or an excerpt of the source.
+        (draft, lines, at) =>
+          /\):?$/.test(lines[at] ?? '') || findBelow(lines, at + 1, /\):$/, 8)
+            ? { ...draft, type: shortType(draft.type ?? '') }
+            : undefined,
       ],
       [
         TYPED,
