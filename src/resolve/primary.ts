@@ -53,7 +53,7 @@ const CASCADE =
   /^(?:current transaction is aborted|cannot continue (?:due to|because of) (?:earlier|previous)|skipped (?:due to|because of) (?:earlier|previous)|aborting due to|too many errors|compilation aborted|dependency (?:failed|job failed)|dependenc(?:y|ies) [‘'].{1,400} (?:is|are) not available for package|previous errors? |(?:\d+ dependencies of derivation|Cannot build) '\S{1,300}\.drv'|Invariant Violation: (?:Module AppRegistry is not|"\w{1,80}" has not been) )/i
 /** Messages that report a failure without its cause: `exited with code 1`, `build failed`. */
 const SYMPTOM =
-  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|(?<![a-z], )abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|bundling|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\b(?:found|logged) \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) [^:]{0,80}|exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|^SIGTERM$|^Failed to collect page data|^pub \w{1,12} failed \(\d{1,3}\)$|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
+  /\b(?:exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)|(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit|(?:invalid|unexpected|non-zero) (?:status|exit) code|marked build as failure|^error applying plan|^This error originates from|see (?:root cause|the log) above.*|^(?:testing|update) failed|waiting for file changes|(?:full|complete) log (?:file|of this run)(?:: \S+)?|failed after [\d.]+ ?m?s|^Execution failed for task|encountered errors? while|(?:too many|no more|out of) retries|retrying in|(?<![a-z], )abort(?:ing|ed)(?! because)|(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed|(?:archive|build|bundling|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)|could not (?:compile|build wheels)|failed building wheel|^Failed to build '\S{1,200}' when .*|subprocess-exited|^running pod install|push rejected|\b(?:found|logged) \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)|passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|^(?:server|client|transport) (?:disconnected|closed)|errors? (?:occurred|generated|found)|cannot (?:execute|run) [^:]{0,80}|exited \(\d|return code (?:was|of)|^Couldn't start the build|worker failed to boot|app failed to load|^Shutting down: Master|^Error handling request\b|^SIGTERM$|^Failed to collect page data|^pub \w{1,12} failed \(\d{1,3}\)$|^Failed tests:$|^execution of an external program failed|errors have been logged|tests did not pass|due to errors on dependencies|\d chart\(s\) failed|Plugin failed with status|^\d+ compilation errors?|too many unstable restarts|^Job '.{1,80}' failed|^Failure - Main |^exitcode '\d+': failure|^"build\.command" failed|-exec provisioner error|^assumes that this means|exited with 'signal|found in a dead state|did not exit normally|bootstrap checks failed|tests unsuccessful|State: FAILED$|Client unable to establish connection\.?$)/i
 const SYMPTOM_END =
   /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|(?:as|than|not) expected)[.:,]?$/i
 /** A quoted name, a path, a number or an identifier. */
@@ -125,7 +125,8 @@ export const EXITED =
 
 /** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
 export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>
-  type?.endsWith('CalledProcessError') === true || EXITED.test(type === 'exit' ? `exit ${message}` : message)
+  type?.endsWith('CalledProcessError') === true ||
+  EXITED.test(type === 'exit' || type === 'SystemExit' ? `exit ${message}` : message)
 const mayBeCause = (draft: Draft): boolean =>
   draft.weight >= WARNING_WEIGHT_MAX && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
@@ -173,16 +174,18 @@ function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
 const EXPLANATION_CHARS = 40
 /** Reasons of the system for a failed connection, which do not say whose it was. */
 const CONNECTION_FAILED =
-  /^(?:Connection refused\b|\[Errno \d+\] Connection (?:refused|reset|timed out)|\[WinError 100(?:54|60|61)\]|(?:The read operation )?timed out$)/
+  /^(?:Connection refused\b|\[Errno \d+\] (?:Connection (?:refused|reset|timed out)|Broken pipe)|\[WinError 100(?:54|60|61)\]|(?:The read operation )?timed out$)/
 /**
  * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
- * key of a `KeyError`, has the reason for an HTTP status, or is about a failed connection.
+ * key of a `KeyError`, has the reason for an HTTP status, is about a failed connection, or says what a missing file
+ * means (`ZoneInfoNotFoundError`).
  */
-function explainsCause({ cause, message }: Draft): boolean {
+function explainsCause({ cause, message, type = '' }: Draft): boolean {
   const [outer = '', inner = ''] = [message, cause?.message ?? ''].map((text) => text.replaceAll(/['"`]/g, ''))
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
   // The outer error names the service.
   if (CONNECTION_FAILED.test(inner) && outer !== '') return true
+  if (cause?.type === 'FileNotFoundError' && /^(?!File)\w+NotFound/.test(type) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }
