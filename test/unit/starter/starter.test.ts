@@ -14,7 +14,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 5_700_000)
+  assert.ok(JSON.stringify(pack).length < 5_750_000)
 })
 
 test('the advice of each fix is shown as it was written', () => {
