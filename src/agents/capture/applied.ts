@@ -77,7 +77,7 @@ export const hasWorked = ({ shown, steps }: Attempt, isEdited: boolean): boolean
   shown !== undefined &&
   isApplied({ shown, steps }) &&
   steps.every((step) => step.isFailedAttempt === true || isOfFix(shown, step)) &&
-  (!isEdited || shown.hasEdit)
+  (!isEdited || (shown.hasEdit && !shown.isDoubted))
 
 /** Removes white space, and the comma that a line gets when another follows it. */
 const bare = (line: string): string => line.replaceAll(/\s/g, '').replace(/,$/, '')

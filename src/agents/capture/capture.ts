@@ -260,8 +260,9 @@ export class Capture {
       return undefined
     }
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
-    const same = shown ?? failure.known.find((one) => one.isDoubted && isApplied({ shown: one, steps }))
-    return cause && (!same || isOtherFix(cause, same.commands)) ? cause : undefined
+    // A fix that has failed before does not explain a success that something else may explain.
+    else if (shown?.isDoubted) return cause
+    return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
   }
 
   /** Keeps a fix that a person confirmed. */

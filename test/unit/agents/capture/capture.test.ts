@@ -689,8 +689,22 @@ test('a fix that failed here gets an outcome when it is applied to a later failu
   }
   assert.equal(await after('make schema'), 'worked')
   assert.equal(await after('make client'), 'share,outcome')
-  assert.equal(await after('make schema', 'local', true), '')
+  assert.equal(await after('make schema', 'local', true), 'share,outcome')
   assert.equal(await after('make schema', 'new'), 'share,outcome')
+})
+
+test('an edit after a fix that failed here is kept, and is no success of that fix', async (t) => {
+  for (const failsAgain of [true, false]) {
+    const solution = { action: 'Replace the schema.', commands: [{ run: 'make schema' }] }
+    const fix = { ...KNOWN.fixes[0], solution, band: 'unconfirmed', doubt: 'failed', trust: 'local' }
+    const { calls, capture, ran, write } = bench(t, 'on', undefined, [fix])
+    await capture.failed(ran('make'), 'Error', answer())
+    await capture.passed(ran('make schema'))
+    if (failsAgain) await capture.failed(ran('make'), 'Error', answer())
+    write('app.conf', 'mode=fast\n')
+    assert.match((await capture.passed(ran('make')))?.text ?? '', /app\.conf/)
+    assert.ok(!calls.some(({ input }) => input['of'] === 'r_a'))
+  }
 })
 
 test('a known fix gets no outcome if something else may explain the result', async (t) => {
